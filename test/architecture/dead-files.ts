@@ -28,7 +28,8 @@ const BY_TEXT = /\.mjs$|\/fixtures\/|^reports\/.*\.js$/;
 /** Files that tools look for by name. */
 const BY_NAME = [
   /^((README|CONTRIBUTING)\.md|LICENSE|package(-lock)?\.json|(tsconfig|biome)[^/]*\.json)$/,
-  /^(\.[^/]+|\.github\/.*|(suites|test\/fixtures)\/regressions\/.*|docker\/cluster\/dashboards\/.*|\.ci\/run)$/,
+  /^(\.[^/]+|\.github\/.*|suites\/regressions\/.*|docker\/cluster\/dashboards\/.*|\.ci\/run)$/,
+  /^test\/fixtures\/regressions\//,
 ];
 
 /** Test-only code belongs in `test` or in a `testing` directory; everything else is the product. */

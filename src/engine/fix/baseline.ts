@@ -11,7 +11,7 @@ export const FAILURES_MIN = 7;
 const FAILURES_WANTED = 14;
 export const VARIANTS = 60;
 /** What the check of a fix should cost, and what finding enough failures may; see `VariantRun.cost`. */
-export const CHECK_COST = 70_000;
+const CHECK_COST = 70_000;
 const MEASUREMENT_COST_MAX = 6 * CHECK_COST;
 /**
  * A family counts as having failed once per this much before it has run. Whole scenarios are the last resort.

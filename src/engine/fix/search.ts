@@ -3,12 +3,12 @@ import type { Plan } from '../../core/plan.ts';
 import { type Baseline, FAMILIES, type FamilyName } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type Reason, type Reasoned, reasoned } from '../../core/verdict/reason.ts';
-import { NO_RUNS, type Tally, withOutcome } from '../../rca/tally.ts';
+import { NO_RUNS, pValue, type Tally, withOutcome } from '../../rca/tally.ts';
 import { planOfRun } from '../../run/plan-of-run.ts';
 import type { RunOutcome } from '../../run.ts';
 import { grouped, plural } from '../../text/format.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
-import { CHECK_COST, FAILURES_MIN, totalOf, VARIANTS } from './baseline.ts';
+import { FAILURES_MIN, totalOf, VARIANTS } from './baseline.ts';
 import { type KnownFailure, type RunnerContext, type VariantRun, VariantRunner } from './variant-runner.ts';
 
 export interface VariantSearch extends FixSummary {
@@ -17,6 +17,9 @@ export interface VariantSearch extends FixSummary {
   /** That run's outcome. */
   readonly outcome: RunOutcome;
 }
+
+/** A costly check ends before the last variant, once chance is this unlikely to explain the difference. */
+const EARLY_END = { cost: 42_000, pValue: 0.002 };
 
 const INTERRUPTED = 'the check was interrupted';
 
@@ -51,7 +54,7 @@ export async function searchVariants(known: KnownFailure, context: RunnerContext
     }
     if (run.kind === 'masked') [masked, reason] = [masked + 1, run.reason];
     cost += run.cost;
-    if (!before?.runs && cost >= CHECK_COST) break;
+    if (cost >= EARLY_END.cost && isSettled(before, { failing: 0, runs: now.runs - masked })) break;
   }
   const untested = 2 * masked > now.runs ? reason : await runner.whyUntested();
   const flaw = runner.isOver ? INTERRUPTED : untested;
@@ -77,6 +80,10 @@ function isMadeUpFor({ code, subject }: Reason): boolean {
     : !['anomaly', 'no-replay', 'interrupted'].includes(code);
 }
 
+function isSettled(before: Tally | null, now: Tally): boolean {
+  return !before?.runs || pValue(before, now) <= EARLY_END.pValue;
+}
+
 type Conclusion = Pick<FixSummary, 'status' | 'valid' | 'message'>;
 
 function invalid({ kind }: VariantRun, which: string): Conclusion {
@@ -91,7 +98,8 @@ function withoutFailure(now: Tally, before: Tally | null, flaw: string | null): 
   if (flaw !== null) return { status, valid: 'unknown', message: `${count}, but ${flaw}` };
   if (before === null)
     return { status, valid: true, message: `${count}; how many did before was not measured` };
-  const message = `${count}; ${grouped(before.failing)} did before`;
+  const among = before.runs === now.runs ? '' : ` of ${grouped(before.runs)}`;
+  const message = `${count}; ${grouped(before.failing)}${among} did before`;
   if (before.failing >= FAILURES_MIN) return { status: 'fixed', valid: true, message };
   return { status, valid: 'unknown', message: `${message}, too few to tell a fix from chance` };
 }
