@@ -123,7 +123,7 @@ class Explainer {
       case 'passed':
         return `${this.#claim()}, but ${this.#passed(shape)}`;
       case 'contradiction':
-        return this.#contradiction();
+        return this.#contradiction() + this.#soleSource();
     }
   }
 
@@ -371,14 +371,26 @@ class Explainer {
     };
   }
 
-  #source(): Call | undefined {
-    const { last, calls } = this.#witness;
+  /** The calls that may have set the state that the last one needs. */
+  #setters(): Call[] {
+    const { last } = this.#witness;
     const needs = this.#semantics.needsOf(last.cls);
-    if (needs === ILLEGAL) return undefined;
-    const source = this.#input.part.calls.findLast(
+    if (needs === ILLEGAL) return [];
+    return this.#input.part.calls.filter(
       ({ call, cls }) => call < last.ret && call !== last.call && this.#semantics.setsOf(cls) === needs,
     );
-    return calls.some(({ call }) => call === source?.call) ? undefined : source;
+  }
+
+  #source(): Call | undefined {
+    const source = this.#setters().at(-1);
+    return this.#witness.calls.some(({ call }) => call === source?.call) ? undefined : source;
+  }
+
+  /** Without it, the value would seem to come from nowhere. */
+  #soleSource(): string {
+    const source = this.#source();
+    if (source === undefined || this.#setters().length > 1) return '';
+    return `; ${this.#whose(source)} sets ${this.#state(this.#semantics.setsOf(source.cls))}`;
   }
 
   #whyNot(call: Call): string {

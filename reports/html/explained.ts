@@ -24,7 +24,7 @@ export interface Explanation {
    * the index of the invocation.
    */
   readonly summaries?: ReadonlyMap<number, string>;
-  /** Operations that the proof does not need but a reader does, each with its role: `the source of 36`. */
+  /** Operations that the proof does not need but a reader does, each with its role: `a source of 36`. */
   readonly related?: ReadonlyMap<number, string>;
 }
 

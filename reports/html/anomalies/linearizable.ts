@@ -42,7 +42,7 @@ const view: AnomalyView = {
       headline: headlineOf(detail, history),
       pictures: [furthestOrder(detail, history), ...deadEnds(detail, history)],
       ...(detail.source && {
-        related: new Map([[detail.source.op, `the source of ${detail.source.state}`]]),
+        related: new Map([[detail.source.op, `a source of ${detail.source.state}`]]),
       }),
     };
   },

@@ -30,7 +30,13 @@ const RACE = [
 it('shows the competing cas that a read has its value from', () => {
   const { view } = checked([...RACE, op(0, 'read', 36, 30)]);
   expect(view.message).toContain("process 2's cas from 34 to 36 needed 34");
-  expect(view.table.map(({ number, role }) => role ?? number)).toEqual([1, 'the source of 36', 2]);
+  expect(view.table.map(({ number, role }) => role ?? number)).toEqual([1, 'a source of 36', 2]);
+});
+
+it('names the only source of a value also where no simple argument applies', () => {
+  const overlapping = [op(0, 'write', 34, 0), op(1, 'cas', [34, 37], 10, { toMs: 40 }), RACE[2]];
+  const { check } = checked([...overlapping, op(0, 'read', 36, 30, { toMs: 45 })]);
+  expect(check.anomalies[0].message).toMatch(/no linearization .*; process 2's cas from 34 to 36 sets 36$/);
 });
 
 it('leads with the key whose witness is simplest', () => {
