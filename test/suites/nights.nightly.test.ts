@@ -67,7 +67,7 @@ async function runNight({ edits, seeds = 3, shards, acknowledges }, i) {
   const command = shards ? `merge ${parts.join(' ')}` : suite;
   const words = `${command} --out ${name} --results ${name}.md,${name}.xml`;
   const { exitCode, stdout, stderr } = await user.run(words);
-  expect(exitCode, stderr).toBeLessThan(2);
+  expect(exitCode, stderr).toBeLessThanOrEqual(2);
   for (const part of parts) rmSync(path.join(user.dir, part), { recursive: true });
   cpSync(path.join(user.dir, name, 'outcome.json'), path.join(user.dir, 'previous/outcome.json'));
   nights.push({ ...JSON.parse(user.read(name, 'outcome.json')), exitCode, stdout, edits, acknowledges });
@@ -109,9 +109,11 @@ it('has the nights that mislead a suite without a history', () => {
 describe.each(NIGHTS.map((_, i) => [i + 1, i]))('night %i', (_, i) => {
   it('labels each bug as the code has it', () => {
     const truth = BUGS.flatMap((bug) => (truthOf(bug, i) === null ? [] : [[bug, truthOf(bug, i)]])).sort();
-    const { exitCode, acknowledges, stdout, night, gone } = nights[i];
+    const { exitCode, acknowledges, stdout, night, gone, cells } = nights[i];
     expect(labelsOf(nights[i])).toEqual(truth);
-    expect(exitCode).toBe(Number(!acknowledges && truth.some(([, label]) => label !== 'fixed')));
+    const isRed = !acknowledges && truth.some(([, label]) => label !== 'fixed');
+    // Now and then, so short a seed ends before it proves anything.
+    expect(exitCode).toBe(isRed ? 1 : cells.some(({ valid }) => valid === 'unknown') ? 2 : 0);
     for (const [label, inConsole, inSummary] of [
       ['new', 'nonlinearizable (new)', '#### New failure'],
       ['relapsed', '(relapsed)', '#### Relapse'],
@@ -167,7 +169,7 @@ it('bisects the second bug to its commit, although the first is in all candidate
 
 it('shows acknowledged failures as skipped tests', () => {
   expect(nights[7].failures.map(({ acknowledged }) => acknowledged)).toEqual(Array(2).fill('<b>planned</b>'));
-  expect(user.read('n8.xml')).toContain('failures="0" errors="0"');
+  expect(user.read('n8.xml')).toContain('failures="0"');
   expect(user.read('n8.xml').match(/<skipped/g).length).toBeGreaterThanOrEqual(2);
 });
 
@@ -195,7 +197,7 @@ it.runIf(hasBrowser())(
       const headings = [/^new /, /since n\d /, /^Properties/, /^Coverage/].map((each) =>
         expect.stringMatching(each),
       );
-      expect((await texts('h2')).slice(0, 4)).toEqual(headings);
+      expect((await texts('h2')).filter((text) => text !== 'Unknown cells').slice(0, 4)).toEqual(headings);
       expect((await texts('#bisect-1'))[0].trim()).toBe(nights[5].failures[0].bisect);
       await page.getByRole('link', { name: 'Report of the smallest run' }).first().click();
       expect(await page.locator('.hero.invalid').count()).toBe(1);
@@ -204,7 +206,7 @@ it.runIf(hasBrowser())(
       expect(await texts('.accepted')).toEqual(Array(2).fill('Accepted: <b>planned</b>'));
 
       await open('n14');
-      expect(await texts('h1')).toEqual(['1 failure fixed']);
+      expect((await texts('h1'))[0]).toMatch(/^1 failure fixed/);
       const marks = page.locator('.properties li', { hasText: 'linearizable' }).locator('.nights span');
       expect(await marks.allInnerTexts()).toEqual(
         nights.map(({ failures }) => (failures.length > 0 ? '✗' : '✓')),
