@@ -125,7 +125,8 @@ describe.each(NIGHTS.map((_, i) => [i + 1, i]))('night %i', (_, i) => {
         isTrue,
       ]);
     }
-    for (const { evidence } of gone) expect(evidence).toMatch(/^0 of \d+ variants fail; \d+ did before$/);
+    for (const { evidence } of gone)
+      expect(evidence).toMatch(/^0 of \d+ variants fail; \d+( of \d+)? did before$/);
   });
 
   it('remembers when and how often', () => {
