@@ -77,8 +77,20 @@ test.each([
     { bug: name },
     { on: name },
     { nemeses: ['kill', name] },
+    { extraCheckers: ['answered', name] },
+    { nemesisOptions: { 'upgrade.installation': name } },
   ])
     expect(() => authorize(fields, request)).toThrow(reason);
+});
+
+test('the checkers come with the workload, and an installation is a path whatever its name', () => {
+  const checking = { fields: ['workload'] } as object;
+  expect(() => authorize({ extraCheckers: ['../outside.ts'] }, checking)).toThrow('outside the current');
+  const upgrade = { nemesisOptions: { 'upgrade.installation': 'artifact' } };
+  expect(() => authorize(upgrade)).toThrow('stored results');
+  expect(authorize(upgrade, { given: ['artifact'] }).notes).toEqual([
+    'loading the installation artifact from the command line',
+  ]);
 });
 
 test('each of several Compose files is authorized by itself', () => {

@@ -16,8 +16,11 @@ import { isWithin } from './contained-file.ts';
 import { FILES, RUNS_DIR } from './run-directory.ts';
 
 /** The fields of a scenario that can name a file. */
-export const MODULE_FIELDS = ['target', 'workload', 'nemeses', 'bug', 'on'] as const;
+export const MODULE_FIELDS = ['target', 'workload', 'extraCheckers', 'nemeses', 'bug', 'on'] as const;
 export type ModuleField = (typeof MODULE_FIELDS)[number];
+
+/** The nemesis option that names another faultline, whose code the deployment runs. */
+const INSTALLATION = 'upgrade.installation';
 
 export interface ModuleRequest {
   /** The run directory or reproduction file that holds the scenario. */
@@ -49,6 +52,12 @@ export function modulesOf(scenario: Partial<Pick<Scenario, ModuleField>>): strin
     .filter((name) => !isPluginName(name));
 }
 
+/** The files and directories from which a run of the scenario executes code. */
+export function codeRunBy(scenario: Partial<Pick<Scenario, ModuleField | 'nemesisOptions'>>): string[] {
+  const installation = scenario.nemesisOptions?.[INSTALLATION];
+  return [...modulesOf(scenario), ...(installation === undefined ? [] : [String(installation)])];
+}
+
 /**
  * Throws `BadInputError` (`untrusted-module`, `no-such-file`) unless every requested module may be loaded.
  */
@@ -58,19 +67,22 @@ export function authorizeModules(scenario: Scenario, request: ModuleRequest): Au
   const needed = new Set(fields);
   // The workloads of a Maelstrom target are bundled.
   const hasOwnWorkload = scenario.isWorkloadInTarget && maelstromCommandOf(scenario.target) === undefined;
+  if (needed.has('workload')) needed.add('extraCheckers');
   if (needed.has('workload') && hasOwnWorkload) needed.add('target');
   const notes: string[] = [];
-  const authorize = (field: ModuleField, name: string): string => {
-    if (!needed.has(field) || isPluginName(name)) return name;
-    const role = ROLES[field];
+  const authorize = (field: ModuleField, name: string): string =>
+    !needed.has(field) || isPluginName(name) ? name : authorizeFile(ROLES[field], name);
+  const authorizeFile = (role: string, name: string): string => {
     const replacement = replacements.get(name);
     const lookup = { name, role, origin, cwd };
     const source = replacement === undefined ? 'the current project' : 'the command line';
-    const isNode = field === 'target' && maelstromCommandOf(name) !== undefined;
+    const isNode = role === ROLES.target && maelstromCommandOf(name) !== undefined;
     const usable = (isNode ? usableNode : usableFile)(lookup, replacement);
     notes.push(`loading the ${role} ${quoted(usable)} from ${source}`);
     return usable;
   };
+  const { extraCheckers, nemesisOptions } = scenario;
+  const installation = needed.has('on') ? nemesisOptions?.[INSTALLATION] : undefined;
   return {
     scenario: {
       ...scenario,
@@ -81,6 +93,13 @@ export function authorizeModules(scenario: Scenario, request: ModuleRequest): Au
       nemeses: scenario.nemeses.map((name) => authorize('nemeses', name)),
       bug: scenario.bug === null ? null : authorize('bug', scenario.bug),
       on: authorize('on', scenario.on),
+      ...(extraCheckers && { extraCheckers: extraCheckers.map((name) => authorize('extraCheckers', name)) }),
+      ...(installation !== undefined && {
+        nemesisOptions: {
+          ...nemesisOptions,
+          [INSTALLATION]: authorizeFile('installation', `${installation}`),
+        },
+      }),
     },
     notes,
   };
@@ -103,6 +122,7 @@ export function portable(scenario: Scenario, file: string): Scenario {
     ...scenario,
     target: relocated(scenario.target),
     workload: relocated(scenario.workload),
+    ...(scenario.extraCheckers && { extraCheckers: scenario.extraCheckers.map(relocated) }),
     nemeses: scenario.nemeses.map(relocated),
     bug: scenario.bug === null ? null : relocated(scenario.bug),
   };
@@ -111,6 +131,7 @@ export function portable(scenario: Scenario, file: string): Scenario {
 const ROLES: Readonly<Record<ModuleField, string>> = {
   target: 'target',
   workload: 'workload',
+  extraCheckers: 'checker',
   nemeses: 'nemesis',
   bug: 'bug',
   on: 'deployment',
@@ -120,7 +141,7 @@ const ROLES: Readonly<Record<ModuleField, string>> = {
  * Given files by the stored name that they replace. A file whose name matches nothing replaces the target.
  */
 function matchGiven(scenario: Scenario, given: readonly string[], origin: string): Map<string, string> {
-  const stored = modulesOf(scenario);
+  const stored = codeRunBy(scenario);
   const replacements = new Map<string, string>();
   for (const file of given) {
     const [best] = stored
@@ -191,7 +212,8 @@ function findInProject({ name, role, origin, cwd }: Lookup): string {
 
 function whyUntrusted(file: string, root: string, origin: string): string | undefined {
   if (!isWithin(root, file)) return `is outside the current project (${root})`;
-  const data = ancestors(file).find((dir) => dir === origin || (isWithin(root, dir) && holdsResults(dir)));
+  const isData = (dir: string): boolean => dir === origin || (isWithin(root, dir) && holdsResults(dir));
+  const data = [file, ...ancestors(file)].find(isData);
   return data === undefined ? undefined : `is inside ${data}, a directory of stored results`;
 }
 

@@ -2,10 +2,11 @@
 import { BadInputError } from '../../core/errors.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
+import { codeRunBy } from '../../store/scenario-modules.ts';
 import { displayPath } from '../../text/format.ts';
 import { shardText } from './shard.ts';
 import { readOutcome, type SuiteHead, type SuiteStore } from './suite-store.ts';
-import { type Cell, inputOf, isError, modulesRunBy } from './unit.ts';
+import { type Cell, inputOf, isError } from './unit.ts';
 
 /** How `other` differs from `head`, if their results cannot be combined. The shard is not compared. */
 export function differenceOf(head: SuiteHead, other: SuiteHead): string | null {
@@ -54,9 +55,9 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
 /** Stored scenarios are run again, so they may name only the suite file's modules and deployments. */
 function foreignResult({ lines }: SuiteStore, cells: readonly Cell[]): string | null {
   const inputs = cells.map(inputOf);
-  const named = new Set(inputs.flatMap((input) => [...modulesRunBy(input), input.on]));
+  const named = new Set(inputs.flatMap((input) => [...codeRunBy(input), input.on]));
   const other = lines
-    .flatMap((line) => (isError(line) ? [] : [...modulesRunBy(line.scenario), line.scenario.on]))
+    .flatMap((line) => (isError(line) ? [] : [...codeRunBy(line.scenario), line.scenario.on]))
     .find((name) => !named.has(name));
   return other === undefined ? null : `its results name ${other}, which the suite file does not`;
 }

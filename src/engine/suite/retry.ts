@@ -6,6 +6,7 @@ import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
+import { codeRunBy } from '../../store/scenario-modules.ts';
 import { displayPath } from '../../text/format.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
@@ -19,7 +20,7 @@ import { shrunkFinding, shrunkView, storeSighting, type Workbench } from './find
 import { isOf } from './shard.ts';
 import { SUITE_FILES } from './suite-store.ts';
 import type { Finding, Retry } from './triage.ts';
-import { type Cell, inputOf, modulesRunBy } from './unit.ts';
+import { type Cell, inputOf } from './unit.ts';
 
 export interface Retrying extends Workbench {
   readonly cells: readonly Cell[];
@@ -52,8 +53,8 @@ export function cellFor(
   return cells.find((cell) => {
     if (!ids.includes(cell.id) || !isSimulated(scenario)) return false;
     const input = inputOf(cell);
-    const named = modulesRunBy(input);
-    return input.target === scenario.target && modulesRunBy(scenario).every((name) => named.includes(name));
+    const named = codeRunBy(input);
+    return input.target === scenario.target && codeRunBy(scenario).every((name) => named.includes(name));
   });
 }
 

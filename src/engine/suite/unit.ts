@@ -8,7 +8,6 @@ import { messageOf } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
-import { isPluginName, modulesOf } from '../../store/scenario-modules.ts';
 import type { FaultCoverage, SeedCoverage } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
 import type { SuiteCell } from '../../views/suite.ts';
@@ -32,11 +31,6 @@ export interface Cell extends SuiteCell {
 /** What was given for the cell; it always names the deployment. */
 export function inputOf({ work }: Cell): ScenarioInput | Scenario {
   return 'input' in work ? work.input : work.scenario;
-}
-
-/** The user's modules that a run of it loads. */
-export function modulesRunBy(input: ScenarioInput | Scenario): string[] {
-  return [...modulesOf(input), ...(input.extraCheckers ?? []).filter((name) => !isPluginName(name))];
 }
 
 export interface Unit {
