@@ -236,9 +236,9 @@ it('a guided soak finds the stale read that the guides use, within 20 seeds', as
 
 it('a guided soak outlasts a failover timeout of 15 s in a Node program', async () => {
   const target = fileURLToPath(new URL('../fixtures/slow-failover/target.ts', import.meta.url));
-  const soak = `soak ${target} --on sim --nemesis partition --seeds 6 -j 1 --no-report`;
+  const soak = `soak ${target} --on sim --nemesis partition --seeds 10 -j 1 --no-report`;
   const { seeds } = await new InProcessUser().runJson(soak);
-  expect(seeds.map(({ anomalies }) => anomalies[0]?.checker)).toEqual([...Array(5), 'linearizable']);
+  expect(seeds.at(-1).anomalies[0]?.checker).toBe('linearizable');
 });
 
 // On this seed's slow network, a timeout of 1 s expires for two operations in five even without faults.

@@ -41,7 +41,7 @@ describe('errors outside faults', () => {
 
   it('fail the fault-free seed of a soak, also when it is reproduced', async () => {
     const user = serviceUser();
-    const soaked = await user.runJson(`soak ${SERVICE} --set defect=one-500 --seeds 5 -j 1`);
+    const soaked = await user.runJson(`soak ${SERVICE} --set defect=one-500 --seeds 6 -j 1`);
     expect(soaked.valid).toBe(false);
     expect(soaked.reasons[0]).toMatch(/without any fault, 1 operation .* HTTP 500: disk hiccup/);
     const { reproduce } = JSON.parse(user.read('runs/latest/result.json'));
