@@ -4,13 +4,18 @@
  */
 import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
-import { searchVariants, type VariantSearch } from './fix/search.ts';
+import { type SearchOptions, searchVariants, type VariantSearch } from './fix/search.ts';
 import type { KnownFailure } from './fix/variant-runner.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 
 export { measureBaseline } from './fix/baseline.ts';
 export { readKnownFailure } from './fix/known-failure.ts';
 export type { KnownFailure } from './fix/variant-runner.ts';
+
+interface FixRequest extends SearchOptions {
+  readonly known: KnownFailure;
+  readonly recording?: Recording;
+}
 
 export interface FixCheck extends VariantSearch {
   /** The directory of the shown run, if it is invalid and `recording` was given. */
@@ -26,10 +31,10 @@ export interface FixCheck extends VariantSearch {
  * still fails, and store the result with the failure. Throws `BadInputError` if the scenario cannot run.
  */
 export async function checkFix(
-  { known, recording }: { readonly known: KnownFailure; readonly recording?: Recording },
+  { known, recording, ...options }: FixRequest,
   context: Context,
 ): Promise<FixCheck> {
-  const check = await searchVariants(known, context);
+  const check = await searchVariants(known, context, options);
   const isStored = recording !== undefined && check.valid === false;
   return { ...check, run: isStored ? await recordedRun({ ...check.shown, ...recording }, context) : null };
 }

@@ -33,6 +33,8 @@ const DELAYS_MS_MAX = [0, 100, 1000];
 const SPREADS = [0, 0.3, 0.1, 1];
 /** Operations this close together race, and an edit moves the window by more than a share of their pause. */
 const RACE_MS = 3;
+/** An edit can add more to an operation than its whole pause: a retry, a batch, a call to another service. */
+const SLOWDOWNS_MS = [20, 100, 500];
 
 /**
  * The generated load starts this long before the first operation of the plan, and ends this long after it.
@@ -43,13 +45,15 @@ const THREADS_PER_NODE = 4;
 const TIME_LIMIT_S = 10;
 
 export interface VariantId {
-  readonly family: FamilyName;
+  /** No baseline counts the `slowed` ones, which are for code that has become slower. */
+  readonly family: FamilyName | 'slowed';
   readonly index: number;
 }
 
 /** `lateNs` is added to all planned times. */
 export function variantOf(shrunk: Shrunk, { family, index }: VariantId, lateNs = 0): Variant {
   if (family === 'reseeded') return reseeded(shortened(shrunk), index);
+  if (family === 'slowed') return retimed(shrunk, index, lateNs, SLOWDOWNS_MS[index % SLOWDOWNS_MS.length]);
   return family === 'loaded' ? loaded(shrunk, index, lateNs) : retimed(shrunk, index, lateNs);
 }
 
@@ -61,14 +65,20 @@ export function familiesOf(shrunk: Reproduction, original: Reproduction): Family
   ];
 }
 
-/** The plan with other randomness and pauses, in the same order. */
-function retimed({ scenario, plan }: Shrunk, index: number, lateNs = 0): Variant & { plan: Plan } {
+/** The plan with other randomness and pauses, in the same order. Each pause gains about `slowMs`. */
+function retimed(
+  { scenario, plan }: Shrunk,
+  index: number,
+  lateNs = 0,
+  slowMs = 0,
+): Variant & { plan: Plan } {
   const random = new KeyedRandom(index, 'variant');
   const inTurn = (list: readonly number[]): number => list[index % list.length]!;
   const [stretch, spread] = [inTurn(STRETCHES), inTurn(SPREADS)];
   const varied = (pauseNs: number): number =>
     stretch * pauseNs * Math.exp(spread * (1.5 * random.unit() - 0.5)) +
-    spread * random.unit() * RACE_MS * NS_PER_MS;
+    spread * random.unit() * RACE_MS * NS_PER_MS +
+    (slowMs === 0 ? 0 : slowMs * (0.5 + random.unit()) * NS_PER_MS);
   let [beforeNs, nowNs] = [0, lateNs + random.unit() * inTurn(DELAYS_MS_MAX) * NS_PER_MS];
   const moved = (timeNs: number): number => {
     // Simultaneous operations stay so.

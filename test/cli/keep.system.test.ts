@@ -55,6 +55,19 @@ describe('a kept failure', { timeout: 300_000 }, () => {
     });
   });
 
+  it.each([
+    ['a partial fix', 'env.monotonic() - lastMs < 20 && ++requests > 5', 'a new seed'],
+    ['a later window', 'lastMs > 0 && env.monotonic() - lastMs > 150', 'a slower variant'],
+  ])('fails after %s, which the variants of the baseline miss', async (_, condition, which) => {
+    const source = buggy
+      .replace('env.monotonic() - lastMs < 20', condition)
+      .replace('let lastMs', 'let requests = 0, lastMs');
+    const baseline = { readyNs: 0, variants: { retimed: { failing: 10, runs: 20 } } };
+    const user = checkout(source, (content) => ({ ...content, baseline }));
+    const { exitCode, fix } = await user.runJson(`test ${FILE} --no-report`);
+    expect([exitCode, fix.message]).toEqual([1, `not fixed: the exact run passes, but ${which} fails`]);
+  });
+
   it('passes after the fix, and says how many variants failed before', async () => {
     const { exitCode, stdout } = await checkout(correct).run(`test ${FILE} --no-report`);
     const { failing, runs } = kept.variants;

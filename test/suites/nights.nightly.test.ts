@@ -126,7 +126,7 @@ describe.each(NIGHTS.map((_, i) => [i + 1, i]))('night %i', (_, i) => {
       ]);
     }
     for (const { evidence } of gone)
-      expect(evidence).toMatch(/^0 of \d+ variants fail; \d+( of \d+)? did before$/);
+      expect(evidence).toMatch(/^0 of \d+ variants fail; \d+( of \d+)? did before \(.* pass too\)$/);
   });
 
   it('remembers when and how often', () => {

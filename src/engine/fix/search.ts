@@ -3,7 +3,8 @@ import type { Plan } from '../../core/plan.ts';
 import { type Baseline, FAMILIES, type FamilyName } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type Reason, type Reasoned, reasoned } from '../../core/verdict/reason.ts';
-import { NO_RUNS, pValue, type Tally, withOutcome } from '../../rca/tally.ts';
+import { NO_RUNS, pValue, type Tally } from '../../rca/tally.ts';
+import type { VariantId } from '../../rca/variants.ts';
 import { planOfRun } from '../../run/plan-of-run.ts';
 import type { RunOutcome } from '../../run.ts';
 import { grouped, plural } from '../../text/format.ts';
@@ -26,7 +27,22 @@ const INTERRUPTED = 'the check was interrupted';
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
 
-export async function searchVariants(known: KnownFailure, context: RunnerContext): Promise<VariantSearch> {
+/** They follow the variants of the baseline, each until its runs or its cost are used up. */
+const CROSS_CHECKS = [
+  { family: 'slowed', noun: 'slower variant', runsMax: 12, cost: 6000 },
+  { family: 'reseeded', noun: 'new seed', runsMax: 8, cost: 24_000 },
+] as const;
+
+export interface SearchOptions {
+  /** Omits the new seeds, which can meet any bug. */
+  readonly isNarrow?: boolean;
+}
+
+export async function searchVariants(
+  known: KnownFailure,
+  context: RunnerContext,
+  { isNarrow = false }: SearchOptions = {},
+): Promise<VariantSearch> {
   const runner = await VariantRunner.start(known, context);
   const { exact } = runner;
   const before = known.baseline === undefined ? null : totalOf(known.baseline);
@@ -34,37 +50,78 @@ export async function searchVariants(known: KnownFailure, context: RunnerContext
   if (exact.kind === 'fails' || exact.outcome.valid === false)
     return { ...ofExact, ...invalid(exact, 'the exact run'), now: NO_RUNS };
   const lateNs = Math.max(0, runner.readyNs - (known.baseline?.readyNs ?? 0));
-  let [now, masked, cost, reason] = [NO_RUNS, 0, 0, ''];
-  for (const { family, index } of orderOf(runner.families, known.baseline)) {
-    const run = await runner.run(family, index, lateNs);
-    if (run === null) break;
-    now = withOutcome(now, run.kind === 'fails');
+  const failed = (run: InvalidRun, which: string, now: Tally): VariantSearch => {
     const { outcome, variant } = run;
-    if (run.kind !== 'passes' && run.kind !== 'idle' && outcome?.valid === false) {
-      // Its plan has the generated operations too, so it replays without them.
-      const plan = known.plan && planOfRun(outcome, variant.scenario);
-      const shown = { scenario: variant.scenario, ...(plan && { plan }) };
-      return {
-        ...invalid(run, `the exact run passes, but variant ${now.runs}`),
-        shown,
-        outcome,
-        now,
-        before,
-      };
-    }
-    if (run.kind === 'masked') [masked, reason] = [masked + 1, run.reason];
-    cost += run.cost;
-    if (cost >= EARLY_END.cost && isSettled(before, { failing: 0, runs: now.runs - masked })) break;
+    // Its plan has the generated operations too, so it replays without them.
+    const plan = known.plan && planOfRun(outcome, variant.scenario);
+    const shown = { scenario: variant.scenario, ...(plan && { plan }) };
+    return { ...invalid(run, `the exact run passes, but ${which}`), shown, outcome, now, before };
+  };
+
+  const order = orderOf(runner.families, known.baseline);
+  const main = await runEach(runner, order, lateNs, (runs) => {
+    return costOf(runs) >= EARLY_END.cost && isSettled(before, testedIn(runs));
+  });
+  const last = main.at(-1);
+  if (isInvalid(last))
+    return failed(last, `variant ${main.length}`, {
+      failing: Number(last.kind === 'fails'),
+      runs: main.length,
+    });
+
+  // The variants that failed before stay close to the old timing, and repeat the same few operations. They
+  // all pass if an operation has become slower, or if the fix covers only some cases.
+  const [now, passed] = [testedIn(main), [] as string[]];
+  for (const { family, noun, runsMax, cost } of known.plan === undefined ? [] : CROSS_CHECKS) {
+    if (isNarrow && family === 'reseeded') continue;
+    const ids = Array.from({ length: runsMax }, (_, i) => ({ family, index: order.length + i }));
+    const runs = await runEach(runner, ids, lateNs, (done) => costOf(done) >= cost);
+    const run = runs.at(-1);
+    if (isInvalid(run))
+      return failed(run, `a ${noun}`, { failing: Number(run.kind === 'fails'), runs: main.length + 1 });
+    passed.push(plural(testedIn(runs).runs, noun));
   }
-  const untested = 2 * masked > now.runs ? reason : await runner.whyUntested();
-  const flaw = runner.isOver ? INTERRUPTED : untested;
-  const tested = { failing: 0, runs: now.runs - masked };
-  return { ...ofExact, ...withoutFailure(tested, before, flaw), now: tested };
+  const masked = main.flatMap((run) => (run.kind === 'masked' ? [run.reason] : []));
+  const untested = 2 * masked.length > main.length ? masked.at(-1)! : await runner.whyUntested();
+  const conclusion = withoutFailure(now, before, runner.isOver ? INTERRUPTED : untested);
+  const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
+  return { ...ofExact, ...conclusion, message: conclusion.message + more, now };
+}
+
+type InvalidRun = VariantRun & { readonly outcome: RunOutcome };
+
+function isInvalid(run: VariantRun | undefined): run is InvalidRun {
+  return run?.outcome?.valid === false && run.kind !== 'passes' && run.kind !== 'idle';
+}
+
+/** Ends early after an invalid run, an interruption, or once there are enough. */
+async function runEach(
+  runner: VariantRunner,
+  ids: readonly VariantId[],
+  lateNs: number,
+  areEnough: (runs: readonly VariantRun[]) => boolean,
+): Promise<VariantRun[]> {
+  const runs: VariantRun[] = [];
+  for (const id of ids) {
+    const run = await runner.run(id, lateNs);
+    if (run === null) break;
+    runs.push(run);
+    if (isInvalid(run) || areEnough(runs)) break;
+  }
+  return runs;
+}
+
+function costOf(runs: readonly VariantRun[]): number {
+  return runs.reduce((sum, { cost }) => sum + cost, 0);
+}
+
+function testedIn(runs: readonly VariantRun[]): Tally {
+  return { failing: 0, runs: runs.filter(({ kind }) => kind !== 'masked').length };
 }
 
 /**
  * The verdict of the check, with the reasons of the shown run. A fixed system may rightly reject all of the
- * exact plan's few operations; the check has then seen it work in another run.
+ * exact plan's few operations, or still be starting when they end; the check has then seen it work in another run.
  */
 export function verdictOfCheck(check: FixSummary, shown: Partial<Pick<Reasoned, 'causes'>>): Reasoned {
   const { causes = [] } = shown;
@@ -76,7 +133,7 @@ export function verdictOfCheck(check: FixSummary, shown: Partial<Pick<Reasoned, 
 
 function isMadeUpFor({ code, subject }: Reason): boolean {
   return code === 'inconclusive'
-    ? subject === 'stats'
+    ? subject === 'stats' || subject === 'availability'
     : !['anomaly', 'no-replay', 'interrupted'].includes(code);
 }
 

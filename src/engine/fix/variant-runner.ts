@@ -4,7 +4,14 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { FamilyName, Reproduction, VariantOutcome } from '../../core/reproduction.ts';
 import type { Workload } from '../../core/workload.ts';
-import { reseeded, shortened, type Variant, variantOf, withoutNemeses } from '../../rca/variants.ts';
+import {
+  reseeded,
+  shortened,
+  type Variant,
+  type VariantId,
+  variantOf,
+  withoutNemeses,
+} from '../../rca/variants.ts';
 import { USER_CODE } from '../../run/user-errors.ts';
 import { variantOutcomeOf } from '../../run/variant-outcome.ts';
 import { type RunOutcome, run } from '../../run.ts';
@@ -84,12 +91,12 @@ export class VariantRunner {
   }
 
   /** `lateNs`: how much later than in the baseline the cluster is ready. Null if it was interrupted. */
-  async run(family: FamilyName, index: number, lateNs: number): Promise<VariantRun | null> {
+  async run({ family, index }: VariantId, lateNs: number): Promise<VariantRun | null> {
     // A run blocks this process; between two, signals get their turn.
     await setImmediate();
     const { catalog, signal } = this.#context;
     if (signal.aborted) return null;
-    const variant = this.#variant(family, index, lateNs);
+    const variant = this.#variant({ family, index }, lateNs);
     try {
       const outcome = await run({ ...variant, catalog, signal, soughtChecker: this.#known.failure.checker });
       return signal.aborted ? null : this.#assessed(variant, outcome);
@@ -112,11 +119,11 @@ export class VariantRunner {
     return valid === true ? null : `a run without faults is not valid: ${reasons[0]}`;
   }
 
-  #variant(family: FamilyName, index: number, lateNs: number): Variant {
+  #variant({ family, index }: VariantId, lateNs: number): Variant {
     const { scenario, plan } = this.#known;
     if (plan === undefined) return reseeded(scenario, index);
     const variant = variantOf({ scenario, plan }, { family, index }, lateNs);
-    if (family !== 'retimed') return variant;
+    if (family === 'loaded' || family === 'reseeded') return variant;
     // A correct system may fail a plan whose pauses are too short.
     const isFair = this.#workload.isFair?.(variant.plan!.ops, scenario.nodes, scenario.recoveryS) !== false;
     return isFair ? variant : { ...variant, plan };

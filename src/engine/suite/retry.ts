@@ -98,7 +98,7 @@ async function retried(
     // Variants with a load of their own can meet any bug. Those of the shrunk plan alone are more specific.
     const retimed = known.baseline?.variants.retimed;
     const baseline = retimed && { ...known.baseline!, variants: { retimed } };
-    const narrow = baseline && (await checkFix({ known: { ...known, baseline } }, context));
+    const narrow = baseline && (await checkFix({ known: { ...known, baseline }, isNarrow: true }, context));
     if (narrow?.status === 'fixed') return { status: 'fixed', evidence: narrow.message, findings };
     return { status: 'inconclusive', evidence: `its retry ran into ${finding.signature}`, findings };
   } catch (thrown) {
