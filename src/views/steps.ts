@@ -40,6 +40,8 @@ export interface Step {
   readonly repeats?: { readonly count: number; readonly untilMs: number; readonly last?: string };
   /** A repetition, a probe of the harness, or a step of the first start or after the anomaly. */
   readonly isRoutine?: true;
+  /** Of a step of the kind `fault` that ends one. */
+  readonly isHeal?: true;
   /** It belongs to an operation of the anomaly. */
   readonly isWitness?: true;
   /** Indices of frames, innermost first. */

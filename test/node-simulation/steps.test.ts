@@ -94,3 +94,7 @@ it('are of all nodes: a target with roles is not shrunk to fewer', async () => {
   const scenario = await resolveScenario({ target: 'raft' }, catalog);
   expect(await pluginsOf({ scenario }, catalog)).toMatchObject({ hasFixedNodes: false });
 });
+
+it('tell a heal from its fault', () => {
+  expect(runStepLines(run).join('\n')).toMatch(/FAULT +cut-power.*HEAL +restore-power/s);
+});

@@ -65,8 +65,9 @@ function detailsOf(step: Step, frameCount: number) {
   };
 }
 
-function whoOf({ kind, lanes }: Step): string {
-  if (kind === 'fault') return lanes.length === 0 ? 'fault' : `fault on ${lanes.join(', ')}`;
+function whoOf({ kind, lanes, isHeal }: Step): string {
+  const what = isHeal ? 'heal' : 'fault';
+  if (kind === 'fault') return lanes.length === 0 ? what : `${what} on ${lanes.join(', ')}`;
   return lanes.join(DIRECTED.includes(kind) ? ' → ' : ' ');
 }
 

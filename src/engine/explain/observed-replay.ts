@@ -71,8 +71,7 @@ export function isOnKernel({ actions }: ObservedReplay): boolean {
 }
 
 export function stepsOfReplay(replay: ObservedReplay, nodes: readonly string[]): RunSteps {
-  const { actions, history, witness } = replay;
-  return stepsOf({ actions, history, nodes, witness, untilNs: endNsOf(replay), locate: sourceLocator() });
+  return stepsOf({ ...replay, nodes, untilNs: endNsOf(replay), locate: sourceLocator() });
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */

@@ -13,6 +13,8 @@ export interface HistoryInput {
   readonly nodes: readonly string[];
   /** The invocations of the anomaly. */
   readonly witness: ReadonlySet<number>;
+  /** The functions of the nemesis operations that injected a fault. */
+  readonly injections: ReadonlySet<string>;
   readonly messages: readonly Message[];
   readonly writes: readonly FileWrite[];
 }
@@ -64,6 +66,7 @@ export class HistorySteps {
       kind: 'fault',
       ...this.#at(index),
       lanes,
+      ...(!this.#input.injections.has(history.fAt(index)) && { isHeal: true }),
       title: history.fAt(index),
       body: body.filter(Boolean).join('; '),
     };

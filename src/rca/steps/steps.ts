@@ -1,4 +1,5 @@
 /** Turns the actions of a simulated run into the steps that `explain` shows. */
+import type { FaultRecord } from '../../core/faults/faults.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { NodeHappening } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
@@ -16,6 +17,7 @@ import { withRepeatsFolded } from './repeats.ts';
 export interface StepsInput {
   readonly actions: readonly ProgramAction[];
   readonly history: History;
+  readonly faults: readonly FaultRecord[];
   readonly nodes: readonly string[];
   /** History indices of the anomaly. */
   readonly witness: readonly number[];
@@ -41,7 +43,8 @@ export function stepsOf(input: StepsInput): RunSteps {
   const orders = actions.flatMap(({ kind }, order) => (kind === 'history' ? [order] : []));
   const messages = messagesOf(actions);
   const files = fileSteps(actions);
-  const operations = new HistorySteps({ history, orders, nodes, witness, messages, writes: files.writes });
+  const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
+  const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
   const others = inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]);
   const sent = messageSteps(messages, others, operations.absorbed);
   const isRoutine = routineTest(input, orders[0] ?? actions.length);

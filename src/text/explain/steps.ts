@@ -68,7 +68,8 @@ function mostRelevant(steps: readonly Step[]): Set<Step> {
   return new Set(ranked.slice(0, STEPS_MAX).map(({ step }) => step));
 }
 
-function whoOf({ kind, lanes }: Step): string {
+function whoOf({ kind, lanes, isHeal }: Step): string {
+  if (isHeal) return 'HEAL';
   return kind === 'fault' ? 'FAULT' : lanes.join(DIRECTED.includes(kind) ? ' → ' : ' ');
 }
 
