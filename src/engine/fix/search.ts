@@ -72,20 +72,36 @@ export async function searchVariants(
   // The variants that failed before stay close to the old timing, and repeat the same few operations. They
   // all pass if an operation has become slower, or if the fix covers only some cases.
   const [now, passed] = [testedIn(main), [] as string[]];
+  let seeds: readonly VariantRun[] = known.plan === undefined ? main : [];
   for (const { family, noun, runsMax, cost } of known.plan === undefined ? [] : CROSS_CHECKS) {
-    if (isNarrow && family === 'reseeded') continue;
+    const areSeeds = family === 'reseeded';
+    if (isNarrow && areSeeds) continue;
     const ids = Array.from({ length: runsMax }, (_, i) => ({ family, index: order.length + i }));
-    const runs = await runEach(runner, ids, lateNs, (done) => costOf(done) >= cost);
+    const runs = await runEach(runner, ids, lateNs, (done) => {
+      return costOf(done) >= cost && (!areSeeds || [exact, ...done].some(isValid));
+    });
     const run = runs.at(-1);
     if (isInvalid(run))
       return failed(run, `a ${noun}`, { failing: Number(run.kind === 'fails'), runs: main.length + 1 });
     passed.push(plural(testedIn(runs).runs, noun));
+    if (areSeeds) seeds = runs;
   }
   const masked = main.flatMap((run) => (run.kind === 'masked' ? [run.reason] : []));
-  const untested = 2 * masked.length > main.length ? masked.at(-1)! : await runner.whyUntested();
+  const untested = 2 * masked.length > main.length ? masked.at(-1)! : await whyUntested(runner, seeds);
   const conclusion = withoutFailure(now, before, runner.isOver ? INTERRUPTED : untested);
   const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
   return { ...ofExact, ...conclusion, message: conclusion.message + more, now };
+}
+
+/** An edit that breaks the system also removes the failure. So the exact run or a new seed must be valid. */
+async function whyUntested(runner: VariantRunner, seeds: readonly VariantRun[]): Promise<string | null> {
+  if ([runner.exact, ...seeds].some(isValid)) return null;
+  if (seeds.length === 0) return runner.whyNotValidWithoutFaults();
+  return `no new seed is valid: ${seeds.at(-1)!.outcome?.reasons[0] ?? 'none could be run'}`;
+}
+
+function isValid({ outcome }: VariantRun): boolean {
+  return outcome?.valid === true;
 }
 
 type InvalidRun = VariantRun & { readonly outcome: RunOutcome };
@@ -121,7 +137,7 @@ function testedIn(runs: readonly VariantRun[]): Tally {
 
 /**
  * The verdict of the check, with the reasons of the shown run. A fixed system may rightly reject all of the
- * exact plan's few operations, or still be starting when they end; the check has then seen it work in another run.
+ * exact plan's few operations, or be too slow for them; the check has then seen it work in a new seed.
  */
 export function verdictOfCheck(check: FixSummary, shown: Partial<Pick<Reasoned, 'causes'>>): Reasoned {
   const { causes = [] } = shown;
@@ -131,10 +147,8 @@ export function verdictOfCheck(check: FixSummary, shown: Partial<Pick<Reasoned, 
   return reasoned([...own, ...causes.filter((cause) => check.valid !== true || !isMadeUpFor(cause))]);
 }
 
-function isMadeUpFor({ code, subject }: Reason): boolean {
-  return code === 'inconclusive'
-    ? subject === 'stats' || subject === 'availability'
-    : !['anomaly', 'no-replay', 'interrupted'].includes(code);
+function isMadeUpFor({ code }: Reason): boolean {
+  return !['anomaly', 'no-replay', 'interrupted'].includes(code);
 }
 
 function isSettled(before: Tally | null, now: Tally): boolean {

@@ -106,12 +106,8 @@ export class VariantRunner {
     }
   }
 
-  /**
-   * An edit that breaks the system also removes the failure. So unless the exact run is valid, a run without
-   * faults has to be. Null if one of them is.
-   */
-  async whyUntested(): Promise<string | null> {
-    if (this.exact.outcome.valid === true) return null;
+  /** Null if a run without faults is valid. */
+  async whyNotValidWithoutFaults(): Promise<string | null> {
     const { scenario, plan } = this.#known;
     const { catalog, signal } = this.#context;
     const calm = withoutNemeses(plan ? shortened({ scenario, plan }) : scenario);
