@@ -179,7 +179,7 @@ async function withAllNodes(run: Reproduction, catalog: Catalog): Promise<Reprod
 }
 
 /** Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved. */
-function withUsedNemeses(smallest: Reproduction, all: readonly Nemesis[]): Reproduction {
+export function withUsedNemeses(smallest: Reproduction, all: readonly Nemesis[]): Reproduction {
   const used = new Set(smallest.plan.ops.map(({ f }) => f));
   const nemeses = all
     .filter(({ faults }) => faults.some(({ begin }) => used.has(begin)))

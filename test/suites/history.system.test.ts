@@ -40,9 +40,15 @@ describe('with a known failure', () => {
 
   it('a bug of the same anomaly type in the same seeds still fails the suite', async () => {
     const tests = [{ ...KILL, seeds: 20, rate: 1000, concurrency: 6 }];
-    const outcome = await project(['amnesia', 'race'], { acknowledged, tests }).night();
+    const { user, night } = project(['amnesia', 'race'], { acknowledged, tests });
+    const outcome = await night();
     expect([outcome.exitCode, needsOf(outcome)[0]]).toEqual([1, [{ faults: [], concurrency: true }, null]]);
     expect(outcome.cells).toMatchObject([{ isAcknowledged: false, failure: outcome.failures[0].id }]);
+    // The command in its report makes that run again, not the seed with the acknowledged failure.
+    const run = path.join('o', path.dirname(outcome.failures[0].report));
+    const { reproduce, traceHash } = JSON.parse(user.read(`${run}/result.json`));
+    expect(await user.runJson(reproduce.replace(/^.*?faultline /, ''))).toMatchObject({ traceHash });
+    expect(user.read(`${run}/report.html`)).not.toContain('injected no fault');
   });
 
   it('so does a less severe anomaly', async () => {

@@ -25,14 +25,20 @@ export function occurrencesOf(
   const taken = new Set(tracked.map(({ id }) => id));
   const rank = ({ needs, place }: Finding) => 2 * Number(needs === null) + Number(place === null);
   for (const finding of findings.toSorted((a, b) => rank(a) - rank(b))) {
+    // A failure that tonight shows under its own signature is not available to a guess by the cell.
+    const isFree = ({ signature }: TrackedFailure) =>
+      signature === finding.signature || !findings.some((each) => each.signature === signature);
     const unclaimed = tracked.filter((each) => !occurrences.some(({ before }) => before === each));
-    const before = sameAmong(unclaimed, finding);
+    const before = sameAmong(unclaimed.filter(isFree), finding);
     // Without shrunk runs, cells that start to fail in the same night and the same way count as one failure.
     const isFellow = (each: Occurrence) =>
       [each, { before, needs: finding.needs }].every(
         (one) => one.before === undefined && one.needs === null,
       ) && kindOf(each) === kindOf(finding);
-    const same = sameAmong(occurrences, finding) ?? occurrences.find(isFellow);
+    const same =
+      before?.signature === finding.signature
+        ? undefined
+        : (sameAmong(occurrences, finding) ?? occurrences.find(isFellow));
     if (same !== undefined) {
       same.findings.push(finding);
       if (!same.cells.includes(finding.cell)) same.cells.push(finding.cell);

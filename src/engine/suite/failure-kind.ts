@@ -84,6 +84,8 @@ export interface Identified extends Symptom {
   readonly signature: string;
   readonly needs: FailureNeeds | null;
   readonly cell: string;
+  /** Its shrink is incomplete, and experiments show that no shrunk failure accounts for it. */
+  readonly isUnexplained?: boolean;
 }
 
 /** The same failure among earlier ones. If either was not shrunk, it must be in the same cell. */
@@ -92,7 +94,7 @@ export function sameAmong<T extends Symptom & Pick<TrackedFailure, 'signature' |
   found: Identified,
 ): T | undefined {
   const maySame = (each: T) =>
-    (each.needs === null || found.needs === null) &&
+    (each.needs === null || (found.needs === null && !found.isUnexplained)) &&
     each.cells.includes(found.cell) &&
     kindOf(each) === kindOf(found);
   return earlier.find(({ signature }) => signature === found.signature) ?? earlier.find(maySame);

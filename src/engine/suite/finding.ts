@@ -11,7 +11,7 @@ import type { ShrunkFailure } from '../../views/suite.ts';
 import type { StoredFailingRun } from '../../views/suite-history.ts';
 import type { Context } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
-import { pluginsOf, shrinkAndRecord } from '../shrink.ts';
+import { pluginsOf, reproductionOf, shrinkAndRecord } from '../shrink.ts';
 import {
   type InvalidLine,
   kindOf,
@@ -20,7 +20,9 @@ import {
   symptomOfLine,
   symptomsOf,
 } from './failure-kind.ts';
-import { type Lead, needsOf } from './needs.ts';
+import { type Evidence, identify } from './identify.ts';
+import type { KnownFailures } from './known.ts';
+import { attribute, type Lead, needsOf } from './needs.ts';
 import type { SuiteStore } from './suite-store.ts';
 import type { Finding } from './triage.ts';
 
@@ -32,6 +34,7 @@ export interface Workbench {
   readonly jobs: number;
   /** Seconds for shrinking one failure. */
   readonly shrinkS: number;
+  readonly known: KnownFailures;
 }
 
 /** All that the result of a seed tells by itself. */
@@ -94,9 +97,10 @@ export async function storeSighting(
 /** A failure that cannot be shrunk is still a failure; the note says why. */
 export async function shrunkFinding(
   { finding, recorded }: Stored,
-  { store, jobs, shrinkS }: Workbench,
+  workbench: Workbench,
   context: Context,
 ): Promise<Finding> {
+  const { store, jobs, shrinkS } = workbench;
   if (shrinkS === 0) return finding;
   try {
     const isFirst = anomaliesOf(recorded.result.results)[0]?.type === finding.type;
@@ -108,20 +112,41 @@ export async function shrunkFinding(
       context,
     );
     const { smallest, file, isMinimal } = shrinking;
-    const needs = isMinimal ? await needsOf(smallest, readRun(run.dir).history, context) : null;
+    const needs = () => needsOf(smallest, readRun(run.dir).history, context);
+    const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
     return {
       ...finding,
-      signature: signatureOf(finding, needs, finding.cell),
-      needs,
+      ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),
       note: isMinimal ? null : 'the budget ran out before shrinking was complete',
       run: keptRun(smallest),
       kinds: [...new Set(symptomsOf(smallest.scenario, anomaliesOf(run.result.results)).map(kindOf))],
     };
   } catch (thrown) {
-    if (thrown instanceof FaultlineError) return { ...finding, note: thrown.message };
-    throw thrown;
+    if (!(thrown instanceof FaultlineError)) throw thrown;
+    const causes = causesFor(finding, () => reproductionOf(readRun(recorded.dir)), workbench, context);
+    return { ...finding, ...(await identify(finding, { shrink: null, ...causes })), note: thrown.message };
   }
+}
+
+function causesFor(
+  { cell }: Finding,
+  leadOf: () => Lead,
+  { store, known }: Workbench,
+  context: Context,
+): Omit<Evidence, 'shrink'> {
+  const ofCell = store.triage.findings.filter((each) => each.cell === cell && each.needs !== null);
+  return {
+    causes: [...known.shrunk, ...ofCell],
+    async causeAmong(candidates) {
+      try {
+        return (await attribute(leadOf(), { known: candidates, isStrict: false }, context)).cause;
+      } catch (thrown) {
+        if (thrown instanceof FaultlineError) return undefined;
+        throw thrown;
+      }
+    },
+  };
 }
 
 export async function shrunkView(

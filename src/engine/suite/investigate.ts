@@ -1,21 +1,24 @@
 /** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
+import { hash } from 'node:crypto';
+import { reproductionText } from '../../store/reproduction-file.ts';
+import { displayPath } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { cellVerdicts, countedOf } from './cell-outcome.ts';
-import { type InvalidLine, isInvalid, symptomOfLine } from './failure-kind.ts';
+import { type InvalidLine, isInvalid, type Symptom, symptomOfLine } from './failure-kind.ts';
 import { bareFinding, reportOf, shrunkFinding, storeSighting, type Workbench } from './finding.ts';
-import type { KnownFailures } from './known.ts';
 import { attribute, type Lead } from './needs.ts';
+import { SUITE_FILES } from './suite-store.ts';
 import type { Finding } from './triage.ts';
 import { type Cell, isError, type UnitLine, type UnitResult } from './unit.ts';
 
 /** If everything is broken, more would not be read. Known failures do not count. */
 const FAILURES_SHRUNK_MAX = 10;
 const CELL_RUNS_MAX = 100;
+const DIGEST_CHARS = 12;
 
 export interface Investigation extends Workbench {
   readonly cells: readonly Cell[];
-  readonly known: KnownFailures;
 }
 
 /** Continues where an earlier attempt stopped. */
@@ -85,13 +88,27 @@ class Investigator {
     if (line.run !== undefined || (!mayBeKnown && unexpected.length >= CELL_RUNS_MAX))
       return bareFinding(line);
     const replayedHash = isWhole && line.verified ? line.traceHash : null;
-    const stored = await storeSighting({ lead, symptom, cell, place, replayedHash }, store, this.#context);
-    if (shrinkS > 0 && !mayBeKnown && unexpected.length >= FAILURES_SHRUNK_MAX)
-      return { ...stored.finding, reproduce, note: `only ${FAILURES_SHRUNK_MAX} new failures are shrunk` };
-    const finding = await shrunkFinding(stored, this.#request, this.#context);
+    const { file: own, ...filed } = this.#filed(line, lead, symptom);
+    const sighting = { lead: filed, symptom, cell, place, replayedHash };
+    const stored = await storeSighting(sighting, store, this.#context);
+    const finding =
+      shrinkS > 0 && !mayBeKnown && unexpected.length >= FAILURES_SHRUNK_MAX
+        ? { ...stored.finding, note: `only ${FAILURES_SHRUNK_MAX} new failures are shrunk` }
+        : await shrunkFinding(stored, this.#request, this.#context);
     // The command of the seed would lead with the known failure.
-    const file = isWhole ? undefined : finding.shrunk?.file;
+    const file = isWhole ? undefined : (finding.shrunk?.file ?? own);
     return { ...finding, reproduce, ...(file !== undefined && { file }) };
+  }
+
+  /** The command of a seed cannot reproduce a run from which faults were removed, so that gets a file. */
+  #filed(line: InvalidLine, lead: Lead, symptom: Symptom): Lead & { readonly file?: string } {
+    const { scenario, plan } = lead;
+    if (plan === undefined || plan === this.#leadOf(line).plan) return lead;
+    const failure = { checker: symptom.checker, type: symptom.type };
+    const text = reproductionText({ version: 1, scenario, plan, failure });
+    const file = `${SUITE_FILES.runs}/${symptom.id}-${hash('sha256', text).slice(0, DIGEST_CHARS)}.json`;
+    const written = this.#request.store.write(file, text);
+    return { scenario: { ...scenario, file: displayPath(written) }, plan, file };
   }
 
   async storeUnknownRuns(): Promise<void> {

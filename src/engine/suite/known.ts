@@ -19,13 +19,25 @@ export function acknowledgementOf(
   return needs === null ? null : (acknowledged.find(({ failure }) => failure === signature)?.reason ?? null);
 }
 
+/** Says why an acknowledgement that may be meant for the failure does not apply. */
+export function unacknowledgedNote(
+  found: Symptom & Pick<Identified, 'needs'>,
+  acknowledged: readonly Acknowledgement[] = [],
+): string | null {
+  if (found.needs !== null || !acknowledged.some(({ failure }) => mayCause(failure, found))) return null;
+  return 'only a shrunk run can match an acknowledged failure; a larger "shrink" may identify this one';
+}
+
 export class KnownFailures {
   readonly #acknowledged: readonly Acknowledgement[];
   readonly #open: readonly TrackedFailure[];
+  /** Those of the history whose needs are known, fixed ones too. */
+  readonly shrunk: readonly TrackedFailure[];
 
   constructor(acknowledged: readonly Acknowledgement[], tracked: readonly TrackedFailure[]) {
     this.#acknowledged = acknowledged;
-    this.#open = tracked.filter(({ fixedIn, needs }) => fixedIn === null && needs !== null);
+    this.shrunk = tracked.filter(({ needs }) => needs !== null);
+    this.#open = this.shrunk.filter(({ fixedIn }) => fixedIn === null);
   }
 
   /** Before shrinking, only the symptom is known. */

@@ -12,6 +12,7 @@ import { anomaliesOf } from '../../views/seed.ts';
 import type { FailureNeeds } from '../../views/suite-history.ts';
 import type { Context } from '../context.ts';
 import { nemesesOf } from '../recheck.ts';
+import { withUsedNemeses } from '../shrink.ts';
 import { kindOf, markerOf, type Symptom, symptomsOf } from './failure-kind.ts';
 import type { Finding } from './triage.ts';
 
@@ -42,9 +43,12 @@ export async function needsOf(
   return { faults, concurrency: true };
 }
 
+/** A shrunk failure, of this night or of the history. */
+export type Cause = Symptom & Pick<Finding, 'signature' | 'needs'> & Partial<Pick<Finding, 'kinds'>>;
+
 export interface Attribution {
   /** The known failure that accounts for the most severe symptom, if one does. */
-  readonly cause: Finding | undefined;
+  readonly cause: Cause | undefined;
   /** What is left to investigate. */
   readonly rest: Lead | undefined;
 }
@@ -55,7 +59,7 @@ export interface Attribution {
  */
 export async function attribute(
   lead: Lead,
-  { known, isStrict }: { readonly known: readonly Finding[]; readonly isStrict: boolean },
+  { known, isStrict }: { readonly known: readonly Cause[]; readonly isStrict: boolean },
   { catalog, signal }: Context,
 ): Promise<Attribution> {
   const { scenario } = lead;
@@ -84,8 +88,10 @@ export async function attribute(
   const needs = candidates.map((each) => each.needs!);
   const bare = without((name) => needs.some(({ faults }) => faults.includes(name)));
   const plan = needs.some(({ concurrency }) => concurrency) ? spaced(bare, outcome.history, 2) : bare;
-  if (plan !== whole && (await fails(plan)))
-    return { cause: undefined, rest: { scenario, plan, symptom: first } };
+  if (plan !== whole && (await fails(plan))) {
+    const left = withUsedNemeses({ version: 1, scenario, plan, failure: first }, nemeses);
+    return { cause: undefined, rest: { scenario: left.scenario, plan, symptom: first } };
+  }
   for (const cause of candidates) {
     const { faults } = cause.needs!;
     if (!faults.every((name) => nemeses.some((each) => each.name === name))) continue;
@@ -97,10 +103,10 @@ export async function attribute(
 }
 
 /** One bug often causes an outage too, or several anomaly types of one checker. */
-function isSeparate(symptom: Symptom, first: Symptom, known: readonly Finding[]): boolean {
+function isSeparate(symptom: Symptom, first: Symptom, known: readonly Cause[]): boolean {
   if (isLiveness(symptom.type) || (symptom.checker === first.checker && markerOf(symptom) === ''))
     return false;
-  return !known.some((each) => [kindOf(each), ...each.kinds].includes(kindOf(symptom)));
+  return !known.some((each) => [kindOf(each), ...(each.kinds ?? [])].includes(kindOf(symptom)));
 }
 
 /** Start and end of each client operation, in the order of their starts. */

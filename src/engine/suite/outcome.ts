@@ -36,7 +36,7 @@ import {
 } from './failure-history.ts';
 import { isInvalid } from './failure-kind.ts';
 import { bareFinding } from './finding.ts';
-import { acknowledgementOf, KNOWN_SEEDS_MAX } from './known.ts';
+import { acknowledgementOf, KNOWN_SEEDS_MAX, unacknowledgedNote } from './known.ts';
 import { propertiesOf } from './properties.ts';
 import type { FailureRecord } from './suite-store.ts';
 import type { Finding } from './triage.ts';
@@ -161,7 +161,9 @@ function tonightOf(
 function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
   const { findings, before } = occurrence;
   const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
-  const { reason, report, shrunk, note } = findings[0]!;
+  const { reason, report, shrunk } = findings[0]!;
+  const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
+  const note = [...new Set([findings[0]!.note, ...notes])].filter(Boolean).join('; ') || null;
   const cells = [...new Set(findings.flatMap(({ cell, place }) => (place === null ? [] : cell)))];
   const reasons = findings.map((each) => acknowledgementOf(each, stored.head.acknowledged));
   const origin = stored.triage.origins.find((each) => each.signature === signature);

@@ -176,6 +176,7 @@ export const TRIAGE_FORMAT = suiteFormat<Triage>(
         ...failure,
         ...{ signature: fileName, needs, cell: string, place: v.nullable(count) },
         ...{ file: v.optional(relativePath), run: v.nullable(failingRun), kinds: strings, assertions },
+        isUnexplained: v.optional(v.boolean()),
       }),
     ),
     examined: v.array(v.object({ cell: string, place: count, signatures: strings, isKnown: v.boolean() })),

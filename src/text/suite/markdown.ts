@@ -116,13 +116,14 @@ export function titleOf({ subject, checker, type }: SuiteFailure): string {
 }
 
 function details(failure: SuiteFailure, outcome: SuiteOutcome): string[] {
-  const { reason, reproduce, shrunk, acknowledged, cells } = failure;
+  const { reason, reproduce, shrunk, acknowledged, cells, note } = failure;
   return [
     `**${inert(titleOf(failure))}**`,
     inert(reason),
     ...(acknowledged ? [`Accepted: ${inert(acknowledged)}`] : []),
     inert(`${historyOf(failure, outcome)} Now in: ${cells.join('; ') || 'the retry of an earlier run'}`),
     fenced(reproduce),
+    ...(note ? [`Note: ${inert(note)}.`] : []),
     ...storedRun(failure),
     ...bisection(failure),
     ...signatureLine(failure),
@@ -185,6 +186,7 @@ function smallest({ shrunk, note }: SuiteFailure, reproduction: Reproduction | n
   return [
     `The smallest run that fails like this has ${inert(shrunk.size)}:`,
     fenced(shrunk.steps.join('\n'), 'text'),
+    ...(note ? [`Note: ${inert(note)}.`] : []),
     ...(isShort
       ? [
           '<details><summary>As a file: save it as shrunk.json, then ' +
