@@ -67,6 +67,8 @@ describe('a run whose shrink is incomplete', () => {
   it('says why an acknowledgement of its anomaly type does not apply', () => {
     const acknowledged = [{ failure: shrunk, reason: 'later' }];
     expect(unacknowledgedNote(UNEXPLAINED, acknowledged)).toContain('a larger "shrink"');
+    expect(unacknowledgedNote(found(null), acknowledged)).toContain('"--resume"');
+    expect(unacknowledgedNote(found(null, { run: null }), acknowledged)).toContain('only a simulated run');
     expect(unacknowledgedNote({ ...UNEXPLAINED, id: 'kv-lost' }, acknowledged)).toBeNull();
     expect(unacknowledgedNote(found({ faults: [], concurrency: true }), acknowledged)).toBeNull();
   });

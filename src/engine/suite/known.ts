@@ -1,6 +1,7 @@
 /** The failures that a suite expects. A cell continues after them, so that they cannot hide another one. */
 import type { TrackedFailure } from '../../views/suite-history.ts';
 import { type Identified, kindOf, mayCause, type Symptom } from './failure-kind.ts';
+import type { Finding } from './triage.ts';
 
 /** Each such seed costs a few more runs, and sometimes a shrink. The cell stops after this many. */
 export const KNOWN_SEEDS_MAX = 20;
@@ -21,11 +22,14 @@ export function acknowledgementOf(
 
 /** Says why an acknowledgement that may be meant for the failure does not apply. */
 export function unacknowledgedNote(
-  found: Symptom & Pick<Identified, 'needs'>,
+  found: Finding,
   acknowledged: readonly Acknowledgement[] = [],
 ): string | null {
   if (found.needs !== null || !acknowledged.some(({ failure }) => mayCause(failure, found))) return null;
-  return 'only a shrunk run can match an acknowledged failure; a larger "shrink" may identify this one';
+  if (found.run === null) return 'only a simulated run can match an acknowledged failure';
+  if (found.isUnexplained)
+    return 'only a shrunk run can match an acknowledged failure; a larger "shrink" may identify this one';
+  return 'a failing seed was not investigated, so no acknowledgement applies; "--resume" continues with it';
 }
 
 export class KnownFailures {
