@@ -14,7 +14,7 @@ const BUDGET_S = 120;
 
 async function rowOf(name: string): Promise<Row> {
   const { reason, suspects, cpuS } = await cached(`node-suspects/${name}`, async () => {
-    const options = { cwd: PROJECT, stderr: 'inherit' } as const;
+    const options = { cwd: PROJECT, stderr: 'inherit', ipc: true } as const;
     const { ipcOutput } = await execaNode(WORKER, [regressionOf(name), String(BUDGET_S)], options);
     return ipcOutput[0] as Blame & { cpuS: number };
   });
