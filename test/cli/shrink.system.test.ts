@@ -64,7 +64,7 @@ describe('a failing run', () => {
       ...faults.map((gone) => withoutFaults(plan.ops, new Set([gone]), pairs)),
     ]) {
       user.write('less.json', JSON.stringify({ ...small, plan: { ...plan, ops } }));
-      const { error, anomalies } = await user.runJson('test less.json --no-report');
+      const { error, anomalies } = await user.runJson('test less.json --exact --no-report');
       expect(error).toBeUndefined();
       expect(anomalies).not.toContainEqual(expect.objectContaining(failure));
     }
