@@ -1,4 +1,4 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
 import { HANG_TIMEOUT_S, Watchdog } from './watchdog.ts';
 
@@ -30,4 +30,21 @@ it.each([
   vi.advanceTimersByTime(3 * STALL_PROBE_MS);
   watchdog.stop();
   expect(onHang).toHaveBeenCalled();
+});
+
+it('a probe leaves no trace in the code that it interrupts', async () => {
+  const ignore = () => {};
+  const watched = { steps: () => 0, nowNs: () => 0, actor: () => null, onTerminate: ignore, onHang: ignore };
+  const watchdog = new Watchdog(watched);
+  onTestFinished(() => watchdog.stop());
+  const seen = { match: '', formattedStacks: 0 };
+  await watchdog.run(() => {
+    const { prepareStackTrace } = Error;
+    Error.prepareStackTrace = () => `${seen.formattedStacks++}`;
+    /(the program's)/.exec("the program's match");
+    for (const cause of ['stall', 'stall', 'growth'] as const) StallMonitor.shared().notify(cause);
+    seen.match = RegExp.$1;
+    Error.prepareStackTrace = prepareStackTrace;
+  });
+  expect(seen).toEqual({ match: "the program's", formattedStacks: 0 });
 });

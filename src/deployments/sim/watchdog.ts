@@ -13,6 +13,7 @@ import { HeapGuard } from './heap-guard.ts';
 export const HANG_TIMEOUT_S = 10;
 const TIMEOUT_VARIABLE = 'FAULTLINE_HANG_TIMEOUT';
 const FRAMES_MAX = 12;
+const SAMPLES_MAX = 20;
 /** A process that uses less CPU time per probe is waiting, and not merely short of a core. */
 const IDLE_CPU_MS_MAX = STALL_PROBE_MS / 25;
 /** The frames of the probe end with the first; those of the simulator start with the second. */
@@ -43,7 +44,8 @@ export class Watchdog {
   #steps = -1;
   #standstillMs = 0;
   #cpuMs = 0;
-  #frames: readonly string[] = [];
+  /** The stacks seen during the standstill, the latest first. V8 formats one only when it is read. */
+  #samples: readonly Error[] = [];
   #hang: HangError | null = null;
 
   constructor(watched: Watched) {
@@ -94,20 +96,23 @@ export class Watchdog {
     if (this.#hang !== null) this.#watched.onHang(this.#hang);
   }
 
-  /** The event loop is blocked, and this runs on top of the blocked code. */
+  /**
+   * The event loop is blocked, and this runs on top of the blocked code. Unless it ends that code, it must
+   * leave no trace in what Node and V8 share: it parses no URL, runs no regular expression, formats no stack.
+   */
   #onStall(isRegular: boolean): void {
-    if (active !== this || isDebugged()) return;
+    if (active !== this) return;
     const isOverdue = isRegular && this.#isOverdue();
     const bytes = this.#heap.exhaustedBytes(this.#watched.steps());
-    // Between two microtasks there is no stack, so the last one that was seen is retained.
-    const frames = blockedFrames();
-    if (frames.length > 0) this.#frames = frames;
-    if ((!isOverdue && bytes === undefined) || !StallMonitor.shared().canTerminate()) return;
+    this.#samples = [captureStack(2 * FRAMES_MAX), ...this.#samples].slice(0, SAMPLES_MAX);
+    if ((!isOverdue && bytes === undefined) || isDebugged() || !StallMonitor.shared().canTerminate()) return;
+    // Between two microtasks there is no stack, so the last one that was seen is used.
+    const frames = this.#samples.map(blockedFrames).find((each) => each.length > 0) ?? [];
     const actor = this.#watched.actor();
     const what = actor === null ? 'its code did not yield' : `a handler of ${actor} did not return`;
     const limit =
       bytes === undefined ? this.#inTime : `and is exhausting the heap (${Math.round(bytes / 2 ** 20)} MiB)`;
-    this.#hang = this.#error(`${what} ${limit}`, this.#frames);
+    this.#hang = this.#error(`${what} ${limit}`, frames);
     this.#deactivate();
     this.#watched.onTerminate();
     StallMonitor.shared().terminateBlockedCode();
@@ -120,7 +125,7 @@ export class Watchdog {
     const usedMs = (user + system) / 1000 - this.#cpuMs;
     this.#cpuMs += usedMs;
     if (steps === this.#steps) this.#standstillMs += chargeMs(usedMs);
-    else [this.#steps, this.#standstillMs, this.#frames] = [steps, 0, []];
+    else [this.#steps, this.#standstillMs, this.#samples] = [steps, 0, []];
     return this.#standstillMs >= this.#timeoutS * 1000 && !isDebugged();
   }
 
@@ -153,8 +158,7 @@ function timeoutS(): number {
   );
 }
 
-function blockedFrames(): string[] {
-  const { stack = '' } = captureStack(2 * FRAMES_MAX);
+function blockedFrames({ stack = '' }: Error): string[] {
   const all = [...stack.matchAll(/^\s+at (.+)$/gm)].map(([, frame]) => frame!);
   const blocked = all.slice(all.findIndex((frame) => PROBE_FRAME.test(frame)) + 1);
   const end = blocked.findIndex((frame) => SIMULATOR_FRAME.test(frame));

@@ -2,7 +2,6 @@
  * Detects a blocked event loop. No timer can do that, so a second thread watches a heartbeat and, when it
  * stops, has the inspector interrupt the running code and call the listeners on top of its stack.
  */
-import { createRequire } from 'node:module';
 import { getHeapStatistics } from 'node:v8';
 import { isMainThread, threadId, Worker } from 'node:worker_threads';
 import { captureStack } from '../../core/stack.ts';
@@ -20,7 +19,10 @@ const PROBE_FRAMES_MAX = 20;
 const nowMs = Date.now;
 const KEY = 'faultline.stall-monitor';
 
-/** Runs inside the blocked code: it must be synchronous and must not throw. */
+/**
+ * Runs inside the blocked code, even in the middle of a function of Node. It must be synchronous, must not
+ * throw, and must not overwrite results that Node or V8 pass through shared state, as `new URL` does.
+ */
 export type StallListener = (cause: ProbeCause) => void;
 /** `growth`: out of turn, because memory is growing; the loop may not be blocked. */
 type ProbeCause = 'stall' | 'growth';
@@ -125,7 +127,7 @@ function acquire(lock: Int32Array): void {
 /** A debugger is listening, so the code may be paused at a breakpoint. */
 export function isDebugged(): boolean {
   // Loaded on demand, because Node can be built without it.
-  return process.features.inspector && createRequire(import.meta.url)('node:inspector').url() !== undefined;
+  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
 }
 
 /**
