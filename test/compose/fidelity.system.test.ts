@@ -81,7 +81,8 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
 
   it.each([
     ['a heal', 0.2, 'until restarted; do sleep 0.1; done'],
-    ['a quiet period', 6, 'while reach; do sleep 0.1; done; "$ANTITHESIS_STOP_FAULTS" 60'],
+    // On a busy engine, the driver may start only after the scheduled restart.
+    ['a quiet period', 6, 'while reach && ! restarted; do sleep 0.1; done; "$ANTITHESIS_STOP_FAULTS" 60'],
   ])('is restarted in order and with its hooks after %s', async (_, seconds, driver) => {
     const reach = 'bash -c ": </dev/tcp/db/7000"';
     const listen = 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)';
