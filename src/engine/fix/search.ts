@@ -27,11 +27,9 @@ const INTERRUPTED = 'the check was interrupted';
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
 
-/** They follow the variants of the baseline, each until its runs or its cost are used up. */
-const CROSS_CHECKS = [
-  { family: 'slowed', noun: 'slower variant', runsMax: 12, cost: 6000 },
-  { family: 'reseeded', noun: 'new seed', runsMax: 8, cost: 24_000 },
-] as const;
+/** The cross-checks follow the variants of the baseline, each until its runs or its cost are used up. */
+const SLOWED = { runsMax: 12, cost: 6000 };
+const RESEEDED = { runsMax: 8, cost: 24_000 };
 
 export interface SearchOptions {
   /** Omits the new seeds, which can meet any bug. */
@@ -50,8 +48,9 @@ export async function searchVariants(
   if (exact.kind === 'fails' || exact.outcome.valid === false)
     return { ...ofExact, ...invalid(exact, 'the exact run'), now: NO_RUNS };
   const lateNs = Math.max(0, runner.readyNs - (known.baseline?.readyNs ?? 0));
-  const failed = (run: InvalidRun, which: string, now: Tally): VariantSearch => {
-    const { outcome, variant } = run;
+  const failed = (run: InvalidRun, which: string, runs: number): VariantSearch => {
+    const { outcome, variant, kind } = run;
+    const now = { failing: Number(kind === 'fails'), runs };
     // Its plan has the generated operations too, so it replays without them.
     const plan = known.plan && planOfRun(outcome, variant.scenario);
     const shown = { scenario: variant.scenario, ...(plan && { plan }) };
@@ -63,29 +62,33 @@ export async function searchVariants(
     return costOf(runs) >= EARLY_END.cost && isSettled(before, testedIn(runs));
   });
   const last = main.at(-1);
-  if (isInvalid(last))
-    return failed(last, `variant ${main.length}`, {
-      failing: Number(last.kind === 'fails'),
-      runs: main.length,
-    });
+  if (isInvalid(last)) return failed(last, `variant ${main.length}`, main.length);
 
   // The variants that failed before stay close to the old timing, and repeat the same few operations. They
   // all pass if an operation has become slower, or if the fix covers only some cases.
-  const [now, passed] = [testedIn(main), [] as string[]];
-  let seeds: readonly VariantRun[] = known.plan === undefined ? main : [];
-  for (const { family, noun, runsMax, cost } of known.plan === undefined ? [] : CROSS_CHECKS) {
-    const areSeeds = family === 'reseeded';
-    if (isNarrow && areSeeds) continue;
-    const ids = Array.from({ length: runsMax }, (_, i) => ({ family, index: order.length + i }));
-    const runs = await runEach(runner, ids, lateNs, (done) => {
-      return costOf(done) >= cost && (!areSeeds || [exact, ...done].some(isValid));
-    });
-    const run = runs.at(-1);
-    if (isInvalid(run))
-      return failed(run, `a ${noun}`, { failing: Number(run.kind === 'fails'), runs: main.length + 1 });
-    passed.push(plural(testedIn(runs).runs, noun));
-    if (areSeeds) seeds = runs;
+  const passed: string[] = [];
+  const crossCheck = (family: VariantId['family'], length: number, areEnough: AreEnough) => {
+    const ids = Array.from({ length }, (_, i) => ({ family, index: order.length + i }));
+    return runEach(runner, ids, lateNs, areEnough);
+  };
+  const hasPlan = known.plan !== undefined;
+  if (hasPlan) {
+    const slowed = await crossCheck('slowed', SLOWED.runsMax, (runs) => costOf(runs) >= SLOWED.cost);
+    const run = slowed.at(-1);
+    if (isInvalid(run)) return failed(run, 'a slower variant', main.length + 1);
+    passed.push(plural(testedIn(slowed).runs, 'slower variant'));
   }
+  let seeds = hasPlan ? [] : main;
+  if (hasPlan && !isNarrow) {
+    seeds = await crossCheck('reseeded', RESEEDED.runsMax, (runs) => {
+      return costOf(runs) >= RESEEDED.cost && [exact, ...runs].some(isValid);
+    });
+    const run = seeds.at(-1);
+    if (isInvalid(run)) return failed(run, 'a new seed', main.length + 1);
+    passed.push(plural(testedIn(seeds).runs, 'new seed'));
+  }
+
+  const now = testedIn(main);
   const masked = main.flatMap((run) => (run.kind === 'masked' ? [run.reason] : []));
   const untested = 2 * masked.length > main.length ? masked.at(-1)! : await whyUntested(runner, seeds);
   const conclusion = withoutFailure(now, before, runner.isOver ? INTERRUPTED : untested);
@@ -110,12 +113,14 @@ function isInvalid(run: VariantRun | undefined): run is InvalidRun {
   return run?.outcome?.valid === false && run.kind !== 'passes' && run.kind !== 'idle';
 }
 
+type AreEnough = (runs: readonly VariantRun[]) => boolean;
+
 /** Ends early after an invalid run, an interruption, or once there are enough. */
 async function runEach(
   runner: VariantRunner,
   ids: readonly VariantId[],
   lateNs: number,
-  areEnough: (runs: readonly VariantRun[]) => boolean,
+  areEnough: AreEnough,
 ): Promise<VariantRun[]> {
   const runs: VariantRun[] = [];
   for (const id of ids) {
