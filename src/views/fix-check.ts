@@ -22,4 +22,6 @@ export interface FixSummary {
   /** The variants that ran, not counting the exact run. */
   readonly now: Count;
   readonly before: Count | null;
+  /** It was stopped before it reached a conclusion. */
+  readonly isInterrupted?: true;
 }

@@ -22,8 +22,6 @@ export interface VariantSearch extends FixSummary {
 /** A costly check ends before the last variant, once chance is this unlikely to explain the difference. */
 const EARLY_END = { cost: 42_000, pValue: 0.002 };
 
-const INTERRUPTED = 'the check was interrupted';
-
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
 
@@ -91,9 +89,16 @@ export async function searchVariants(
   const now = testedIn(main);
   const masked = main.flatMap((run) => (run.kind === 'masked' ? [run.reason] : []));
   const untested = 2 * masked.length > main.length ? masked.at(-1)! : await whyUntested(runner, seeds);
-  const conclusion = withoutFailure(now, before, runner.isOver ? INTERRUPTED : untested);
+  const isInterrupted = runner.isOver;
+  const conclusion = withoutFailure(now, before, isInterrupted ? 'the check was interrupted' : untested);
   const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
-  return { ...ofExact, ...conclusion, message: conclusion.message + more, now };
+  return {
+    ...ofExact,
+    ...conclusion,
+    message: conclusion.message + more,
+    now,
+    ...(isInterrupted && { isInterrupted }),
+  };
 }
 
 /** An edit that breaks the system also removes the failure. So the exact run or a new seed must be valid. */
@@ -147,7 +152,7 @@ function testedIn(runs: readonly VariantRun[]): Tally {
 export function verdictOfCheck(check: FixSummary, shown: Partial<Pick<Reasoned, 'causes'>>): Reasoned {
   const { causes = [] } = shown;
   if (check.valid === false) return reasoned(causes);
-  const code = check.message.endsWith(INTERRUPTED) ? 'interrupted' : 'unproven-fix';
+  const code = check.isInterrupted ? 'interrupted' : 'unproven-fix';
   const own: Reason[] = check.valid === true ? [] : [{ code, message: check.message }];
   return reasoned([...own, ...causes.filter((cause) => check.valid !== true || !isMadeUpFor(cause))]);
 }
