@@ -4,7 +4,7 @@
  */
 import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
-import { type SearchOptions, searchVariants, type VariantSearch } from './fix/search.ts';
+import { searchVariants, type VariantSearch } from './fix/search.ts';
 import type { KnownFailure } from './fix/variant-runner.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 
@@ -12,7 +12,7 @@ export { measureBaseline } from './fix/baseline.ts';
 export { readKnownFailure } from './fix/known-failure.ts';
 export type { KnownFailure } from './fix/variant-runner.ts';
 
-interface FixRequest extends SearchOptions {
+interface FixRequest {
   readonly known: KnownFailure;
   readonly recording?: Recording;
 }
@@ -30,11 +30,8 @@ export interface FixCheck extends VariantSearch {
  * other seeds. The status can be `fixed` only if it has a `baseline`: call `measureBaseline` while the code
  * still fails, and store the result with the failure. Throws `BadInputError` if the scenario cannot run.
  */
-export async function checkFix(
-  { known, recording, ...options }: FixRequest,
-  context: Context,
-): Promise<FixCheck> {
-  const check = await searchVariants(known, context, options);
+export async function checkFix({ known, recording }: FixRequest, context: Context): Promise<FixCheck> {
+  const check = await searchVariants(known, context);
   const isStored = recording !== undefined && check.valid === false;
   return { ...check, run: isStored ? await recordedRun({ ...check.shown, ...recording }, context) : null };
 }

@@ -49,7 +49,7 @@ export async function measureBaseline(
   while (!isEnough(samples, isQuick)) {
     if (isFixed() && costOf(samples) >= CHECK_COST) break;
     const sample = samples.reduce((best, each) => (promiseOf(each) > promiseOf(best) ? each : best));
-    const run = await runner.run({ family: sample.family, index: sample.tally.runs }, 0);
+    const run = await runner.runOnce({ family: sample.family, index: sample.tally.runs }, 0);
     if (run === null) break;
     sample.tally = withOutcome(sample.tally, run.kind === 'fails');
     sample.cost += run.cost;

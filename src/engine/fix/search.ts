@@ -29,17 +29,16 @@ const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loade
 const SLOWED = { runsMax: 12, cost: 6000 };
 const RESEEDED = { runsMax: 8, cost: 24_000 };
 
-export interface SearchOptions {
-  /** Omits the new seeds, which can meet any bug. */
-  readonly isNarrow?: boolean;
+export async function searchVariants(known: KnownFailure, context: RunnerContext): Promise<VariantSearch> {
+  return searchWith(await VariantRunner.start(known, context), known);
 }
 
-export async function searchVariants(
-  known: KnownFailure,
-  context: RunnerContext,
-  { isNarrow = false }: SearchOptions = {},
+/** Searches that share a runner share its runs. `isNarrow` omits the new seeds, which can meet any bug. */
+export async function searchWith(
+  runner: VariantRunner,
+  known: Pick<KnownFailure, 'plan' | 'baseline'>,
+  { isNarrow = false }: { readonly isNarrow?: boolean } = {},
 ): Promise<VariantSearch> {
-  const runner = await VariantRunner.start(known, context);
   const { exact } = runner;
   const before = known.baseline === undefined ? null : totalOf(known.baseline);
   const ofExact = { shown: exact.variant, outcome: exact.outcome, before };

@@ -43,6 +43,7 @@ export class VariantRunner {
   readonly #context: RunnerContext;
   readonly #workload: Workload;
   readonly #eventCost: number;
+  readonly #done = new Map<string, VariantRun>();
 
   /** Makes the exact run. Throws if the scenario cannot run at all. */
   static async start(known: KnownFailure, context: RunnerContext): Promise<VariantRunner> {
@@ -91,7 +92,15 @@ export class VariantRunner {
   }
 
   /** `lateNs`: how much later than in the baseline the cluster is ready. Null if it was interrupted. */
-  async run({ family, index }: VariantId, lateNs: number): Promise<VariantRun | null> {
+  async run(id: VariantId, lateNs: number): Promise<VariantRun | null> {
+    const key = `${id.family} ${id.index} ${lateNs}`;
+    const result = this.#done.get(key) ?? (await this.runOnce(id, lateNs));
+    if (result !== null) this.#done.set(key, result);
+    return result;
+  }
+
+  /** Likewise, but the outcome is not retained for a later search. */
+  async runOnce({ family, index }: VariantId, lateNs: number): Promise<VariantRun | null> {
     // A run blocks this process; between two, signals get their turn.
     await setImmediate();
     const { catalog, signal } = this.#context;

@@ -11,7 +11,8 @@ import { displayPath } from '../../text/format.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
 import type { Context } from '../context.ts';
-import { checkFix, type FixCheck } from '../fix-check.ts';
+import { searchWith, type VariantSearch } from '../fix/search.ts';
+import { VariantRunner } from '../fix/variant-runner.ts';
 import { swarm } from '../seeds/swarm.ts';
 import type { Baseline } from './baseline.ts';
 import { isOpen } from './failure-history.ts';
@@ -90,7 +91,8 @@ async function retried(
 ): Promise<Omit<Retry, 'signature'> & { readonly findings: Finding[] }> {
   const { failure, known } = attempt;
   try {
-    const check = await checkFix({ known }, context);
+    const runner = await VariantRunner.start(known, context);
+    const check = await searchWith(runner, known);
     if (check.valid !== false) return { status: check.status, evidence: check.message, findings: [] };
     const finding = await findingOf(check, attempt, request, context);
     const findings = [finding];
@@ -98,7 +100,7 @@ async function retried(
     // Variants with a load of their own can meet any bug. Those of the shrunk plan alone are more specific.
     const retimed = known.baseline?.variants.retimed;
     const baseline = retimed && { ...known.baseline!, variants: { retimed } };
-    const narrow = baseline && (await checkFix({ known: { ...known, baseline }, isNarrow: true }, context));
+    const narrow = baseline && (await searchWith(runner, { ...known, baseline }, { isNarrow: true }));
     if (narrow?.status === 'fixed') return { status: 'fixed', evidence: narrow.message, findings };
     return { status: 'inconclusive', evidence: `its retry ran into ${finding.signature}`, findings };
   } catch (thrown) {
@@ -109,7 +111,7 @@ async function retried(
 
 /** Only the unchanged run of an open failure is known to be that failure; any other is shrunk to find out. */
 async function findingOf(
-  { shown, outcome, now }: FixCheck,
+  { shown, outcome, now }: VariantSearch,
   { failure, known, cell }: Attempt,
   request: Retrying,
   context: Context,
