@@ -16,7 +16,7 @@ import type { Context } from './context.ts';
 import { Breakpoints, type Statement } from './debug/breakpoints.ts';
 import { hooksFor, type Moment, type MomentListener, type MomentQuery, momentOf } from './debug/moment.ts';
 
-/** Whoever can connect to an inspector can run any code. */
+/** The inspector has no authentication, and lets any client run arbitrary code. */
 const LOOPBACK = '127.0.0.1';
 
 export interface DebugRequest extends MomentQuery {

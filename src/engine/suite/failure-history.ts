@@ -134,7 +134,7 @@ export function afterAbsence(
   const isKept = hasCell && statuses.includes('failed');
   if (before.fixedIn !== null) return { next: isKept ? { ...before, statuses } : null, gone: null };
   const why = run === null ? 'it has no simulated run to retry' : 'it was not retried';
-  const evidence = retry?.evidence ?? (hasCell ? why : 'the suite no longer has its cells');
+  const evidence = retry?.evidence ?? (hasCell ? why : 'its cells were removed from the suite');
   const change = wasTested
     ? { fixedIn: tonight.night }
     : {
