@@ -45,6 +45,8 @@ export interface TrackedFailure {
   readonly since: string;
   /** Null while it is open. */
   readonly fixedIn: SuiteNight | null;
+  /** What has run since then, which counts for its frequency if the fix proves wrong. */
+  readonly sinceFix?: { readonly nights: number; readonly seeds: number };
   readonly relapses: number;
   /** Of the nights in which it was open, those in which a seed of a cell found it. */
   readonly nights: Frequency;

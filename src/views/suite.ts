@@ -118,6 +118,8 @@ export interface SuiteFailure {
   /** Null if it was not shrunk completely. */
   readonly needs?: FailureNeeds | null;
   readonly isRelapse?: boolean;
+  /** The suite run that called it fixed, if this one shows that its commit had the failure. */
+  readonly wronglyFixedIn?: string;
   /** Those of `cells` that did not have it before. */
   readonly newCells?: readonly string[];
   /** The reason that the suite file gives for accepting it. */
@@ -138,16 +140,17 @@ export function bisectableOf({
   return { run: page.slice(0, page.lastIndexOf('/')), good };
 }
 
-/** It needs attention: it is new, or has turned another cell red. */
-export function isNews({ isNew, newCells = [], acknowledged = null }: SuiteFailure): boolean {
-  return acknowledged === null && (isNew || newCells.length > 0);
+/** It needs attention: it is new, was thought to be fixed, or has turned another cell red. */
+export function isNews({ isNew, wronglyFixedIn, newCells = [], acknowledged = null }: SuiteFailure): boolean {
+  return acknowledged === null && (isNew || wronglyFixedIn !== undefined || newCells.length > 0);
 }
 
 /** `new`, `relapsed`, `acknowledged`, `since mon` */
 export function failureLabel(failure: SuiteFailure): string {
-  const { isNew, isRelapse, since, acknowledged = null } = failure;
+  const { isNew, isRelapse, wronglyFixedIn, since, acknowledged = null } = failure;
   if (acknowledged !== null) return isRelapse ? 'relapsed, acknowledged' : 'acknowledged';
   if (isNew) return isRelapse ? 'relapsed' : 'new';
+  if (wronglyFixedIn !== undefined) return `wrongly called fixed in ${wronglyFixedIn}, open since ${since}`;
   return isNews(failure) ? `new in a cell, open since ${since}` : `since ${since}`;
 }
 

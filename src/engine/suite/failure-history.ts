@@ -1,6 +1,7 @@
 /** Relates the findings of one night to the failures of the earlier ones. */
 import type { GoneFailure } from '../../views/suite.ts';
 import type { Frequency, NightStatus, SuiteNight, TrackedFailure } from '../../views/suite-history.ts';
+import { isCleanCommit } from './baseline.ts';
 import { type Identified, kindOf, sameAmong } from './failure-kind.ts';
 import type { Finding, Origin, Retry } from './triage.ts';
 
@@ -14,6 +15,8 @@ export interface Occurrence extends Omit<Identified, 'cell'> {
   /** Its cells so far, in this night and before. */
   readonly cells: string[];
   readonly before: TrackedFailure | undefined;
+  /** The night that wrongly called it fixed; `before` is then open again. */
+  readonly wronglyFixedIn?: string;
 }
 
 /** The first failure of a kind keeps the short id, and others are named by their signatures. */
@@ -89,8 +92,29 @@ function sum(a: Frequency, b: Frequency): Frequency {
   return { failing: a.failing + b.failing, runs: a.runs + b.runs };
 }
 
+/** If the commit at which a failure was called fixed has it, it has been open all along. */
+export function withFixRefuted(occurrence: Occurrence, { night, origins }: Tonight): Occurrence {
+  if (!occurrence.before?.fixedIn) return occurrence;
+  const { sinceFix = { nights: 1, seeds: 0 }, ...fixed } = occurrence.before;
+  const { git, night: wronglyFixedIn } = occurrence.before.fixedIn;
+  const origin = origins.find(({ signature }) => signature === occurrence.signature);
+  if (!isCleanCommit(git) || (git !== night.git && git !== origin?.oldestBad)) return occurrence;
+  const lastFailed = fixed.statuses.lastIndexOf('failed');
+  const before: TrackedFailure = {
+    ...fixed,
+    fixedIn: null,
+    nights: sum(fixed.nights, { failing: 0, runs: sinceFix.nights }),
+    seeds: sum(fixed.seeds, { failing: 0, runs: sinceFix.seeds }),
+    statuses: fixed.statuses.map((each, i) => (i > lastFailed && each === 'passed' ? 'unknown' : each)),
+    // Its variants have missed the failure once.
+    run: null,
+  };
+  const cells = [...new Set([...fixed.cells, ...occurrence.cells])];
+  return { ...occurrence, cells, before, wronglyFixedIn };
+}
+
 export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): TrackedFailure {
-  const { findings, before, ...identity } = occurrence;
+  const { findings, before, wronglyFixedIn: _, ...identity } = occurrence;
   const { night } = tonight;
   const open = isOpen(before) ? before : undefined;
   const signatures = findings.map(({ signature }) => signature);
@@ -132,15 +156,15 @@ export function afterAbsence(
   );
   const hasCell = cells.some((cell) => tonight.cells.has(cell));
   const isKept = hasCell && statuses.includes('failed');
-  if (before.fixedIn !== null) return { next: isKept ? { ...before, statuses } : null, gone: null };
+  const seeds = tonight.seedsOf(cells, []);
+  const earlier = before.sinceFix ?? { nights: 0, seeds: 0 };
+  const sinceFix = { nights: earlier.nights + 1, seeds: earlier.seeds + seeds.runs };
+  if (before.fixedIn !== null) return { next: isKept ? { ...before, sinceFix, statuses } : null, gone: null };
   const why = run === null ? 'it has no simulated run to retry' : 'it was not retried';
   const evidence = retry?.evidence ?? (hasCell ? why : 'its cells were removed from the suite');
   const change = wasTested
-    ? { fixedIn: tonight.night }
-    : {
-        nights: sum(before.nights, { failing: 0, runs: 1 }),
-        seeds: sum(before.seeds, tonight.seedsOf(cells, [])),
-      };
+    ? { fixedIn: tonight.night, sinceFix }
+    : { nights: sum(before.nights, { failing: 0, runs: 1 }), seeds: sum(before.seeds, seeds) };
   const next = isKept || wasTested ? { ...before, ...change, statuses } : null;
   return { next, gone: { id, subject, reason, wasTested, evidence } };
 }

@@ -24,7 +24,7 @@ const MEASUREMENT_MS_MAX = 60_000;
 /** For the reruns on one commit. */
 const REVISION_BUDGET_MS = 20_000;
 
-type Green = Pick<Origin, 'lastGreen' | 'note' | 'isUntested'>;
+type Green = Pick<Origin, 'lastGreen' | 'oldestBad' | 'note' | 'isUntested'>;
 const UNTESTED: Green = { lastGreen: null, note: null, isUntested: true };
 
 export async function measureOrigins(request: Retrying, context: Context): Promise<void> {
@@ -43,7 +43,7 @@ export async function measureOrigins(request: Retrying, context: Context): Promi
     if (context.signal.aborted) return;
     // With the baseline, the file can prove a fix outside the suite too.
     const { plan } = origin.run;
-    if (failure.isNew && failure.shrunk && plan)
+    if ((failure.isNew || failure.wronglyFixedIn !== undefined) && failure.shrunk && plan)
       store.write(failure.shrunk.file, reproductionText({ version: 1, ...origin.run, plan }));
     store.addTriage({ origins: [origin] });
   }
@@ -77,7 +77,7 @@ async function greenOf(
     const { good, oldestBad, reason } = await lastGoodAmong(request, context);
     if (good !== null) return { lastGreen: good, note: null, isUntested: false };
     if (oldestBad === null) return { ...UNTESTED, note: reason };
-    return { lastGreen: null, note: `the commit ${oldestBad} already has it`, isUntested: false };
+    return { lastGreen: null, oldestBad, note: `the commit ${oldestBad} already has it`, isUntested: false };
   } catch (thrown) {
     if (thrown instanceof FaultlineError) return { ...UNTESTED, note: thrown.message };
     throw thrown;

@@ -33,6 +33,7 @@ import {
   type Occurrence,
   occurrencesOf,
   type Tonight,
+  withFixRefuted,
 } from './failure-history.ts';
 import { isInvalid } from './failure-kind.ts';
 import { bareFinding } from './finding.ts';
@@ -64,13 +65,14 @@ export function outcomeOf(stored: SuiteResults, circumstances: Circumstances): S
   const all = verdicts.flatMap((each) => each.lines);
   const results = resultsIn(all);
   const findings = findingsOf(stored, all, records);
-  const occurrences = occurrencesOf(findings, previous?.history.failures ?? []);
+  const found = occurrencesOf(findings, previous?.history.failures ?? []);
   // Another suite, such as the nightly one for a pull request, only tells which failures are known.
   const own = previous?.name === head.name ? previous.history : { nights: [], failures: [], properties: [] };
   const tonight = tonightOf(stored, { verdicts, findings, previous, earlierNights: own.nights.length });
+  const occurrences = found.map((each) => withFixRefuted(each, tonight));
   const tracked = occurrences.map((each) => afterOccurrence(each, tonight));
   const absent = own.failures
-    .filter((each) => !occurrences.some(({ before }) => before === each))
+    .filter((each) => !found.some(({ before }) => before === each))
     .map((each) => afterAbsence(each, tonight));
   const failures = occurrences.map((each, i) => failureOf(each, tracked[i]!, stored));
   const cells = verdicts.map((each) => cellOutcome(each, { stored, occurrences, failures, previous }));
@@ -159,7 +161,7 @@ function tonightOf(
 }
 
 function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
-  const { findings, before } = occurrence;
+  const { findings, before, wronglyFixedIn } = occurrence;
   const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
   const { reason, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
@@ -172,9 +174,10 @@ function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: Suit
     ...{ reproduce: commandOf(findings[0]!, stored), cells, report, shrunk, note, since },
     isNew: !isOpen(before),
     isRelapse: before !== undefined && before.fixedIn !== null,
+    ...(wronglyFixedIn !== undefined && { wronglyFixedIn }),
     newCells: cells.filter((cell) => !isOpen(before) || !before.cells.includes(cell)),
     acknowledged: reasons.includes(null) ? null : reasons[0]!,
-    ...{ lastGreen, lastPassed, greenNote: origin?.note ?? null },
+    ...{ lastGreen, lastPassed, greenNote: isOpen(before) ? null : (origin?.note ?? null) },
   };
   const from = bisectableOf(failure);
   const bisect =

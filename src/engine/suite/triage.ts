@@ -44,6 +44,8 @@ export interface Origin {
   /** With the baseline of its variants. */
   readonly run: StoredFailingRun;
   readonly lastGreen: string | null;
+  /** The oldest commit that was found to have the failure. */
+  readonly oldestBad?: string | null;
   /** Why there is no `lastGreen`. */
   readonly note: string | null;
   /** No earlier commit could be tested. */

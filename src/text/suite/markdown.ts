@@ -99,6 +99,7 @@ function storedRun({ report }: { readonly report?: string | null }): string[] {
 function headingOf(failure: SuiteFailure): string {
   if (failure.acknowledged) return 'Acknowledged failure';
   if (failure.isNew) return failure.isRelapse ? 'Relapse' : 'New failure';
+  if (failure.wronglyFixedIn !== undefined) return 'Wrongly called fixed';
   return isNews(failure) ? 'Known failure in a new cell' : 'Still failing';
 }
 

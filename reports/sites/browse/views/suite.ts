@@ -83,11 +83,13 @@ export function suiteView(outcome: SuiteOutcome) {
 function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): string {
   const open = failures.filter(({ acknowledged }) => !acknowledged);
   const known = open.filter(({ isNew }) => !isNew);
+  const reopened = known.filter(({ wronglyFixedIn }) => wronglyFixedIn !== undefined).length;
   const counts = [
     [open.filter(({ isNew, isRelapse }) => isNew && !isRelapse).length, 'new failure', ''],
     [open.filter(({ isRelapse }) => isRelapse).length, 'relapse', ''],
     [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'cell', ' turned red'],
-    [known.length, 'failure', ' seen before'],
+    [reopened, 'failure', ' wrongly called fixed'],
+    [known.length - reopened, 'failure', ' seen before'],
     [failures.length - open.length, 'failure', ' acknowledged'],
     [gone.filter(({ wasTested }) => wasTested).length, 'failure', ' fixed'],
     [gone.filter(({ wasTested }) => !wasTested).length, 'failure', ' not known to be fixed'],

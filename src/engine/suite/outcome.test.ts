@@ -1,0 +1,78 @@
+import { describe, expect, it } from 'vitest';
+import { suiteMarkdown } from '../../text/suite/markdown.ts';
+import { failureLabel, greenText } from '../../views/suite.ts';
+import { baselineOf } from './baseline.ts';
+import { signatureOf } from './failure-kind.ts';
+import { outcomeOf } from './outcome.ts';
+import { mergeTriage } from './triage.ts';
+
+const SYMPTOM = { id: 'kv-stale', subject: 'kv', checker: 'linearizable', type: 'stale', reason: 'stale' };
+const needs = { faults: ['kill'], concurrency: false };
+const signature = signatureOf(SYMPTOM, needs, 'cell');
+const CELL = { id: 'cell', row: 'kv', column: 'kill', isRegression: false, seeds: 0 };
+const shrunk = { size: '', steps: [], file: 'runs/a/shrunk.json', report: 'runs/b/report.html' };
+const FINDING = { ...SYMPTOM, signature, needs, shrunk, cell: 'cell', place: null, run: { scenario: {} } };
+const fails = (origin) => ({
+  findings: [{ ...FINDING, reproduce: 'test', report: 'runs/a/report.html', note: null, kinds: [] }],
+  origins: origin ? [{ signature, lastGreen: null, note: null, isUntested: false, ...origin }] : [],
+});
+const FIXED = { retries: [{ signature, status: 'fixed', evidence: '0 of 60 variants fail' }] };
+
+/** The outcome of the last night. Each has a commit, a triage and optionally a reason to accept the failure. */
+function after(...nights) {
+  return nights.reduce((last, [git, triage, reason], i) => {
+    const head = {
+      ...{ name: 'nightly', night: `n${i + 1}`, shard: null, cells: [CELL] },
+      provenance: { git, startedAt: `2026-01-0${i + 1}` },
+      acknowledged: reason === undefined ? [] : [{ failure: signature, reason }],
+    };
+    return outcomeOf(
+      { head, dir: 'out', lines: [], triage: mergeTriage([triage]) },
+      { previous: last && baselineOf(last, ''), records: [], errors: [], interrupted: false },
+    );
+  }, null);
+}
+
+describe('a failure that was called fixed', () => {
+  const START = [
+    ['a1', fails({ lastGreen: 'a0' })],
+    ['a2', FIXED],
+    ['a2', FIXED],
+  ];
+
+  it.each([
+    ['comes back on that commit', ['a2', fails()]],
+    [
+      'is found there by the search for a green commit',
+      ['a3', fails({ oldestBad: 'a2', note: 'a2 has it' })],
+    ],
+  ])('has been open all along if it %s', (_, night) => {
+    const outcome = after(...START, night);
+    const [failure] = outcome.failures;
+    expect(failureLabel(failure)).toBe('wrongly called fixed in n2, open since n1');
+    expect(failure).toMatchObject({ isNew: false, isRelapse: false, greenNote: null });
+    expect(failure.bisect).toMatch(/ --good a0$/);
+    expect(greenText(failure)).toContain('last green commit is a0');
+    expect(suiteMarkdown(outcome)).toContain('#### Wrongly called fixed');
+    expect(outcome.gone).toEqual([]);
+    expect(outcome.history.failures).toMatchObject([
+      {
+        ...{ firstSeen: { night: 'n1' }, fixedIn: null, relapses: 0, nights: { runs: 4 } },
+        statuses: ['failed', 'unknown', 'unknown', 'failed'],
+      },
+    ]);
+    expect(failureLabel(after(...START, night, ['a4', fails()]).failures[0])).toBe('since n1');
+  });
+
+  it('has relapsed if only later commits are known to have it', () => {
+    for (const origin of [{ lastGreen: 'a2' }, { oldestBad: 'a3' }]) {
+      const { failures, history } = after(...START, ['a4', fails(origin)]);
+      expect([failureLabel(failures[0]), history.failures[0].relapses]).toEqual(['relapsed', 1]);
+    }
+  });
+
+  it('has relapsed if uncommitted changes may have fixed it', () => {
+    const { failures } = after(START[0], ['a1-dirty', FIXED], ['a1-dirty', fails()]);
+    expect(failureLabel(failures[0])).toBe('relapsed');
+  });
+});
