@@ -47,6 +47,8 @@ export interface TrackedFailure {
   readonly fixedIn: SuiteNight | null;
   /** What has run since then, which counts for its frequency if the fix proves wrong. */
   readonly sinceFix?: { readonly nights: number; readonly seeds: number };
+  /** The reason of an acknowledgement that outlived a fix, and so no longer applies. */
+  readonly lapsedReason?: string;
   readonly relapses: number;
   /** Of the nights in which it was open, those in which a seed of a cell found it. */
   readonly nights: Frequency;

@@ -132,6 +132,7 @@ export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): Track
     lastSeen: night,
     since: open?.since ?? night.night,
     fixedIn: null,
+    ...(before?.lapsedReason !== undefined && { lapsedReason: before.lapsedReason }),
     relapses: (before?.relapses ?? 0) + Number(before !== undefined && open === undefined),
     nights: sum(before?.nights ?? NEVER, { failing: Number(isFound), runs: 1 }),
     seeds: sum(before?.seeds ?? NEVER, tonight.seedsOf(identity.cells, signatures)),

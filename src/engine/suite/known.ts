@@ -20,6 +20,29 @@ export function acknowledgementOf(
   return needs === null ? null : (acknowledged.find(({ failure }) => failure === signature)?.reason ?? null);
 }
 
+/**
+ * A failure that follows a fix may be another bug with the same signature. So an acknowledgement lapses with
+ * the fix, until the suite file gives another reason.
+ */
+export function withLapse(
+  { lapsedReason, ...failure }: TrackedFailure,
+  acknowledged: readonly Acknowledgement[] = [],
+): TrackedFailure {
+  const reason = acknowledgementOf(failure, acknowledged);
+  const hasLapsed = reason !== null && (failure.fixedIn !== null || reason === lapsedReason);
+  return hasLapsed ? { ...failure, lapsedReason: reason } : failure;
+}
+
+export function inForce(
+  acknowledged: readonly Acknowledgement[],
+  tracked: readonly TrackedFailure[],
+): Acknowledgement[] {
+  return acknowledged.filter(
+    ({ failure, reason }) =>
+      !tracked.some((each) => each.signature === failure && each.lapsedReason === reason),
+  );
+}
+
 /** Says why an acknowledgement that may be meant for the failure does not apply. */
 export function unacknowledgedNote(
   found: Finding,
@@ -39,7 +62,7 @@ export class KnownFailures {
   readonly shrunk: readonly TrackedFailure[];
 
   constructor(acknowledged: readonly Acknowledgement[], tracked: readonly TrackedFailure[]) {
-    this.#acknowledged = acknowledged;
+    this.#acknowledged = inForce(acknowledged, tracked);
     this.shrunk = tracked.filter(({ needs }) => needs !== null);
     this.#open = this.shrunk.filter(({ fixedIn }) => fixedIn === null);
   }

@@ -76,3 +76,28 @@ describe('a failure that was called fixed', () => {
     expect(failureLabel(failures[0])).toBe('relapsed');
   });
 });
+
+describe('an acknowledgement', () => {
+  const START = [
+    ['a1', fails(), 'later'],
+    ['a2', FIXED, 'later'],
+  ];
+
+  it('lapses with the fix, on this night and the following ones', () => {
+    expect(after(START[0]).failures).toMatchObject([{ acknowledged: 'later' }]);
+    expect(after(...START).warnings).toEqual([expect.stringContaining('remove it')]);
+    const night = ['a3', fails(), 'later'];
+    for (const outcome of [after(...START, night), after(...START, night, night)])
+      expect(outcome).toMatchObject({
+        valid: false,
+        failures: [{ acknowledged: null }],
+        warnings: [expect.stringContaining('change its reason')],
+      });
+  });
+
+  it('is renewed by another reason', () => {
+    const night = ['a3', fails(), 'again'];
+    for (const outcome of [after(...START, night), after(...START, night, night)])
+      expect(outcome).toMatchObject({ failures: [{ acknowledged: 'again' }], warnings: [] });
+  });
+});

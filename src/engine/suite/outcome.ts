@@ -37,7 +37,7 @@ import {
 } from './failure-history.ts';
 import { isInvalid } from './failure-kind.ts';
 import { bareFinding } from './finding.ts';
-import { acknowledgementOf, KNOWN_SEEDS_MAX, unacknowledgedNote } from './known.ts';
+import { acknowledgementOf, inForce, KNOWN_SEEDS_MAX, unacknowledgedNote, withLapse } from './known.ts';
 import { propertiesOf } from './properties.ts';
 import type { FailureRecord } from './suite-store.ts';
 import type { Finding } from './triage.ts';
@@ -58,9 +58,11 @@ export interface Circumstances {
   readonly interrupted: boolean;
 }
 
-export function outcomeOf(stored: SuiteResults, circumstances: Circumstances): SuiteOutcome {
+export function outcomeOf(given: SuiteResults, circumstances: Circumstances): SuiteOutcome {
   const { previous, records, errors, interrupted } = circumstances;
-  const { head } = stored;
+  const { acknowledged: written = [] } = given.head;
+  const head = { ...given.head, acknowledged: inForce(written, previous?.history.failures ?? []) };
+  const stored = { head, dir: given.dir, lines: given.lines, triage: given.triage };
   const verdicts = cellVerdicts(stored, interrupted);
   const all = verdicts.flatMap((each) => each.lines);
   const results = resultsIn(all);
@@ -76,7 +78,9 @@ export function outcomeOf(stored: SuiteResults, circumstances: Circumstances): S
     .map((each) => afterAbsence(each, tonight));
   const failures = occurrences.map((each, i) => failureOf(each, tracked[i]!, stored));
   const cells = verdicts.map((each) => cellOutcome(each, { stored, occurrences, failures, previous }));
-  const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]);
+  const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]).map((each) =>
+    withLapse(each, written),
+  );
   const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
   const rank = (each: SuiteFailure) =>
@@ -253,14 +257,13 @@ function warningsOf(
   verdicts: readonly CellVerdict[],
   tracked: readonly TrackedFailure[],
 ): string[] {
-  const stale = tracked.filter(
-    (each) => each.fixedIn !== null && acknowledgementOf(each, head.acknowledged) !== null,
-  );
+  const lapseText = ({ signature, fixedIn }: TrackedFailure) =>
+    fixedIn === null
+      ? `the acknowledgement of ${signature} lapsed when it was called fixed; change its reason to renew it`
+      : `${signature} is fixed, so its acknowledgement no longer applies; remove it from "acknowledged"`;
   return [
     ...(head.warnings ?? []),
-    ...stale.map(
-      ({ signature }) => `${signature} is fixed; remove it from "acknowledged", so that a relapse fails`,
-    ),
+    ...tracked.filter(({ lapsedReason }) => lapsedReason !== undefined).map(lapseText),
     ...verdicts
       .filter(({ isCutShort }) => isCutShort)
       .map(({ cell }) => `${cell.id} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),

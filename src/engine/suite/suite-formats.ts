@@ -82,6 +82,7 @@ const history = v.object({
         reason: string,
       },
       ...{ firstSeen: night, lastSeen: night, since: string, fixedIn: v.nullable(night), relapses: count },
+      lapsedReason: v.optional(string),
       sinceFix: v.optional(v.object({ nights: count, seeds: count })),
       ...{ nights: frequency, seeds: frequency, statuses },
       ...{ lastGreen: v.nullable(string), lastPassed: v.nullable(string) },
