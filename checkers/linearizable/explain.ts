@@ -41,16 +41,22 @@ export function explain(input: ExplainInput): Anomaly {
     type: 'nonlinearizable',
     message: key === undefined ? sentence : `key ${key}: ${sentence}`,
     steps: explainer.steps(shape),
-    ops: listedOps(witness),
+    ops: listedOps(witness, shape),
     ...(key === undefined ? {} : { key }),
     detail: explainer.detail(shape),
   };
 }
 
 /** The last operations of a large witness, including the one that cannot be linearized. */
-function listedOps({ calls, last }: Witness): number[] {
-  const others = calls.filter((call) => call.call !== last.call).slice(1 - LISTED_MAX);
-  return [...others, last].map(({ call }) => call).sort((a, b) => a - b);
+function listedOps({ calls, last }: Witness, shape: Shape): number[] {
+  // The proof holds without their results, but one of them may be the faulty operation.
+  const completed = unableIn(shape).filter(({ ret }) => ret < last.ret);
+  const others = new Set([...completed, ...calls].map(({ call }) => call).filter((op) => op !== last.call));
+  return [...[...others].slice(1 - LISTED_MAX), last.call].sort((a, b) => a - b);
+}
+
+function unableIn(shape: Shape): readonly Call[] {
+  return shape.kind === 'returned' ? shape.unable : [];
 }
 
 /** `a, b and 17 others` */
@@ -266,7 +272,7 @@ class Explainer {
       ...unable.map((call) => `${this.#whose(call)} was still pending, but nothing could set what it needs.`),
       ...visits,
       `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began at ${this.#began(this.#witness.last)}.`,
-      ...this.#seenAgain(proof),
+      ...this.#seenAgain(shape),
     ];
   }
 
@@ -276,9 +282,10 @@ class Explainer {
   }
 
   /** Distinguishes a stale read, after which the newer value reappears, from a lost write. */
-  #seenAgain(proof: Call): string[] {
-    const { fate, observation } = this.#outcomeOf(proof);
+  #seenAgain(shape: Returned): string[] {
+    const { fate, observation } = this.#outcomeOf(shape);
     if (fate === undefined) return [];
+    const proof = shape.away.at(-1)!;
     const state = this.#state(this.#semantics.setsOf(proof.cls));
     if (observation === undefined) return [`${state} was never seen after that: it looks lost.`];
     return [`${state} was seen later, by ${this.#whose(observation)}: it was hidden, not lost.`];
@@ -289,7 +296,10 @@ class Explainer {
    * continued from the old state, by changing it or by reading it last. Otherwise it may have been
    * overwritten.
    */
-  #outcomeOf(proof: Call): { readonly fate?: 'lost' | 'hidden'; readonly observation?: Call } {
+  #outcomeOf({ away, unable }: Returned): { readonly fate?: 'lost' | 'hidden'; readonly observation?: Call } {
+    // One of these may have overwritten it, without regard to the state that it needed.
+    if (unable.length > 0) return {};
+    const proof = away.at(-1)!;
     const { witness, part } = this.#input;
     const [state, old] = [this.#semantics.setsOf(proof.cls), this.#semantics.needsOf(witness.last.cls)];
     if (state === ILLEGAL) return {};
@@ -342,8 +352,11 @@ class Explainer {
       reached = this.#semantics.step(reached, call.cls);
       return { op: call.call, says: this.#whose(call), state: this.#state(reached) };
     });
-    const fate = shape.kind === 'returned' ? this.#outcomeOf(shape.away.at(-1)!).fate : undefined;
+    const fate = shape.kind === 'returned' ? this.#outcomeOf(shape).fate : undefined;
     const source = this.#source();
+    const unable = unableIn(shape)
+      .slice(-LISTED_MAX)
+      .map(({ call }) => call);
     const ruledOut = shape.kind === 'returned' ? shape.unable.length + shape.setters.length : 0;
     return {
       model: this.#semantics.model.name,
@@ -356,6 +369,8 @@ class Explainer {
         ? {}
         : { source: { op: source.call, state: this.#state(this.#semantics.setsOf(source.cls)) } }),
       ...(ruledOut > 0 && { ruledOut }),
+      /** Calls that would set that state in time, but cannot have found the one that they need. */
+      ...(unable.length > 0 && { unable }),
       minimal,
       /** Number of operations in the witness; a large witness is not listed in full. */
       size: calls.length,

@@ -156,6 +156,19 @@ describe('linearizable', () => {
     );
   });
 
+  it('names a cas that raced with a write, and does not call the write lost', () => {
+    const anomaly = anomalyOf([
+      [1, 'write 1', 0, 10],
+      [1, 'write 2', 20, 40],
+      [2, 'cas 1 3', 25, 35],
+      [2, 'read 3', 50, 60],
+      [2, 'read 3', 70, 80],
+    ]);
+    expect(anomaly.specs).toEqual(expect.arrayContaining(['1 write', '2 cas', '2 read']));
+    expect(anomaly.detail).toMatchObject({ unable: [3] });
+    expect(anomaly.steps.join()).not.toMatch(/lost|hidden/);
+  });
+
   it('counts how often a value reappeared', () => {
     const anomaly = anomalyOf([
       [1, 'write 1', 0, 100],

@@ -20,6 +20,8 @@ interface Detail {
   readonly next: readonly { readonly op: number; readonly why: string }[];
   /** The operation outside the witness that sets what `last` needs. */
   readonly source?: { readonly op: number; readonly state: string };
+  /** Conditional updates that set what `last` needs, but cannot have found what they need. */
+  readonly unable?: readonly number[];
   /** Whether the newer value was seen again later. */
   readonly fate?: 'lost' | 'hidden';
 }
@@ -54,8 +56,10 @@ function detailOf({ detail }: Anomaly): Detail | null {
   return known?.linearized === undefined || known.next === undefined ? null : (known as Detail);
 }
 
-function headlineOf({ shape, fate, model, last }: Detail, history: History): string {
+function headlineOf({ shape, fate, model, last, unable }: Detail, history: History): string {
   if (/mutex/.test(model)) return 'Lock history is not linearizable';
+  // The value may be the newest one, from an update that ignored its condition.
+  if (unable !== undefined) return 'No order of the concurrent updates explains the result';
   const isRead = /^(read|get)$/.test(history.fAt(last));
   if (shape === 'returned' && fate === 'lost') return 'Lost write';
   if (shape === 'returned' && isRead) return 'Stale read';

@@ -93,7 +93,13 @@ function isOverwritten(last: PlainOp, subject: Subject): boolean {
   // A compare-and-set from a state to itself cannot bring that state back.
   const setters = settersOf(last, subject).filter((op) => op.f !== 'cas' || needs(op) !== leaves(op));
   const isFinal = /and no .* came after it/.test(subject.anomaly.message);
-  return proofs.some((proof) => !isFinal || setters.every(({ index }) => index < proof.end));
+  const isOldAt = (proof: PlainOp) =>
+    needs(last) === null ||
+    (proof.f === 'cas' && needs(proof) === needs(last)) ||
+    doneBefore(subject.onKey, proof).some((op) => leaves(op) === needs(last));
+  return proofs.some(
+    (proof) => isOldAt(proof) && (!isFinal || setters.every(({ end }) => end < proof.index)),
+  );
 }
 
 const LINEARIZABLE: Claims = {
@@ -104,6 +110,11 @@ const LINEARIZABLE: Claims = {
     return settersOf(last, subject).every(({ index }) => !isNever && index > last.end);
   }),
   'Stale read': ofRegister((last, subject) => last.f === 'read' && isOverwritten(last, subject)),
+  'No order of the concurrent updates explains the result': ofRegister((last, subject) =>
+    withF(possibleBefore(settersOf(last, subject), last), 'cas').some((cas) =>
+      subject.named.some((op) => op !== cas && (!isOk(cas) || op.index < cas.end)),
+    ),
+  ),
   'An overwritten state reappeared': ofRegister(isOverwritten),
   'Lost write': ofRegister((last, subject) => {
     const seenLater = withF(subject.onKey, 'read', 'cas')
