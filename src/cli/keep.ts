@@ -13,7 +13,6 @@ import { failureOf, withShrunk } from '../engine/shrink.ts';
 import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import { displayPath, grouped, labelled, plural } from '../text/format.ts';
-import { stepLines } from '../text/shrink.ts';
 import type { Command, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { shrinkRequestOf } from './inputs.ts';
@@ -26,11 +25,11 @@ export const keep: Command = async (options, session) => {
   const shrunk = await shrunkOf(options, session);
   terminal.note('measuring how many variants of the shrunk run fail');
   const request = { shrunk, file: out, vitest: options.flag('vitest') };
-  const { file, testFile, variants, isConclusive } = await keepFailure(request, contextOf(session));
+  const { file, testFile, steps, variants, isConclusive } = await keepFailure(request, contextOf(session));
   const [shown, weak] = [displayPath(file), `; ${FAILURES_MIN} are needed to tell a fix from chance`];
   const count = `${grouped(variants.failing)} of ${plural(variants.runs, 'variant')} fail`;
   terminal.print([
-    ...stepLines(shrunk),
+    ...steps.map((line) => `  ${line}`),
     labelled('baseline', isConclusive ? count : count + weak),
     labelled('regression', quoted(shown)),
     testFile === null

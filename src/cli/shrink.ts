@@ -8,9 +8,10 @@ import { type RealShrinking, shrinkRealRun } from '../engine/shrink/real-run.ts'
 import { isDeterministic, type ShrinkRequest, shrinkAndRecord } from '../engine/shrink.ts';
 import { readRun } from '../store/stored-run.ts';
 import { displayPath, duration, labelled, plural } from '../text/format.ts';
+import { shrunkRunLines } from '../text/history-lines.ts';
 import { runLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
-import { effortText, sizeJson, stepLines, summaryLine } from '../text/shrink.ts';
+import { effortText, sizeJson, summaryLine } from '../text/shrink.ts';
 import { rateLines, scheduleJson, scheduleLines, scheduleSummary } from '../text/shrink-schedule.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
@@ -29,12 +30,12 @@ export const shrink: Command = async (options, session) => {
     recordingOf(options),
     contextOf(session),
   );
-  const { smallest, file } = shrinking;
+  const { file } = shrinking;
   terminal.print([
     ...runLines(run, terminal.paint),
     '',
     summaryLine(shrinking),
-    ...stepLines(smallest),
+    ...shrunkRunLines(readRun(run.dir).history, run.result.results).map((line) => `  ${line}`),
     labelled('shrunk with', effortText(shrinking)),
     labelled('shrunk run', displayPath(file)),
     labelled('keep', `npx --no-install faultline keep ${quoted(displayPath(file))}`),

@@ -27,6 +27,8 @@ export interface KeepRequest {
 export interface Kept {
   readonly file: string;
   readonly testFile: string | null;
+  /** The operations and faults of the shrunk run, one per line. */
+  readonly steps: readonly string[];
   readonly variants: Tally;
   /** Enough variants fail to tell a fix from chance. */
   readonly isConclusive: boolean;
@@ -41,8 +43,9 @@ export function checkDestination(file: string | undefined): void {
 
 export async function keep(request: KeepRequest, context: Context): Promise<Kept> {
   const { shrunk, file = defaultFileOf(shrunk) } = request;
+  const { steps, baseline: measured } = await inWorker({ kind: 'baseline', known: shrunk }, context.signal);
   // After the fix, the baseline that `shrink` measured is all that there is.
-  const baseline = (await inWorker({ kind: 'baseline', known: shrunk }, context.signal)) ?? shrunk.baseline;
+  const baseline = measured ?? shrunk.baseline;
   if (context.signal.aborted) throw new BadInputError('no-time', 'interrupted; no regression was written');
   if (baseline === undefined)
     throw new BadInputError(
@@ -56,7 +59,7 @@ export async function keep(request: KeepRequest, context: Context): Promise<Kept
     context.observer.note(`${displayPath(testFile)} exists, and is left as it is`);
   else if (testFile !== null) write(testFile, vitestText(path.basename(file)));
   const variants = totalOf(baseline);
-  return { file, testFile, variants, isConclusive: variants.failing >= FAILURES_MIN };
+  return { file, testFile, steps, variants, isConclusive: variants.failing >= FAILURES_MIN };
 }
 
 function defaultFileOf({ scenario, plan, failure }: Reproduction): string {

@@ -21,7 +21,7 @@ it('lists events in time order, and non-decisive messages only at the highest zo
   const lines = [{ node: 'n1', timeNs: 5e6, text: 'leads' }];
   const messages = [sentAt(8, 1e6, null), sentAt(9, 3e6)];
   const { lanes, rows, leftOut } = diagramOf({ ...quiet, lines, messages }, NODES, messages.slice(1));
-  expect(lanes).toEqual(['client 3', 'n1', 'n2']);
+  expect(lanes).toEqual(['process 3', 'n1', 'n2']);
   expect(leftOut).toBe(0);
   expect(rows.map(({ kind, detail, text }) => `${detail} ${kind}: ${text}`)).toEqual([
     'all message: vote term 2, granted true',

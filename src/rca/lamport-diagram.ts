@@ -103,6 +103,17 @@ export function withNodeStates(
   });
 }
 
+const PROCESS_LANE = 'process ';
+
+/** A client is named after its process, as in the history and in the messages of checkers. */
+export function processLane(process: number | string): string {
+  return `${PROCESS_LANE}${process}`;
+}
+
+export function isProcessLane(lane: string): boolean {
+  return lane.startsWith(PROCESS_LANE);
+}
+
 /** A client operation has two rows: invocation and completion. */
 function operationRows(history: History, witness: readonly number[]): DiagramRow[] {
   return Array.from({ length: history.length }, (_, i): DiagramRow | null => {
@@ -116,7 +127,7 @@ function operationRows(history: History, witness: readonly number[]): DiagramRow
       // The completion of a nemesis operation adds nothing.
       return type === 'invoke' ? row('fault', at, nodes, invocationText({ f, value: how })) : null;
     }
-    const lanes = [`client ${history.processAt(i)}`];
+    const lanes = [processLane(history.processAt(i))];
     const shown =
       type === 'invoke'
         ? row('operation', at, lanes, invocationText({ f, value, key: history.keyAt(i) }))

@@ -37,7 +37,7 @@ function diagramOf(fields: Partial<Anomaly>) {
 
 it('follows an operation from node to node, to the message that a fault dropped', () => {
   const { lanes, rows } = diagramOf({ ops: [0] })!;
-  expect(lanes).toEqual(['client 0', 'n0', 'n1', 'n2']);
+  expect(lanes).toEqual(['process 0', 'n0', 'n1', 'n2']);
   expect(rows).toMatchObject([
     { kind: 'operation', text: 'broadcast 7' },
     { lanes: ['n0', 'n1'], text: 'first hop (delivered twice)', arrivesMs: 20 },
@@ -50,7 +50,7 @@ it('follows an operation from node to node, to the message that a fault dropped'
 
 it('shows the last messages of a node that failed', () => {
   const { rows } = diagramOf({ atNs: 12e6, detail: { node: 'n0' } })!;
-  expect(rows.map(({ lanes }) => lanes.join('>'))).toEqual(['n0>n1', 'client 0>n0', 'n0>n1']);
+  expect(rows.map(({ lanes }) => lanes.join('>'))).toEqual(['n0>n1', 'process 0>n0', 'n0>n1']);
 });
 
 it('is null for an anomaly without operations or a time', () => expect(diagramOf({})).toBeNull());

@@ -7,7 +7,7 @@ import { type History, NONE } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
-import { invocationText } from './lamport-diagram.ts';
+import { invocationText, isProcessLane, processLane } from './lamport-diagram.ts';
 
 /** A longer witness is represented by its first and last operations. */
 const OPS_MAX = 6;
@@ -48,7 +48,7 @@ export function messageDiagram(input: MessageDiagramInput): LamportDiagram | nul
   const used = new Set(
     events.flatMap(({ lanes, node }) => [...lanes, ...(node === undefined ? [] : [node])]),
   );
-  const clients = [...used].filter((lane) => lane.startsWith('client '));
+  const clients = [...used].filter(isProcessLane);
   const lanes = [...new Set([...clients, ...nodes.filter((node) => used.has(node)), ...used])];
   return { lanes, leftOut: 0, rows: withFaults(events, faults, lanes) };
 }
@@ -110,11 +110,11 @@ function isClient(address: string): boolean {
 }
 
 function laneOf(address: string): string {
-  return isClient(address) ? `client ${address.slice(1)}` : address;
+  return isClient(address) ? processLane(address.slice(1)) : address;
 }
 
 function operationRows(history: History, op: number): DiagramRow[] {
-  const lanes = [`client ${history.processAt(op)}`];
+  const lanes = [processLane(history.processAt(op))];
   const row = (kind: DiagramRow['kind'], index: number, text: string): DiagramRow => {
     return { kind, atMs: history.timeNsAt(index) / 1e6, lanes, text: clipped(text), isWitness: true };
   };

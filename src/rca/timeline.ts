@@ -7,7 +7,7 @@ import type { FaultRecord } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
-import { invocationText, readableAssertions, withNodeStates } from './lamport-diagram.ts';
+import { invocationText, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 
 export interface RecordedEvents {
@@ -63,7 +63,7 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
 }
 
 function operationRows(history: History, invocation: number): DiagramRow[] {
-  const lanes = [`client ${history.processAt(invocation)}`];
+  const lanes = [processLane(history.processAt(invocation))];
   const invoked = {
     f: history.fAt(invocation),
     key: history.keyAt(invocation),

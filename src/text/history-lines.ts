@@ -1,6 +1,8 @@
 /** A short history as text: each operation with its response, and each fault. */
 import { type History, NONE } from '../core/history/history.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';
+import { anomaliesOf } from '../views/seed.ts';
 import { moment, plural } from './format.ts';
 
 const LINES_MAX = 30;
@@ -17,6 +19,11 @@ export function historyLines(history: History, witness: readonly number[]): stri
   });
   const omitted = invocations.length - lines.length;
   return omitted === 0 ? lines : [`… ${plural(omitted, 'earlier step')}`, ...lines];
+}
+
+/** Those of a run, with the witness of its most severe anomaly. */
+export function shrunkRunLines(history: History, results: readonly CheckResult[]): string[] {
+  return historyLines(history, anomaliesOf(results)[0]?.ops ?? []);
 }
 
 /** `ok 3 (n2)`, `fail not-leader (n1)` */

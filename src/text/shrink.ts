@@ -2,14 +2,10 @@
 
 import path from 'node:path';
 import type { FaultPair } from '../core/faults/nemesis.ts';
-import type { PlanOp } from '../core/plan.ts';
 import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
-import { invocationText } from '../rca/lamport-diagram.ts';
 import { isFault } from '../rca/planned-faults.ts';
 import type { Shrinking } from '../views/shrinking.ts';
-import { duration, moment, plural } from './format.ts';
-
-const STEPS_MAX = 30;
+import { duration, plural } from './format.ts';
 
 interface Size {
   readonly faults: number;
@@ -61,16 +57,4 @@ export function sizeJson({ original, smallest, pairs, isMinimal, runs, wallMs, f
     replays: runs,
     shrinkMs: Math.round(wallMs),
   };
-}
-
-/** The operations and faults of the run, in order. */
-export function stepLines({ plan }: Reproduction): string[] {
-  const lines = plan.ops.slice(0, STEPS_MAX).map(stepLine);
-  const left = plan.ops.length - STEPS_MAX;
-  return left > 0 ? [...lines, `  … and ${plural(left, 'more step')}`] : lines;
-}
-
-function stepLine(op: PlanOp): string {
-  const who = (op.thread < 0 ? 'nemesis' : `client ${op.thread}`).padEnd(9);
-  return `  ${moment(op.timeNs).padStart(10)}  ${who}  ${invocationText(op)}`;
 }

@@ -52,7 +52,7 @@ describe('the counterfactuals of a stale read', () => {
     const { twin, story } = explained;
     const [change, ...answers] = twin!.sentences;
     expect(change).toMatch(/^The nearest passing run is identical up to [\d.]+ s/);
-    expect(answers.join()).toMatch(/^"read key \d+" of client \d+ gets ok \d+ there, and ok/);
+    expect(answers.join()).toMatch(/^"read key \d+" of process \d+ gets ok \d+ there, and ok/);
     expect(twin!.partsMs).toBeLessThan(story.rows.at(-1)!.atMs);
   });
 

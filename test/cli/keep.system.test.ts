@@ -44,6 +44,16 @@ describe('a kept failure', { timeout: 300_000 }, () => {
     expect(regression.scenario.target).toBe('./store.ts');
   });
 
+  it('is printed as `shrink` prints it, with the processes of its history', async () => {
+    const user = checkout(buggy);
+    const stepsOf = async (command) => (await user.run(command)).stdout.match(/^ +[\d.]+ s {2}process .*/gm);
+    await user.run(`test ${FILE} --exact --no-report`);
+    const steps = await stepsOf('shrink latest -j 1 --no-report');
+    expect(steps.at(-1)).toMatch(/process \d+ +(read|cas) .* ✗$/);
+    await user.run(`test ${FILE} --exact --no-report`);
+    expect(await stepsOf('keep latest -j 1')).toEqual(steps);
+  });
+
   it('fails after an edit that lets the exact run pass, with a variant that replays', async () => {
     const user = checkout(slowToStart);
     expect((await user.runJson(`test ${FILE} --exact --no-report`)).anomalies).toEqual([]);

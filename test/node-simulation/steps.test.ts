@@ -30,11 +30,11 @@ it('are recorded without changing the run', async () => {
 it('show an operation with its node, request and response, but no credentials', () => {
   const [invoked, result] = shown().filter(({ title }) => title.startsWith('write key 0'));
   expect(invoked).toMatchObject({
-    lanes: ['client 0', 'gateway-1'],
+    lanes: ['process 0', 'gateway-1'],
     body: 'PUT /keys/0 {"value":7}',
     isWitness: true,
   });
-  expect(result).toMatchObject({ lanes: ['gateway-1', 'client 0'], response: '201 {}' });
+  expect(result).toMatchObject({ lanes: ['gateway-1', 'process 0'], response: '201 {}' });
   expect(lineOf(invoked)).toContain("method: 'PUT'");
   expect(lineOf(result)).toContain('response.status(201)');
   expect(JSON.stringify(run.steps)).not.toContain('hunter2');

@@ -50,7 +50,7 @@ function clientsOf(rows: readonly DiagramRow[]): string[] {
 }
 
 /** As much as fits above a lane. */
-const NOUN_LENGTH_MAX = 6;
+const NOUN_LENGTH_MAX = 7;
 
 function headsOf(lanes: readonly string[]) {
   return {

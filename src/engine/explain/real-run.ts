@@ -2,7 +2,9 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
+
 import type { Failure } from '../../core/reproduction.ts';
+import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { timelineOf } from '../../rca/timeline.ts';
 import { anomaliesLike } from '../../run/trial.ts';
@@ -34,7 +36,6 @@ export async function explainRealRun(
   const shown = run === null ? request.stored : readRun(run.dir);
   const { message, rows } = timelineOfRun(shown, failure, logs);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
-  const isClient = (lane: string) => lane.startsWith('client ');
   const source = run === null ? 'the original run' : 'a failing rerun';
   const selection =
     logs.passing.length === 0
@@ -46,7 +47,7 @@ export async function explainRealRun(
     findings: [...rateLines(shrinking), `The timeline shows ${source}, with ${selection}.`],
     curve: [],
     story: {
-      lanes: [...lanes.filter(isClient), ...lanes.filter((lane) => !isClient(lane)).sort()],
+      lanes: [...lanes.filter(isProcessLane), ...lanes.filter((lane) => !isProcessLane(lane)).sort()],
       leftOut: 0,
       rows,
     },

@@ -40,7 +40,14 @@ export async function measureBaseline(
   context: RunnerContext,
   { isQuick = false }: { readonly isQuick?: boolean } = {},
 ): Promise<Measurement | null> {
-  const runner = await VariantRunner.start(known, context);
+  return measureWith(await VariantRunner.start(known, context), known, isQuick);
+}
+
+export async function measureWith(
+  runner: VariantRunner,
+  known: KnownFailure,
+  isQuick = false,
+): Promise<Measurement | null> {
   const mayBeFixed = runner.exact.kind !== 'fails';
   if (mayBeFixed && known.baseline !== undefined) return null;
   const samples = runner.families.map((family): Sample => ({ family, tally: NO_RUNS, cost: 0 }));

@@ -1,13 +1,15 @@
 /** A worker process that checks a fix, or measures a baseline. */
+import { shrunkRunLines } from '../../text/history-lines.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { quietContext } from '../context.ts';
 import { serveJobs } from '../pool/worker.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { noteUncheckedInvariants } from '../unchecked-invariants.ts';
-import { measureBaseline } from './baseline.ts';
+import { measureWith } from './baseline.ts';
 import type { FixJob, FixResults } from './in-worker.ts';
 import { searchVariants, verdictOfCheck } from './search.ts';
+import { VariantRunner } from './variant-runner.ts';
 
 async function test({ known, recording }: FixJob<'test'>, signal: AbortSignal): Promise<FixResults['test']> {
   const notes: string[] = [];
@@ -25,8 +27,13 @@ async function test({ known, recording }: FixJob<'test'>, signal: AbortSignal): 
   return { summary, run, notes };
 }
 
+async function baseline({ known }: FixJob<'baseline'>, signal: AbortSignal): Promise<FixResults['baseline']> {
+  const runner = await VariantRunner.start(known, quietContext(signal));
+  const { history, results } = runner.exact.outcome;
+  const measurement = await measureWith(runner, known);
+  return { baseline: measurement?.baseline ?? null, steps: shrunkRunLines(history, results) };
+}
+
 serveJobs(async (job: FixJob<'test'> | FixJob<'baseline'>, signal) =>
-  job.kind === 'test'
-    ? test(job, signal)
-    : ((await measureBaseline(job.known, quietContext(signal)))?.baseline ?? null),
+  job.kind === 'test' ? test(job, signal) : baseline(job, signal),
 );

@@ -21,7 +21,8 @@ export interface FixResults {
     readonly run: RecordedRun;
     readonly notes: readonly string[];
   };
-  readonly baseline: Baseline | null;
+  /** `steps` are those of the exact run. */
+  readonly baseline: { readonly baseline: Baseline | null; readonly steps: readonly string[] };
 }
 
 export type FixJob<Kind extends keyof FixResults> = {

@@ -4,7 +4,7 @@ import { FaultlineError } from '../../core/errors.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
-import { historyLines } from '../../text/history-lines.ts';
+import { shrunkRunLines } from '../../text/history-lines.ts';
 import { sizeOf, sizeText } from '../../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
 import type { ShrunkFailure } from '../../views/suite.ts';
@@ -160,7 +160,7 @@ export async function shrunkView(
 ): Promise<ShrunkFailure> {
   return {
     size: sizeText(sizeOf(smallest, (await pluginsOf(smallest, catalog)).pairs)),
-    steps: historyLines(readRun(run.dir).history, anomaliesOf(run.result.results)[0]?.ops ?? []),
+    steps: shrunkRunLines(readRun(run.dir).history, run.result.results),
     file: relativeTo(store, file),
     report: reportOf(run, store),
   };

@@ -1,6 +1,6 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
 import { type History, NONE } from '../../core/history/history.ts';
-import { invocationText } from '../lamport-diagram.ts';
+import { invocationText, processLane } from '../lamport-diagram.ts';
 import type { Draft } from './draft.ts';
 import type { FileWrite } from './file-steps.ts';
 import { fateOf, isLate, messageText } from './message-steps.ts';
@@ -78,7 +78,7 @@ export class HistorySteps {
     const requests = this.#requests.get(index) ?? [];
     const node =
       requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
-    const lanes = [`client ${history.processAt(index)}`, ...(node === undefined ? [] : [node])];
+    const lanes = [processLane(history.processAt(index)), ...(node === undefined ? [] : [node])];
     const title = invocationText({
       f: history.fAt(index),
       key: history.keyAt(index),

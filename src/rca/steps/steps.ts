@@ -5,7 +5,7 @@ import type { NodeHappening } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
 import type { StackFrame } from '../../core/stack.ts';
 import type { RunSteps, SourceFrame, Step } from '../../views/steps.ts';
-import { endingText, readableAssertions } from '../lamport-diagram.ts';
+import { endingText, processLane, readableAssertions } from '../lamport-diagram.ts';
 import { siteChooser } from './call-sites.ts';
 import type { Draft } from './draft.ts';
 import { fileSteps } from './file-steps.ts';
@@ -51,7 +51,7 @@ export function stepsOf(input: StepsInput): RunSteps {
   const drafts = inOrder([...others, ...sent]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
-      lane === 'client' && operation !== undefined ? `client ${history.processAt(operation)}` : lane;
+      lane === 'client' && operation !== undefined ? processLane(history.processAt(operation)) : lane;
     return { ...step, lanes: step.lanes.map(named), ...(isRoutine(step) && { isRoutine: true }) };
   });
   const isPartOfOperation = ({ operation, atMs }: Draft) => {

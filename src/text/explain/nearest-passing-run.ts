@@ -31,7 +31,7 @@ function differenceLines({ change, divergesNs, differences }: PassingRun): strin
 
 function differenceText({ f, key, argument, client, fails, passes }: Difference): string {
   const what = invocationText({ f, value: argument, ...(key === undefined ? {} : { key }) });
-  return `"${what}" of client ${client} gets ${outcomeText(passes)} there, and ${outcomeText(fails)} here.`;
+  return `"${what}" of process ${client} gets ${outcomeText(passes)} there, and ${outcomeText(fails)} here.`;
 }
 
 function outcomeText({ type, value }: Outcome): string {
