@@ -4,10 +4,10 @@ import type { DiskEntry } from '../core/inspection.ts';
 import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
 import { secondsOf } from '../engine/debug/moment.ts';
 import { DebuggedRun, type DebugRequest } from '../engine/debug.ts';
+import { readShrunk } from '../engine/fix/known-failure.ts';
 import { planOfStored } from '../engine/stored-run.ts';
 import { checkEmpty, writeDisk } from '../store/disk-export.ts';
-import { isReproductionFile, readReproduction } from '../store/reproduction-file.ts';
-import { authorizeModules } from '../store/scenario-modules.ts';
+import { isReproductionFile } from '../store/reproduction-file.ts';
 import { displayPath, labelled, plural, verdictWord } from '../text/format.ts';
 import type { Command, CommandOutcome } from './command.ts';
 import { contextOf } from './context.ts';
@@ -56,9 +56,8 @@ function subjectOf(
       traceHash: stored.result?.traceHash ?? null,
     };
   }
-  const { scenario: stored, plan } = readReproduction(file);
-  const { scenario, notes } = authorizeModules(stored, { origin: file, given: options.list('module') ?? [] });
-  for (const note of notes) terminal.note(note);
+  const given = options.list('module') ?? [];
+  const { scenario, plan } = readShrunk({ source: file, given, note: (text) => terminal.note(text) });
   return { scenario, plan, traceHash: null };
 }
 
