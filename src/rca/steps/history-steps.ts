@@ -49,12 +49,7 @@ export class HistorySteps {
 
   #fault(index: number): Draft {
     const { history } = this.#input;
-    const {
-      nodes = [],
-      links,
-      trigger: _,
-      ...rest
-    } = (history.valueAt(index) ?? {}) as Record<string, unknown>;
+    const { nodes = [], links, trigger: _, ...rest } = fieldsOf(history.valueAt(index));
     const fields = Object.entries(rest).filter(([name, value]) => name !== 'shape' || value !== 'given');
     const between = Array.isArray(links) ? linksText(links) : '';
     const body = [
@@ -139,6 +134,12 @@ export class HistorySteps {
       ...(paths.length > 0 ? [`${node} responded before its write to ${paths.join(', ')} was synced`] : []),
     ];
   }
+}
+
+/** The operations of a user's nemesis may have any value. */
+function fieldsOf(value: unknown): Record<string, unknown> {
+  if (value === undefined || value === null) return {};
+  return typeof value === 'object' && !Array.isArray(value) ? { ...value } : { value };
 }
 
 /** `n1 ↔ n2, n1 → n3 (one way)` */

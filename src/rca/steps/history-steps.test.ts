@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { History } from '../../core/history/history.ts';
+import { HistorySteps } from './history-steps.ts';
+
+it.each([
+  [{ nodes: ['n1'], delayMs: 5 }, 'delayMs: 5'],
+  ['leader', 'value: "leader"'],
+  [['n1', 'n2'], 'value: ["n1","n2"]'],
+  [0, 'value: 0'],
+  [null, ''],
+])('a fault shows its value %j whole', (value, body) => {
+  const history = History.of([
+    { index: 0, timeNs: 0, type: 'invoke', process: 'nemesis', f: 'evict', value },
+  ]);
+  const rest = { nodes: [], witness: new Set(), injections: new Set(['evict']), messages: [], writes: [] };
+  expect(new HistorySteps({ history, orders: [0], ...rest }).steps()).toMatchObject([
+    { title: 'evict', body },
+  ]);
+});
