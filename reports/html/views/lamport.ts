@@ -50,13 +50,13 @@ function clientsOf(rows: readonly DiagramRow[]): string[] {
 }
 
 /** As much as fits above a lane. */
-const NOUN_LENGTH_MAX = 7;
+const NOUN_LENGTH_MAX = 6;
 
 function headsOf(lanes: readonly string[]) {
   return {
     width: LANE_WIDTH * lanes.length,
     names: lanes.map((lane, i) => {
-      const [, noun = '', number = lane] = /^(.+)[ -](\d+)$/.exec(lane) ?? [];
+      const [, noun = '', number = lane] = /^(.+)[ -](\d+)$/.exec(lane.replace(/^process /, 'proc. ')) ?? [];
       return {
         x: middleOf(i),
         noun: noun.length > NOUN_LENGTH_MAX ? `${noun.slice(0, NOUN_LENGTH_MAX - 1)}.` : noun,
