@@ -18,7 +18,7 @@ const fails = (origin) => ({
 });
 const FIXED = { retries: [{ signature, status: 'fixed', evidence: '0 of 60 variants fail' }] };
 
-/** The outcome of the last night. Each has a commit, a triage and optionally a reason to accept the failure. */
+/** The outcome of the last night. Each has a commit, a triage and maybe a reason to accept the failure. */
 function after(...nights) {
   return nights.reduce((last, [git, triage, reason], i) => {
     const head = {
