@@ -7,6 +7,8 @@ import { isRunName, runName } from './run-name.ts';
 
 /** The default parent of run directories, relative to the working directory. */
 export const RUNS_DIR = 'runs';
+/** In the directory of the runs. */
+export const SUITES_DIR = 'suites';
 /** Symbolic link to the most recently started run. */
 export const LATEST = 'latest';
 

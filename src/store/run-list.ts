@@ -6,7 +6,7 @@ import { editDistance } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { fileError, isMissing } from './file-errors.ts';
-import { FILES, LATEST, RUNS_DIR } from './run-directory.ts';
+import { FILES, LATEST, RUNS_DIR, SUITES_DIR } from './run-directory.ts';
 import { RESULT_FORMAT, SCENARIO_FORMAT } from './run-formats.ts';
 import { isRunName, stampOf } from './run-name.ts';
 import { readStored, type StoredFormat } from './stored-json.ts';
@@ -95,6 +95,9 @@ function noSuchRun(typed: string, { runsDir, names, named }: Lookup): string {
       ? `there is no run "${typed}" in ${runsDir}`
       : `${directory} is not a run: it has no ${FILES.scenario}`;
   const near = nearestRuns(typed, names);
+  const suites = join(runsDir, SUITES_DIR);
+  if (near.length === 0 && existsSync(suites))
+    return `${what}; the runs of suites are under ${suites}, so give the directory that the suite printed`;
   if (near.length === 0) return `${what}; there are no runs in ${runsDir} yet`;
   return `${what}; did you mean ${near.map((name) => `"${name}"`).join(' or ')}?`;
 }

@@ -192,6 +192,8 @@ describe('readRun and listRuns', () => {
 
   it('suggests similar runs for an unknown name', () => {
     expect(() => readRun('latest', runsDir)).toThrow(/no run "latest" in .*no runs in .* yet/);
+    mkdirSync(join(runsDir, 'suites'), { recursive: true });
+    expect(() => readRun('latest', runsDir)).toThrow(/the runs of suites are under .*suites/);
     for (const seed of [7, 8]) begin({ ...SCENARIO, seed }).close();
     expect(() => readRun('seed8', runsDir)).toThrow(
       expect.objectContaining({

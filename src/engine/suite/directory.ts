@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { isMissing } from '../../store/file-errors.ts';
+import { SUITES_DIR } from '../../store/run-directory.ts';
 import { safePart } from '../../store/run-name.ts';
 import { displayPath } from '../../text/format.ts';
 import { SUITE_VERSION } from '../../views/suite.ts';
@@ -25,7 +26,6 @@ import {
 } from './suite-store.ts';
 import { type Cell, isError } from './unit.ts';
 
-const SUITES = 'suites';
 const COMMIT_CHARS = 12;
 
 export interface SuiteDirectories {
@@ -94,7 +94,7 @@ export function createSuite(head: SuiteHead, { runsDir, out }: SuiteDirectories,
   const { name, shard, provenance } = head;
   const part = shard === null ? '' : `-${shard.number}of${shard.count}`;
   const stamp = provenance.startedAt.replaceAll(/[-:]/g, '');
-  const dir = out ?? path.join(runsDir, SUITES, `${stamp}-${safePart(name)}${part}`);
+  const dir = out ?? path.join(runsDir, SUITES_DIR, `${stamp}-${safePart(name)}${part}`);
   if (holdsSuite(dir))
     throw new BadInputError('folder-in-use', `${displayPath(dir)} holds a suite already; ${advice}`);
   // Results without their head would be adopted, and any other file overwritten.
@@ -181,7 +181,7 @@ function outcomeIn(directory: string): Baseline {
 
 /** The latest first. */
 function suiteDirectories(runsDir: string): string[] {
-  const directory = path.join(runsDir, SUITES);
+  const directory = path.join(runsDir, SUITES_DIR);
   try {
     const names = readdirSync(directory).sort().reverse();
     return names.map((name) => path.join(directory, name)).filter(holdsSuite);

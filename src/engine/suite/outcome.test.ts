@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { Painter } from '../../text/painter.ts';
+import { suiteLines } from '../../text/suite/console.ts';
 import { suiteMarkdown } from '../../text/suite/markdown.ts';
 import { failureLabel, greenText } from '../../views/suite.ts';
 import { baselineOf } from './baseline.ts';
@@ -75,6 +77,12 @@ describe('a failure that was called fixed', () => {
     const { failures } = after(START[0], ['a1-dirty', FIXED], ['a1-dirty', fails()]);
     expect(failureLabel(failures[0])).toBe('relapsed');
   });
+});
+
+it('the console gives the commands that explain and keep a failure', () => {
+  const suite = { outcome: after(['a1', fails()]), dir: 'out', page: null };
+  const text = suiteLines(suite, new Painter(false)).join('\n');
+  expect(text).toMatch(/faultline explain out\/runs\/a\n.*faultline keep out\/runs\/a\/shrunk.json\n/);
 });
 
 describe('an acknowledgement', () => {

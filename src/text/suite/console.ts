@@ -63,6 +63,7 @@ function pathIn(dir: string, name: string): string {
 function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, paint: Painter): string[] {
   const { reason, reproduce, shrunk, report, note, cells, bisect, acknowledged, signature, needs } = failure;
   const pathOf = (name: string) => pathIn(dir, name);
+  const run = report && pathOf(path.dirname(report));
   const optional = (label: string, text: string | null | undefined) => (text ? [labelled(label, text)] : []);
   return [
     '',
@@ -81,6 +82,8 @@ function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, pain
         ]),
     ...optional('  note', note),
     ...optional('  report', report && pathOf(report)),
+    ...optional('  explain', run && `npx --no-install faultline explain ${run}`),
+    ...optional('  keep', shrunk && `npx --no-install faultline keep ${pathOf(shrunk.file)}`),
     ...optional('  bisect', bisect),
     ...optional(bisect ? '' : '  bisect', greenText(failure)),
     ...optional('  signature', needs && signature),
