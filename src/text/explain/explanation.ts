@@ -26,13 +26,20 @@ export function findingsOf(explanation: Explanation): string[] {
   const messages = `${plural(messagesTried, 'message')} between nodes`;
   const among = messagesTried === messageCount ? `of ${messages}` : `of the last ${messages}`;
   return [
-    ...(baseline.futures < SAMPLE_MIN ? [] : [`With different latencies, ${of(baseline)}.`]),
+    ...(baseline.futures < SAMPLE_MIN ? [] : [latencyLine(baseline)]),
     ...counterfactualLines(counterfactuals, explanation.changeResults),
     ...(decided === null ? [] : [decisionLine(decided)]),
     ...(messagesTried === 0 ? [] : [decisiveText(decisive.length, among)]),
     ...changeLines(explanation),
     ...(explanation.isComplete ? [] : ['The budget ran out before all counterfactuals were measured.']),
   ];
+}
+
+/** Shrinking leaves no slack in the timing, so this does not say how rare the bug is. */
+function latencyLine(baseline: Ratio): string {
+  const meaning =
+    baseline.failing === 0 ? ': the shrunk run needs its exact timing, though the bug may not' : '';
+  return `With different latencies, ${of(baseline)}${meaning}.`;
 }
 
 function decisiveText(count: number, among: string): string {
