@@ -45,6 +45,8 @@ export interface CellVerdict extends Counted {
   readonly witness: UnitLine | undefined;
   /** It ran fewer seeds than planned, because so many had known failures. */
   readonly isCutShort: boolean;
+  /** It lacks seeds that its verdict requires. */
+  readonly isUnfinished: boolean;
 }
 
 export function cellVerdicts(stored: StoredResults, interrupted: boolean): CellVerdict[] {
@@ -75,7 +77,8 @@ export function cellVerdicts(stored: StoredResults, interrupted: boolean): CellV
       lines.find(isError) ??
       results.find((each) => each.valid === 'unknown' && !skippedSeeds.includes(each.seed)) ??
       results[0];
-    return { cell, lines, valid, reason: reasons[0] ?? null, witness, isCutShort };
+    const isUnfinished = !isCutShort && valid === 'unknown' && lines.length < (planned ?? 1);
+    return { cell, lines, valid, reason: reasons[0] ?? null, witness, isCutShort, isUnfinished };
   });
 }
 

@@ -85,6 +85,23 @@ it('the console gives the commands that explain and keep a failure', () => {
   expect(text).toMatch(/faultline explain out\/runs\/a\n.*faultline keep out\/runs\/a\/shrunk.json\n/);
 });
 
+it('blames the budget for a cell without seeds, unless the suite was stopped', () => {
+  const head = {
+    name: 'nightly',
+    night: 'n1',
+    shard: null,
+    cells: [{ ...CELL, seeds: null }],
+    provenance: {},
+  };
+  const warningsIf = (interrupted) =>
+    outcomeOf(
+      { head, dir: 'out', lines: [], triage: mergeTriage([]) },
+      { previous: null, records: [], errors: [], interrupted },
+    ).warnings;
+  expect(warningsIf(false)).toEqual(['the budget ran out with 1 cell unfinished; raise "budget"']);
+  expect(warningsIf(true)).toEqual([]);
+});
+
 describe('an acknowledgement', () => {
   const START = [
     ['a1', fails(), 'later'],

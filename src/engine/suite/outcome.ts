@@ -7,7 +7,7 @@ import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { FILES } from '../../store/run-directory.ts';
-import { displayPath } from '../../text/format.ts';
+import { displayPath, plural } from '../../text/format.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {
@@ -83,6 +83,9 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   );
   const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
+  // Or it may have been, by `fail-fast`.
+  const wasStopped =
+    interrupted || errors.length > 0 || failures.some(({ acknowledged }) => acknowledged === null);
   const rank = (each: SuiteFailure) =>
     each.acknowledged !== null ? 3 : each.isNew ? 0 : isNews(each) ? 1 : 2;
   return {
@@ -100,7 +103,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     cells,
     failures: failures.toSorted((a, b) => rank(a) - rank(b)),
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
-    warnings: warningsOf(stored, verdicts, remembered),
+    warnings: [...warningsOf(stored, verdicts, remembered), ...(wasStopped ? [] : budgetWarning(verdicts))],
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
     changes: changesOf(cells),
@@ -268,6 +271,15 @@ function warningsOf(
       .filter(({ isCutShort }) => isCutShort)
       .map(({ cell }) => `${cell.id} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),
   ];
+}
+
+function budgetWarning(verdicts: readonly CellVerdict[]): string[] {
+  const count = verdicts.filter(({ isUnfinished }) => isUnfinished).length;
+  if (count === 0) return [];
+  const regressions = verdicts.some(({ cell }) => cell.isRegression)
+    ? ', which the variants of regressions use first'
+    : '';
+  return [`the budget ran out with ${plural(count, 'cell')} unfinished; raise "budget"${regressions}`];
 }
 
 function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteError {
