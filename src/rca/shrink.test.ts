@@ -66,3 +66,31 @@ it('keeps the nodes of a target that defines them', async () => {
       .scenario.nodes;
   expect([await nodesWith(false), await nodesWith(true)]).toEqual([1, 3]);
 });
+
+it('removes a fault that only makes two operations overlap', async () => {
+  const cas = (thread, timeNs) => ({ thread, timeNs, f: 'cas' });
+  const ops = [fault('kill', 1e7), fault('start', 2e7), cas(0, 5e7), cas(1, 6e7)];
+  const racing = ({ plan }) => plan.ops.filter(({ f }) => f === 'cas');
+  const killsLeftIf = async (isRace) => {
+    const fails = (run) => {
+      const [a, b] = racing(run);
+      return b !== undefined && (count(run, 'kill') > 0 || (isRace && a.timeNs === b.timeNs));
+    };
+    const firstFailing = async (candidates) => {
+      const all = [...candidates];
+      const index = all.findIndex(fails);
+      if (index === -1) return null;
+      const run = all[index];
+      const witness = racing(run).map((op) => run.plan.ops.indexOf(op));
+      return { reproduction: run, trial: { fails: true, provenNs: 1e8, witness, traceHash: '' }, index };
+    };
+    const scenario = { seed: 1, nodes: 1, concurrency: 2 };
+    const reproduction = { scenario, plan: { ops, endNs: 1e8 }, failure: LOST };
+    const trials = { isOver: false, firstFailing };
+    return count(
+      (await shrink({ reproduction, pairs: PAIRS, simplifiers: [], trials })).reproduction,
+      'kill',
+    );
+  };
+  expect([await killsLeftIf(true), await killsLeftIf(false)]).toEqual([0, 1]);
+});

@@ -69,6 +69,8 @@ const OPS_READ_MAX = 30;
 /** Re-seeded attempts per candidate, once the recorded randomness yields nothing more. */
 const RERUNS = 5;
 const ROUNDS_MAX = 6;
+/** Operations that start further apart are not taken for a race. */
+const RACE_NS_MAX = 100e6;
 /** Two faults are simple enough; with more faults than this there are too many pairs to try. */
 const FEW = 2;
 const FEW_AMONG_MAX = 12;
@@ -139,9 +141,29 @@ class Shrinker {
       if (this.#attempts === RERUNS || this.#isSmall() || !this.#canAffordReseeding()) break;
       this.#attempts = RERUNS;
     }
+    if (this.#isSmall()) await this.#adopt(this.#racesWithoutFaults(), RERUNS);
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
     if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
     await this.#minimizeAll();
+  }
+
+  /**
+   * A fault may only make operations overlap, as when a client has to reconnect after a restart. So each
+   * operation of the witness is also tried at the same time as the one just before it, with no fault at all.
+   */
+  *#racesWithoutFaults(): Generator<Reproduction> {
+    if (this.#faults().length === 0) return;
+    const { ops } = this.best.plan;
+    for (const index of this.trial.witness) {
+      const [before, op] = [ops[index - 1], ops[index]!];
+      if (before === undefined || before.thread < 0 || op.thread < 0 || before.thread === op.thread) continue;
+      if (op.timeNs - before.timeNs > RACE_NS_MAX) continue;
+      const raced = ops.with(index, { ...op, timeNs: before.timeNs });
+      yield withPlan(
+        this.best,
+        raced.filter(({ thread }) => thread >= 0),
+      );
+    }
   }
 
   async #focus(): Promise<void> {
