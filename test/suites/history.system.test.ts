@@ -99,6 +99,20 @@ describe('with a known failure', () => {
     }
   });
 
+  it('it is not called fixed while one of its variants fails under another signature', async () => {
+    const { user, night } = project(['race'], { tests: [{ ...KILL, seeds: 1 }] }, first.dir);
+    // Only the variants with a generated load meet the race.
+    const outcome = JSON.parse(user.read('previous/outcome.json'));
+    const { run } = outcome.history.failures[0];
+    Object.assign(run.scenario, { rate: 1000, concurrency: 6 });
+    run.baseline.variants.reseeded = { failing: 10, runs: 20 };
+    user.write('previous/outcome.json', JSON.stringify(outcome));
+    const { gone, failures } = await night();
+    expect(gone).toMatchObject([
+      { wasTested: false, evidence: `its retry ran into ${failures[0].signature}` },
+    ]);
+  });
+
   it('a resumed suite keeps the history and the retries that it started with', async () => {
     const { user, night } = project([], { tests: [KILL] }, first.dir);
     const { history, gone } = await night();

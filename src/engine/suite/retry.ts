@@ -97,8 +97,9 @@ async function retried(
     const finding = await findingOf(check, attempt, request, context);
     const findings = [finding];
     if (sameAmong([failure], finding)) return { status: 'fails', evidence: check.message, findings };
-    // Variants with a load of their own can meet any bug. Those of the shrunk plan alone are more specific.
-    const retimed = known.baseline?.variants.retimed;
+    // Variants with a load of their own can meet any bug. Those of the shrunk plan alone confirm an earlier
+    // fix, but cannot establish one: the same bug may have lost its timing there, and changed its signature.
+    const retimed = isOpen(failure) ? undefined : known.baseline?.variants.retimed;
     const baseline = retimed && { ...known.baseline!, variants: { retimed } };
     const narrow = baseline && (await searchWith(runner, { ...known, baseline }, { isNarrow: true }));
     if (narrow?.status === 'fixed') return { status: 'fixed', evidence: narrow.message, findings };
