@@ -51,7 +51,7 @@ export default defineConfig({
       tier({ name: 'system', include: [SYSTEM] }),
       tier({ name: 'nightly', include: [NIGHTLY] }),
     ],
-    globalSetup: 'test/setup/fresh-build.ts',
+    globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],
     reporters: ['default', new SkipReporter()],
     maxWorkers: '100%',
   },
