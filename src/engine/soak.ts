@@ -20,6 +20,7 @@ import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
+import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
@@ -59,7 +60,8 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   request.onStart?.(subject);
   const startMs = performance.now();
   const results: SeedResult[] = [];
-  const coverage = new CoverageTotals();
+  const drawsFaults = open === 'sampled' && areFaultsDrawn(input);
+  const coverage = new CoverageTotals(drawsFaults ? await possibleNemeses(input, isGuided, catalog) : []);
   const runs = new Map<number, RecordedRun>();
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
@@ -106,7 +108,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
       results,
       planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
       interrupted: signal.aborted,
-      ...(open === 'sampled' && { campaign: results, drawsFaults: areFaultsDrawn(input) }),
+      ...(open === 'sampled' && { campaign: results, drawsFaults }),
     }),
     subject,
     results,

@@ -9,6 +9,7 @@ const COLUMNS = 110;
 export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean): string[] {
   return [
     ...nemesisLines(coverage),
+    ...(coverage.untried.length === 0 ? [] : listed('never tried', 'no seed had', coverage.untried)),
     ...pairLines(coverage),
     ...outageLines(coverage, isSingleNode),
     ...codeLines(coverage, 'functions', 'functions'),

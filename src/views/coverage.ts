@@ -46,6 +46,8 @@ export interface CoveredFile {
 }
 
 export interface SoakCoverage extends FaultCoverage {
+  /** The nemeses that the soak samples from, and that no seed had. */
+  readonly untried: readonly string[];
   /** The other pairs of `nemeses`. */
   readonly missedPairs: readonly NemesisPair[];
   /** The system was down for most of the time under faults. */

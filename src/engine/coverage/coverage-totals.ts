@@ -24,6 +24,12 @@ export class CoverageTotals {
   readonly #files = new Map<number, Counted>();
   #underFaultsMs = 0;
   #downMs = 0;
+  readonly #possible: readonly string[];
+
+  /** `possible`: the nemeses that seeds are sampled from, unless the user has named them. */
+  constructor(possible: readonly string[] = []) {
+    this.#possible = possible;
+  }
 
   /** Adds the coverage of a seed, and returns the result without it, which is small enough to retain. */
   take({ coverage, ...result }: SeedResult): SeedResult {
@@ -56,6 +62,7 @@ export class CoverageTotals {
     const paths = [...new Set(counted.map(({ sites }) => sites.file))].sort();
     return {
       nemeses: names.map((name) => this.#nemeses.get(name)!),
+      untried: this.#possible.filter((name) => !this.#nemeses.has(name)),
       pairs: pairs.filter((pair) => this.#pairs.has(JSON.stringify(pair))),
       missedPairs: pairs.filter((pair) => !this.#pairs.has(JSON.stringify(pair))),
       underFaultsMs: this.#underFaultsMs,

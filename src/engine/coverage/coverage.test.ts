@@ -116,6 +116,12 @@ describe('the coverage of a soak', () => {
     expect(coverageLines(summaryOf(), false)).toEqual([]);
   });
 
+  it('names the nemeses that no seed had', () => {
+    const totals = new CoverageTotals(['disk-full', 'kill', 'reset']);
+    totals.add(seed(['kill'], [], 0));
+    expect(coverageLines(totals.summary, false)).toContain('never tried   no seed had disk-full, reset');
+  });
+
   it('merges two compilations of a file by position', () => {
     const file = (id, lines, firstRunNs) => ({
       file: '/a.ts',

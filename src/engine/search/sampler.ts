@@ -102,6 +102,17 @@ export async function sampleScenario(
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
 
+/** The nemeses from which seeds are sampled if the input leaves the faults open. */
+export async function possibleNemeses(
+  input: ScenarioInput,
+  isGuided: boolean,
+  catalog: Catalog,
+): Promise<readonly string[]> {
+  const { plugin: target } = await catalog.target(input.target);
+  const rivals = isGuided ? await rivalsIn(target, catalog) : [];
+  return (await swarm(input, 0, catalog, (possible) => withRivals(possible, rivals))).nemeses;
+}
+
 function sample(request: SeedRequest, subject: Subject, random: Random): Sample {
   const { strategy, turn } = request;
   const { input } = subject;
