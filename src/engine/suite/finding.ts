@@ -114,13 +114,17 @@ export async function shrunkFinding(
     const { smallest, file, isMinimal } = shrinking;
     const needs = () => needsOf(smallest, readRun(run.dir).history, context);
     const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
+    const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
+    // A seed can meet two bugs. The signature names the one that is left after shrinking, and so must this.
+    const { reason } = symptoms.find((each) => kindOf(each) === kindOf(finding)) ?? finding;
     return {
       ...finding,
+      reason,
       ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),
       note: isMinimal ? null : 'the budget ran out before shrinking was complete',
       run: keptRun(smallest),
-      kinds: [...new Set(symptomsOf(smallest.scenario, anomaliesOf(run.result.results)).map(kindOf))],
+      kinds: [...new Set(symptoms.map(kindOf))],
     };
   } catch (thrown) {
     if (!(thrown instanceof FaultlineError)) throw thrown;
