@@ -40,7 +40,7 @@ function outageLines({ isMostlyDown, downMs, underFaultsMs }: SoakCoverage, isSi
   if (!isMostlyDown) return [];
   const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
   const advice = isSingleNode
-    ? 'one node cannot serve while it is stopped; also soak with a --nemesis that leaves it running'
+    ? 'a single node serves nobody while it is stopped or cut off; also soak with a milder --nemesis'
     : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
   return [
     labelled('warning', `the system was down for ${share}, when clients could observe little;`),

@@ -5,7 +5,13 @@ import { coverageLines } from '../../text/coverage.ts';
 import { CoverageTotals } from './coverage-totals.ts';
 import { faultCoverageOf } from './fault-coverage.ts';
 
-const fault = (nemesis, atMs, untilMs, effectCount = 1) => ({ nemesis, atMs, untilMs, effectCount });
+const fault = (nemesis, atMs, untilMs, effectCount = 1, evidence = {}) => ({
+  nemesis,
+  atMs,
+  untilMs,
+  effectCount,
+  evidence,
+});
 
 /** Each operation is `[fromMs, toMs, type]`. */
 function covered(operations, faults, rate = 100) {
@@ -45,6 +51,15 @@ describe('the fault coverage of a run', () => {
       ],
       underFaultsMs: 2200,
     });
+  });
+
+  it('ends a kill when the heal of another fault has started all of its nodes', () => {
+    const okUnderKill = (killed) =>
+      covered(
+        every(100, () => 'ok'),
+        [fault('kill', 1000, 3000, 1, { killed }), fault('restart', 1200, 1450, 0, { started: ['n1'] })],
+      ).nemeses[1].ok;
+    expect([okUnderKill(['n1']), okUnderKill(['n1', 'n2'])]).toEqual([5, 20]);
   });
 
   it('pairs nemeses that overlap, and not those that follow each other or had no effect', () => {

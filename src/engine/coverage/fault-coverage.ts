@@ -6,6 +6,8 @@ import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
 const NS_PER_MS = 1e6;
 /** A time without a success is an outage if it exceeds all of these, which a slow or idle system does not. */
 const OUTAGE = { ms: 500, operations: 5, latencies: 3 } as const;
+/** The evidence that lists the nodes which a fault has stopped. */
+const STOPPED_FIELDS = ['killed', 'cut', 'stopped', 'paused'] as const;
 
 type Interval = readonly [fromMs: number, toMs: number];
 
@@ -22,7 +24,7 @@ export interface FaultedRun {
 export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: FaultedRun): FaultCoverage {
   const effective = faults.filter(({ effectCount }) => effectCount > 0);
   const timesOf = (some: readonly FaultRecord[]) =>
-    union(some.map(({ atMs, untilMs }) => [atMs, untilMs ?? Math.max(atMs, durationMs)]));
+    union(some.map((each) => [each.atMs, endMsOf(each, faults) ?? Math.max(each.atMs, durationMs)]));
   const names = nemeses.toSorted();
   const faultsOf = (name: string) => effective.filter(({ nemesis }) => nemesis === name);
   const active = new Map(names.map((name) => [name, timesOf(faultsOf(name))]));
@@ -42,6 +44,18 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
     underFaultsMs: Math.round(overlapMs(underFaults, underFaults)),
     downMs: Math.round(overlapMs(underFaults, outages)),
   };
+}
+
+/** A fault that has stopped nodes ends before its own heal if the heal of another starts them. */
+function endMsOf(fault: FaultRecord, all: readonly FaultRecord[]): number | null {
+  const nodesIn = ({ evidence }: FaultRecord, field: string): unknown[] => [evidence[field] ?? []].flat();
+  const stopped = STOPPED_FIELDS.flatMap((field) => nodesIn(fault, field));
+  if (stopped.length === 0) return fault.untilMs;
+  const heals = all.filter(({ untilMs }) => untilMs !== null && untilMs > fault.atMs);
+  const startMs = (node: unknown) =>
+    Math.min(...heals.filter((each) => nodesIn(each, 'started').includes(node)).map((each) => each.untilMs!));
+  const endMs = Math.min(fault.untilMs ?? Infinity, Math.max(...stopped.map(startMs)));
+  return endMs === Infinity ? null : endMs;
 }
 
 /**
