@@ -49,6 +49,8 @@ const COMMAND = pluginFields(
     prepare: v.optional(listOf(argv)),
     environment: v.optional(v.record(v.string(), v.optional(argument))),
     refusesRoot: v.optional(flag),
+    runtime: v.optional(v.picklist(['native'])),
+    disk: v.optional(v.picklist(['ext4', 'posix'])),
   } satisfies Fields<ServerCommand>,
   'a server command',
 );

@@ -21,7 +21,7 @@ export const init: Command = async (options, { terminal }) => {
     `  ${next}`,
     '',
     'Add --set storage=memory to see a bug being caught. Then put your own system into target.ts.',
-    'The simulator runs Node.js programs, and replays every failure. For any other system, use --on local.',
+    'The simulator replays every failure. For a system that it cannot run, use --on local.',
     'The test file needs vitest: npm install --save-dev vitest. Results go to runs/; add it to .gitignore.',
   ];
   for (const line of lines) terminal.out(line);

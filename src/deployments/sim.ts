@@ -10,7 +10,7 @@ import type { MaelstromTarget } from '../target/maelstrom-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import { loadRuntimes } from './sim/runtimes.ts';
-import { whyNotSimulated } from './sim/server-support.ts';
+import { hasNativeCommand, whyNotSimulated } from './sim/server-support.ts';
 
 const CAPABILITIES: readonly Capability[] = [
   'net.partition',
@@ -38,6 +38,7 @@ const sim: Deployment = {
   capabilities: CAPABILITIES,
   serverCapabilities: [...CAPABILITIES, ...OF_CONNECTIONS, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
   whyNotServer: whyNotSimulated,
+  isOptInFor: hasNativeCommand,
   deterministic: true,
   defaultRate: 200,
   defaultThreadsPerNode: 2,

@@ -69,6 +69,11 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
   throw new BadInputError('no-capability', message);
 }
 
+/** The deployment must be able to run the target. */
+export function isOptIn({ target, deployment }: TargetDeployment): boolean {
+  return isServer(target) && deployment.isOptInFor?.(target) === true;
+}
+
 function checkMaelstromDeployment(command: MaelstromCommand, deployment: Deployment): void {
   if (deployment.runsMaelstromNodes !== true)
     throw new BadInputError(

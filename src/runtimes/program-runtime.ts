@@ -10,9 +10,12 @@ export interface CommandContext {
   readonly cwd: string;
   /** Real directories in which to look for what a relative path or a package name does not find in `cwd`. */
   readonly projects?: readonly string[];
+  /** The user's choice, in place of the runtime that accepts the command. */
+  readonly runtime?: 'native' | undefined;
 }
 
-export interface CheckContext extends Required<CommandContext> {
+export interface CheckContext extends CommandContext {
+  readonly projects: readonly string[];
   readonly hostname: string;
   /** False if the run has files that the check cannot see, so that a missing one proves nothing. */
   readonly hasAllFiles: boolean;
@@ -48,7 +51,7 @@ export interface Launcher {
 
 export interface ProgramRuntime<L extends Launcher = Launcher> {
   /** Whether the command is of its kind. */
-  accepts(words: readonly string[]): boolean;
+  accepts(words: readonly string[], context: CommandContext): boolean;
   /** Why it cannot run a command that it accepts, as far as can be seen before the run. */
   whyNot(words: readonly string[], context: CheckContext): string | undefined;
   /** Every start of faultline loads this object, so what is large is imported here. */

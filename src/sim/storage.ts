@@ -52,6 +52,11 @@ export class Storage {
    * loses its name counts as lost. For `Env` programs either would change the traces of stored runs.
    */
   isStrict = false;
+  /**
+   * As ext4 by default: a sync commits all earlier changes of names, and a file that replaces another by a
+   * rename reaches the disk before its new name. POSIX promises neither.
+   */
+  isJournaled = false;
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
@@ -231,6 +236,8 @@ export class Storage {
   /** Renames an existing entry, replacing any at `to`. */
   move(from: Slot, to: Slot): void {
     const entry = from.directory.entries.get(from.name)!;
+    if (entry instanceof Inode && this.isJournaled && to.directory.entries.has(to.name))
+      entry.synced(entry.pendingCount);
     if (entry instanceof Inode) entry.seal();
     const edits = [
       { directory: from.directory, name: from.name, entry: null },
@@ -282,6 +289,14 @@ export class Storage {
     const sizeBefore = this.#changes.size;
     this.#persistBefore(this.#changesOf.get(directory), mark);
     return this.#changes.size < sizeBefore;
+  }
+
+  /** Makes all changes of names before `mark` durable. */
+  syncNames(mark: number): void {
+    for (const change of this.#changes) {
+      if (change.number >= mark) return;
+      this.#persist(change);
+    }
   }
 
   #persistBefore(changes: Iterable<NameChange> | undefined, mark: number): void {

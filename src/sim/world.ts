@@ -85,6 +85,8 @@ export class SimWorld {
   onClient: ((client: Machine) => void) | null = null;
   nowNs = 0;
   eventCount = 0;
+  /** Grows while an event makes progress outside this thread, so that it is not taken for a hang. */
+  progressCount = 0;
   /** Until the first fault, or the first message that a counterfactual drops or delays. */
   isFaultFree = true;
   #queue = new EventQueue();

@@ -53,6 +53,10 @@ export interface ServerCommand {
   readonly environment?: Readonly<Record<string, string>>;
   /** The programs refuse to run as root. Under root they get a user namespace with another uid. */
   readonly refusesRoot?: boolean;
+  /** In the simulator, `native` runs even a Node program as a real process, with addons, workers and TLS. */
+  readonly runtime?: 'native';
+  /** What a simulated power failure keeps. Default: `ext4` for a native program, and `posix` for Node's. */
+  readonly disk?: 'ext4' | 'posix';
 }
 
 /** How a server gets onto a node's machine. The fields can be combined. */

@@ -17,7 +17,7 @@ interface Layer {
 }
 
 const ENV = ['core', 'env', 'target'];
-const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'sim-env', 'node', 'maelstrom', 'real'];
+const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'sim-env', 'node', 'native', 'maelstrom', 'real'];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -35,6 +35,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'runtimes', files: /^src\/runtimes\/[^/]+$/, imports: ['core', 'sim', 'kernel'] },
   { name: 'sim-env', files: /^src\/runtimes\/env\//, imports: [...ENV, 'sim'] },
   { name: 'node', files: /^src\/runtimes\/node\//, imports: [...ENV, 'sim', 'kernel', 'runtimes', 'real'] },
+  { name: 'native', files: /^src\/runtimes\/native\//, imports: ['core', 'sim', 'kernel', 'runtimes'] },
   { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
   { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },

@@ -43,6 +43,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
 const LAYERS = [
   'env/real',
   'runtimes/node',
+  'runtimes/native',
   'runtimes/real-disk',
   'runtimes/data-directory',
   'deployments',

@@ -7,8 +7,8 @@ import { Catalog } from '../contract/compiled.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const ETCD = path.join(ROOT, 'targets/foreign/etcd');
-/** The simulator cannot run etcd, which is noticed only after every file has been read. */
-const ALL_READ = /etcd.*\bsim/s;
+/** The deployment has no hosts, which is noticed only after every file has been read. */
+const ALL_READ = /name its hosts/;
 
 it.each([
   `--config ${ETCD}/findings/locks.yaml`,
@@ -17,7 +17,7 @@ it.each([
 ])('test %s finds its files', async (options) => {
   const user = new InProcessUser();
   user.write('copy.yaml', `schedule: ${path.relative(user.dir, ETCD)}/pauses.yaml\n`);
-  const { stderr } = await user.run(`test ${options} --on sim`);
+  const { stderr } = await user.run(`test ${options} --on ssh`);
   expect(stderr).toMatch(ALL_READ);
   expect(stderr).not.toContain('cannot read');
 });

@@ -206,7 +206,7 @@ describe('a target that', () => {
   });
 
   it.each([
-    ['runs another program', "run: ['python3', 'server.py'],", /its command is "python3".*use --on local/],
+    ['runs a missing program', "run: ['no-such-server'],", /its command is "no-such-server".*use --on local/],
     [
       'passes an option to node',
       `run: ['node', '--inspect', ${SERVER}],`,

@@ -135,7 +135,7 @@ describe('faults that are left open', () => {
     expect(await user.runJson('merge o')).toMatchObject({ exitCode: 2, troubles: [{ isShard: true }] });
   });
 
-  it('are sampled on the deployment of "test" if the simulator cannot run the target', async () => {
+  it('are sampled on the deployment of "test" unless the target runs Node programs', async () => {
     const server = `export default { name: 's', summary: 's', nodeCount: 1, ports: [7311],
       command: () => ({ run: ['sleep', '9'] }), clients: { register: () => ({ invoke: async () => ({ type: 'ok' }) }) } };`;
     const user = new InProcessUser({ 's.mjs': server });

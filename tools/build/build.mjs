@@ -10,6 +10,7 @@ import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { compileNative } from './native.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const CONFIG = 'tsconfig.build.json';
@@ -42,7 +43,7 @@ function compile(root, stdio) {
   const run = (argv) => spawnSync(process.execPath, argv, { cwd: root, stdio }).status === 0;
   const isCompiled = run([compiler(), '-p', CONFIG, '--incremental', '--tsBuildInfoFile', BUILD_INFO]);
   removeOrphans(root);
-  const ok = isCompiled && run([path.join(ROOT, BUNDLER)]);
+  const ok = isCompiled && compileNative(root, stdio) && run([path.join(ROOT, BUNDLER)]);
 
   fs.mkdirSync(path.join(root, '.cache'), { recursive: true });
   const stamp = { sources: ok ? sources : null, output: outputDigest(root) };
@@ -80,7 +81,7 @@ function sourceDigest(root) {
   const { include } = JSON.parse(fs.readFileSync(path.join(root, CONFIG), 'utf8'));
   const sources = include
     .flatMap((entry) => filesIn(root, entry))
-    .filter((file) => /\.([cm]?ts|json)$/.test(file) && !NOT_COMPILED.test(file));
+    .filter((file) => /\.([cm]?ts|json|c|lds)$/.test(file) && !NOT_COMPILED.test(file));
   const settings = SETTINGS.flatMap((entry) => filesIn(root, entry));
   return digest([...settings, ...sources], (file) => fs.readFileSync(path.join(root, file)));
 }

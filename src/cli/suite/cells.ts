@@ -14,7 +14,7 @@ import { readShrunk } from '../../engine/fix/known-failure.ts';
 import { areFaultsDrawn, swarm } from '../../engine/seeds/swarm.ts';
 import type { Cell } from '../../engine/suite/unit.ts';
 import { assemble } from '../../run/assemble.ts';
-import { checkDeployment } from '../../run/capabilities.ts';
+import { checkDeployment, isOptIn } from '../../run/capabilities.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
@@ -119,13 +119,13 @@ async function matrix(test: GivenTest, before: number, night: string, catalog: C
   return cells;
 }
 
-/** The simulator, where failures replay and shrink. A target that it cannot run has the default of `test`. */
+/** The simulator, where failures replay and shrink. Any other target has the default of `test`. */
 async function defaultDeployment(name: string, catalog: Catalog): Promise<string> {
   const { plugin: target } = await catalog.target(name);
   const { plugin: deployment } = await catalog.find('deployment', SIMULATOR);
   try {
     checkDeployment({ target, deployment });
-    return SIMULATOR;
+    return isOptIn({ target, deployment }) ? defaultDeploymentOf(target) : SIMULATOR;
   } catch (thrown) {
     if (thrown instanceof BadInputError) return defaultDeploymentOf(target);
     throw thrown;

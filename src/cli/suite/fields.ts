@@ -32,7 +32,7 @@ const MATRIX_FIELDS = {
   ),
   on: field(
     names,
-    'Deployments (default: sim, or as for "faultline test" if the simulator cannot run the target)',
+    'Deployments (default: sim, or as for "faultline test" if a server is not a Node program)',
   ),
   seeds: field(integerFrom(1), 'Seeds per cell (default: 100; with a budget, as many as fit)'),
 };

@@ -61,7 +61,7 @@ it('runs each command of a server on the first runtime that accepts it, all on o
 
 it('leaves a command that no other runtime accepts to Node, which says why it cannot run it', () => {
   const whyNot = (words, hasAllFiles) =>
-    runtimeFor(words).whyNot(words, {
+    runtimeFor(words, { environment: {}, cwd: '/data/n1' }).whyNot(words, {
       environment: {},
       cwd: '/data/n1',
       projects: [],

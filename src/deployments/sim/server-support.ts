@@ -2,19 +2,36 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
+import type { CheckContext } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
 import { NodeVersions } from '../deploys/versions.ts';
-import { runtimeFor } from './runtimes.ts';
+import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
+type Server = LoadedTarget<'server' | 'compose'>;
+
 /** The reason why it cannot, if any. */
-export function whyNotSimulated(target: LoadedTarget<'server' | 'compose'>): string | undefined {
+export function whyNotSimulated(target: Server): string | undefined {
   const { from } = target.install ?? {};
-  const installFolder = from === undefined ? '' : path.resolve(from);
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return `install.from must be a directory, and ${from} is not`;
+  for (const [words, context] of commandLinesOf(target)) {
+    const reason = runtimeFor(words, context).whyNot(words, context);
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
+
+export function hasNativeCommand(target: Server): boolean {
+  return commandLinesOf(target).some(([words, context]) => NATIVE.accepts(words, context));
+}
+
+/** With the default settings. */
+function commandLinesOf(target: Server): (readonly [words: string[], context: CheckContext])[] {
+  const { from } = target.install ?? {};
+  const installFolder = from === undefined ? '' : path.resolve(from);
   const nodes = layoutOf(target, target.nodeCount).map((node, index) => ({
     ...node,
     host: addressOf({ index }),
@@ -26,21 +43,16 @@ export function whyNotSimulated(target: LoadedTarget<'server' | 'compose'>): str
       .commandsOf(target, { ...node, nodes, settings, installFolder })
       .map((each) => [node, each] as const),
   );
-  for (const [node, command] of commands) {
-    const { run, beside = [], prepare = [], environment = {}, files } = command;
+  return commands.flatMap(([node, { run, beside = [], prepare = [], environment = {}, files, runtime }]) => {
     const context = {
       environment: { ...ENVIRONMENT, ...environment },
+      runtime,
       hostname: node.id,
       cwd: `/data/${node.id}`,
       projects: from === undefined ? [] : [installFolder],
       // Only the run knows the target's own directory and the data directory.
       hasAllFiles: from !== undefined && files === undefined,
     };
-    for (const commandLine of [run, ...beside, ...prepare]) {
-      const words = commandLine.map(String);
-      const reason = runtimeFor(words).whyNot(words, context);
-      if (reason !== undefined) return reason;
-    }
-  }
-  return undefined;
+    return [run, ...beside, ...prepare].map((commandLine) => [commandLine.map(String), context] as const);
+  });
 }

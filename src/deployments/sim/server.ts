@@ -4,13 +4,19 @@ import { messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
-import type { Launcher, ProgramExit, RunningCommand } from '../../runtimes/program-runtime.ts';
+import type {
+  CommandContext,
+  Launcher,
+  ProgramExit,
+  RunningCommand,
+} from '../../runtimes/program-runtime.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
 import { EXIT_LINES, exitReason } from '../server/exit-reason.ts';
 import { logOutput } from './program-output.ts';
+import { NATIVE } from './runtimes.ts';
 
 /** Not inherited from the control process, so that a run does not depend on the shell that started it. */
 export const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', HOME: '/tmp', LANG: 'C.UTF-8' };
@@ -66,6 +72,8 @@ export class SimServer {
 
   boot(): void {
     this.#onStopped = undefined;
+    const { run, disk = this.#isNative(run) ? 'ext4' : 'posix' } = this.#command;
+    this.#machine.storage!.isJournaled = disk === 'ext4';
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
@@ -90,11 +98,19 @@ export class SimServer {
     this.#main = this.#server;
   }
 
+  get #context(): CommandContext {
+    const { environment, runtime } = this.#command;
+    const [cwd, projects] = [dataDirectory(this.#machine.id), this.#host.projects];
+    return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime };
+  }
+
+  #isNative(commandLine: CommandLine): boolean {
+    return NATIVE.accepts(commandLine.map(String), this.#context);
+  }
+
   #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): RunningCommand {
     return this.#host.launcher.run(process, commandLine.map(String), {
-      environment: { ...ENVIRONMENT, ...this.#command.environment },
-      cwd: dataDirectory(this.#machine.id),
-      projects: this.#host.projects,
+      ...this.#context,
       ...logOutput((text) => {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);

@@ -60,7 +60,7 @@ export class SimTime implements Time {
     try {
       await new Promise<void>((resolve, reject) => {
         watchdog = new Watchdog({
-          steps: () => (this.#isUnwatched ? ++this.#steps : this.#steps),
+          steps: () => (this.#isUnwatched ? ++this.#steps : this.#steps) + this.#world.progressCount,
           nowNs: () => this.nowNs(),
           actor: () => this.#world.actor,
           onTerminate: () => this.#guard.disarm(),

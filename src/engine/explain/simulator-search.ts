@@ -4,6 +4,7 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import { type Scenario, SIMULATOR } from '../../core/scenario.ts';
 import { assemble } from '../../run/assemble.ts';
+import { isOptIn } from '../../run/capabilities.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type SeedResult, totalsOf } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
@@ -82,11 +83,14 @@ function simulatedInput(scenario: Scenario): ScenarioInput {
   return { target, workload, nemeses, bug, ...nodes, settings: givenSettings(scenario), on: SIMULATOR };
 }
 
-/** Whether the simulator supports the target and its faults. */
+/** Whether the simulator supports the target and its faults, without the user's choice of it. */
 export async function canSimulate(scenario: Scenario, { catalog }: Context): Promise<boolean> {
   try {
-    await assemble(await resolveScenario(simulatedInput(scenario), catalog), catalog);
-    return true;
+    const { target, deployment } = await assemble(
+      await resolveScenario(simulatedInput(scenario), catalog),
+      catalog,
+    );
+    return !isOptIn({ target: target.plugin, deployment });
   } catch (thrown) {
     if (thrown instanceof BadInputError) return false;
     throw thrown;

@@ -9,6 +9,11 @@ export class Description {
   readonly #watchers = new Set<() => void>();
   #referenceCount = 0;
 
+  /** Whether a descriptor still refers to it. */
+  get isOpen(): boolean {
+    return this.#referenceCount > 0;
+  }
+
   /** Whether a read, or an accept, would return something other than `EAGAIN`. */
   get isReadable(): boolean {
     return true;
@@ -59,12 +64,18 @@ export class DescriptorTable {
   /** No descriptor below this one is free. */
   #searchFrom = 0;
 
-  /** Returns the lowest free descriptor. */
-  install(description: Description): number {
+  /** Returns the lowest free descriptor, from `lowest` on. */
+  install(description: Description, lowest = 0): number {
     while (this.#open.has(this.#searchFrom)) this.#searchFrom++;
-    this.#open.set(this.#searchFrom, description);
+    let fd = Math.max(lowest, this.#searchFrom);
+    while (this.#open.has(fd)) fd++;
+    this.#open.set(fd, description);
     description.retain();
-    return this.#searchFrom;
+    return fd;
+  }
+
+  get fds(): readonly number[] {
+    return [...this.#open.keys()];
   }
 
   get descriptions(): readonly Description[] {

@@ -2,6 +2,7 @@
  * The operating system of all machines of one world: processes, descriptors, sockets and files. Runtimes turn
  * its calls into the API that their programs expect. See docs/architecture.md.
  */
+import { BadInputError } from '../../core/errors.ts';
 import type { Machine, Process } from '../process.ts';
 import type { SimWorld } from '../world.ts';
 import { Entropy } from './entropy.ts';
@@ -24,6 +25,7 @@ export class Kernel {
   readonly network: Network;
   readonly files: FileTree;
   readonly #tasks = new Map<number, Task>();
+  readonly #ids = new Set<number>();
   readonly #machines = new Map<Machine, MachineState>();
 
   constructor(world: SimWorld, lower: LowerLayer) {
@@ -35,18 +37,40 @@ export class Kernel {
   /** A new task with descriptors 0 to 2, which is killed when `process` ends. */
   spawn(process: Process, program: TaskProgram, cwd: string): Task {
     const { world } = this;
-    const { machine } = process;
-    const state = this.#machines.get(machine) ?? { entropy: new Entropy(world, machine.label), starts: 0 };
-    this.#machines.set(machine, state);
-    const pid = (machine.index + 1) * PIDS_PER_MACHINE + (state.starts++ % PIDS_PER_MACHINE);
-    const task = new Task({ world, process, pid, entropy: state.entropy }, program, cwd);
+    const pid = this.newId(process.machine);
+    const { entropy } = this.#machines.get(process.machine)!;
+    const task = new Task({ world, process, pid, entropy }, program, cwd);
     openStandardStreams(this.files, task.descriptors);
     this.#tasks.set(pid, task);
-    task.onEnd(() => this.#tasks.delete(pid));
+    task.onEnd(() => {
+      this.#tasks.delete(pid);
+      this.releaseId(pid);
+    });
     process.onEnd = () => {
       for (const each of [...this.#tasks.values()]) if (each.process === process) each.end('kill');
     };
     return task;
+  }
+
+  /** An id for a process or a thread. It stays in use until it is released, or its task ends. */
+  newId(machine: Machine): number {
+    const state = this.#machines.get(machine) ?? {
+      entropy: new Entropy(this.world, machine.label),
+      starts: 0,
+    };
+    this.#machines.set(machine, state);
+    for (let tries = 0; tries < PIDS_PER_MACHINE; tries++) {
+      const id = (machine.index + 1) * PIDS_PER_MACHINE + (state.starts++ % PIDS_PER_MACHINE);
+      if (this.#ids.has(id)) continue;
+      this.#ids.add(id);
+      return id;
+    }
+    const message = `node ${machine.id} has ${PIDS_PER_MACHINE} processes and threads, the most that are simulated`;
+    throw new BadInputError('not-simulated', message);
+  }
+
+  releaseId(id: number): void {
+    this.#ids.delete(id);
   }
 
   /** Undefined once it has ended. */

@@ -20,7 +20,15 @@ export function defaultAction(signal: string): SignalAction {
   return IGNORED_BY_DEFAULT.includes(signal) ? 'ignore' : 'terminate';
 }
 
+export function signalNumber(signal: string): number {
+  return 1 + NAMES.indexOf(ALIASES[signal] ?? signal);
+}
+
+export function signalName(number: number): string {
+  return NAMES[number - 1] ?? `signal ${number}`;
+}
+
 /** As a shell reports it in `$?`. */
 export function shellStatus({ code, signal }: ExitStatus): number {
-  return code ?? 128 + 1 + NAMES.indexOf(ALIASES[signal!] ?? signal!);
+  return code ?? 128 + signalNumber(signal!);
 }

@@ -42,6 +42,7 @@ export class Task {
   readonly program: TaskProgram;
   readonly descriptors = new DescriptorTable();
   cwd: string;
+  umask = 0o022;
   isAlive = true;
   readonly #endListeners: ((cause: EndCause) => void)[] = [];
 

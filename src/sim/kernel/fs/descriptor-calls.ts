@@ -24,13 +24,15 @@ export const OPEN_FLAGS = {
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = OPEN_FLAGS;
 /** Files are held in memory, holes included. */
 const FILE_BYTES_MAX = 1 << 30;
+/** A journaled disk has nothing to wait for. PostgreSQL syncs each of its files when it recovers. */
+const CLEAN_SYNC_NS = 20_000;
 
-class OpenFile extends Description {
+export class OpenFile extends Description {
   readonly entry: Inode | Directory;
   readonly volume: Volume;
   /** At the time it was opened. */
   readonly path: string;
-  readonly flags: number;
+  flags: number;
   position = 0;
   /** The file's `errorCount` when it was opened, or when this description last reported an error. */
   errorsSeen: number;
@@ -218,7 +220,7 @@ export class DescriptorCalls {
     return file instanceof OpenFile && (file.flags & O_SYNC) !== 0;
   }
 
-  /** Syncs a file's content or a directory's names; neither implies the other. */
+  /** Syncs a file's content or a directory's names. Only on a journaled disk does it cover other names. */
   startSync(fd: number, syscall: string): PendingSync | Errno {
     const vfs = this.#vfs;
     const { world } = vfs.task;
@@ -229,9 +231,12 @@ export class DescriptorCalls {
       if (vfs.tree.attributes(entry).device !== null) fail('EINVAL');
       vfs.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
       const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
+      const { nameMark, nameChangeCount, isJournaled } = storage;
+      const isClean = nameChangeCount === 0 && !(entry instanceof Inode && entry.pendingCount > 0);
       const complete = () => {
         const hadChanges =
           entry instanceof Inode ? entry.pendingBefore(mark) > 0 : storage.syncDirectory(entry, mark);
+        if (isJournaled) storage.syncNames(nameMark);
         if (entry instanceof Inode) {
           storage.writeBack(entry, entry.pendingBefore(mark), vfs.random);
           const isReported = file.errorsSeen === entry.errorCount;
@@ -244,7 +249,7 @@ export class DescriptorCalls {
         world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? vfs.label(path) : null });
       };
       return {
-        durationNs: storage.syncNs(vfs.random, world.conditions),
+        durationNs: isJournaled && isClean ? CLEAN_SYNC_NS : storage.syncNs(vfs.random, world.conditions),
         complete: () => vfs.query(complete),
       };
     });

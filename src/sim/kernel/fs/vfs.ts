@@ -13,8 +13,6 @@ import type { Task } from '../task.ts';
 import { type Attributes, dataDirectory, type FileTree, type Volume } from './file-tree.ts';
 import { type Found, type Location, resolve } from './resolve.ts';
 
-const UMASK = 0o022;
-
 /** Unwinds a synchronous call of a task that has ended. No result would be true. */
 export class TaskEndedError extends Error {
   constructor() {
@@ -82,7 +80,7 @@ export class Vfs {
     location.volume.storage.link(location, entry);
     const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
-    Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~UMASK });
+    Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~this.task.umask });
     this.nameChanged(location);
     return entry;
   }

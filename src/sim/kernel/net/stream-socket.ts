@@ -3,7 +3,7 @@ import { Channel } from '../descriptors.ts';
 import { Errno, type ErrnoCode } from '../errno.ts';
 import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import type { NetworkStack } from './stack.ts';
-import { Endpoint } from './tcp.ts';
+import { Endpoint, type Probing } from './tcp.ts';
 
 const END_OF_DATA = new Uint8Array(0);
 
@@ -35,6 +35,15 @@ export class StreamSocket extends Channel {
   /** Why the connection has failed. Data that arrived earlier can still be read. */
   get error(): ErrnoCode | null {
     return this.#endpoint?.error ?? null;
+  }
+
+  get readableBytes(): number {
+    return this.#endpoint?.readableBytes ?? 0;
+  }
+
+  /** The peer will send no more data. */
+  get hasFin(): boolean {
+    return this.#endpoint?.hasFin === true;
   }
 
   get hasUnreadOutput(): boolean {
@@ -133,8 +142,8 @@ export class StreamSocket extends Channel {
   }
 
   /** Probes the peer after `idleMs` without a segment from it; 0 turns that off. */
-  setKeepAlive(idleMs: number): void {
-    this.#endpoint?.setKeepAlive(idleMs);
+  setKeepAlive(idleMs: number, probing?: Probing): void {
+    this.#endpoint?.setKeepAlive(idleMs, probing);
   }
 
   protected override onLastClose(): void {

@@ -20,6 +20,12 @@ export interface Acceptor {
   accept(endpoint: Endpoint): void;
 }
 
+/** How a silent peer is probed before the connection times out. */
+export interface Probing {
+  readonly intervalMs: number;
+  readonly probes: number;
+}
+
 /** The size of the send buffer, and of the receive window. */
 const BUFFER_BYTES = 256 * 1024;
 const SEGMENT_BYTES_MAX = 64 * 1024;
@@ -34,7 +40,7 @@ const HANDSHAKE_BACKOFF = { firstMs: 1000, retries: 6 } as const;
 const DATA_BACKOFF = { firstMs: 200, retries: 15 } as const;
 const BACKOFF_MS_MAX = 120_000;
 /** Shorter than the defaults of Linux, as libuv configures them. */
-const KEEP_ALIVE = { intervalMs: 1000, probes: 10 } as const;
+const KEEP_ALIVE: Probing = { intervalMs: 1000, probes: 10 };
 
 /** The time that a middlebox takes to respond with a reset. */
 const MIDDLEBOX_MS = 0.2;
@@ -128,6 +134,7 @@ export class Endpoint {
   #isClosed = false;
   #hasVanished = false;
   #keepAlive: SimEvent | null = null;
+  #probing = KEEP_ALIVE;
   #lastReceivedNs = 0;
 
   static connect(
@@ -260,7 +267,8 @@ export class Endpoint {
   }
 
   /** Probes the peer after `idleMs` without a segment from it; 0 turns that off. */
-  setKeepAlive(idleMs: number): void {
+  setKeepAlive(idleMs: number, probing = KEEP_ALIVE): void {
+    this.#probing = probing;
     this.#keepAlive?.cancel();
     this.#keepAlive = idleMs > 0 ? this.#stack.after(idleMs, () => this.#probe(idleMs, 0)) : null;
   }
@@ -436,12 +444,12 @@ export class Endpoint {
     // With data in flight, the retransmission timeout applies instead.
     if (!this.isEstablished || this.#retransmission !== null) next(idleMs, 0);
     else if (quietMs < idleMs) next(idleMs - quietMs, 0);
-    else if (failures === KEEP_ALIVE.probes) this.#fail('ETIMEDOUT');
+    else if (failures === this.#probing.probes) this.#fail('ETIMEDOUT');
     else if (
       this.path === 'dropped' ||
       !this.#stack.probe(this.#peerStack, [this.local.port, this.remote.port])
     )
-      next(KEEP_ALIVE.intervalMs, failures + 1);
+      next(this.#probing.intervalMs, failures + 1);
     else if (this.path === 'forgotten' || this.#peer!.error !== null) this.#onReset();
     else next(idleMs, 0);
   }

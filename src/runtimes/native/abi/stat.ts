@@ -1,0 +1,34 @@
+/** `struct stat` and `struct statfs`. */
+import type { Stat } from '../../../sim/kernel/fs/stat.ts';
+import { NS_PER_MS } from './constants.ts';
+import { ints, longs, PAGE_BYTES, padded } from './words.ts';
+
+const STAT_BYTES = 144;
+const STATFS_BYTES = 120;
+const EXT4_MAGIC = 0xef53;
+const DISK = { blocks: 2 ** 24, files: 2 ** 20, nameBytes: 255 } as const;
+
+function timeOf(ms: number): [number, number] {
+  const seconds = Math.floor(ms / 1000);
+  return [seconds, Math.floor((ms - seconds * 1000) * NS_PER_MS)];
+}
+
+export function statBytes(stat: Stat): Buffer {
+  const { dev, ino, nlink, mode, uid, gid, rdev, size, blksize, blocks, atimeMs, mtimeMs, ctimeMs } = stat;
+  const times = [atimeMs, mtimeMs, ctimeMs].flatMap(timeOf);
+  return padded(
+    STAT_BYTES,
+    longs(dev, ino, nlink),
+    ints(mode, uid, gid, 0),
+    longs(rdev, size, blksize, blocks, ...times),
+  );
+}
+
+export function statfsBytes(isFull: boolean): Buffer {
+  const { blocks, files, nameBytes } = DISK;
+  const free = isFull ? 0 : blocks / 2;
+  return padded(
+    STATFS_BYTES,
+    longs(EXT4_MAGIC, PAGE_BYTES, blocks, free, free, files, files / 2, 0, nameBytes, PAGE_BYTES),
+  );
+}

@@ -1,0 +1,198 @@
+/** The system calls that create, copy, configure and close descriptors, and that lock files. */
+import { Inode } from '../../../sim/inode.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { OPEN } from '../abi/constants.ts';
+import { ints, readLong, writeLong } from '../abi/words.ts';
+import { EventFd } from '../descriptions/events.ts';
+import { Conduit, PIPE_BYTES, PipeReader, PipeWriter } from '../descriptions/pipe.ts';
+import { AGAIN, Stream } from '../descriptions/stream.ts';
+import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
+import { type Handlers, type Outcome, unsupported, until } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+
+const F = {
+  ...{ DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7, SETOWN: 8 },
+  ...{
+    OFD_GETLK: 36,
+    OFD_SETLK: 37,
+    OFD_SETLKW: 38,
+    DUPFD_CLOEXEC: 1030,
+    SETPIPE_SZ: 1031,
+    GETPIPE_SZ: 1032,
+  },
+  ...{ ADD_SEALS: 1033, GET_SEALS: 1034, SET_RW_HINT: 1036 },
+} as const;
+const FD_CLOEXEC = 1;
+const CLOSE_RANGE_CLOEXEC = 4;
+const O_ASYNC = 0o20000;
+const O_DIRECT = 0o40000;
+const SETTABLE = OPEN.O_APPEND | OPEN.O_NONBLOCK | O_DIRECT;
+const ONLY_AT_OPEN = OPEN.O_CREAT | OPEN.O_EXCL | OPEN.O_TRUNC | OPEN.O_CLOEXEC;
+const IOCTL = { FIONREAD: 0x541b, FIONBIO: 0x5421, FIONCLEX: 0x5450, FIOCLEX: 0x5451 } as const;
+const FLOCK = { SH: 1, EX: 2, NB: 4, UN: 8 } as const;
+/** By `l_type`. */
+const LOCK_MODES = ['shared', 'exclusive', 'none'] as const;
+/** The offsets in `struct flock`. */
+const RECORD = { type: 0, whence: 2, start: 8, length: 16, pid: 24, bytes: 32 } as const;
+
+function pipe({ process: { descriptors }, memory }: Thread, result: number, flags: number): void {
+  const conduit = new Conduit(PIPE_BYTES);
+  const ends = [new PipeReader(conduit, flags), new PipeWriter(conduit, flags)];
+  memory.write(result, ints(...ends.map((end) => descriptors.install(end, flags))));
+}
+
+function duplicateTo(
+  { process: { descriptors } }: Thread,
+  fd: number,
+  target: number,
+  flags: number,
+): number {
+  const description = descriptors.get(fd);
+  if (!descriptors.isWithinLimit(target)) fail('EBADF');
+  if (fd === target) return target;
+  if (descriptors.find(target) !== undefined) descriptors.close(target);
+  return descriptors.install(description, flags, target);
+}
+
+function setCloseOnExec({ process: { descriptors } }: Thread, fd: number, isSet: boolean): void {
+  descriptors.closeOnExec[isSet ? 'add' : 'delete'](fd | 0);
+}
+
+function statusFlags({ process }: Thread, fd: number): number {
+  const description = process.descriptors.get(fd);
+  if (description instanceof Stream)
+    return description.accessMode | (description.isNonBlocking ? OPEN.O_NONBLOCK : 0);
+  return (process.files.fileOf(fd).flags & ~ONLY_AT_OPEN) | OPEN.O_LARGEFILE;
+}
+
+function setStatusFlags({ process }: Thread, fd: number, flags: number): void {
+  if ((flags & O_ASYNC) !== 0) unsupported('it asks for SIGIO with O_ASYNC');
+  const description = process.descriptors.get(fd);
+  if (description instanceof Stream) description.isNonBlocking = (flags & OPEN.O_NONBLOCK) !== 0;
+  else {
+    const file = process.files.fileOf(fd);
+    file.flags = (file.flags & ~SETTABLE) | (flags & SETTABLE);
+  }
+}
+
+function lock({ process }: Thread, { entry }: OpenFile, wanted: FileLock, waits: boolean): Outcome {
+  const { locks } = process.machine;
+  const attempt = () => (locks.acquire(entry, wanted) ? 0 : undefined);
+  return waits ? until({ attempt, sources: [locks.releases], onSignal: 'restart' }) : (attempt() ?? AGAIN);
+}
+
+function lockRecord(thread: Thread, fd: number, command: number, address: number): Outcome {
+  const { process, memory } = thread;
+  const file = process.files.fileOf(fd, 'EBADF');
+  const record = memory.read(address, RECORD.bytes);
+  const mode = LOCK_MODES[record.readInt16LE(RECORD.type)] ?? fail('EINVAL');
+  const size = file.entry instanceof Inode ? file.entry.size : 0;
+  const base = [0, file.position, size][record.readInt16LE(RECORD.whence)] ?? fail('EINVAL');
+  const [from, length] = [base + readLong(record, RECORD.start), readLong(record, RECORD.length)];
+  const range =
+    length < 0 ? { start: from + length, end: from } : { start: from, end: from + (length || Infinity) };
+  if (range.start < 0) return new Errno('EINVAL');
+  const wanted = { owner: command >= F.OFD_GETLK ? file : process, mode, ...range };
+  if (command !== F.GETLK && command !== F.OFD_GETLK)
+    return lock(thread, file, wanted, command === F.SETLKW || command === F.OFD_SETLKW);
+  const other = process.machine.locks.conflict(file.entry, wanted);
+  record.writeInt16LE(LOCK_MODES.indexOf(other?.mode ?? 'none'), RECORD.type);
+  if (other !== undefined) {
+    record.writeInt16LE(0, RECORD.whence);
+    writeLong(record, RECORD.start, other.start);
+    writeLong(record, RECORD.length, other.end === Infinity ? 0 : other.end - other.start);
+    record.writeInt32LE('pid' in other.owner ? other.owner.pid : -1, RECORD.pid);
+  }
+  return memory.write(address, record);
+}
+
+function control(thread: Thread, fd: number, given: number, value: number): Outcome {
+  const { descriptors } = thread.process;
+  const description = descriptors.get(fd);
+  const command = given | 0;
+  switch (command) {
+    case F.DUPFD:
+    case F.DUPFD_CLOEXEC:
+      if (!descriptors.isWithinLimit(value | 0)) return new Errno('EINVAL');
+      return descriptors.install(description, command === F.DUPFD ? 0 : OPEN.O_CLOEXEC, value | 0);
+    case F.GETFD:
+      return descriptors.closeOnExec.has(fd | 0) ? FD_CLOEXEC : 0;
+    case F.SETFD:
+      return setCloseOnExec(thread, fd, (value & FD_CLOEXEC) !== 0);
+    case F.GETFL:
+      return statusFlags(thread, fd);
+    case F.SETFL:
+      return setStatusFlags(thread, fd, value);
+    case F.GETLK:
+    case F.SETLK:
+    case F.SETLKW:
+    case F.OFD_GETLK:
+    case F.OFD_SETLK:
+    case F.OFD_SETLKW:
+      return lockRecord(thread, fd, command, value);
+    case F.SETOWN:
+    case F.SET_RW_HINT:
+      return 0;
+    case F.GETPIPE_SZ:
+      return PIPE_BYTES;
+    case F.SETPIPE_SZ:
+      return (value | 0) <= PIPE_BYTES ? PIPE_BYTES : new Errno('EPERM');
+    case F.ADD_SEALS:
+    case F.GET_SEALS:
+      return new Errno('EINVAL');
+    default:
+      return unsupported(`it uses the fcntl command ${command}`);
+  }
+}
+
+export const DESCRIPTOR_CALLS: Handlers = {
+  pipe: (thread, result) => pipe(thread, result, 0),
+  pipe2: pipe,
+  eventfd: ({ process }, count) => process.descriptors.install(new EventFd(count >>> 0, 0)),
+  eventfd2: ({ process }, count, flags) =>
+    process.descriptors.install(new EventFd(count >>> 0, flags), flags),
+  dup: ({ process: { descriptors } }, fd) => descriptors.install(descriptors.get(fd)),
+  dup2: (thread, fd, target) => duplicateTo(thread, fd | 0, target | 0, 0),
+  dup3: (thread, fd, target, flags) =>
+    (fd | 0) === (target | 0) ? new Errno('EINVAL') : duplicateTo(thread, fd | 0, target | 0, flags),
+  close: ({ process }, fd) => process.descriptors.close(fd | 0),
+  close_range(thread, first, last, flags) {
+    const { descriptors } = thread.process;
+    for (const fd of descriptors.all.filter((each) => each >= first >>> 0 && each <= last >>> 0))
+      if ((flags & CLOSE_RANGE_CLOEXEC) === 0) descriptors.close(fd);
+      else setCloseOnExec(thread, fd, true);
+  },
+  fcntl: control,
+  ioctl(thread, fd, request, address) {
+    const { process, memory } = thread;
+    const description = process.descriptors.get(fd);
+    switch (request | 0) {
+      case IOCTL.FIONBIO: {
+        const others = statusFlags(thread, fd) & ~OPEN.O_NONBLOCK;
+        return setStatusFlags(thread, fd, others | (memory.int(address) === 0 ? 0 : OPEN.O_NONBLOCK));
+      }
+      case IOCTL.FIOCLEX:
+      case IOCTL.FIONCLEX:
+        return setCloseOnExec(thread, fd, (request | 0) === IOCTL.FIOCLEX);
+      case IOCTL.FIONREAD: {
+        if (description instanceof Stream) return memory.write(address, ints(description.readableBytes));
+        const file = process.files.fileOf(fd);
+        return memory.write(address, ints(process.files.stat(file).size - file.position));
+      }
+      default:
+        // As Linux answers for whatever is no terminal or device.
+        return new Errno('ENOTTY');
+    }
+  },
+  flock(thread, fd, operation) {
+    const file = thread.process.files.fileOf(fd);
+    const modes: Record<number, FileLock['mode']> = {
+      [FLOCK.SH]: 'shared',
+      [FLOCK.EX]: 'exclusive',
+      [FLOCK.UN]: 'none',
+    };
+    const mode = modes[operation & ~FLOCK.NB] ?? fail('EINVAL');
+    return lock(thread, file, { owner: file, mode, ...FLOCK_RANGE }, (operation & FLOCK.NB) === 0);
+  },
+};

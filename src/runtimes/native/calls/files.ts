@@ -1,0 +1,117 @@
+/** The system calls that take the descriptor of a file, other than to read, write or lock it. */
+import { Directory } from '../../../sim/directory.ts';
+import { Inode } from '../../../sim/inode.ts';
+import type { Description } from '../../../sim/kernel/descriptors.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { anonymousStat, type EntryType, type Stat, typeOf } from '../../../sim/kernel/fs/stat.ts';
+import { statBytes, statfsBytes } from '../abi/stat.ts';
+import { cString, longs, padded } from '../abi/words.ts';
+import type { Stream } from '../descriptions/stream.ts';
+import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+
+const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
+const FALLOC_FL_KEEP_SIZE = 1;
+const DIRENT = { headBytes: 19, alignment: 8 } as const;
+const DIRENT_TYPES: Readonly<Record<EntryType, number>> = {
+  device: 2,
+  directory: 4,
+  file: 8,
+  symlink: 10,
+  socket: 12,
+};
+/** The names of each open directory, as of the start of its listing. */
+const LISTINGS = new WeakMap<OpenFile, readonly string[]>();
+
+export function statOfDescription({ process }: Thread, description: Description): Stat {
+  if (description instanceof OpenFile) return process.files.stat(description);
+  const stat = anonymousStat(false);
+  return { ...stat, mode: stat.mode | (description as Stream).fileType };
+}
+
+function seek({ process: { files } }: Thread, fd: number, offset: number, whence: number): Outcome {
+  const file = files.fileOf(fd, 'ESPIPE');
+  const { size } = files.stat(file);
+  if ((whence === SEEK.DATA || whence === SEEK.HOLE) && offset >= size) return new Errno('ENXIO');
+  // A simulated file has no holes.
+  const position = [offset, file.position + offset, size + offset, offset, size][whence] ?? -1;
+  if (position < 0) return new Errno('EINVAL');
+  file.position = position;
+  return position;
+}
+
+function list({ process: { files }, memory }: Thread, fd: number, result: number, room: number): Outcome {
+  const file = files.fileOf(fd, 'ENOTDIR');
+  const { entry: directory } = file;
+  const { tree } = files.vfs;
+  if (!(directory instanceof Directory)) return new Errno('ENOTDIR');
+  if (file.position === 0 || !LISTINGS.has(file)) LISTINGS.set(file, ['.', '..', ...tree.names(directory)]);
+  const names = LISTINGS.get(file)!;
+  const records: Buffer[] = [];
+  let total = 0;
+  for (; file.position < names.length; file.position++) {
+    const name = cString(names[file.position]!);
+    const entry = file.position < 2 ? directory : directory.entries.get(names[file.position]!);
+    if (entry === undefined) continue;
+    const length = Math.ceil((DIRENT.headBytes + name.length) / DIRENT.alignment) * DIRENT.alignment;
+    if (total + length > room) {
+      if (total === 0) fail('EINVAL');
+      break;
+    }
+    const lengthAndType = Buffer.of(length & 0xff, length >> 8, DIRENT_TYPES[typeOf(tree, entry)]);
+    records.push(padded(length, longs(tree.attributes(entry).ino, file.position + 1), lengthAndType, name));
+    total += length;
+  }
+  memory.write(result, Buffer.concat(records));
+  return total;
+}
+
+function allocate(
+  { process: { files } }: Thread,
+  fd: number,
+  mode: number,
+  offset: number,
+  length: number,
+): Outcome {
+  const { entry, volume } = files.fileOf(fd, 'ESPIPE');
+  if (offset < 0 || length <= 0) return new Errno('EINVAL');
+  if ((mode & ~FALLOC_FL_KEEP_SIZE) !== 0) return new Errno('ENOTSUP');
+  if (!(entry instanceof Inode)) return new Errno('EBADF');
+  const end = offset + length;
+  if (end <= entry.size) return 0;
+  if (volume.storage.roomFor(entry, end) < end) return new Errno('ENOSPC');
+  return (mode | 0) === FALLOC_FL_KEEP_SIZE ? 0 : files.resize(fd | 0, end);
+}
+
+function syncDisk({ process: { machine } }: Thread): void {
+  machine.mirrors.collectAll();
+  machine.incarnation.machine.storage?.keepAll();
+}
+
+export const FILE_CALLS: Handlers = {
+  fstat: (thread, fd, result) =>
+    thread.memory.write(result, statBytes(statOfDescription(thread, thread.process.descriptors.get(fd)))),
+  fstatfs({ process, memory }, fd, result) {
+    const file = process.descriptors.get(fd);
+    memory.write(result, statfsBytes(file instanceof OpenFile && file.volume.storage.isFull));
+  },
+  lseek: (thread, fd, offset, whence) => seek(thread, fd, offset, whence | 0),
+  getdents64: (thread, fd, result, room) => list(thread, fd, result, room >>> 0),
+  ftruncate: ({ process }, fd, size) => process.files.resize(fd | 0, size),
+  fallocate: allocate,
+  fsync: ({ process }, fd) => process.files.sync(fd | 0, 'fsync'),
+  fdatasync: ({ process }, fd) => process.files.sync(fd | 0, 'fdatasync'),
+  sync: syncDisk,
+  syncfs: syncDisk,
+  // These are hints, which make nothing durable.
+  ...always(0, 'fadvise64 sync_file_range readahead'),
+  fchdir({ process }, fd) {
+    const { entry, path } = process.files.fileOf(fd, 'ENOTDIR');
+    process.task.cwd = entry instanceof Directory ? path : fail('ENOTDIR');
+  },
+  fchmod: ({ process: { descriptors, files } }, fd, mode) =>
+    descriptors.get(fd) instanceof OpenFile
+      ? files.calls.setAttributes('fchmod', fd | 0, { mode: mode & 0o7777 })
+      : 0,
+};

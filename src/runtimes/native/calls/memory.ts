@@ -1,0 +1,189 @@
+/** The system calls that map files and shared memory. Private memory is the real kernel's concern. */
+import { closeSync, ftruncateSync } from 'node:fs';
+import { Inode } from '../../../sim/inode.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { USER_ID } from '../../../sim/kernel/task.ts';
+import { MAP, OPEN, PROT } from '../abi/constants.ts';
+import { ints, longs, padded, roundedToPages } from '../abi/words.ts';
+import { type Segment, SharedMemory } from '../guest/address-space.ts';
+import { always, type Handlers, type Outcome, PASS, type Result } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+import { hostRefuses } from '../tracer/host.ts';
+import { pathOfOwn } from '../tracer/shared-area.ts';
+
+const MS_SYNC = 4;
+const MFD_CLOEXEC = 1;
+const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, SET: 1, STAT: 2, COMMAND: 0xff } as const;
+const SHM = { HUGETLB: 0o4000, RDONLY: 0o10000 } as const;
+const IPC_PERM_BYTES = 48;
+
+interface Mapping {
+  readonly address: number;
+  readonly length: number;
+  readonly access: number;
+  readonly flags: number;
+  readonly offset: number;
+}
+
+/** A real file is opened for reading only, so no guest can write the real disk. */
+interface Source {
+  readonly path: string;
+  readonly isWritable: boolean;
+}
+
+function map(thread: Thread, mapping: Mapping, memory: SharedMemory | null, source?: Source): Result {
+  const { address, length, access, flags, offset } = mapping;
+  const fd = source && thread.inject('open', source.path, source.isWritable ? OPEN.O_RDWR : OPEN.O_RDONLY)!;
+  if (fd !== undefined && fd < 0) throw hostRefuses(`to open ${source!.path}`, fd);
+  const start = thread.inject('mmap', address, length, access, flags, fd ?? -1, offset)!;
+  if (fd !== undefined) thread.inject('close', fd);
+  if (start < 0) return start;
+  const { space } = thread.process;
+  const end = start + roundedToPages(length);
+  if (memory === null || (flags & MAP.SHARED) === 0) space.remove(start, end);
+  else space.add({ start, end, offset, memory });
+  return start;
+}
+
+function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
+  const { kernel, mirrors } = thread.process.machine;
+  const { device, unread } = kernel.files.attributes(file.entry);
+  if (device === 'zero')
+    return map(thread, { ...mapping, flags: mapping.flags | MAP.ANONYMOUS }, new SharedMemory());
+  if (device !== null || !(file.entry instanceof Inode)) return new Errno('ENODEV');
+  const mode = file.flags & OPEN.O_ACCMODE;
+  const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
+  if (mode === OPEN.O_WRONLY || (isChanging && mode !== OPEN.O_RDWR)) return new Errno('EACCES');
+  if (unread !== null) return map(thread, mapping, null, { path: unread.path, isWritable: false });
+  const mirror = mirrors.of(file);
+  mirror.isWritable ||= isChanging;
+  mirror.memory.retain();
+  try {
+    return map(thread, mapping, mirror.memory, {
+      path: pathOfOwn(mirror.fd),
+      isWritable: mode === OPEN.O_RDWR,
+    });
+  } finally {
+    mirror.memory.release();
+  }
+}
+
+function mirrorsWithin({ process: { space, machine } }: Thread, address: number, length: number) {
+  return space
+    .within(address, address + length)
+    .flatMap(({ memory }) => machine.mirrors.behind(memory) ?? []);
+}
+
+function segmentOf({ process }: Thread, id: number): Segment {
+  return process.machine.segments.get(id | 0) ?? fail('EINVAL');
+}
+
+function getSegment({ process: { machine } }: Thread, given: number, bytes: number, flags: number): Outcome {
+  const key = given | 0;
+  const [id] = [...machine.segments].find(([, each]) => key !== IPC.PRIVATE && each.key === key) ?? [];
+  const mayCreate = key === IPC.PRIVATE || (flags & IPC.CREAT) !== 0;
+  if (id !== undefined) return mayCreate && (flags & IPC.EXCL) !== 0 ? new Errno('EEXIST') : id;
+  if (!mayCreate) return new Errno('ENOENT');
+  if ((flags & SHM.HUGETLB) !== 0) return new Errno('ENOMEM');
+  const fd = machine.host.memoryFile();
+  ftruncateSync(fd, roundedToPages(bytes));
+  const memory = new SharedMemory(() => closeSync(fd));
+  memory.retain();
+  const created = machine.kernel.newId(machine.incarnation.machine);
+  machine.kernel.releaseId(created);
+  machine.segments.set(created, { key, bytes, fd, memory });
+  return created;
+}
+
+export const MEMORY_CALLS: Handlers = {
+  mmap(thread, address, length, access, flags, fd, offset) {
+    // Whether there are huge pages depends on the host.
+    if ((flags & MAP.HUGETLB) !== 0) return new Errno('ENOMEM');
+    const mapping = { address, length, access, flags, offset };
+    if ((flags & MAP.ANONYMOUS) !== 0) return map(thread, mapping, new SharedMemory());
+    return mapFile(thread, mapping, thread.process.files.fileOf(fd, 'ENODEV'));
+  },
+  munmap({ process }, address, length) {
+    process.space.remove(address, address + roundedToPages(length));
+    return PASS;
+  },
+  mremap(thread, address, oldLength, length, flags, target) {
+    const { space } = thread.process;
+    const [region] = space.within(address, address + 1);
+    if (region === undefined) return PASS;
+    const start = thread.inject('mremap', address, oldLength, length, flags, target)!;
+    if (start < 0) return start;
+    const { memory } = region;
+    memory.retain();
+    space.remove(address, address + roundedToPages(oldLength));
+    space.add({
+      start,
+      end: start + roundedToPages(length),
+      offset: region.offset + address - region.start,
+      memory,
+    });
+    memory.release();
+    return start;
+  },
+  // The filter stops only a call that makes memory writable.
+  mprotect(thread, address, length) {
+    for (const mirror of mirrorsWithin(thread, address, length)) mirror.isWritable = true;
+    return PASS;
+  },
+  msync(thread, address, length, flags) {
+    const { files } = thread.process;
+    const [mirror] = mirrorsWithin(thread, address, length);
+    if (mirror === undefined || (flags & MS_SYNC) === 0) return 0;
+    return files.withDescriptor(mirror.file, (fd) => files.sync(fd, 'msync'));
+  },
+  // Nothing is ever paged out.
+  ...always(0, 'mlock mlock2 munlock mlockall munlockall'),
+  mincore: ({ memory }, _address, length, result) =>
+    memory.write(result, Buffer.alloc(roundedToPages(length) / roundedToPages(1), 1)),
+  memfd_create({ process: { descriptors, machine }, memory }, name, flags) {
+    const file = new OpenFile(
+      new Inode(),
+      machine.kernel.files.shared,
+      `/memfd:${memory.string(name)}`,
+      OPEN.O_RDWR,
+    );
+    return descriptors.install(file, (flags & MFD_CLOEXEC) === 0 ? 0 : OPEN.O_CLOEXEC);
+  },
+
+  shmget: getSegment,
+  shmat(thread, id, address, given) {
+    const { fd, bytes: length, memory } = segmentOf(thread, id);
+    const access = (given & SHM.RDONLY) === 0 ? PROT.READ | PROT.WRITE : PROT.READ;
+    const flags = MAP.SHARED | (address === 0 ? 0 : MAP.FIXED);
+    return map(thread, { address, length, access, flags, offset: 0 }, memory, {
+      path: pathOfOwn(fd),
+      isWritable: true,
+    });
+  },
+  shmdt(thread, address) {
+    const { space } = thread.process;
+    const { end } =
+      space.within(address, address + 1).find(({ start }) => start === address) ?? fail('EINVAL');
+    space.remove(address, end);
+    return thread.inject('munmap', address, end - address)!;
+  },
+  shmctl(thread, id, command, result) {
+    const { key, bytes, memory } = segmentOf(thread, id);
+    switch (command & IPC.COMMAND) {
+      case IPC.RMID:
+        thread.process.machine.segments.delete(id | 0);
+        return memory.release();
+      case IPC.STAT: {
+        const permissions = padded(IPC_PERM_BYTES, ints(key, USER_ID, USER_ID, USER_ID, USER_ID, 0o600));
+        const [times, pids, attached] = [[0, 0, 0], 0, memory.userCount - 1] as const;
+        return thread.memory.write(
+          result,
+          Buffer.concat([permissions, longs(bytes, ...times, pids, attached, 0, 0)]),
+        );
+      }
+      default:
+        return (command & IPC.COMMAND) === IPC.SET ? 0 : new Errno('EINVAL');
+    }
+  },
+};

@@ -1,0 +1,219 @@
+/** The system calls that create processes and threads, end them, and wait for them. */
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { SIG } from '../abi/constants.ts';
+import { ints } from '../abi/words.ts';
+import { exec } from '../guest/exec.ts';
+import {
+  always,
+  Blocked,
+  type Handlers,
+  type Outcome,
+  PASS,
+  type Result,
+  unsupported,
+  until,
+} from '../guest/outcome.ts';
+import { GuestProcess } from '../guest/process.ts';
+import { infoBytes, SIGINFO_BYTES } from '../guest/signals.ts';
+import { Thread } from '../guest/thread.ts';
+import { hostRefuses } from '../tracer/host.ts';
+import { REGISTER } from '../tracer/registers.ts';
+import { Tracee } from '../tracer/tracee.ts';
+import { RUSAGE_BYTES } from './time.ts';
+
+const CLONE = {
+  VM: 0x100,
+  FS: 0x200,
+  FILES: 0x400,
+  SIGHAND: 0x800,
+  PIDFD: 0x1000,
+  VFORK: 0x4000,
+  PARENT: 0x8000,
+  THREAD: 0x1_0000,
+  SYSVSEM: 0x4_0000,
+  SETTLS: 0x8_0000,
+  PARENT_SETTID: 0x10_0000,
+  CHILD_CLEARTID: 0x20_0000,
+  CHILD_SETTID: 0x100_0000,
+  NAMESPACES: 0x7e02_0000,
+} as const;
+/** The real kernel does only this much. Ids and the wait of `vfork` are emulated. */
+const REAL_FLAGS = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SETTLS;
+const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000 } as const;
+const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2 } as const;
+const PR = {
+  SET_PDEATHSIG: 1,
+  GET_PDEATHSIG: 2,
+  GET_DUMPABLE: 3,
+  SET_DUMPABLE: 4,
+  SET_NAME: 15,
+  GET_NAME: 16,
+} as const;
+
+interface CloneRequest {
+  readonly flags: number;
+  readonly stack?: number;
+  readonly parentWord?: number;
+  readonly childWord?: number;
+  readonly tls?: number;
+}
+
+function clone(thread: Thread, request: CloneRequest): Outcome {
+  const { flags, stack = 0, parentWord = 0, childWord = 0, tls = 0 } = request;
+  const { process } = thread;
+  const { machine } = process;
+  const has = (flag: number): boolean => (flags & flag) !== 0;
+  // Callers test for these, as containers refuse them too.
+  if (has(CLONE.PIDFD)) return new Errno('EINVAL');
+  if (has(CLONE.NAMESPACES)) return new Errno('EPERM');
+  if (!has(CLONE.THREAD) && has(CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.PARENT))
+    unsupported('it creates a process that shares its descriptors, directory, handlers or parent');
+  const mask = thread.tracee.signalMask;
+  // Every real process is a child of this one, so that no real SIGCHLD reaches a guest.
+  const realFlags = (flags & REAL_FLAGS) | (has(CLONE.THREAD) ? 0 : CLONE.PARENT | SIG.CHLD);
+  const real = thread.inject('clone', realFlags, stack, 0, 0, tls)!;
+  if (real < 0) throw hostRefuses('another process or thread', real);
+  const tracee = new Tracee(machine.host, real);
+  tracee.wait();
+  tracee.signalMask = mask;
+  const { registers } = tracee;
+  const fsBase = registers.get(REGISTER.fsBase);
+  registers.copyFrom(thread.tracee.registers);
+  registers.set(REGISTER.fsBase, fsBase);
+  if (stack !== 0) registers.set(REGISTER.rsp, stack);
+  registers.setResult(0);
+
+  const child = has(CLONE.THREAD) ? addThread(process, tracee) : addProcess(process, tracee, has(CLONE.VM));
+  if (has(CLONE.PARENT_SETTID)) thread.memory.write(parentWord, ints(child.id));
+  if (has(CLONE.CHILD_SETTID)) child.memory.write(childWord, ints(child.id));
+  if (has(CLONE.CHILD_CLEARTID)) child.exitFutex = childWord;
+  machine.scheduler.add(child);
+  if (!has(CLONE.VFORK)) return child.id;
+  const { image, task, changes } = child.process;
+  const attempt = () => (task.isAlive && child.process.image === image ? undefined : child.id);
+  return new Blocked({ attempt, sources: [changes], onSignal: 'defer' });
+}
+
+function addThread(process: GuestProcess, tracee: Tracee): Thread {
+  const { kernel, incarnation } = process.machine;
+  const thread = new Thread(process, kernel.newId(incarnation.machine), tracee);
+  process.threads.push(thread);
+  return thread;
+}
+
+function addProcess(parent: GuestProcess, tracee: Tracee, sharesMemory: boolean): Thread {
+  parent.machine.host.addGuest();
+  return new GuestProcess(parent.machine, tracee, { parent, sharesMemory }).threads[0]!;
+}
+
+function exitThread(thread: Thread, code: number): void {
+  const { process, exitFutex } = thread;
+  if (process.threads.length === 1) {
+    process.end({ code: code & 0xff });
+    return;
+  }
+  if (exitFutex !== 0) {
+    thread.memory.write(exitFutex, ints(0));
+    const { table, key } = process.space.futexAt(exitFutex, false);
+    table.wake(key, 1);
+  }
+  if (thread.tracee !== process.leader) thread.inject('exit', 0);
+  process.threads.splice(process.threads.indexOf(thread), 1);
+  thread.end();
+}
+
+/** `pid` selects as in `waitpid`. `report` gets the child that has ended, or nothing under `WNOHANG`. */
+function waitForChild(
+  { process }: Thread,
+  pid: number,
+  options: number,
+  report: (child: GuestProcess | undefined) => Result,
+): Outcome {
+  const isSelected = (child: GuestProcess): boolean =>
+    pid > 0 ? child.pid === pid : pid === -1 || child.groupId === (-pid || process.groupId);
+  const attempt = (): Result | undefined => {
+    const selected = [...process.children].filter(isSelected);
+    if (selected.length === 0) return new Errno('ECHILD');
+    const child = selected.find(({ task }) => !task.isAlive);
+    if ((options & WAIT.NOWAIT) === 0) child?.forget();
+    return child === undefined && (options & WAIT.NOHANG) === 0 ? undefined : report(child);
+  };
+  return until({ attempt, sources: [process.changes], onSignal: 'restart' });
+}
+
+function processOf({ process }: Thread, pid: number): GuestProcess {
+  return (pid | 0) === 0 ? process : (process.machine.processes.get(pid | 0) ?? fail('ESRCH'));
+}
+
+export const PROCESS_CALLS: Handlers = {
+  clone: (thread, flags, stack, parentWord, childWord, tls) =>
+    clone(thread, { flags, stack, parentWord, childWord, tls }),
+  fork: (thread) => clone(thread, { flags: 0 }),
+  vfork: (thread) => clone(thread, { flags: CLONE.VM | CLONE.VFORK }),
+  execve(thread, file, argv, environment) {
+    const { memory } = thread;
+    const invocation = { argv: memory.strings(argv), environment: memory.strings(environment) };
+    return exec(thread, { file: memory.string(file), ...invocation });
+  },
+  exit: exitThread,
+  exit_group: ({ process }, code) => process.end({ code: code & 0xff }),
+
+  wait4: (thread, pid, status, options, usage) =>
+    waitForChild(thread, pid | 0, options, (child) => {
+      if (child === undefined) return 0;
+      const ending = child.ending!;
+      thread.memory.writeOptional(status, ints('code' in ending ? ending.code << 8 : ending.signal));
+      thread.memory.writeOptional(usage, Buffer.alloc(RUSAGE_BYTES));
+      return child.pid;
+    }),
+  waitid(thread, type, id, info, options, usage) {
+    const pid = { [ID_TYPE.ALL]: -1, [ID_TYPE.PID]: id | 0, [ID_TYPE.GROUP]: -(id | 0) }[type | 0];
+    if (pid === undefined || (options & WAIT.EXITED) === 0) return new Errno('EINVAL');
+    return waitForChild(thread, pid, options, (child) => {
+      thread.memory.writeOptional(info, child ? infoBytes(child.endInfo) : Buffer.alloc(SIGINFO_BYTES));
+      thread.memory.writeOptional(usage, Buffer.alloc(RUSAGE_BYTES));
+      return 0;
+    });
+  },
+
+  getpid: ({ process }) => process.pid,
+  gettid: ({ id }) => id,
+  getppid: ({ process }) => process.parent?.pid ?? 1,
+  getpgrp: ({ process }) => process.groupId,
+  getpgid: (thread, pid) => processOf(thread, pid).groupId,
+  getsid: (thread, pid) => processOf(thread, pid).sessionId,
+  setpgid(thread, pid, group) {
+    const process = processOf(thread, pid);
+    process.groupId = group | 0 || process.pid;
+  },
+  setsid({ process }) {
+    if (process.groupId === process.pid && process.sessionId !== process.pid) return new Errno('EPERM');
+    process.groupId = process.pid;
+    process.sessionId = process.pid;
+    return process.pid;
+  },
+  set_tid_address(thread, word) {
+    thread.exitFutex = word;
+    return thread.id;
+  },
+  // The list matters only if a thread dies while it holds a robust mutex.
+  ...always(0, 'set_robust_list'),
+  prctl({ process, memory }, option, value) {
+    switch (option | 0) {
+      case PR.SET_PDEATHSIG:
+        process.orphanSignal = value | 0;
+        return 0;
+      case PR.GET_PDEATHSIG:
+        return memory.write(value, ints(process.orphanSignal));
+      case PR.GET_DUMPABLE:
+        return 1;
+      case PR.SET_DUMPABLE:
+        return 0;
+      case PR.SET_NAME:
+      case PR.GET_NAME:
+        return PASS;
+      default:
+        return new Errno('EINVAL');
+    }
+  },
+};

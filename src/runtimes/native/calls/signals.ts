@@ -1,0 +1,90 @@
+/** The system calls that send signals, set their actions, and wait for them. */
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { SENT_BY, SIG } from '../abi/constants.ts';
+import { SignalFd } from '../descriptions/events.ts';
+import { AGAIN } from '../descriptions/stream.ts';
+import { Blocked, type Handlers, type Outcome, PASS, until } from '../guest/outcome.ts';
+import type { GuestProcess } from '../guest/process.ts';
+import { infoBytes, SIGACTION_BYTES, setOf } from '../guest/signals.ts';
+import type { Thread } from '../guest/thread.ts';
+
+const SIGSTOP = 19;
+/** The offset of `si_value`. */
+const VALUE_AT = 24;
+
+function checked(signal: number): number {
+  return signal >>> 0 <= SIG.MAX ? signal | 0 : fail('EINVAL');
+}
+
+/** `pid` selects as in `kill`. */
+function selected({ process }: Thread, pid: number): GuestProcess[] {
+  const all = [...process.machine.processes.values()];
+  if (pid === -1) return all.filter((each) => each !== process);
+  return all.filter((each) => (pid > 0 ? each.pid === pid : each.groupId === (-pid || process.groupId)));
+}
+
+function sendToThread(sender: Thread, processes: readonly GuestProcess[], id: number, signal: number): void {
+  const thread = processes.flatMap(({ threads }) => threads).find((each) => each.id === id) ?? fail('ESRCH');
+  thread.process.signals.send(
+    { signal: checked(signal), code: SENT_BY.TKILL, pid: sender.process.pid },
+    thread,
+  );
+}
+
+function signalFd({ process, memory }: Thread, fd: number, set: number, flags: number): Outcome {
+  const { descriptors, signals } = process;
+  if ((fd | 0) === -1) return descriptors.install(new SignalFd(signals, memory.signalSet(set), flags), flags);
+  const existing = descriptors.get(fd);
+  if (!(existing instanceof SignalFd)) return new Errno('EINVAL');
+  existing.set = memory.signalSet(set);
+  return fd | 0;
+}
+
+export const SIGNAL_CALLS: Handlers = {
+  rt_sigaction({ process, memory }, given, action) {
+    const signal = checked(given);
+    if (action !== 0 && signal !== SIG.KILL && signal !== SIGSTOP)
+      process.signals.setAction(signal, memory.read(action, SIGACTION_BYTES));
+    return PASS;
+  },
+  rt_sigpending: (thread, set) => thread.memory.write(set, setOf(thread.process.signals.pendingOf(thread))),
+  rt_sigsuspend: ({ memory }, mask) => new Blocked({ mask: memory.signalSet(mask), onSignal: 'fail' }),
+  pause: () => new Blocked({ onSignal: 'fail' }),
+  rt_sigtimedwait(thread, set, result, timeout) {
+    const { memory, process } = thread;
+    const wanted = memory.signalSet(set);
+    return until({
+      attempt() {
+        const info = process.signals.take(thread, wanted);
+        if (info !== undefined) memory.writeOptional(result, infoBytes(info));
+        return info?.signal;
+      },
+      sources: [process.signals.arrivals],
+      deadline: timeout === 0 ? undefined : process.machine.clock.timeout(memory.timeNs(timeout)),
+      onTimeout: () => AGAIN,
+      onSignal: 'fail',
+    });
+  },
+  signalfd: (thread, fd, set) => signalFd(thread, fd, set, 0),
+  signalfd4: (thread, fd, set, _size, flags) => signalFd(thread, fd, set, flags),
+
+  kill(thread, pid, signal) {
+    const info = { signal: checked(signal), code: SENT_BY.USER, pid: thread.process.pid };
+    const receivers = selected(thread, pid | 0);
+    for (const { signals } of receivers) signals.send(info);
+    return receivers.length > 0 ? 0 : new Errno('ESRCH');
+  },
+  rt_sigqueueinfo(thread, pid, signal, info) {
+    const [receiver] = selected(thread, Math.max(1, pid | 0));
+    const [value, sender] = [thread.memory.read(info + VALUE_AT, 8), thread.process.pid];
+    (receiver ?? fail('ESRCH')).signals.send({
+      signal: checked(signal),
+      code: SENT_BY.QUEUE,
+      pid: sender,
+      value,
+    });
+  },
+  tgkill: (thread, pid, id, signal) => sendToThread(thread, selected(thread, pid | 0), id | 0, signal),
+  tkill: (thread, id, signal) =>
+    sendToThread(thread, [...thread.process.machine.processes.values()], id | 0, signal),
+};

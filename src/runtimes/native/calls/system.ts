@@ -1,0 +1,94 @@
+/** The system calls that describe the machine and the user: one CPU, and one user without privileges. */
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { USER_ID } from '../../../sim/kernel/task.ts';
+import { MEMORY_BYTES, NS_PER_S } from '../abi/constants.ts';
+import { ints, longs, padded, readLong } from '../abi/words.ts';
+import { always, type Handler, type Handlers } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+
+const UTS_FIELD_BYTES = 65;
+const RANDOM_BYTES_MAX = 1 << 25;
+const UNLIMITED = -1;
+/** The raw call returns 20 minus the nice value. */
+const DEFAULT_PRIORITY = 20;
+const CAPABILITY_BYTES = 24;
+
+/** Only the user's own id can be set, and -1 leaves one as it is. */
+function setIds(count: number): Handler {
+  return (_, ...ids) =>
+    ids.slice(0, count).every((id) => [USER_ID, -1].includes(id | 0)) ? 0 : new Errno('EPERM');
+}
+
+const getIds: Handler = ({ memory }, real, effective, saved) => {
+  for (const result of [real, effective, saved]) memory.write(result, ints(USER_ID));
+};
+
+/** Only the limit of descriptors has an effect. */
+function exchangeLimit(
+  { process: { limits }, memory }: Thread,
+  resource: number,
+  next: number,
+  previous: number,
+): void {
+  const { soft, hard } = limits[resource | 0] ?? fail('EINVAL');
+  if (next !== 0) {
+    const bytes = memory.read(next, 16);
+    const valueAt = (at: number): number => (readLong(bytes, at) < 0 ? Infinity : readLong(bytes, at));
+    const wanted = { soft: valueAt(0), hard: valueAt(8) };
+    if (wanted.soft > wanted.hard) fail('EINVAL');
+    if (wanted.hard > hard) fail('EPERM');
+    limits[resource | 0] = wanted;
+  }
+  memory.writeOptional(
+    previous,
+    longs(...[soft, hard].map((each) => (each === Infinity ? UNLIMITED : each))),
+  );
+}
+
+export const SYSTEM_CALLS: Handlers = {
+  ...always(USER_ID, 'getuid geteuid getgid getegid setfsuid setfsgid'),
+  ...always(0, 'getgroups'),
+  ...always(new Errno('EPERM'), 'setgroups capset chroot mount unshare setns sethostname ptrace syslog'),
+  getresuid: getIds,
+  getresgid: getIds,
+  setuid: setIds(1),
+  setgid: setIds(1),
+  setreuid: setIds(2),
+  setregid: setIds(2),
+  setresuid: setIds(3),
+  setresgid: setIds(3),
+  capget: ({ memory }, _header, result) => memory.writeOptional(result, Buffer.alloc(CAPABILITY_BYTES)),
+
+  getrlimit: (thread, resource, result) => exchangeLimit(thread, resource, 0, result),
+  setrlimit: (thread, resource, next) => exchangeLimit(thread, resource, next, 0),
+  prlimit64: (thread, _pid, resource, next, previous) => exchangeLimit(thread, resource, next, previous),
+
+  // Priorities are accepted, and the scheduler ignores them.
+  ...always(0, 'setpriority ioprio_set ioprio_get sched_setaffinity sched_setparam sched_setscheduler'),
+  ...always(0, 'sched_getscheduler sched_get_priority_min sched_get_priority_max personality'),
+  ...always(DEFAULT_PRIORITY, 'getpriority'),
+  sched_getparam: ({ memory }, _pid, result) => memory.write(result, ints(0)),
+  sched_getaffinity({ memory }, _pid, _size, result) {
+    memory.write(result, longs(1));
+    return 8;
+  },
+  getcpu({ memory }, cpu, node) {
+    for (const result of [cpu, node]) memory.writeOptional(result, ints(0));
+  },
+
+  uname({ process, memory }, result) {
+    const fields = ['Linux', process.machine.name, '6.1.0', '#1', 'x86_64', '(none)'];
+    memory.write(result, Buffer.concat(fields.map((text) => padded(UTS_FIELD_BYTES, Buffer.from(text)))));
+  },
+  sysinfo({ process: { machine }, memory }, result) {
+    const uptimeS = Math.floor(machine.clock.monotonicNs / NS_PER_S);
+    const [loads, others, unit] = [[0, 0, 0], [0, 0, 0, 0, machine.processes.size, 0, 0], 1] as const;
+    memory.write(result, longs(uptimeS, ...loads, MEMORY_BYTES, MEMORY_BYTES / 2, ...others, unit));
+  },
+  getrandom({ process, memory }, result, length) {
+    const bytes = new Uint8Array(Math.min(length, RANDOM_BYTES_MAX));
+    process.task.entropy.fill(bytes);
+    memory.write(result, bytes);
+    return bytes.length;
+  },
+};

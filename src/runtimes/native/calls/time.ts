@@ -1,0 +1,154 @@
+/** The system calls that read clocks, sleep and set timers. */
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG } from '../abi/constants.ts';
+import { ints, longs, padded } from '../abi/words.ts';
+import { TimerFd } from '../descriptions/events.ts';
+import { type Deadline, EPOCH_S, isWallClock, timeBytes } from '../guest/clock.ts';
+import { always, Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+import { Timer } from '../guest/timer.ts';
+
+export const RUSAGE_BYTES = 144;
+const TMS_BYTES = 32;
+const TICK_NS = 10_000_000;
+const TIMER_ABSTIME = 1;
+const ITIMER_REAL = 0;
+const RUSAGE_CHILDREN = -1;
+const SIGEV = { SIGNAL: 0, NONE: 1, THREAD_ID: 4, BYTES: 20 } as const;
+
+/** The clocks of other processes and threads have negative ids. */
+function isCpuClock(id: number): boolean {
+  return id < 0 || id === CLOCK.PROCESS || id === CLOCK.THREAD;
+}
+
+/** Returns whether a timer on this clock follows the wall clock. */
+function checkTimerClock(id: number): boolean {
+  if (isCpuClock(id | 0)) unsupported('it sets a timer on CPU time');
+  return (id | 0) > CLOCK.TAI ? fail('EINVAL') : isWallClock(id | 0);
+}
+
+function sleep({ memory, process }: Thread, deadline: Deadline, remainder: number): Blocked {
+  const onInterrupt = (): undefined =>
+    void memory.writeOptional(remainder, timeBytes(process.machine.clock.remainingNs(deadline)));
+  return new Blocked({ deadline, onSignal: 'fail', onInterrupt });
+}
+
+function sleepFor(thread: Thread, duration: number, remainder: number): Outcome {
+  const ns = thread.memory.timeNs(duration);
+  return ns === 0
+    ? thread.afterIdleCall(0)
+    : sleep(thread, thread.process.machine.clock.timeout(ns), remainder);
+}
+
+function createTimer({ process, memory }: Thread, clock: number, event: number, result: number): void {
+  const { timers, signals, threads, machine } = process;
+  let id = 0;
+  while (timers.has(id)) id++;
+  const fields =
+    event === 0 ? padded(SIGEV.BYTES, longs(id), ints(SIG.ALRM)) : memory.read(event, SIGEV.BYTES);
+  const [signal, kind, threadId] = [8, 12, 16].map((at) => fields.readInt32LE(at)) as [
+    number,
+    number,
+    number,
+  ];
+  const info = { signal, code: SENT_BY.TIMER, pid: id, value: fields.subarray(0, 8) };
+  const timer = new Timer(machine.clock, checkTimerClock(clock), () => {
+    const thread = kind === SIGEV.THREAD_ID ? threads.find((each) => each.id === threadId) : undefined;
+    if (kind !== SIGEV.NONE) machine.scheduler.guarded(process, () => signals.send(info, thread));
+  });
+  memory.write(result, ints(id));
+  timers.set(id, timer);
+}
+
+function timerOf({ process }: Thread, id: number): Timer {
+  return process.timers.get(id | 0) ?? fail('EINVAL');
+}
+
+function timerFdOf({ process }: Thread, fd: number): TimerFd {
+  const description = process.descriptors.get(fd);
+  return description instanceof TimerFd ? description : fail('EINVAL');
+}
+
+function alarmOf({ process }: Thread, which: number): Timer {
+  return (which | 0) === ITIMER_REAL ? process.alarm : unsupported('it sets a timer on CPU time');
+}
+
+export const TIME_CALLS: Handlers = {
+  // The vDSO makes this call only for a thread that keeps reading the clock.
+  clock_gettime(thread, given, result) {
+    const { process, memory } = thread;
+    const id = given | 0;
+    if (id > CLOCK.TAI) return new Errno('EINVAL');
+    if (isCpuClock(id)) return memory.write(result, timeBytes(process.cpuNs));
+    const isWall = isWallClock(id);
+    memory.write(result, timeBytes(process.machine.clock.nowNs(isWall), 1, isWall ? EPOCH_S : 0));
+    return thread.afterIdleCall(0);
+  },
+  clock_getres: ({ memory }, _id, result) => memory.writeOptional(result, timeBytes(1)),
+  gettimeofday({ process, memory }, result, zone) {
+    memory.writeOptional(result, timeBytes(process.machine.clock.nowNs(true), NS_PER_US, EPOCH_S));
+    memory.writeOptional(zone, ints(0, 0));
+  },
+  time({ process, memory }, result) {
+    const seconds = EPOCH_S + Math.floor(process.machine.clock.nowNs(true) / NS_PER_S);
+    memory.writeOptional(result, longs(seconds));
+    return seconds;
+  },
+  times({ process, memory }, result) {
+    memory.writeOptional(result, padded(TMS_BYTES, longs(Math.floor(process.cpuNs / TICK_NS))));
+    return Math.floor(process.machine.clock.monotonicNs / TICK_NS);
+  },
+  getrusage({ process, memory }, who, result) {
+    const cpuNs = (who | 0) === RUSAGE_CHILDREN ? 0 : process.cpuNs;
+    memory.write(result, padded(RUSAGE_BYTES, timeBytes(cpuNs, NS_PER_US)));
+  },
+  ...always(new Errno('EPERM'), 'clock_settime settimeofday adjtimex clock_adjtime'),
+
+  nanosleep: sleepFor,
+  clock_nanosleep(thread, clock, flags, time, remainder) {
+    const isWall = checkTimerClock(clock);
+    if ((flags & TIMER_ABSTIME) === 0) return sleepFor(thread, time, remainder);
+    return sleep(thread, { ns: thread.memory.timeNs(time, 1, isWall ? EPOCH_S : 0), isWall }, 0);
+  },
+  sched_yield(thread) {
+    thread.process.machine.scheduler.endTurn();
+    return thread.afterIdleCall(0);
+  },
+
+  alarm({ process: { alarm, machine } }, seconds) {
+    const remainingS = Math.ceil(alarm.remainingNs / NS_PER_S);
+    const ns = (seconds >>> 0) * NS_PER_S;
+    alarm.set({ due: ns === 0 ? null : machine.clock.after(ns), intervalNs: 0 });
+    return remainingS;
+  },
+  getitimer: (thread, which, result) => thread.memory.write(result, alarmOf(thread, which).bytes(NS_PER_US)),
+  setitimer(thread, which, value, previous) {
+    const timer = alarmOf(thread, which);
+    const setting = timer.settingAt(thread.memory, value, false, NS_PER_US);
+    thread.memory.writeOptional(previous, timer.bytes(NS_PER_US));
+    timer.set(setting);
+  },
+
+  timer_create: createTimer,
+  timer_settime(thread, id, flags, value, previous) {
+    const timer = timerOf(thread, id);
+    const setting = timer.settingAt(thread.memory, value, (flags & TIMER_ABSTIME) !== 0);
+    thread.memory.writeOptional(previous, timer.bytes());
+    timer.set(setting);
+  },
+  timer_gettime: (thread, id, result) => thread.memory.write(result, timerOf(thread, id).bytes()),
+  timer_delete(thread, id) {
+    timerOf(thread, id).stop();
+    thread.process.timers.delete(id | 0);
+  },
+
+  timerfd_create: ({ process }, clock, flags) =>
+    process.descriptors.install(new TimerFd(process.machine.clock, checkTimerClock(clock), flags), flags),
+  timerfd_settime(thread, fd, flags, value, previous) {
+    const file = timerFdOf(thread, fd);
+    const setting = file.timer.settingAt(thread.memory, value, (flags & TIMER_ABSTIME) !== 0);
+    thread.memory.writeOptional(previous, file.timer.bytes());
+    file.set(setting);
+  },
+  timerfd_gettime: (thread, fd, result) => thread.memory.write(result, timerFdOf(thread, fd).timer.bytes()),
+};

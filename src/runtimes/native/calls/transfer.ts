@@ -1,0 +1,160 @@
+/** The system calls that read and write, on any kind of descriptor. */
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
+import { longs } from '../abi/words.ts';
+import { AGAIN, Stream } from '../descriptions/stream.ts';
+import type { Deadline } from '../guest/clock.ts';
+import { always, Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
+import type { Thread } from '../guest/thread.ts';
+import type { Span } from '../tracer/guest-memory.ts';
+
+const SENDFILE_BYTES_MAX = 65_536;
+
+export interface StreamCall {
+  readonly stream: Stream;
+  readonly direction: 'receive' | 'send';
+  /** Of `MSG`. */
+  readonly flags: number;
+  /** Undefined if it would block. */
+  readonly attempt: () => Result | undefined;
+  /** What has been transferred so far. */
+  readonly doneBytes?: () => number;
+}
+
+/** Blocks unless the descriptor or the flags say otherwise. */
+export function onStream(thread: Thread, call: StreamCall): Result | Blocked {
+  const { stream, direction, flags, attempt, doneBytes } = call;
+  const result = attempt();
+  if (result !== undefined) return result;
+  const partial = (): number | undefined => doneBytes?.() || undefined;
+  if (stream.isNonBlocking || (flags & MSG.DONTWAIT) !== 0) return partial() ?? AGAIN;
+  const timeoutNs = stream.timeoutsNs[direction];
+  const deadline: Deadline | undefined =
+    timeoutNs > 0 ? thread.process.machine.clock.timeout(timeoutNs) : undefined;
+  const onSignal: Wait['onSignal'] = deadline === undefined ? 'restart' : 'fail';
+  const onTimeout = () => partial() ?? AGAIN;
+  return new Blocked({ attempt, sources: [stream], deadline, onTimeout, onSignal, onInterrupt: partial });
+}
+
+export function wouldBlock(result: unknown): boolean {
+  return result instanceof Errno && result.code === 'EAGAIN';
+}
+
+function lengthOf(spans: readonly Span[]): number {
+  return spans.reduce((sum, { length }) => (length < 0 ? fail('EINVAL') : sum + length), 0);
+}
+
+/** `report` gets the count, and returns the result of the call. */
+export function receive(
+  thread: Thread,
+  stream: Stream,
+  spans: readonly Span[],
+  { flags = 0, report = (count: number): Result => count } = {},
+): Result | Blocked {
+  const length = lengthOf(spans);
+  const isPeek = (flags & MSG.PEEK) !== 0;
+  const needsAll = (flags & MSG.WAITALL) !== 0 && !isPeek;
+  let done = 0;
+  const attempt = (): Result | undefined => {
+    for (;;) {
+      const bytes = stream.receive(length - done, isPeek, thread);
+      if (bytes instanceof Errno) return wouldBlock(bytes) ? undefined : done || bytes;
+      thread.memory.scatter(spans, bytes, done);
+      done += bytes.length;
+      if (!needsAll || done === length || bytes.length === 0) return report(done);
+    }
+  };
+  return onStream(thread, { stream, direction: 'receive', flags, attempt, doneBytes: () => done });
+}
+
+/** A call that may block sends everything. */
+export function send(thread: Thread, stream: Stream, bytes: Uint8Array, flags = 0): Result | Blocked {
+  const { task, signals, pid } = thread.process;
+  let done = 0;
+  const attempt = (): Result | undefined => {
+    do {
+      // A pending kill may strike here.
+      if (!task.live()) return 0;
+      const count = stream.send(bytes.subarray(done));
+      if (wouldBlock(count)) return undefined;
+      if (count instanceof Errno) {
+        if (count.code === 'EPIPE' && (flags & MSG.NOSIGNAL) === 0)
+          signals.send({ signal: SIG.PIPE, code: SENT_BY.USER, pid }, thread);
+        return done || count;
+      }
+      done += count;
+    } while (done < bytes.length);
+    return done;
+  };
+  return onStream(thread, { stream, direction: 'send', flags, attempt, doneBytes: () => done });
+}
+
+/** Undefined for a file. A null position is the description's own. */
+function streamOf({ process }: Thread, fd: number, position: number | null): Stream | undefined {
+  const description = process.descriptors.get(fd);
+  if (position !== null && position < 0) fail('EINVAL');
+  if (!(description instanceof Stream)) return undefined;
+  return position === null ? description : fail('ESPIPE');
+}
+
+function read(thread: Thread, fd: number, spans: readonly Span[], position: number | null): Result | Blocked {
+  const stream = streamOf(thread, fd, position);
+  if (stream !== undefined) return receive(thread, stream, spans);
+  const bytes = thread.process.files.read(fd | 0, lengthOf(spans), position);
+  thread.memory.scatter(spans, bytes);
+  return bytes.length;
+}
+
+function write(
+  thread: Thread,
+  fd: number,
+  spans: readonly Span[],
+  position: number | null,
+): Result | Blocked {
+  const stream = streamOf(thread, fd, position);
+  lengthOf(spans);
+  const bytes = thread.memory.gather(spans);
+  return stream === undefined
+    ? thread.process.files.write(fd | 0, bytes, position)
+    : send(thread, stream, bytes);
+}
+
+function sendFile(
+  thread: Thread,
+  to: number,
+  from: number,
+  offset: number,
+  length: number,
+): Result | Blocked {
+  const { files } = thread.process;
+  const file = files.fileOf(from);
+  const stream = streamOf(thread, to, null);
+  // Callers fall back to `read` and `write`.
+  if (stream === undefined) return new Errno('EINVAL');
+  const attempt = (): Result | undefined => {
+    const position = offset === 0 ? file.position : thread.memory.long(offset);
+    const count = stream.send(files.read(from | 0, Math.min(length, SENDFILE_BYTES_MAX), position));
+    if (count instanceof Errno) return wouldBlock(count) ? undefined : count;
+    if (offset === 0) file.position += count;
+    else thread.memory.write(offset, longs(position + count));
+    return count;
+  };
+  return onStream(thread, { stream, direction: 'send', flags: 0, attempt });
+}
+
+export const TRANSFER_CALLS: Handlers = {
+  read: (thread, fd, address, length) => read(thread, fd, [{ address, length }], null),
+  pread64: (thread, fd, address, length, position) => read(thread, fd, [{ address, length }], position),
+  readv: (thread, fd, spans, count) => read(thread, fd, thread.memory.spans(spans, count | 0), null),
+  preadv: (thread, fd, spans, count, position) =>
+    read(thread, fd, thread.memory.spans(spans, count | 0), position),
+  write: (thread, fd, address, length) => write(thread, fd, [{ address, length }], null),
+  pwrite64: (thread, fd, address, length, position) => write(thread, fd, [{ address, length }], position),
+  writev: (thread, fd, spans, count) => write(thread, fd, thread.memory.spans(spans, count | 0), null),
+  pwritev: (thread, fd, spans, count, position) =>
+    write(thread, fd, thread.memory.spans(spans, count | 0), position),
+  sendfile: sendFile,
+  // Callers fall back to the calls above.
+  ...always(new Errno('ENOSYS'), 'preadv2 pwritev2'),
+  ...always(new Errno('EINVAL'), 'splice'),
+};

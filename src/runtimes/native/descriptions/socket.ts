@@ -1,0 +1,83 @@
+/** What all sockets of a guest have: a family, a type, addresses and options. */
+import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
+import type { SocketAddress } from '../../../sim/kernel/net/addresses.ts';
+import { FILE_TYPE } from '../abi/constants.ts';
+import { Stream } from './stream.ts';
+
+export const FAMILY = { UNIX: 1, INET: 2, INET6: 10 } as const;
+export const SOCKET_TYPE = { STREAM: 1, DGRAM: 2, SEQPACKET: 5, MASK: 0xf } as const;
+export const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
+/** Linux's default. */
+export const SOCKET_BUFFER_BYTES = 212_992;
+
+export function optionKey(level: number, name: number): number {
+  return (level << 16) | name;
+}
+
+const [SOL_SOCKET, IPPROTO_TCP, IPPROTO_IPV6] = [1, 6, 41];
+
+export const OPTION = {
+  TYPE: optionKey(SOL_SOCKET, 3),
+  ERROR: optionKey(SOL_SOCKET, 4),
+  SNDBUF: optionKey(SOL_SOCKET, 7),
+  RCVBUF: optionKey(SOL_SOCKET, 8),
+  KEEPALIVE: optionKey(SOL_SOCKET, 9),
+  LINGER: optionKey(SOL_SOCKET, 13),
+  PEERCRED: optionKey(SOL_SOCKET, 17),
+  RCVTIMEO: optionKey(SOL_SOCKET, 20),
+  SNDTIMEO: optionKey(SOL_SOCKET, 21),
+  ACCEPTCONN: optionKey(SOL_SOCKET, 30),
+  DOMAIN: optionKey(SOL_SOCKET, 39),
+  KEEPIDLE: optionKey(IPPROTO_TCP, 4),
+  KEEPINTVL: optionKey(IPPROTO_TCP, 5),
+  KEEPCNT: optionKey(IPPROTO_TCP, 6),
+  V6ONLY: optionKey(IPPROTO_IPV6, 26),
+} as const;
+
+const DEFAULTS: Readonly<Record<number, number>> = {
+  [OPTION.SNDBUF]: SOCKET_BUFFER_BYTES,
+  [OPTION.RCVBUF]: SOCKET_BUFFER_BYTES,
+  [OPTION.KEEPIDLE]: 7200,
+  [OPTION.KEEPINTVL]: 75,
+  [OPTION.KEEPCNT]: 9,
+};
+
+export abstract class Socket extends Stream {
+  readonly family: number;
+  readonly type: number;
+  /** The values that were set. Most have no effect. */
+  readonly options = new Map<number, Buffer>();
+
+  /** `type` may have flags. */
+  constructor(family: number, type: number) {
+    super(type);
+    this.family = family;
+    this.type = type & SOCKET_TYPE.MASK;
+  }
+
+  abstract get local(): SocketAddress | undefined;
+  /** Undefined unless it is connected. */
+  abstract get remote(): SocketAddress | undefined;
+  abstract shutdown(how: number): Errno | undefined;
+
+  override get fileType(): number {
+    return FILE_TYPE.SOCKET;
+  }
+
+  option(key: number): number {
+    const value = this.options.get(key);
+    return value === undefined ? (DEFAULTS[key] ?? 0) : value.readIntLE(0, Math.min(4, value.length));
+  }
+
+  /** Called after an option was set. */
+  applyOptions(): void {}
+
+  bind(_at: SocketAddress): Errno | undefined {
+    return new Errno('EINVAL');
+  }
+
+  /** A pending error is reported once. */
+  takeError(): ErrnoCode | null {
+    return null;
+  }
+}

@@ -1,0 +1,50 @@
+/** What a descriptor of a guest refers to, unless it is a file: a pipe, a socket, an event. */
+import { Description } from '../../../sim/kernel/descriptors.ts';
+import { Errno } from '../../../sim/kernel/errno.ts';
+import { OPEN, POLL } from '../abi/constants.ts';
+import type { Thread } from '../guest/thread.ts';
+
+export const AGAIN: Errno = new Errno('EAGAIN');
+export const END_OF_DATA: Uint8Array = new Uint8Array(0);
+
+export abstract class Stream extends Description {
+  isNonBlocking: boolean;
+  /** Of `SO_RCVTIMEO` and `SO_SNDTIMEO`; 0 for none. */
+  readonly timeoutsNs = { receive: 0, send: 0 };
+
+  constructor(flags: number) {
+    super();
+    this.isNonBlocking = (flags & OPEN.O_NONBLOCK) !== 0;
+  }
+
+  /** The bits of `POLL` that hold for this thread now. */
+  abstract events(thread: Thread): number;
+
+  get accessMode(): number {
+    return OPEN.O_RDWR;
+  }
+
+  /** The type bits of `st_mode`. */
+  get fileType(): number {
+    return 0;
+  }
+
+  get readableBytes(): number {
+    return 0;
+  }
+
+  /** `AGAIN` if it would block. */
+  receive(_bytesMax: number, _isPeek: boolean, _thread: Thread): Uint8Array | Errno {
+    return new Errno('EINVAL');
+  }
+
+  /** It may keep `bytes`, and may accept only a part. */
+  send(_bytes: Uint8Array): number | Errno {
+    return new Errno('EINVAL');
+  }
+}
+
+/** A file is always ready. */
+export function eventsOf(description: Description, thread: Thread): number {
+  return description instanceof Stream ? description.events(thread) : POLL.IN | POLL.OUT;
+}

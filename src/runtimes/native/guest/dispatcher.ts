@@ -1,0 +1,142 @@
+/** Runs a thread to its next system call, and gives that call to its handler. */
+import { Errno, errnoNumber } from '../../../sim/kernel/errno.ts';
+import { SIGSET_BYTES } from '../abi/constants.ts';
+import { nameOfCall, numberOfCall } from '../abi/system-calls.ts';
+import { REGISTER, Registers } from '../tracer/registers.ts';
+import { CLOCK_PAGE } from '../tracer/shared-area.ts';
+import { hasEnded, STOP, signalOf } from '../tracer/tracee.ts';
+import { CallLog } from './call-log.ts';
+import { EPOCH_S } from './clock.ts';
+import { GuestLimits } from './limits.ts';
+import type { GuestMachine } from './machine.ts';
+import { Blocked, type Outcome, PASS, type Result, unsupported, type Wait } from './outcome.ts';
+import type { Thread } from './thread.ts';
+import { emulateCounter } from './time-stamp-counter.ts';
+
+/** Computation takes no virtual time, but each of these does. */
+const CALL_NS = 1000;
+const CLOCK_READ_NS = 200;
+/** After so many reads of the clock without a system call, a thread stops, so that it can be preempted. */
+const CLOCK_READS_MAX = 200;
+const SYSCALL_BYTES = 2;
+const INTERRUPTED = new Errno('EINTR');
+
+export class Dispatcher {
+  readonly #machine: GuestMachine;
+  readonly #limits: GuestLimits;
+  readonly #log = CallLog.open();
+
+  constructor(machine: GuestMachine) {
+    this.#machine = machine;
+    this.#limits = new GuestLimits(machine.kernel.world);
+  }
+
+  run(thread: Thread): void {
+    if (!this.#reachCall(thread)) return;
+    const { registers } = thread.tracee;
+    thread.call = registers.get(REGISTER.call) | 0;
+    const handler =
+      this.#machine.calls.handlers[thread.call] ??
+      unsupported(`it uses the system call ${nameOfCall(thread.call)}`);
+    const at = (index: number): number => registers.argument(index);
+    this.#log?.onCall(thread);
+    let outcome: Outcome;
+    try {
+      outcome = handler(thread, at(0), at(1), at(2), at(3), at(4), at(5));
+    } catch (error) {
+      outcome = errnoOf(error);
+    }
+    if (thread.hasEnded) return;
+    if (outcome instanceof Blocked) this.#advance(thread, outcome.wait, false);
+    else if (outcome === PASS) thread.isPassing = true;
+    else this.#finish(thread, outcome ?? 0);
+  }
+
+  /** Continues the call in which a thread was woken, if any. */
+  retry(thread: Thread): void {
+    if (thread.wait !== null) this.#advance(thread, thread.wait, true);
+  }
+
+  /** False if the thread has ended, or has stopped for another reason that counts as a call. */
+  #reachCall(thread: Thread): boolean {
+    const { clock, host } = this.#machine;
+    const page = host.area.clock;
+    const onTick = (): void => this.#limits.onTick(thread);
+    thread.isPassing = false;
+    this.#limits.onResume(thread);
+    for (let signal = 0; ; ) {
+      page[CLOCK_PAGE.monotonicNs] = clock.monotonicNs;
+      page[CLOCK_PAGE.wallOffsetNs] = clock.wallOffsetNs;
+      page[CLOCK_PAGE.epochS] = EPOCH_S;
+      page[CLOCK_PAGE.readNs] = CLOCK_READ_NS;
+      page[CLOCK_PAGE.readsLeft] = CLOCK_READS_MAX;
+      const status = thread.tracee.resume(signal, onTick);
+      clock.monotonicNs = page[CLOCK_PAGE.monotonicNs]! + CALL_NS;
+      if (status === STOP.call) return true;
+      if (hasEnded(status))
+        throw new Error('its process was ended from outside, or made a 32-bit system call');
+      thread.restoreRegisters();
+      if (emulateCounter(thread, signalOf(status), clock.monotonicNs)) return false;
+      signal = thread.process.signals.onStop(thread, signalOf(status));
+      if (thread.hasEnded) return false;
+    }
+  }
+
+  #advance(thread: Thread, wait: Wait, isRetry: boolean): void {
+    const { clock } = this.#machine;
+    let result: Result | undefined;
+    try {
+      if (isRetry) result = wait.attempt?.();
+      if (result === undefined && wait.deadline !== undefined && clock.remainingNs(wait.deadline) === 0)
+        result = wait.onTimeout?.() ?? 0;
+    } catch (error) {
+      result = errnoOf(error);
+    }
+    if (thread.hasEnded) return;
+    const mayInterrupt = result === undefined && wait.onSignal !== 'defer';
+    const signal = mayInterrupt ? thread.process.signals.deliverable(thread, wait.mask) : 0;
+    if (result === undefined && signal === 0) {
+      thread.sleep(wait);
+      return;
+    }
+    thread.wait = null;
+    wait.onEnd?.();
+    if (result === undefined) this.#interrupt(thread, wait, signal);
+    else this.#finish(thread, result);
+  }
+
+  #interrupt(thread: Thread, wait: Wait, signal: number): void {
+    const { registers, host } = thread.tracee;
+    const result = wait.onInterrupt?.() ?? INTERRUPTED;
+    this.#finish(thread, result);
+    if (result === INTERRUPTED && wait.onSignal === 'restart' && thread.process.signals.restarts(signal)) {
+      registers.set(REGISTER.rax, thread.call);
+      registers.set(REGISTER.rip, registers.get(REGISTER.rip) - SYSCALL_BYTES);
+    }
+    if (wait.mask === undefined) return;
+    // Only the real kernel can run a handler under a mask that ends with it. The signal is pending, so this
+    // call returns at once, and the handler then sees the registers of the original one.
+    thread.savedRegisters = new Registers();
+    thread.savedRegisters.copyFrom(registers);
+    const mask = Buffer.alloc(SIGSET_BYTES);
+    mask.writeBigUInt64LE(wait.mask);
+    registers.set(REGISTER.call, numberOfCall('rt_sigsuspend'));
+    registers.setArguments(host.area.place([mask, SIGSET_BYTES]));
+    thread.isPassing = true;
+  }
+
+  #finish(thread: Thread, result: Result): void {
+    const value = result instanceof Errno ? -errnoNumber(result.code) : result;
+    const { scheduler, calls } = this.#machine;
+    scheduler.record(thread.id);
+    scheduler.record(thread.call);
+    if (value < 0 || !calls.returningAddresses.has(thread.call)) scheduler.record(value);
+    this.#log?.onResult(thread, result);
+    thread.tracee.registers.setResult(value);
+  }
+}
+
+function errnoOf(thrown: unknown): Errno {
+  if (thrown instanceof Errno) return thrown;
+  throw thrown;
+}

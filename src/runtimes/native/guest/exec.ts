@@ -1,0 +1,65 @@
+/** Replaces the image of a guest process. */
+import { Inode } from '../../../sim/inode.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { prepareImage } from '../tracer/bootstrap.ts';
+import { AddressSpace } from './address-space.ts';
+import { type Result, unsupported } from './outcome.ts';
+import type { Thread } from './thread.ts';
+
+const HEAD_BYTES = 256;
+const ELF_MAGIC = '\x7fELF';
+const SHEBANG = /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*)/;
+const INTERPRETERS_MAX = 4;
+const EXECUTABLE_BITS = 0o111;
+const RANDOM_BYTES = 16;
+
+export interface Invocation {
+  /** As the caller gave it. */
+  readonly file: string;
+  readonly argv: readonly string[];
+  readonly environment: readonly string[];
+}
+
+/** A script is resolved here, because it may be on a simulated disk. */
+export function exec(thread: Thread, invocation: Invocation, depth = 0): Result {
+  const { file, argv, environment } = invocation;
+  const { files, machine } = thread.process;
+  const { entry, path } = files.find(files.absolute(file), true);
+  const { mode, unread } = machine.kernel.files.attributes(entry);
+  if (!(entry instanceof Inode) || (mode & EXECUTABLE_BITS) === 0) fail('EACCES');
+  const head = Buffer.from(files.content(entry, 0, HEAD_BYTES)).toString();
+  const [, interpreter, option = ''] = SHEBANG.exec(head) ?? [];
+  if (interpreter !== undefined) {
+    if (depth === INTERPRETERS_MAX) return new Errno('ELOOP');
+    const words = [interpreter, ...(option.trim() === '' ? [] : [option.trim()]), file, ...argv.slice(1)];
+    return exec(thread, { file: interpreter, argv: words, environment }, depth + 1);
+  }
+  if (!head.startsWith(ELF_MAGIC)) return new Errno('ENOEXEC');
+  if (unread === null) unsupported(`it executes ${path}, a binary that was written in the simulator`);
+  return replaceImage(thread, unread.path, invocation);
+}
+
+function replaceImage(thread: Thread, file: string, { argv, environment }: Invocation): Result {
+  const { process } = thread;
+  if (thread.tracee !== process.leader) unsupported('it calls execve in a thread other than the first');
+  for (const other of process.threads.splice(1)) {
+    other.inject('exit', 0);
+    other.end();
+  }
+  const error = thread.inject('execve', file, argv, environment);
+  if (error !== undefined) return error;
+  const random = new Uint8Array(RANDOM_BYTES);
+  process.task.entropy.fill(random);
+  const { tracee } = thread;
+  // A pending signal must not interrupt the calls that prepare the image.
+  thread.withSignalsBlocked(() => prepareImage(tracee, random));
+  process.image = { file, argv };
+  process.space.leave();
+  process.space = new AddressSpace();
+  thread.exitFutex = 0;
+  process.stopTimers();
+  process.descriptors.onExec();
+  process.signals.onExec();
+  process.changes.notify();
+  return 0;
+}

@@ -1,0 +1,197 @@
+/**
+ * The file tree as a guest process sees it: the kernel's, with generated files and a `/dev/shm` of its own.
+ * A real file is read where it is, because a program's libraries are too large to copy for every run.
+ */
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { hashBytes } from '../../../core/random.ts';
+import { Directory, type Entry } from '../../../sim/directory.ts';
+import { Inode } from '../../../sim/inode.ts';
+import type { Description } from '../../../sim/kernel/descriptors.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { DescriptorCalls, OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import type { FileTree, Volume } from '../../../sim/kernel/fs/file-tree.ts';
+import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
+import { type Stat, statOf } from '../../../sim/kernel/fs/stat.ts';
+import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
+import { AT, OPEN } from '../abi/constants.ts';
+import { GENERATED } from './generated.ts';
+import { Blocked, type Result } from './outcome.ts';
+import type { GuestProcess } from './process.ts';
+
+const SHARED_MEMORY = /^\/dev\/shm(?=\/|$)/;
+const OWN_DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/;
+const STANDARD_STREAMS: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
+const CHANGING = OPEN.O_ACCMODE | OPEN.O_CREAT | OPEN.O_TRUNC | OPEN.O_DIRECTORY;
+/** A read of a device returns at most this much. */
+const DEVICE_BYTES_MAX = 1 << 20;
+
+export interface Located {
+  readonly entry: Entry;
+  readonly volume: Volume;
+  readonly path: string;
+}
+
+export function orFail<T>(result: T | Errno): T {
+  if (result instanceof Errno) throw result;
+  return result;
+}
+
+export class GuestFiles {
+  readonly vfs: Vfs;
+  readonly paths: PathCalls;
+  readonly calls: DescriptorCalls;
+  readonly #process: GuestProcess;
+  readonly #tree: FileTree;
+
+  constructor(process: GuestProcess) {
+    this.#process = process;
+    this.vfs = process.machine.kernel.vfsOf(process.task);
+    this.paths = new PathCalls(this.vfs);
+    this.calls = new DescriptorCalls(this.vfs);
+    this.#tree = this.vfs.tree;
+  }
+
+  /** The path in the kernel's tree. A relative one starts at the descriptor `directory`. */
+  absolute(name: string, directory: number = AT.FDCWD): string {
+    const { task, descriptors, pid } = this.#process;
+    if (name === '') fail('ENOENT');
+    if (name.startsWith('/proc/')) return name.replace(`/proc/${pid}/`, '/proc/self/');
+    if (name.startsWith('/')) return name.replace(SHARED_MEMORY, () => this.#sharedMemoryPath());
+    if ((directory | 0) === AT.FDCWD) return `${task.cwd}/${name}`;
+    const file = descriptors.get(directory);
+    return file instanceof OpenFile && file.entry instanceof Directory
+      ? `${file.path}/${name}`
+      : fail('ENOTDIR');
+  }
+
+  #sharedMemoryPath(): string {
+    const { machine, pid } = this.#process;
+    if (machine.sharedMemoryPath === undefined) {
+      machine.sharedMemoryPath = `/dev/shm.${pid}`;
+      this.paths.mkdir(machine.sharedMemoryPath, 0o777);
+    }
+    return machine.sharedMemoryPath;
+  }
+
+  /** What a path such as `/dev/stdout` or `/proc/self/fd/3` stands for. */
+  descriptionAt(path: string): Description | undefined {
+    const fd = STANDARD_STREAMS.includes(path)
+      ? STANDARD_STREAMS.indexOf(path)
+      : OWN_DESCRIPTOR.exec(path)?.[1];
+    return fd === undefined ? undefined : (this.#process.descriptors.find(Number(fd)) ?? fail('ENOENT'));
+  }
+
+  find(path: string, follow: boolean): Located {
+    if (path === '/proc/self/exe') return this.vfs.find(this.#process.image.file, true);
+    const generate = GENERATED[path];
+    if (generate === undefined) return this.vfs.find(path, follow);
+    const entry = new Inode();
+    entry.links = 1;
+    entry.write(0, Buffer.from(generate?.(this.#process) ?? fail('ENOENT')));
+    return { entry, volume: this.#tree.shared, path };
+  }
+
+  /** Returns the descriptor. */
+  open(path: string, flags: number, mode: number): number {
+    const { descriptors, machine } = this.#process;
+    const own = this.descriptionAt(path);
+    if (own !== undefined) return descriptors.install(own, flags);
+    if ((flags & OPEN.O_TMPFILE) !== 0) fail('ENOTSUP');
+    if ((flags & CHANGING) === 0) {
+      const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
+      if (found.entry instanceof Inode)
+        return descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags);
+    }
+    const fd = descriptors.adopt(orFail(this.calls.open(path, flags, mode)), flags);
+    if ((flags & OPEN.O_TRUNC) !== 0) machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
+    return fd;
+  }
+
+  fileOf(fd: number, otherwise: Errno['code'] = 'EINVAL'): OpenFile {
+    const description = this.#process.descriptors.get(fd);
+    return description instanceof OpenFile ? description : fail(otherwise);
+  }
+
+  stat(located: Located): Stat {
+    const stat = statOf(this.#tree, located);
+    const real = this.#tree.attributes(located.entry).unread?.path;
+    // Python compares it with the time in the compiled file, and would otherwise compile its library anew.
+    return real?.endsWith('.py') === true ? { ...stat, mtimeMs: statSync(real).mtimeMs } : stat;
+  }
+
+  content(inode: Inode, offset: number, length: number): Uint8Array {
+    const { unread } = this.#tree.attributes(inode);
+    if (unread === null) return inode.content(offset, length);
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, unread.size - offset)));
+    let fd: number | undefined;
+    try {
+      fd = openSync(unread.path, 'r');
+      return bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, offset));
+    } catch {
+      return fail('EACCES');
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+  }
+
+  /** A null position is the file's own, which then advances. */
+  read(fd: number, length: number, position: number | null): Uint8Array {
+    const file = this.fileOf(fd);
+    const { device, unread } = this.#tree.attributes(file.entry);
+    const offset = position ?? file.position;
+    if (unread !== null) {
+      const bytes = this.content(file.entry as Inode, offset, length);
+      if (position === null) file.position += bytes.length;
+      return bytes;
+    }
+    const available =
+      device === null && file.entry instanceof Inode ? file.entry.size - offset : DEVICE_BYTES_MAX;
+    const target = Buffer.allocUnsafe(Math.max(0, Math.min(length, available)));
+    if (device === 'random' || device === 'urandom') {
+      this.#process.task.entropy.fill(target);
+      return target;
+    }
+    this.#process.machine.mirrors.find(file.entry)?.collect(offset, offset + length);
+    return target.subarray(0, orFail(this.calls.read(fd, target, position)));
+  }
+
+  write(fd: number, bytes: Uint8Array, position: number | null): Result | Blocked {
+    const { mirrors, scheduler } = this.#process.machine;
+    const file = this.fileOf(fd);
+    const isAppend = (file.flags & OPEN.O_APPEND) !== 0 && file.entry instanceof Inode;
+    const offset = isAppend ? (file.entry as Inode).size : (position ?? file.position);
+    const count = orFail(this.calls.write(fd, bytes, position));
+    if (file.volume.machine !== null) scheduler.record(hashBytes(bytes, 0, count));
+    if (count > 0) mirrors.find(file.entry)?.onWrite(offset, bytes.subarray(0, count));
+    return this.calls.isSynchronous(fd) ? this.sync(fd, 'fdatasync', count) : count;
+  }
+
+  resize(fd: number, size: number): void {
+    if (size < 0) fail('EINVAL');
+    orFail(this.calls.truncate(fd, size));
+    this.#process.machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
+  }
+
+  /** The call returns `result` when the disk has the data. */
+  sync(fd: number, call: string, result = 0): Blocked {
+    const { mirrors, clock } = this.#process.machine;
+    mirrors.find(this.fileOf(fd).entry)?.collect();
+    const { durationNs, complete } = orFail(this.calls.startSync(fd, call));
+    return new Blocked({
+      deadline: clock.after(durationNs),
+      onTimeout: () => complete() ?? result,
+      onSignal: 'defer',
+    });
+  }
+
+  /** For a call that takes a path or a mapping, where the kernel's takes a descriptor. */
+  withDescriptor<T>(file: OpenFile, use: (fd: number) => T): T {
+    const table = this.#process.task.descriptors;
+    const fd = table.install(file);
+    try {
+      return use(fd);
+    } finally {
+      table.close(fd);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+/** What the native programs on one incarnation of a node share. */
+import type { Kernel } from '../../../sim/kernel/kernel.ts';
+import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
+import type { Process } from '../../../sim/process.ts';
+import { TracerHost } from '../tracer/host.ts';
+import type { Segment } from './address-space.ts';
+import { GuestClock } from './clock.ts';
+import { FileLocks } from './locks.ts';
+import { FileMirrors } from './mirrors.ts';
+import type { CallTable } from './outcome.ts';
+import type { GuestProcess } from './process.ts';
+import { Scheduler } from './scheduler.ts';
+
+export class GuestMachine {
+  readonly kernel: Kernel;
+  readonly incarnation: Process;
+  readonly calls: CallTable;
+  readonly host: TracerHost = TracerHost.shared();
+  readonly stack: NetworkStack;
+  readonly clock: GuestClock;
+  readonly scheduler: Scheduler;
+  /** By pid. A process stays until its parent has waited for it. */
+  readonly processes = new Map<number, GuestProcess>();
+  readonly locks = new FileLocks();
+  readonly mirrors: FileMirrors;
+  /** System V shared memory, by id. */
+  readonly segments = new Map<number, Segment>();
+  /** Where its `/dev/shm` is in the file tree, once that has been used. */
+  sharedMemoryPath: string | undefined;
+
+  constructor(kernel: Kernel, incarnation: Process, calls: CallTable) {
+    this.calls = calls;
+    this.kernel = kernel;
+    this.incarnation = incarnation;
+    this.stack = kernel.network.stackOf(incarnation.machine);
+    this.clock = new GuestClock(kernel.world, incarnation);
+    this.mirrors = new FileMirrors(this.host, kernel.world.noise(`pages ${incarnation.machine.label}`));
+    this.scheduler = new Scheduler(this);
+  }
+
+  get name(): string {
+    return this.incarnation.machine.id;
+  }
+
+  /** Call when a process has ended. Segments outlive their users, but not the machine. */
+  releaseIfIdle(): void {
+    if ([...this.processes.values()].some(({ task }) => task.isAlive)) return;
+    for (const segment of this.segments.values()) segment.memory.release();
+    this.segments.clear();
+  }
+}

@@ -1,0 +1,189 @@
+/** A process of a guest: a task of the simulated kernel, whose code runs in real threads. */
+import path from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { hashBytes } from '../../../core/random.ts';
+import { type SignalAction, signalName, signalNumber } from '../../../sim/kernel/signals.ts';
+import type { EndCause, Task, TaskProgram } from '../../../sim/kernel/task.ts';
+import type { CommandOptions } from '../../program-runtime.ts';
+import { RLIMIT, SENT_BY, SIG, STACK_BYTES } from '../abi/constants.ts';
+import { ints } from '../abi/words.ts';
+import type { Tracee } from '../tracer/tracee.ts';
+import { AddressSpace } from './address-space.ts';
+import { Descriptors } from './descriptors.ts';
+import { GuestFiles } from './guest-files.ts';
+import type { GuestMachine } from './machine.ts';
+import { Notifier } from './outcome.ts';
+import { type SignalInfo, Signals } from './signals.ts';
+import { Thread } from './thread.ts';
+import { Timer } from './timer.ts';
+
+const CHILD = { EXITED: 1, KILLED: 2 } as const;
+const DEFAULT_LIMITS: Readonly<Record<number, number>> = {
+  [RLIMIT.STACK]: STACK_BYTES,
+  [RLIMIT.CORE]: 0,
+  [RLIMIT.NOFILE]: 16_384,
+};
+
+export type Ending = { readonly code: number } | { readonly signal: number };
+
+export interface Limit {
+  readonly soft: number;
+  readonly hard: number;
+}
+
+export type Origin =
+  | { readonly options: CommandOptions }
+  | { readonly parent: GuestProcess; readonly sharesMemory: boolean };
+
+export class GuestProcess implements TaskProgram {
+  readonly machine: GuestMachine;
+  readonly task: Task;
+  readonly pid: number;
+  /** The real first thread, whose id is that of the real process. It outlasts its `Thread`. */
+  readonly leader: Tracee;
+  readonly threads: Thread[] = [];
+  readonly children = new Set<GuestProcess>();
+  /** Notified when it has ended or replaced its image, and when a child has ended. */
+  readonly changes = new Notifier();
+  readonly descriptors: Descriptors;
+  readonly files: GuestFiles;
+  readonly signals: Signals;
+  readonly limits: Limit[];
+  readonly alarm: Timer;
+  /** Of `timer_create`, by id. */
+  readonly timers = new Map<number, Timer>();
+  parent: GuestProcess | null = null;
+  space: AddressSpace;
+  image: { readonly file: string; readonly argv: readonly string[] };
+  groupId: number;
+  sessionId: number;
+  /** What it gets when its parent ends; 0 for none. */
+  orphanSignal = 0;
+  cpuNs = 0;
+  ending: Ending | null = null;
+  readonly #options: CommandOptions;
+  readonly #isCommand: boolean;
+  readonly #decoders = { stdout: new StringDecoder(), stderr: new StringDecoder() };
+
+  /** The tracer's host must have counted it as a guest. */
+  constructor(machine: GuestMachine, leader: Tracee, origin: Origin) {
+    const parent = 'parent' in origin ? origin.parent : undefined;
+    this.machine = machine;
+    this.leader = leader;
+    this.#isCommand = parent === undefined;
+    this.#options = 'parent' in origin ? origin.parent.#options : origin.options;
+    this.task = machine.kernel.spawn(machine.incarnation, this, parent?.task.cwd ?? this.#options.cwd);
+    this.task.umask = parent?.task.umask ?? this.task.umask;
+    this.pid = this.task.pid;
+    this.groupId = parent?.groupId ?? this.pid;
+    this.sessionId = parent?.sessionId ?? this.pid;
+    this.image = parent?.image ?? { file: '', argv: [] };
+    this.limits = [...(parent?.limits ?? defaultLimits())];
+    this.descriptors = new Descriptors(this, parent?.descriptors);
+    this.files = new GuestFiles(this);
+    this.signals = new Signals(this, parent?.signals);
+    this.alarm = new Timer(machine.clock, false, () =>
+      this.signals.send({ signal: SIG.ALRM, code: SENT_BY.KERNEL }),
+    );
+    if ('parent' in origin) {
+      this.space = origin.sharesMemory ? origin.parent.space.share() : origin.parent.space.copy();
+      this.parent = origin.parent;
+      origin.parent.children.add(this);
+    } else this.space = new AddressSpace();
+    this.threads.push(new Thread(this, this.pid, leader));
+    machine.processes.set(this.pid, this);
+    this.task.onEnd((cause) => this.#onEnd(cause));
+  }
+
+  get name(): string {
+    return path.posix.basename(this.image.file);
+  }
+
+  wallMs(): number {
+    return this.machine.clock.wallMs;
+  }
+
+  onOutput(stream: 'stdout' | 'stderr', bytes: Uint8Array): void {
+    this.machine.scheduler.record(hashBytes(bytes, 0, bytes.length));
+    const text = this.#decoders[stream].write(Buffer.from(bytes));
+    this.#options[stream === 'stdout' ? 'onStdout' : 'onStderr'](text);
+  }
+
+  actionOf(): SignalAction {
+    return 'catch';
+  }
+
+  onSignal(signal: string, _: unknown, sender?: Task): void {
+    const { clock, scheduler } = this.machine;
+    const info = { signal: signalNumber(signal), code: SENT_BY.USER, pid: sender?.pid ?? 0 };
+    clock.wakeAt(clock.after(0), () => scheduler.guarded(this, () => this.signals.send(info)));
+  }
+
+  end(ending: Ending): void {
+    this.ending ??= ending;
+    this.task.end('exit');
+  }
+
+  /** What its parent is told. Call once it has ended. */
+  get endInfo(): SignalInfo {
+    const ending = this.ending!;
+    const [code, status] = 'code' in ending ? [CHILD.EXITED, ending.code] : [CHILD.KILLED, ending.signal];
+    return { signal: SIG.CHLD, code, pid: this.pid, value: ints(status) };
+  }
+
+  /** Removes what is left of it after its end. */
+  forget(): void {
+    this.parent?.children.delete(this);
+    this.machine.processes.delete(this.pid);
+  }
+
+  stopTimers(): void {
+    for (const timer of this.timers.values()) timer.stop();
+    this.timers.clear();
+  }
+
+  #onEnd(cause: EndCause): void {
+    const { machine, leader } = this;
+    this.ending ??= { signal: SIG.KILL };
+    machine.host.call('kill', leader.id, SIG.KILL);
+    // The leader can be reaped only after all other threads.
+    for (const thread of this.threads.splice(0)) {
+      thread.end();
+      if (thread.tracee !== leader) thread.tracee.reap();
+    }
+    leader.reap();
+    machine.host.removeGuest();
+    this.alarm.stop();
+    this.stopTimers();
+    this.space.leave();
+    for (const fd of this.descriptors.all) this.descriptors.close(fd);
+    machine.releaseIfIdle();
+    if (cause === 'exit') this.#tellRelatives();
+  }
+
+  #tellRelatives(): void {
+    const { parent, machine } = this;
+    for (const child of [...this.children]) {
+      child.parent = null;
+      if (child.task.isAlive) child.signals.send({ signal: child.orphanSignal, code: SENT_BY.USER });
+      else child.forget();
+    }
+    if (parent?.signals.keepsZombies !== true) this.forget();
+    parent?.signals.send(this.endInfo);
+    parent?.changes.notify();
+    this.changes.notify();
+    if (!this.#isCommand) return;
+    const ending = this.ending!;
+    const exit =
+      'code' in ending ? { ...ending, signal: null } : { code: null, signal: signalName(ending.signal) };
+    // In an event of its own, because it may throw to end the node.
+    machine.clock.wakeAt(machine.clock.after(0), () => this.#options.onExit(exit));
+  }
+}
+
+function defaultLimits(): Limit[] {
+  return Array.from({ length: RLIMIT.COUNT }, (_, resource) => {
+    const value = DEFAULT_LIMITS[resource] ?? Infinity;
+    return { soft: value, hard: value };
+  });
+}

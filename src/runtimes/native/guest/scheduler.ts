@@ -1,0 +1,86 @@
+/**
+ * Runs the threads of a machine, one at a time. A turn is one event of the world, in which a seeded choice of
+ * thread makes a few system calls. Threads switch nowhere else.
+ */
+import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { mix32, type Random } from '../../../core/random.ts';
+import { TaskEndedError } from '../../../sim/kernel/fs/vfs.ts';
+import { KIND } from '../../../sim/trace.ts';
+import { Dispatcher } from './dispatcher.ts';
+import type { GuestMachine } from './machine.ts';
+import { Unsupported } from './outcome.ts';
+import type { GuestProcess } from './process.ts';
+import type { Thread } from './thread.ts';
+
+const CALLS_PER_TURN_MAX = 24;
+
+export class Scheduler {
+  readonly #machine: GuestMachine;
+  readonly #random: Random;
+  readonly #dispatcher: Dispatcher;
+  readonly #runnable: Thread[] = [];
+  #isScheduled = false;
+  #callsLeft = 0;
+  #digest = 0;
+
+  constructor(machine: GuestMachine) {
+    this.#machine = machine;
+    this.#random = machine.kernel.world.noise(`scheduler ${machine.incarnation.machine.label}`);
+    this.#dispatcher = new Dispatcher(machine);
+  }
+
+  add(thread: Thread): void {
+    this.#runnable.push(thread);
+    this.#schedule();
+  }
+
+  /** Adds to the trace. Never an address: those differ between CPUs. */
+  record(word: number): void {
+    this.#digest = mix32(this.#digest ^ word) + 1;
+  }
+
+  endTurn(): void {
+    this.#callsLeft = 0;
+  }
+
+  /** The world takes any other error for a crash of the node, and the simulator's own must not be one. */
+  guarded(process: GuestProcess, body: () => void): void {
+    try {
+      body();
+    } catch (error) {
+      if (error instanceof TaskEndedError) return;
+      if (error instanceof FaultlineError) throw error;
+      const who = `${process.name} on node ${this.#machine.name}`;
+      if (error instanceof Unsupported)
+        throw new BadInputError(
+          'not-simulated',
+          `${who} cannot be simulated: ${error.message}; use --on local`,
+        );
+      throw new FaultlineError('internal', `the simulator failed to run ${who}: ${messageOf(error)}`, error);
+    }
+  }
+
+  #schedule(): void {
+    const { clock, incarnation } = this.#machine;
+    if (this.#isScheduled || this.#runnable.length === 0 || !incarnation.alive) return;
+    this.#isScheduled = true;
+    clock.wakeAt(clock.after(0), this.#turn);
+  }
+
+  readonly #turn = (): void => {
+    const { kernel, incarnation, clock } = this.#machine;
+    const [thread] = this.#runnable.splice(this.#random.int(this.#runnable.length), 1) as [Thread];
+    const startNs = clock.monotonicNs;
+    this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
+    this.guarded(thread.process, () => {
+      if (thread.isRunnable) this.#dispatcher.retry(thread);
+      // A call that the real kernel runs must take effect before another thread does anything.
+      while (thread.isRunnable && (this.#callsLeft-- > 0 || thread.isPassing)) this.#dispatcher.run(thread);
+    });
+    if (thread.isRunnable) this.#runnable.push(thread);
+    thread.process.cpuNs += clock.monotonicNs - startNs;
+    kernel.world.trace.add(kernel.world.nowNs, KIND.log, incarnation.machine.index, this.#digest);
+    this.#isScheduled = false;
+    this.#schedule();
+  };
+}

@@ -1,0 +1,54 @@
+/** Finds the program of a command on the real disk, and tells whether it leads to Node. */
+import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import type { CommandContext } from '../program-runtime.ts';
+
+/** Servers are often installed here, outside a user's PATH. */
+export const SYSTEM_DIRECTORIES: readonly string[] = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+const NODE_TOOL = /(?<![\w.$-])(node(js)?|npm|npx|yarn|pnpm|tsx|ts-node)(?![\w./=:-])/;
+const WRAPPER = /^((ba|da|a)?sh|env|tini|dumb-init)$/;
+const SCRIPT_BYTES_MAX = 64 * 1024;
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** A name is looked up in the command's PATH, and then in that of this process, as on `local`. */
+export function programFile(
+  program: string,
+  { environment, projects = [] }: CommandContext,
+): string | undefined {
+  const paths = [environment.PATH, process.env.PATH].flatMap((each) => each?.split(path.delimiter) ?? []);
+  const directories = program.includes('/') ? ['/', ...projects] : [...paths, ...SYSTEM_DIRECTORIES];
+  return directories
+    .filter((directory) => path.isAbsolute(directory) && (directory !== '/' || path.isAbsolute(program)))
+    .map((directory) => path.resolve(directory, program))
+    .find(isExecutable);
+}
+
+/** Such a command stays with the runtime for Node, which says what is in its way. */
+export function mentionsNode([program = '', ...rest]: readonly string[], context: CommandContext): boolean {
+  const name = path.basename(program);
+  const operands = WRAPPER.test(name) ? rest : [];
+  const scripts = operands.flatMap((word) =>
+    (context.projects ?? []).map((each) => path.resolve(each, word)),
+  );
+  const texts = [programFile(program, context), ...operands, ...scripts].map(scriptText);
+  return [name, ...operands, ...texts].some((text) => NODE_TOOL.test(text));
+}
+
+function scriptText(file: string | undefined): string {
+  try {
+    if (file === undefined || !path.isAbsolute(file)) return '';
+    const stats = statSync(file);
+    const text = stats.isFile() && stats.size <= SCRIPT_BYTES_MAX ? readFileSync(file, 'utf8') : '';
+    return text.includes('\0') ? '' : text.replace(/(^|\s)#(?!!).*/g, '');
+  } catch {
+    return '';
+  }
+}

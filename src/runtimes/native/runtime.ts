@@ -1,0 +1,72 @@
+/** Runs unmodified Linux programs on the simulated kernel. See docs/reference/native-simulation.md. */
+import { getSystemErrorName } from 'node:util';
+import { attempt, Errno } from '../../sim/kernel/errno.ts';
+import type { Kernel } from '../../sim/kernel/kernel.ts';
+import type { Process } from '../../sim/process.ts';
+import type { CommandOptions, Launcher, RunningCommand } from '../program-runtime.ts';
+import { CALLS } from './calls/index.ts';
+import { exec } from './guest/exec.ts';
+import { GuestMachine } from './guest/machine.ts';
+import { unsupported } from './guest/outcome.ts';
+import { GuestProcess } from './guest/process.ts';
+import { programFile, SYSTEM_DIRECTORIES } from './program-file.ts';
+import { spawnTracee } from './tracer/bootstrap.ts';
+
+/** RDRAND and RDSEED cannot be trapped, so OpenSSL is told that the CPU lacks them. */
+const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
+
+export class NativeRuntime implements Launcher {
+  readonly #kernel: Kernel;
+  readonly #machines = new WeakMap<Process, GuestMachine>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+  }
+
+  run(incarnation: Process, words: readonly string[], options: CommandOptions): RunningCommand {
+    let process: GuestProcess | undefined;
+    this.#kernel.world.begin(incarnation, () => {
+      process = this.#start(incarnation, words, options);
+    });
+    const signal = (name: string): void =>
+      this.#kernel.world.begin(incarnation, () => process?.task.signal(name));
+    return { signal };
+  }
+
+  #start(incarnation: Process, argv: readonly string[], options: CommandOptions): GuestProcess {
+    const machine = this.#machines.get(incarnation) ?? new GuestMachine(this.#kernel, incarnation, CALLS);
+    this.#machines.set(incarnation, machine);
+    machine.clock.catchUp();
+    const [program = ''] = argv;
+    // Otherwise it may be in the data directory.
+    const file = programFile(program, options) ?? program;
+    for (const each of [file, ...(options.projects ?? [])]) this.#kernel.files.expose(each);
+    const process = spawned(machine, options);
+    process.image = { file, argv };
+    const PATH = [options.environment.PATH ?? [], SYSTEM_DIRECTORIES].flat().join(':');
+    const environment = Object.entries({ ...ENVIRONMENT, ...options.environment, PATH }).flatMap(
+      ([name, value]) => (value === undefined ? [] : `${name}=${value}`),
+    );
+    machine.scheduler.guarded(process, () => {
+      const [thread] = process.threads;
+      const result = attempt(() => exec(thread!, { file, argv, environment }));
+      if (result !== 0)
+        unsupported(
+          `it cannot be executed (${result instanceof Errno ? result.code : getSystemErrorName(result)})`,
+        );
+      machine.scheduler.add(thread!);
+    });
+    return process;
+  }
+}
+
+function spawned(machine: GuestMachine, options: CommandOptions): GuestProcess {
+  const { host } = machine;
+  host.addGuest();
+  try {
+    return new GuestProcess(machine, spawnTracee(host), { options });
+  } catch (error) {
+    host.removeGuest();
+    throw error;
+  }
+}

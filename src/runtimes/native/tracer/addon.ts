@@ -1,0 +1,43 @@
+/** Loads the compiled part of the tracer. Each function returns a negative errno if it fails. */
+import { existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+/** A buffer stands for its address. */
+export type Word = number | bigint | Uint8Array;
+
+export interface Addon {
+  /** Makes a system call in this process. */
+  systemCall(number: number, ...words: readonly Word[]): number;
+  /** Copies between a thread's memory and `bytes`, and returns the count. */
+  copy(isWrite: 0 | 1, thread: number, address: number, bytes: Uint8Array, length: number): number;
+  /**
+   * Sets the registers, makes a ptrace request, waits for the thread's next stop and gets its registers. 0
+   * omits a part. Returns the wait status.
+   */
+  step(thread: number, request: number, signal: number, before: Buffer | 0, after: Buffer | 0): number;
+  /** Starts a program as a traced child, which stops before its first instruction. */
+  spawn(path: Buffer): number;
+  view(address: number, length: number): ArrayBuffer;
+  /** Makes this signal interrupt a wait, and have no other effect. */
+  interruptOn(signal: number): number;
+}
+
+const built = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+const [ADDON, VDSO] = [built('tracer.node'), built('vdso.so')];
+
+export function whyNoAddon(): string | undefined {
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    return `native programs are simulated only on Linux x86-64, and this is ${process.platform} ${process.arch}`;
+  if (existsSync(ADDON) && existsSync(VDSO)) return undefined;
+  return 'this faultline was built without a C compiler, which native programs need; install cc and build again';
+}
+
+export function loadAddon(): Addon {
+  const module = { exports: {} };
+  process.dlopen(module, ADDON);
+  return module.exports as Addon;
+}
+
+export function vdsoImage(): Buffer {
+  return readFileSync(VDSO);
+}

@@ -1,0 +1,106 @@
+/** The memory of a guest. A bad address fails with `EFAULT`. */
+import { fail } from '../../../sim/kernel/errno.ts';
+import { NS_PER_S } from '../abi/constants.ts';
+import { PAGE_BYTES, readLong } from '../abi/words.ts';
+import type { Addon } from './addon.ts';
+
+const STRING_CHUNK_BYTES = 256;
+const IOV_MAX = 1024;
+
+export interface Span {
+  readonly address: number;
+  readonly length: number;
+}
+
+export class GuestMemory {
+  readonly #addon: Addon;
+  readonly #thread: number;
+
+  constructor(addon: Addon, thread: number) {
+    this.#addon = addon;
+    this.#thread = thread;
+  }
+
+  read(address: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    if (length > 0 && this.#addon.copy(0, this.#thread, address, bytes, length) !== length) fail('EFAULT');
+    return bytes;
+  }
+
+  write(address: number, bytes: Uint8Array): void {
+    const { length } = bytes;
+    if (length > 0 && this.#addon.copy(1, this.#thread, address, bytes, length) !== length) fail('EFAULT');
+  }
+
+  /** For a result that the caller may omit with a null pointer. */
+  writeOptional(address: number, bytes: Uint8Array): void {
+    if (address !== 0) this.write(address, bytes);
+  }
+
+  int(address: number): number {
+    return this.read(address, 4).readInt32LE();
+  }
+
+  long(address: number): number {
+    return readLong(this.read(address, 8), 0);
+  }
+
+  signalSet(address: number): bigint {
+    return this.read(address, 8).readBigUInt64LE();
+  }
+
+  /** A `timespec`, or with a `unitNs` of 1,000 a `timeval`, in nanoseconds since `baseS`. */
+  timeNs(address: number, unitNs = 1, baseS = 0): number {
+    const bytes = this.read(address, 16);
+    const [seconds, fractionNs] = [readLong(bytes, 0), readLong(bytes, 8) * unitNs];
+    if (seconds < 0 || fractionNs < 0 || (unitNs === 1 && fractionNs >= NS_PER_S)) fail('EINVAL');
+    return (seconds - baseS) * NS_PER_S + fractionNs;
+  }
+
+  /** Without the final zero. */
+  stringBytes(address: number): Buffer {
+    const chunks: Buffer[] = [];
+    for (let at = address; ; at += chunks.at(-1)!.length) {
+      const chunk = this.read(at, Math.min(STRING_CHUNK_BYTES, PAGE_BYTES - (at % PAGE_BYTES)));
+      const end = chunk.indexOf(0);
+      chunks.push(end === -1 ? chunk : chunk.subarray(0, end));
+      if (end !== -1) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+    }
+  }
+
+  string(address: number): string {
+    return this.stringBytes(address).toString();
+  }
+
+  /** A list of pointers that ends with a null pointer. */
+  strings(address: number): string[] {
+    const all: string[] = [];
+    for (let at = address; at !== 0 && this.long(at) !== 0; at += 8) all.push(this.string(this.long(at)));
+    return all;
+  }
+
+  /** An array of `struct iovec`. */
+  spans(address: number, count: number): Span[] {
+    if (count < 0 || count > IOV_MAX) fail('EINVAL');
+    const bytes = this.read(address, 16 * count);
+    return Array.from({ length: count }, (_, i) => ({
+      address: readLong(bytes, 16 * i),
+      length: readLong(bytes, 16 * i + 8),
+    }));
+  }
+
+  gather(spans: readonly Span[]): Buffer {
+    const parts = spans.map(({ address, length }) => this.read(address, length));
+    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+  }
+
+  /** Fills the spans in order, after their first `skip` bytes. */
+  scatter(spans: readonly Span[], bytes: Uint8Array, skip = 0): void {
+    let start = -skip;
+    for (const { address, length } of spans) {
+      if (start + length > 0)
+        this.write(address + Math.max(0, -start), bytes.subarray(Math.max(0, start), start + length));
+      start += length;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+/** What all guests of this thread share: the addon, a memory area, a CPU and a timer. */
+import { getSystemErrorName } from 'node:util';
+import { BadInputError } from '../../../core/errors.ts';
+import { CLOCK, NS_PER_MS, SIG, SIGSET_BYTES } from '../abi/constants.ts';
+import { numberOfCall } from '../abi/system-calls.ts';
+import { cString, ints, longs, padded } from '../abi/words.ts';
+import { type Addon, loadAddon, type Word } from './addon.ts';
+import { SharedArea } from './shared-area.ts';
+
+/** A wait for a guest is interrupted this often, so that one which never stops is noticed. */
+const TICK_MS = 250;
+/** A real-time signal that Node does not use. */
+const TICK_SIGNAL = 60;
+const SIGEV_THREAD_ID = 4;
+const SIGEVENT_BYTES = 64;
+const SIGACTION_BYTES = 32;
+const SA_NOCLDSTOP = 1;
+const CPU_SET_BYTES = 128;
+const MFD_CLOEXEC = 1;
+
+let shared: TracerHost | undefined;
+
+export function hostRefuses(what: string, result: number): BadInputError {
+  const code = result < 0 ? ` (${getSystemErrorName(result)})` : '';
+  const advice = 'see docs/reference/native-simulation.md#hosts, or use --on local';
+  return new BadInputError(
+    'no-capability',
+    `native programs need ${what}, which this host refuses${code}; ${advice}`,
+  );
+}
+
+export class TracerHost {
+  readonly addon: Addon = loadAddon();
+  readonly area: SharedArea;
+  readonly #cpusBefore = Buffer.alloc(CPU_SET_BYTES);
+  readonly #timer = ints(0);
+  #guestCount = 0;
+
+  static shared(): TracerHost {
+    shared ??= new TracerHost();
+    return shared;
+  }
+
+  private constructor() {
+    this.area = new SharedArea(this.addon, this.memoryFile());
+  }
+
+  /** Makes a system call in this process. */
+  call(name: string, ...words: readonly Word[]): number {
+    return this.addon.systemCall(numberOfCall(name), ...words);
+  }
+
+  /** A file that exists only in memory. */
+  memoryFile(): number {
+    const fd = this.call('memfd_create', cString('faultline'), MFD_CLOEXEC);
+    if (fd < 0) throw hostRefuses('memfd_create', fd);
+    return fd;
+  }
+
+  /** Call before a guest process is created. */
+  addGuest(): void {
+    if (this.#guestCount++ > 0) return;
+    this.#pin();
+    this.#ignoreStopsOfChildren();
+    this.addon.interruptOn(TICK_SIGNAL);
+    const event = padded(SIGEVENT_BYTES, longs(0), ints(TICK_SIGNAL, SIGEV_THREAD_ID, this.call('gettid')));
+    this.call('timer_create', CLOCK.MONOTONIC, event, this.#timer);
+    const tickNs = TICK_MS * NS_PER_MS;
+    this.call('timer_settime', this.#timer.readInt32LE(), 0, longs(0, tickNs, 0, tickNs));
+  }
+
+  removeGuest(): void {
+    if (--this.#guestCount > 0) return;
+    this.call('timer_delete', this.#timer.readInt32LE());
+    this.call('sched_setaffinity', 0, CPU_SET_BYTES, this.#cpusBefore);
+  }
+
+  /** Guests inherit the CPU. Only one side runs at a time, and waking another CPU costs more than a call. */
+  #pin(): void {
+    const current = ints(0);
+    this.call('sched_getaffinity', 0, CPU_SET_BYTES, this.#cpusBefore);
+    this.call('getcpu', current);
+    const cpu = current.readInt32LE();
+    const only = Buffer.alloc(CPU_SET_BYTES);
+    only[cpu >> 3] = 1 << (cpu & 7);
+    this.call('sched_setaffinity', 0, CPU_SET_BYTES, only);
+  }
+
+  /** Otherwise Node's handler of SIGCHLD runs at every system call of a guest. */
+  #ignoreStopsOfChildren(): void {
+    const action = Buffer.alloc(SIGACTION_BYTES);
+    this.call('rt_sigaction', SIG.CHLD, 0, action, SIGSET_BYTES);
+    action[8]! |= SA_NOCLDSTOP;
+    this.call('rt_sigaction', SIG.CHLD, action, 0, SIGSET_BYTES);
+  }
+}

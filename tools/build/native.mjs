@@ -1,0 +1,39 @@
+/**
+ * Compiles the tracer and the vDSO that native programs need in the simulator. Without a C compiler, or on
+ * another platform, it does nothing, and everything else still works.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+
+const DIRECTORY = 'src/runtimes/native/tracer';
+const FLAGS = [
+  '-O2',
+  '-s',
+  '-Wall',
+  '-shared',
+  '-fPIC',
+  '-nostdlib',
+  '-ffreestanding',
+  '-fno-stack-protector',
+];
+const OUTPUTS = {
+  'tracer.node': ['tracer.c'],
+  'vdso.so': ['vdso.c', '-Wl,-T,vdso.lds,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1'],
+};
+
+/** Returns false if a compiler is there and fails. */
+export function compileNative(root, stdio) {
+  const cwd = path.join(root, DIRECTORY);
+  if (process.platform !== 'linux' || process.arch !== 'x64' || !existsSync(cwd)) return true;
+  for (const [output, inputs] of Object.entries(OUTPUTS)) {
+    const argv = [...FLAGS, ...inputs, '-o', path.join(root, 'dist', DIRECTORY, output)];
+    const { status, error } = spawnSync(process.env.CC ?? 'cc', argv, { cwd, stdio });
+    if (error?.code === 'ENOENT') {
+      console.warn('No C compiler (cc): this build cannot run native programs in the simulator.');
+      return true;
+    }
+    if (status !== 0) return false;
+  }
+  return true;
+}
