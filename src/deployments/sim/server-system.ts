@@ -37,8 +37,9 @@ import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
+import { restorePrepared } from './prepared-disks.ts';
 import { logOutput } from './program-output.ts';
-import { Launchers, type LoadedRuntimes } from './runtimes.ts';
+import { Launchers, type LoadedRuntimes, NATIVE } from './runtimes.ts';
 import { SimServer, type SimServerHost } from './server.ts';
 import { ServerInvariants } from './server-invariants.ts';
 import { ServerStops } from './server-stops.ts';
@@ -102,7 +103,12 @@ export class ServerSystem implements SimSystem {
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
     this.#kernel.files.expose(installFolder);
-    this.#host = { world, launcher, projects: [installFolder || path.dirname(spec.targetPath)] };
+    this.#host = {
+      world,
+      launcher,
+      projects: [installFolder || path.dirname(spec.targetPath)],
+      restorePrepared: (preparation) => restorePrepared(preparation, this.#kernel, runtimes.get(NATIVE)!),
+    };
     const machines = spec.nodes.map((node) => ({
       node,
       host: addressOf(world.machine(node)),

@@ -15,6 +15,7 @@ import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
 import { EXIT_LINES, exitReason } from '../server/exit-reason.ts';
+import type { Preparation } from './preparation.ts';
 import { logOutput } from './program-output.ts';
 import { NATIVE } from './runtimes.ts';
 
@@ -26,6 +27,8 @@ export interface SimServerHost {
   readonly launcher: Launcher;
   /** See `CommandContext.projects`. */
   readonly projects: readonly string[];
+  /** Puts the result of the commands on the disk and returns their output, unless they must run here. */
+  restorePrepared?(preparation: Preparation): readonly string[] | undefined;
 }
 
 export interface SimServerEvents {
@@ -77,11 +80,22 @@ export class SimServer {
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
+    this.#isPrepared ||= this.#restorePrepared();
     this.#lastLines = [];
     this.#prepare(
       this.#host.world.spawn(this.#machine),
       this.#isPrepared ? [] : (this.#command.prepare ?? []),
     );
+  }
+
+  #restorePrepared(): boolean {
+    const { prepare = [], files } = this.#command;
+    if (prepare.length === 0 || !prepare.every((each) => this.#isNative(each))) return false;
+    const commands = prepare.map((each) => each.map(String));
+    const [node, { nodes }] = [this.#machine.id, this.#host.world];
+    const lines = this.#host.restorePrepared?.({ node, nodes, files, commands, context: this.#context });
+    for (const text of lines ?? []) this.#events.onLog(text);
+    return lines !== undefined;
   }
 
   #prepare(process: Process, [next, ...rest]: readonly CommandLine[]): void {

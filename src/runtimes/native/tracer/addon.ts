@@ -1,5 +1,5 @@
 /** Loads the compiled part of the tracer. Each function returns a negative errno if it fails. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** A buffer stands for its address. */
@@ -30,6 +30,11 @@ export function whyNoAddon(): string | undefined {
     return `native programs are simulated only on Linux x86-64, and this is ${process.platform} ${process.arch}`;
   if (existsSync(ADDON) && existsSync(VDSO)) return undefined;
   return 'this faultline was built without a C compiler, which native programs need; install cc and build again';
+}
+
+/** Changes with each build and each installation of faultline. */
+export function buildStamp(): number {
+  return statSync(ADDON).ctimeMs;
 }
 
 export function loadAddon(): Addon {
