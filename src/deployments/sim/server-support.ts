@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
+import { programFile } from '../../runtimes/native/program-file.ts';
 import type { CheckContext } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
@@ -14,12 +15,14 @@ type Server = LoadedTarget<'server' | 'compose'>;
 
 /** The reason why it cannot, if any. */
 export function whyNotSimulated(target: Server): string | undefined {
-  const { from } = target.install ?? {};
+  const { from, packages = [] } = target.install ?? {};
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return `install.from must be a directory, and ${from} is not`;
   for (const [words, context] of commandLinesOf(target)) {
     const reason = runtimeFor(words, context).whyNot(words, context);
-    if (reason !== undefined) return reason;
+    if (reason === undefined) continue;
+    const isMissing = packages.length > 0 && programFile(words[0]!, context) === undefined;
+    return isMissing ? `"${words[0]}" is not installed; install ${packages.join(' and ')} first` : reason;
   }
   return undefined;
 }
