@@ -5,7 +5,7 @@ import { DescriptorCalls } from '../../sim/kernel/fs/descriptor-calls.ts';
 import { Kernel } from '../../sim/kernel/kernel.ts';
 import { StreamSocket } from '../../sim/kernel/net/stream-socket.ts';
 import { SimWorld } from '../../sim/world.ts';
-import { Launchers, loadRuntimes, runtimeFor } from './runtimes.ts';
+import { Launchers, loadRuntimes, NATIVE, runtimeFor } from './runtimes.ts';
 import { SimServer } from './server.ts';
 import { SimTime } from './time.ts';
 
@@ -71,4 +71,19 @@ it('leaves a command that no other runtime accepts to Node, which says why it ca
   expect(whyNot(['serve', 'x'], false)).toBe('its command is "serve", not "node SCRIPT"');
   expect(whyNot(['sh', 'start.sh'], true)).toBe('there is no script start.sh');
   expect(whyNot(['sh', 'start.sh'], false)).toBe(undefined);
+});
+
+it.each([
+  ['native', ['sleep', '9']],
+  ['native', ['sleep', '--node', 'node']],
+  ['native', ['sh', '-c', 'exec sleep $(echo 9)']],
+  ['native', ['node', 'server.js'], 'native'],
+  ['Node', ['node', 'server.js']],
+  ['Node', ['npm', 'start']],
+  ['Node', ['sh', '-c', 'mkdir -p data']],
+  ['Node', ['sh', '-c', 'sleep $(echo 1) && node server.js']],
+  ['Node', ['no-such-program']],
+])('chooses the %s runtime for %j', (expected, words, runtime = undefined) => {
+  const context = { environment: { PATH: '/usr/bin:/bin' }, cwd: '/data/n1', runtime };
+  expect(runtimeFor(words, context)).toBe(expected === 'Node' ? NODE_RUNTIME : NATIVE);
 });
