@@ -16,20 +16,20 @@ describe.each([
     it.skip(`NOT TESTED, ${obstacle}`, () => {});
     return;
   }
-  const run = (file) =>
+  const run = (command, file) =>
     faultline(
-      `test --config targets/external/${server}/${file}.yaml --on sim -r 15 -s 1 --no-report`.split(' '),
+      `${command} --config targets/external/${server}/${file}.yaml --on sim -r 30 --no-report`.split(' '),
     );
 
   it(`has the finding ${finding}, which replays`, { timeout: RUN_MS_MAX }, async () => {
-    const { exitCode, stdout, stderr } = await run(`findings/${finding}`);
+    const { exitCode, stdout, stderr } = await run('soak --seeds 10 --jobs 1', `findings/${finding}`);
     expect(exitCode, stdout + stderr).toBe(1);
     expect(stdout).toMatch(anomaly);
     expect(stdout).toContain('same trace hash');
   });
 
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
-    const { exitCode, stdout, stderr } = await run(`controls/${control}`);
+    const { exitCode, stdout, stderr } = await run('test --seed 1', `controls/${control}`);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });

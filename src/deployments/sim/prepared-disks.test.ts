@@ -7,7 +7,7 @@ import { NativeRuntime } from '../../runtimes/native/runtime.ts';
 import { restorePrepared } from './prepared-disks.ts';
 
 describe.runIf(CAN_RUN_GUESTS)(withGuests('a prepared disk'), () => {
-  let project;
+  let project = '';
   beforeEach(() => {
     project = scratchDirectory('faultline-prepared-');
     vi.stubEnv('XDG_CACHE_HOME', path.join(project, 'cache'));

@@ -22,7 +22,9 @@ export interface Addon {
   interruptOn(signal: number): number;
 }
 
-const built = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+/** The build puts its binaries beside the compiled form of this file. */
+const BUILT = import.meta.url.replace(/src(?=\/runtimes\/native\/tracer\/addon\.ts)/, 'dist/src');
+const built = (name: string): string => fileURLToPath(new URL(name, BUILT));
 const [ADDON, VDSO] = [built('tracer.node'), built('vdso.so')];
 
 export function whyNoAddon(): string | undefined {
