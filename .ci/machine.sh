@@ -22,6 +22,13 @@ install_tools() {
   echo '!!! Programs may be missing that some deployments need; what cannot run is NOT TESTED'
 }
 
+# The build compiles the tracer with it, and the tests of native programs in the simulator need both.
+install_native_tools() {
+  if command -v cc >/dev/null && command -v redis-server >/dev/null; then return; fi
+  if can_install && install_packages gcc libc6-dev redis-server; then return; fi
+  echo '!!! NO C COMPILER or no Redis: native programs in the simulator are NOT TESTED'
+}
+
 install_kubectl() {
   if command -v kubectl >/dev/null || { can_install && install_packages kubernetes-client; }; then return; fi
   echo '!!! NO KUBECTL: the operator is NOT TESTED with it'

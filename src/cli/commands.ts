@@ -318,6 +318,19 @@ const list: CommandSpec = {
   load: async () => (await import('./list.ts')).list,
 };
 
+const doctor: CommandSpec = {
+  name: 'doctor',
+  positionals: {},
+  summary: 'Show which deployments and runtimes work here, and how to enable the others',
+  groups: { 'General:': GENERAL_OPTIONS },
+  epilogue: `Examples:
+  faultline doctor
+      tries each runtime of the simulator; changes nothing, and contacts no other host
+
+It exits with 0 if the simulator runs Node programs, whatever else is unavailable, and otherwise with 1.`,
+  load: async () => (await import('./doctor.ts')).doctor,
+};
+
 const heal: CommandSpec = {
   name: 'heal',
   isOptional: true,
@@ -371,6 +384,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   serve,
   init,
   list,
+  doctor,
   heal,
 ];
 

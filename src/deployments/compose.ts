@@ -8,6 +8,7 @@ import { EQUIPPED_CAPABILITIES } from './compose/equip.ts';
 import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
 import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
+import { remoteEngineHost } from './docker/context.ts';
 import docker from './docker.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
@@ -34,6 +35,7 @@ const compose: Deployment = {
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,
   available: docker.available,
+  remoteHost: remoteEngineHost,
   start(spec) {
     checkBuilt();
     const target = composeTarget(spec.target);

@@ -108,6 +108,8 @@ export interface Deployment {
   readonly runsComposeFiles?: true;
   readonly runsMaelstromNodes?: true;
   available(hosts?: Hosts): MaybePromise<Availability>;
+  /** The other host that `available` would contact, if any. */
+  remoteHost?(): string | undefined;
   start(spec: ClusterSpec): MaybePromise<Cluster>;
   /**
    * Removes what runs have left behind whose control process is gone; returns a message per action. For

@@ -2,8 +2,10 @@
  * One local container per node, each with an agent that injects faults through the kernel. Requires a
  * container engine; the image is built on first use.
  */
+
 import { messageOf } from '../core/errors.ts';
 import type { Availability, Deployment } from './deployment.ts';
+import { remoteEngineHost } from './docker/context.ts';
 import { connectEngine } from './docker/engine.ts';
 import { healEngine } from './docker/heal.ts';
 import { DockerMachines } from './docker/machines.ts';
@@ -47,6 +49,7 @@ const docker: Deployment = {
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   available,
+  remoteHost: remoteEngineHost,
   start(spec) {
     checkBuilt();
     return RealCluster.start(spec, async (backend) =>

@@ -19,6 +19,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { CAN_TRACE, withTracer } from '../tracer.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const INSTALLED_BYTES_MAX = 70e6;
@@ -65,6 +66,14 @@ it('has every entry point', () => {
     .map((file) => path.posix.normalize(file));
   expect(entries).toContain('dist/src/cli.js');
   expect(entries.filter((file) => !packed.has(file))).toEqual([]);
+});
+
+it.runIf(CAN_TRACE)(withTracer('has the compiled tracer, which runs a native program'), async () => {
+  for (const file of ['tracer.node', 'vdso.so'])
+    expect(packed).toContain(`dist/src/runtimes/native/tracer/${file}`);
+  const env = { DOCKER_HOST: `unix://${project}/no-engine.sock` };
+  const { stdout } = await inProject('npx', ['--no-install', 'faultline', 'doctor', '--json'], { env });
+  expect(JSON.parse(stdout).runtimes).toMatchObject([{ reason: null }, { name: 'native', reason: null }]);
 });
 
 it('has no benchmarks, mutants, tests or test helpers', () => {

@@ -10,7 +10,7 @@ import * as fs from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { compileNative } from './native.mjs';
+import { compileNative, hasCompiler } from './native.mjs';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const CONFIG = 'tsconfig.build.json';
@@ -83,7 +83,9 @@ function sourceDigest(root) {
     .flatMap((entry) => filesIn(root, entry))
     .filter((file) => /\.([cm]?ts|json|c|lds)$/.test(file) && !NOT_COMPILED.test(file));
   const settings = SETTINGS.flatMap((entry) => filesIn(root, entry));
-  return digest([...settings, ...sources], (file) => fs.readFileSync(path.join(root, file)));
+  const content = digest([...settings, ...sources], (file) => fs.readFileSync(path.join(root, file)));
+  // A build without the tracer is stale once a C compiler has been installed.
+  return hasCompiler() ? content : `${content} without cc`;
 }
 
 function outputDigest(root) {

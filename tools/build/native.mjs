@@ -22,13 +22,19 @@ const OUTPUTS = {
   'vdso.so': ['vdso.c', '-Wl,-T,vdso.lds,--hash-style=both,--build-id=none,-soname,linux-vdso.so.1'],
 };
 
+const compiler = () => process.env.CC ?? 'cc';
+
+export function hasCompiler() {
+  return spawnSync(compiler(), ['--version'], { stdio: 'ignore' }).error === undefined;
+}
+
 /** Returns false if a compiler is there and fails. */
 export function compileNative(root, stdio) {
   const cwd = path.join(root, DIRECTORY);
   if (process.platform !== 'linux' || process.arch !== 'x64' || !existsSync(cwd)) return true;
   for (const [output, inputs] of Object.entries(OUTPUTS)) {
     const argv = [...FLAGS, ...inputs, '-o', path.join(root, 'dist', DIRECTORY, output)];
-    const { status, error } = spawnSync(process.env.CC ?? 'cc', argv, { cwd, stdio });
+    const { status, error } = spawnSync(compiler(), argv, { cwd, stdio });
     if (error?.code === 'ENOENT') {
       console.warn('No C compiler (cc): this build cannot run native programs in the simulator.');
       return true;

@@ -44,6 +44,17 @@ export function currentContext(env: NodeJS.ProcessEnv = process.env): DockerCont
   }
 }
 
+/** The host of the selected engine, unless that is this one. */
+export function remoteEngineHost(env: NodeJS.ProcessEnv = process.env): string | undefined {
+  const address = env.DOCKER_HOST ?? '';
+  if (/^(unix|npipe):/.test(address)) return undefined;
+  const host =
+    address === ''
+      ? currentContext(env)?.options.host
+      : new URL(address.includes('://') ? address : `tcp://${address}`).hostname;
+  return /^(localhost|127(\.\d+){3}|\[::1\])$/.test(host ?? '') ? undefined : host;
+}
+
 /** A damaged file is an error: falling back to the default would start containers on another engine. */
 function configuredContext(configDir: string): string {
   const file = join(configDir, 'config.json');

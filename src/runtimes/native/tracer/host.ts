@@ -18,14 +18,15 @@ const SA_NOCLDSTOP = 1;
 const CPU_SET_BYTES = 128;
 const MFD_CLOEXEC = 1;
 
+export const REFUSAL_ADVICE = '"faultline doctor" says how to enable them; or use --on local';
+
 let shared: TracerHost | undefined;
 
 export function hostRefuses(what: string, result: number): BadInputError {
   const code = result < 0 ? ` (${getSystemErrorName(result)})` : '';
-  const advice = 'see docs/reference/native-simulation.md#hosts, or use --on local';
   return new BadInputError(
     'no-capability',
-    `native programs need ${what}, which this host refuses${code}; ${advice}`,
+    `native programs need ${what}, which this host refuses${code}; ${REFUSAL_ADVICE}`,
   );
 }
 
