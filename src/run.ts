@@ -96,6 +96,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
   readonly counts: Counts;
   readonly trace: Cluster['trace'];
   readonly code?: readonly FileCoverage[];
+  /** See `Cluster.nativeFiles`; omitted if there are none. */
+  readonly nativeFiles?: readonly string[];
   readonly durationMs: number;
 }
 
@@ -157,7 +159,15 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));
   const record = { scenario, history, faults, results, evidence };
   const code = cluster.codeCoverage?.() ?? [];
-  return { ...record, ...verdictOfRun(record), counts, trace: cluster.trace, code, durationMs };
+  const nativeFiles = cluster.nativeFiles?.() ?? [];
+  const ran = {
+    counts,
+    trace: cluster.trace,
+    code,
+    durationMs,
+    ...(nativeFiles.length > 0 && { nativeFiles }),
+  };
+  return { ...record, ...verdictOfRun(record), ...ran };
 }
 
 interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted'> {

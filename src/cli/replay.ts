@@ -14,15 +14,17 @@ export const replay: Command = async (options, session) => {
   const { terminal } = session;
   const stored = withModules(storedRun(options, 'replay'), options, terminal);
   const request = { stored, runsDir: runsDirOf(options), save: options.flag('save') };
-  const { run, isStored, comparison } = await replayRun(request, contextOf(session));
+  const { run, isStored, comparison, search } = await replayRun(request, contextOf(session));
   terminal.print([
     ...findingLines(run.result, terminal.paint),
+    ...(comparison?.fingerprintChanges ?? []).map((change) => labelled('fingerprint', change)),
     ...(comparison === null ? [] : [labelled('replay', comparison.summary)]),
+    ...(search === undefined ? [] : [labelled('search', search.summary)]),
     ...(isStored ? nextStepLines(run) : []),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),
-    json: { ...runJson(run), replayOf: path.resolve(stored.dir), comparison },
+    json: { ...runJson(run), replayOf: path.resolve(stored.dir), comparison, ...(search && { search }) },
     cases: [caseOfRun(run)],
   };
 };

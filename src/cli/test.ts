@@ -1,6 +1,8 @@
 /** `faultline test`: runs one scenario, or a shrunk run and its variants. */
+
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
+import { fingerprintChanges } from '../core/fingerprint.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import type { Observer } from '../engine/context.ts';
@@ -98,7 +100,13 @@ async function testFile(file: string, options: Options, session: Session): Promi
   const given = options.list('module') ?? [];
   const known = readShrunk({ source: file, given, note: (text) => terminal.note(text) });
   const { scenario, plan } = known;
-  const runStored = (run: RecordedRun): void => terminal.print(runLines(run, terminal.paint));
+  const runStored = (run: RecordedRun): void => {
+    const changes = fingerprintChanges(known.fingerprint, run.result.fingerprint);
+    terminal.print([
+      ...runLines(run, terminal.paint),
+      ...changes.map((each) => labelled('fingerprint', each)),
+    ]);
+  };
   if (options.flag('exact') || !isSimulated(scenario))
     return testSubject({ scenario, plan }, options, session, { runStored });
   terminal.note(announcement(scenario));

@@ -398,6 +398,8 @@ export interface Cluster {
   lastWords?(): readonly string[];
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
+  /** The paths of the native programs and libraries that have run in the simulator. */
+  nativeFiles?(): readonly string[];
   /** Receives each recorded operation, so that the trace covers it. */
   observe?(op: NewOp): void;
   /** Heals every fault, regardless of which nemesis injected it. */

@@ -2,6 +2,7 @@
  * A failure as data: the scenario, the plan, and how it fails. It needs no generator, so it fits in a bug
  * report or a regression suite.
  */
+import type { Fingerprint } from './fingerprint.ts';
 import type { Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -22,6 +23,8 @@ export interface Reproduction {
   readonly plan: Plan;
   readonly failure: Failure;
   readonly baseline?: Baseline;
+  /** Of the host on which it failed, if it runs native programs. */
+  readonly fingerprint?: Fingerprint;
 }
 
 /** The families of variants of a failure, the cheapest first; see `rca/variants.ts`. */
@@ -51,4 +54,6 @@ export interface Trial {
   readonly witness: readonly number[];
   /** Empty if it could not be run. */
   readonly traceHash: string;
+  /** See `Cluster.nativeFiles`. The log of trials omits it. */
+  readonly nativeFiles?: readonly string[];
 }

@@ -1,8 +1,10 @@
 /**
- * Compares a replay with the stored run. If the trace hashes differ, either the target has changed since, or
- * it is not deterministic; two more replays show which.
+ * Compares a replay with the stored run. If the trace hashes differ, either the target or the fingerprint has
+ * changed since, or the target is not deterministic; two more replays show which.
  */
+
 import type { Catalog } from '../catalog.ts';
+import { fingerprintChanges } from '../core/fingerprint.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Provenance, RunResult } from '../core/verdict/run-result.ts';
 import { verify } from '../run/verify.ts';
@@ -18,6 +20,8 @@ export interface Comparison {
   readonly summary: string;
   /** The first event in which two replays differ from each other. */
   readonly difference?: string;
+  /** What differs from the fingerprint of the stored run; omitted unless both runs have one. */
+  readonly fingerprintChanges?: readonly string[];
 }
 
 export interface Replay {
@@ -29,6 +33,19 @@ export interface Replay {
 }
 
 export async function compare(replay: Replay): Promise<Comparison> {
+  const [then, now] = [replay.stored.result?.fingerprint, replay.result.fingerprint];
+  const changes = fingerprintChanges(then, now);
+  const traces = await compareTraces(replay, changes.length > 0);
+  return { ...traces, ...(then && now && { fingerprintChanges: changes }) };
+}
+
+/** The replay is deterministic, and the fingerprint can explain why it is another run than the stored one. */
+export function hasDivergedByFingerprint(comparison: Comparison): boolean {
+  const { sameTrace, difference, fingerprintChanges = [] } = comparison;
+  return sameTrace === false && difference === undefined && fingerprintChanges.length > 0;
+}
+
+async function compareTraces(replay: Replay, hasOtherInputs: boolean): Promise<Comparison> {
   const { stored, result } = replay;
   const storedTraceHash = stored.result?.traceHash ?? null;
   if (storedTraceHash === null) {
@@ -43,7 +60,9 @@ export async function compare(replay: Replay): Promise<Comparison> {
   }
   const hashes = `trace hash ${result.traceHash}, but ${storedTraceHash} is stored`;
   const difference = await differenceOfReplays(replay);
-  const summary = [hashes, ...reasons(replay, difference), ...verdictChange(replay)].join('; ');
+  const summary = [hashes, ...reasons(replay, difference, hasOtherInputs), ...verdictChange(replay)].join(
+    '; ',
+  );
   return { storedTraceHash, sameTrace: false, summary, ...(difference !== undefined && { difference }) };
 }
 
@@ -53,11 +72,17 @@ async function differenceOfReplays({ stored, plan, catalog, signal }: Replay): P
   return signal.aborted ? undefined : difference;
 }
 
-function reasons({ stored, result, signal }: Replay, difference: string | undefined): string[] {
+function reasons(
+  { stored, result, signal }: Replay,
+  difference: string | undefined,
+  hasOtherInputs: boolean,
+): string[] {
   if (signal.aborted) return [];
   if (difference !== undefined) return [`two replays do not even agree with each other: ${difference}`];
   const then = stored.result!.provenance;
   const changes = versionChanges(then, result.provenance);
+  if (hasOtherInputs)
+    return ['the fingerprint differs, which can change the trace of unchanged code', ...changes];
   const what =
     changes.length === 0
       ? ', or depends on its directory or locale, as stack traces and Intl do'

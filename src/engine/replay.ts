@@ -3,7 +3,9 @@
  * with the same trace hash, as long as the target has not changed. A real system only gets the same
  * operations and faults again.
  */
+
 import { HANG } from '../core/hang-error.ts';
+import type { Plan } from '../core/plan.ts';
 import { settingValues } from '../core/setting.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -14,7 +16,8 @@ import type { StoredRun } from '../store/stored-run.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { recordedRun } from './recorded-run.ts';
-import { type Comparison, compare } from './replay-comparison.ts';
+import { type Comparison, compare, hasDivergedByFingerprint } from './replay-comparison.ts';
+import { type ReplaySearch, searchAround } from './replay-search.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { type FinishedRun, resultOf } from './run-result.ts';
 import { evidenceOf, incompleteness } from './stored-evidence.ts';
@@ -33,15 +36,27 @@ export interface ReplayResult {
   readonly isStored: boolean;
   /** Null for a real run, or if it was interrupted. */
   readonly comparison: Comparison | null;
+  /** If it found the failure in a variant, `run` is that variant. */
+  readonly search?: ReplaySearch;
 }
 
-export async function replay(
+export async function replay(request: ReplayRequest, context: Context): Promise<ReplayResult> {
+  const { stored, runsDir } = request;
+  const plan = planOfStored(stored);
+  const exact = await replayPlan(request, plan, context);
+  const { comparison } = exact;
+  if (comparison === null || context.signal.aborted || !hasDivergedByFingerprint(comparison)) return exact;
+  const found = await searchAround({ stored, plan, result: exact.run.result, runsDir }, context);
+  return { ...exact, ...found, isStored: exact.isStored || found?.run !== undefined };
+}
+
+async function replayPlan(
   { stored, runsDir, save }: ReplayRequest,
+  plan: Plan,
   context: Context,
 ): Promise<ReplayResult> {
   const { catalog, signal, observer } = context;
   const { scenario } = stored;
-  const plan = planOfStored(stored);
   const { deterministic = false } = (await assemble(scenario, catalog)).deployment;
   const missing = incompleteness(stored);
   if (missing !== undefined) observer.note(missing);

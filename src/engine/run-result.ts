@@ -6,6 +6,7 @@ import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunOutcome } from '../run.ts';
 import type { Replayed } from '../views/seed.ts';
 import { afterReplay } from './determinism-check.ts';
+import { fingerprintField } from './fingerprint.ts';
 import { provenanceOf } from './provenance.ts';
 
 export interface FinishedRun {
@@ -34,5 +35,6 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     wallMs: Math.round(run.wallMs),
     reproduce: reproduceCommand(scenario),
     provenance: await provenanceOf(run.startedAt),
+    ...fingerprintField(outcome.nativeFiles),
   };
 }

@@ -1,10 +1,12 @@
 /** Shrinks a stored run to the smallest one that fails in the same way, and writes that beside it. */
+
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
-import type { Failure, Reproduction } from '../core/reproduction.ts';
+import { fingerprintChanges } from '../core/fingerprint.ts';
+import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -20,6 +22,7 @@ import { sizeOf, sizeText } from '../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context, ShrinkTracker } from './context.ts';
+import { fingerprintField } from './fingerprint.ts';
 import { FAILURES_MIN, totalOf } from './fix/baseline.ts';
 import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
@@ -88,8 +91,11 @@ export async function withShrunk<T>(
       const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', message);
     }
-    if (shrunk === null) throw await notReproduced(stored, trial?.traceHash);
-    const smallest = withUsedNemeses(shrunk.reproduction, nemeses);
+    if (shrunk === null) throw await notReproduced(stored, trial);
+    const smallest = {
+      ...withUsedNemeses(shrunk.reproduction, nemeses),
+      ...fingerprintField(trial?.nativeFiles),
+    };
     const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
     const wallMs = performance.now() - startMs;
@@ -147,14 +153,19 @@ function failuresIn(results: readonly CheckResult[]): Failure[] {
 
 async function notReproduced(
   { dir, result, scenario }: StoredRun,
-  traceHash: string | undefined,
+  trial: Trial | null,
 ): Promise<BadInputError> {
   const changes = versionChanges(result!.provenance, await provenanceOf(new Date()));
   const what = changes.length === 0 ? '' : ` (${changes.join(', ')})`;
+  const inputs = fingerprintChanges(result!.fingerprint, fingerprintField(trial?.nativeFiles).fingerprint);
+  const cause =
+    inputs.length === 0
+      ? `because faultline or the code under test has changed since${what}`
+      : `and its fingerprint differs (${inputs.join('; ')}); "faultline replay" searches around it`;
   const why =
-    traceHash === result!.traceHash
+    trial?.traceHash === result!.traceHash
       ? `though its trace is the same: a checker has changed${what}`
-      : `because faultline or the code under test has changed since${what}`;
+      : cause;
   const again = `npx --no-install faultline soak ${quoted(scenario.target)} --workload ${scenario.workload}`;
   const message = `${displayPath(dir)} does not fail any more, ${why}; to search for the failure again: ${again}`;
   return new BadInputError('does-not-fail', message);

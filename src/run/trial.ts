@@ -21,18 +21,23 @@ export async function tryOut(reproduction: Reproduction, catalog: Catalog): Prom
 async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Trial> {
   const workload = await catalog.workload(scenario);
   if (workload.isFair?.(plan.ops, scenario.nodes, scenario.recoveryS) === false) return NOT_RUN;
-  const { results, history, trace } = await run({ scenario, plan, catalog, soughtChecker: failure.checker });
-  const traceHash = trace!.hash;
+  const { results, history, trace, nativeFiles } = await run({
+    scenario,
+    plan,
+    catalog,
+    soughtChecker: failure.checker,
+  });
+  const ran = { traceHash: trace!.hash, ...(nativeFiles && { nativeFiles }) };
   // The anomaly that is proven first, which needs the least of the run.
   const anomaly = anomaliesLike(failure, results).toSorted(
     (a, b) => provenNs(history, a) - provenNs(history, b),
   )[0];
-  if (anomaly === undefined) return { fails: false, provenNs: 0, witness: [], traceHash };
+  if (anomaly === undefined) return { fails: false, provenNs: 0, witness: [], ...ran };
   return {
     fails: true,
     provenNs: provenNs(history, anomaly),
     witness: planIndicesOf(history, anomaly),
-    traceHash,
+    ...ran,
   };
 }
 

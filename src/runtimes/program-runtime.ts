@@ -45,6 +45,8 @@ export interface RunningCommand {
 
 /** A runtime within one world. */
 export interface Launcher {
+  /** The real files whose machine code has run. */
+  readonly nativeFiles?: Iterable<string>;
   /** Starts the command in the next event of `process`. It is killed when that ends. */
   run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand;
 }

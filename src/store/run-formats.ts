@@ -2,7 +2,9 @@
  * Schemas of the files in a run directory (docs/reference/formats.md). Unknown fields are allowed and kept,
  * so that adding a field needs no new format version.
  */
+
 import * as v from 'valibot';
+import { FINGERPRINT_ENTRIES_MAX } from '../core/fingerprint.ts';
 import { type Range, SCENARIO_RANGES, VARIANTS_MAX, WRITES_PER_KEY_MAX } from '../core/limits.ts';
 import type { Plan } from '../core/plan.ts';
 import { FAMILIES, type Reproduction } from '../core/reproduction.ts';
@@ -29,6 +31,19 @@ export const provenance = v.object({
   git: v.nullable(string),
   // A merged suite's directory is named after it.
   startedAt: v.pipe(string, v.isoTimestamp('an ISO 8601 timestamp')),
+});
+
+const PATH_CHARS_MAX = 4096;
+const line = v.pipe(string, v.maxLength(PATH_CHARS_MAX, `at most ${PATH_CHARS_MAX} characters`));
+const entries = (entry: v.GenericSchema): v.GenericSchema =>
+  v.pipe(v.array(entry), v.maxLength(FINGERPRINT_ENTRIES_MAX, `at most ${FINGERPRINT_ENTRIES_MAX} entries`));
+
+const fingerprint = v.object({
+  files: entries(
+    v.object({ path: line, sha256: v.pipe(string, v.regex(/^[0-9a-f]{64}$/, 'a SHA-256 digest')) }),
+  ),
+  cpu: v.object({ model: line, features: entries(line) }),
+  kernel: line,
 });
 
 /** Host names reach SSH configuration, which can put them into a `ProxyCommand`. */
@@ -200,6 +215,7 @@ const result = v.object({
   wallMs: number,
   reproduce: string,
   provenance,
+  fingerprint: v.optional(fingerprint),
 });
 
 const storyRows = v.array(
@@ -305,6 +321,7 @@ export const REPRODUCTION_FORMAT: StoredFormat<Reproduction> = {
     plan,
     failure: v.object({ checker: string, type: string }),
     baseline: v.optional(baseline),
+    fingerprint: v.optional(fingerprint),
   }),
   code: 'bad-reproduction',
   build: (content) =>

@@ -48,7 +48,7 @@ export class TrialLog {
     return this.#known.get(key);
   }
 
-  add(key: string, trial: Trial): void {
+  add(key: string, { nativeFiles: _, ...trial }: Trial): void {
     this.#known.set(key, trial);
     this.#file.append(`${JSON.stringify({ key, trial })}\n`);
   }

@@ -1,7 +1,9 @@
 /**
  * The outcome of a run, as it stands in `result.json`. The schema is documented in docs/reference/json.md.
  */
+
 import type { FaultRecord } from '../faults/faults.ts';
+import type { Fingerprint } from '../fingerprint.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Reason } from './reason.ts';
 import type { RunEvidence } from './run-evidence.ts';
@@ -49,4 +51,6 @@ export interface RunResult {
   /** The command that reproduces it. */
   readonly reproduce: string;
   readonly provenance: Provenance;
+  /** Only for a simulated run of native programs. */
+  readonly fingerprint?: Fingerprint;
 }

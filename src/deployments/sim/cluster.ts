@@ -125,6 +125,10 @@ export class SimCluster implements Cluster {
     return this.#system.codeCoverage?.() ?? [];
   }
 
+  nativeFiles(): readonly string[] {
+    return this.#system.nativeFiles?.() ?? [];
+  }
+
   lastWords(): readonly string[] {
     return this.#system.lastWords?.() ?? [];
   }

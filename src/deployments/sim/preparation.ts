@@ -28,6 +28,7 @@ export interface Preparation {
 export interface PreparedDisk {
   readonly image: DiskImage;
   readonly lines: readonly string[];
+  readonly nativeFiles: readonly string[];
 }
 
 export interface Workshop {
@@ -73,5 +74,6 @@ export function prepareAlone(preparation: Preparation, workshop: Workshop): Prep
     kernel.close();
   }
   const isDone = state.isAlone && state.doneCount === commands.length;
-  return isDone ? { image: imageOf(kernel.files, machine.storage!.root), lines } : null;
+  const nativeFiles = [...(launcher.nativeFiles ?? [])];
+  return isDone ? { image: imageOf(kernel.files, machine.storage!.root), lines, nativeFiles } : null;
 }

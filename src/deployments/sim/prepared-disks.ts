@@ -26,15 +26,15 @@ interface Cached {
 
 const inMemory = new Map<string, Cached>();
 
-/** Returns the output of the commands, or undefined if they must run in the kernel's own world. */
+/** Returns undefined if the commands must run in the kernel's own world. */
 export function restorePrepared(
   preparation: Preparation,
   { world, files }: Kernel,
   launcherOf: Workshop['launcherOf'],
-): readonly string[] | undefined {
+): PreparedDisk | undefined {
   const disk = preparedDisk(preparation, { launcherOf, onProgress: () => world.progressCount++ });
   if (disk !== null) restoreImage(files, world.machine(preparation.node).storage!, disk.image);
-  return disk?.lines;
+  return disk ?? undefined;
 }
 
 function preparedDisk(preparation: Preparation, workshop: Omit<Workshop, 'disk'>): PreparedDisk | null {

@@ -46,6 +46,10 @@ export class Launchers implements Launcher {
     this.#launchers = new Map([...loaded].map(([runtime, create]) => [runtime, create(kernel)]));
   }
 
+  get nativeFiles(): string[] {
+    return [...this.#launchers.values()].flatMap(({ nativeFiles = [] }) => [...nativeFiles]);
+  }
+
   of<L extends Launcher>(runtime: ProgramRuntime<L>): L {
     return this.#launchers.get(runtime) as L;
   }

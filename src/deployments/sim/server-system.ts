@@ -85,6 +85,8 @@ export class ServerSystem implements SimSystem {
   readonly #restarted = new Set<number>();
   /** When each process invoked its operation in flight. */
   readonly #inFlight = new Map<number, number>();
+  /** The programs and libraries that made the prepared disks, in another world. */
+  readonly #preparerFiles: string[] = [];
   #access: ServerAccess | undefined;
 
   constructor(world: SimWorld, spec: ClusterSpec, runtimes: LoadedRuntimes) {
@@ -107,7 +109,11 @@ export class ServerSystem implements SimSystem {
       world,
       launcher,
       projects: [installFolder || path.dirname(spec.targetPath)],
-      restorePrepared: (preparation) => restorePrepared(preparation, this.#kernel, runtimes.get(NATIVE)!),
+      restorePrepared: (preparation) => {
+        const disk = restorePrepared(preparation, this.#kernel, runtimes.get(NATIVE)!);
+        this.#preparerFiles.push(...(disk?.nativeFiles ?? []));
+        return disk?.lines;
+      },
     };
     const machines = spec.nodes.map((node) => ({
       node,
@@ -357,6 +363,10 @@ export class ServerSystem implements SimSystem {
 
   codeCoverage(): readonly FileCoverage[] {
     return this.#runtime.coverage.files;
+  }
+
+  nativeFiles(): readonly string[] {
+    return [...this.#preparerFiles, ...(this.#host.launcher.nativeFiles ?? [])];
   }
 
   close(): void {

@@ -43,6 +43,7 @@ export interface SimSystem {
   /** Calls back when the system has come to rest, or has had its time to. */
   settle?(done: () => void): void;
   codeCoverage?(): readonly FileCoverage[];
+  nativeFiles?(): readonly string[];
   lastWords?(): readonly string[];
   close?(): void;
 }

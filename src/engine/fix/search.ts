@@ -33,16 +33,25 @@ export async function searchVariants(known: KnownFailure, context: RunnerContext
   return searchWith(await VariantRunner.start(known, context), known);
 }
 
-/** Searches that share a runner share its runs. `isNarrow` omits the new seeds, which can meet any bug. */
+interface SearchOptions {
+  /** Omits the new seeds, which can meet any bug. */
+  readonly isNarrow?: boolean;
+  /** Continues after a run that fails in another way. */
+  readonly ignoresOthers?: boolean;
+}
+
+/** Searches that share a runner share its runs. */
 export async function searchWith(
   runner: VariantRunner,
   known: Pick<KnownFailure, 'plan' | 'baseline'>,
-  { isNarrow = false }: { readonly isNarrow?: boolean } = {},
+  { isNarrow = false, ignoresOthers = false }: SearchOptions = {},
 ): Promise<VariantSearch> {
   const { exact } = runner;
   const before = known.baseline === undefined ? null : totalOf(known.baseline);
   const ofExact = { shown: exact.variant, outcome: exact.outcome, before };
-  if (exact.kind === 'fails' || exact.outcome.valid === false)
+  const isHit = (run: VariantRun | undefined): run is InvalidRun =>
+    isInvalid(run) && (!ignoresOthers || run.kind === 'fails');
+  if (exact.kind === 'fails' || (exact.outcome.valid === false && !ignoresOthers))
     return { ...ofExact, ...invalid(exact, 'the exact run'), now: NO_RUNS };
   const lateNs = Math.max(0, runner.readyNs - (known.baseline?.readyNs ?? 0));
   const failed = (run: InvalidRun, which: string, runs: number): VariantSearch => {
@@ -55,24 +64,24 @@ export async function searchWith(
   };
 
   const order = orderOf(runner.families, known.baseline);
-  const main = await runEach(runner, order, lateNs, (runs) => {
+  const main = await runEach(runner, order, lateNs, isHit, (runs) => {
     return costOf(runs) >= EARLY_END.cost && isSettled(before, testedIn(runs));
   });
   const last = main.at(-1);
-  if (isInvalid(last)) return failed(last, `variant ${main.length}`, main.length);
+  if (isHit(last)) return failed(last, `variant ${main.length}`, main.length);
 
   // The variants that failed before stay close to the old timing, and repeat the same few operations. They
   // all pass if an operation has become slower, or if the fix covers only some cases.
   const passed: string[] = [];
   const crossCheck = (family: VariantId['family'], length: number, areEnough: AreEnough) => {
     const ids = Array.from({ length }, (_, i) => ({ family, index: order.length + i }));
-    return runEach(runner, ids, lateNs, areEnough);
+    return runEach(runner, ids, lateNs, isHit, areEnough);
   };
   const hasPlan = known.plan !== undefined;
   if (hasPlan) {
     const slowed = await crossCheck('slowed', SLOWED.runsMax, (runs) => costOf(runs) >= SLOWED.cost);
     const run = slowed.at(-1);
-    if (isInvalid(run)) return failed(run, 'a slower variant', main.length + 1);
+    if (isHit(run)) return failed(run, 'a slower variant', main.length + 1);
     passed.push(plural(testedIn(slowed).runs, 'slower variant'));
   }
   let seeds = hasPlan ? [] : main;
@@ -81,7 +90,7 @@ export async function searchWith(
       return costOf(runs) >= RESEEDED.cost && [exact, ...runs].some(isValid);
     });
     const run = seeds.at(-1);
-    if (isInvalid(run)) return failed(run, 'a new seed', main.length + 1);
+    if (isHit(run)) return failed(run, 'a new seed', main.length + 1);
     passed.push(plural(testedIn(seeds).runs, 'new seed'));
   }
 
@@ -119,11 +128,12 @@ function isInvalid(run: VariantRun | undefined): run is InvalidRun {
 
 type AreEnough = (runs: readonly VariantRun[]) => boolean;
 
-/** Ends early after an invalid run, an interruption, or once there are enough. */
+/** Ends early after a hit, an interruption, or once there are enough. */
 async function runEach(
   runner: VariantRunner,
   ids: readonly VariantId[],
   lateNs: number,
+  isHit: (run: VariantRun) => boolean,
   areEnough: AreEnough,
 ): Promise<VariantRun[]> {
   const runs: VariantRun[] = [];
@@ -131,7 +141,7 @@ async function runEach(
     const run = await runner.run(id, lateNs);
     if (run === null) break;
     runs.push(run);
-    if (isInvalid(run) || areEnough(runs)) break;
+    if (isHit(run) || areEnough(runs)) break;
   }
   return runs;
 }

@@ -2,10 +2,13 @@
  * What can be measured only while a failure is there: how many of its variants fail, for the fix experiment
  * of later nights, and which earlier commit does not have it. A valid cell does not prove that.
  */
+
 import { FaultlineError } from '../../core/errors.ts';
 import { HANG } from '../../core/hang-error.ts';
 import { containedPath } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
+import { REPRODUCTION_FORMAT } from '../../store/run-formats.ts';
+import { readStored } from '../../store/stored-json.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { bisectableOf, type SuiteFailure, trackedIn } from '../../views/suite.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
@@ -43,8 +46,14 @@ export async function measureOrigins(request: Retrying, context: Context): Promi
     if (context.signal.aborted) return;
     // With the baseline, the file can prove a fix outside the suite too.
     const { plan } = origin.run;
-    if ((failure.isNew || failure.wronglyFixedIn !== undefined) && failure.shrunk && plan)
-      store.write(failure.shrunk.file, reproductionText({ version: 1, ...origin.run, plan }));
+    if ((failure.isNew || failure.wronglyFixedIn !== undefined) && failure.shrunk && plan) {
+      const { file } = failure.shrunk;
+      const fingerprint = readStored(store.dir, file, REPRODUCTION_FORMAT)?.fingerprint;
+      store.write(
+        file,
+        reproductionText({ version: 1, ...origin.run, plan, ...(fingerprint && { fingerprint }) }),
+      );
+    }
     store.addTriage({ origins: [origin] });
   }
 }

@@ -2,6 +2,7 @@
  * Before any new seed, each failure of the history gets the fix experiment: an open one to see whether it is
  * fixed, and a fixed one to see whether it is back.
  */
+
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
@@ -11,6 +12,7 @@ import { displayPath } from '../../text/format.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
 import type { Context } from '../context.ts';
+import { fingerprintField } from '../fingerprint.ts';
 import { searchWith, type VariantSearch } from '../fix/search.ts';
 import { VariantRunner } from '../fix/variant-runner.ts';
 import { swarm } from '../seeds/swarm.ts';
@@ -129,6 +131,7 @@ async function findingOf(
     ...shown,
     plan,
     failure: { checker, type },
+    ...fingerprintField(outcome.nativeFiles),
   };
   const name = path.posix.join(SUITE_FILES.runs, `${failure.signature}.json`);
   const file = smallest && store.write(name, reproductionText(smallest));

@@ -16,6 +16,7 @@ import { spawnTracee } from './tracer/bootstrap.ts';
 const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
 
 export class NativeRuntime implements Launcher {
+  readonly nativeFiles: Set<string> = new Set();
   readonly #kernel: Kernel;
   readonly #machines = new WeakMap<Process, GuestMachine>();
 
@@ -34,7 +35,8 @@ export class NativeRuntime implements Launcher {
   }
 
   #start(incarnation: Process, argv: readonly string[], options: CommandOptions): GuestProcess {
-    const machine = this.#machines.get(incarnation) ?? new GuestMachine(this.#kernel, incarnation, CALLS);
+    const machine =
+      this.#machines.get(incarnation) ?? new GuestMachine(this.#kernel, incarnation, CALLS, this.nativeFiles);
     this.#machines.set(incarnation, machine);
     machine.clock.catchUp();
     const [program = ''] = argv;

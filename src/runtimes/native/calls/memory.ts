@@ -47,7 +47,7 @@ function map(thread: Thread, mapping: Mapping, memory: SharedMemory | null, sour
 }
 
 function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
-  const { kernel, mirrors } = thread.process.machine;
+  const { kernel, mirrors, codeFiles } = thread.process.machine;
   const { device, unread } = kernel.files.attributes(file.entry);
   if (device === 'zero')
     return map(thread, { ...mapping, flags: mapping.flags | MAP.ANONYMOUS }, new SharedMemory());
@@ -55,6 +55,7 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const mode = file.flags & OPEN.O_ACCMODE;
   const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
   if (mode === OPEN.O_WRONLY || (isChanging && mode !== OPEN.O_RDWR)) return new Errno('EACCES');
+  if (unread !== null && (mapping.access & PROT.EXEC) !== 0) codeFiles.add(unread.path);
   if (unread !== null) return map(thread, mapping, null, { path: unread.path, isWritable: false });
   const mirror = mirrors.of(file);
   mirror.isWritable ||= isChanging;

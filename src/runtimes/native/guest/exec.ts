@@ -36,6 +36,7 @@ export function exec(thread: Thread, invocation: Invocation, depth = 0): Result 
   }
   if (!head.startsWith(ELF_MAGIC)) return new Errno('ENOEXEC');
   if (unread === null) unsupported(`it executes ${path}, a binary that was written in the simulator`);
+  machine.codeFiles.add(unread.path);
   return replaceImage(thread, unread.path, invocation);
 }
 

@@ -27,8 +27,11 @@ export class GuestMachine {
   readonly segments = new Map<number, Segment>();
   /** Where its `/dev/shm` is in the file tree, once that has been used. */
   sharedMemoryPath: string | undefined;
+  /** Collects the real files that are executed, or mapped as code. */
+  readonly codeFiles: Set<string>;
 
-  constructor(kernel: Kernel, incarnation: Process, calls: CallTable) {
+  constructor(kernel: Kernel, incarnation: Process, calls: CallTable, codeFiles: Set<string>) {
+    this.codeFiles = codeFiles;
     this.calls = calls;
     this.kernel = kernel;
     this.incarnation = incarnation;

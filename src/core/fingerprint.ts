@@ -1,0 +1,59 @@
+/** The inputs that a simulated run of native programs takes from its host, and how they differ. */
+
+export interface FileDigest {
+  readonly path: string;
+  readonly sha256: string;
+}
+
+export interface Fingerprint {
+  /** The programs that were executed, and the libraries that were mapped as code. */
+  readonly files: readonly FileDigest[];
+  readonly cpu: { readonly model: string; readonly features: readonly string[] };
+  /** The kernel's release. */
+  readonly kernel: string;
+}
+
+export const FINGERPRINT_ENTRIES_MAX = 10_000;
+const LISTED_MAX = 6;
+
+/** One phrase for each kind of difference. Empty if a run has no fingerprint. */
+export function fingerprintChanges(then: Fingerprint | undefined, now: Fingerprint | undefined): string[] {
+  if (then === undefined || now === undefined) return [];
+  const changed = (what: string, a: string, b: string): string[] =>
+    a === b ? [] : [`${what} ${a} then, ${b} now`];
+  const [had, has] = [new Set(then.cpu.features), new Set(now.cpu.features)];
+  return [
+    ...fileChanges(then.files, now.files),
+    ...changed('CPU', then.cpu.model, now.cpu.model),
+    ...listed('CPU features missing now', without(had, has)),
+    ...listed('CPU features added', without(has, had)),
+    ...changed('kernel', then.kernel, now.kernel),
+  ];
+}
+
+/** Files are matched by content, because a project may be in another directory. */
+function fileChanges(then: readonly FileDigest[], now: readonly FileDigest[]): string[] {
+  const [gone, added] = [unmatched(then, now), unmatched(now, then)];
+  // Nothing was replaced: one run merely got further than the other.
+  if (gone.size === 0 || added.size === 0) return [];
+  const [onlyThen, onlyNow] = [without(gone, added), without(added, gone)];
+  return [
+    ...listed('other content in', without(added, new Set(onlyNow))),
+    ...listed('used only then', onlyThen),
+    ...listed('used only now', onlyNow),
+  ];
+}
+
+function unmatched(files: readonly FileDigest[], others: readonly FileDigest[]): Set<string> {
+  const digests = new Set(others.map(({ sha256 }) => sha256));
+  return new Set(files.filter(({ sha256 }) => !digests.has(sha256)).map(({ path }) => path));
+}
+
+function without(all: ReadonlySet<string>, others: ReadonlySet<string>): string[] {
+  return [...all].filter((each) => !others.has(each));
+}
+
+function listed(label: string, names: readonly string[]): string[] {
+  const more = names.length > LISTED_MAX ? ` and ${names.length - LISTED_MAX} more` : '';
+  return names.length === 0 ? [] : [`${label}: ${names.slice(0, LISTED_MAX).join(', ')}${more}`];
+}

@@ -1,0 +1,69 @@
+/**
+ * Looks for the failure of a stored run near its plan. For a replay that has diverged on other programs,
+ * another CPU or another kernel, and whose passing therefore says little.
+ */
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import type { Plan } from '../core/plan.ts';
+import type { Failure, Reproduction } from '../core/reproduction.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
+import { anomaliesLike } from '../run/trial.ts';
+import { writeContained } from '../store/contained-file.ts';
+import { guarded } from '../store/file-errors.ts';
+import { reproductionText } from '../store/reproduction-file.ts';
+import type { StoredRun } from '../store/stored-run.ts';
+import { displayPath, plural } from '../text/format.ts';
+import type { RecordedRun } from '../views/seed.ts';
+import type { Context } from './context.ts';
+import { fingerprintField } from './fingerprint.ts';
+import { searchWith } from './fix/search.ts';
+import { VariantRunner } from './fix/variant-runner.ts';
+import { recordedRun } from './recorded-run.ts';
+import { worstFailure } from './shrink.ts';
+
+export interface ReplaySearch {
+  /** The most severe one of the stored run. */
+  readonly failure: Failure;
+  readonly foundIn: 'replay' | 'variant' | null;
+  readonly summary: string;
+}
+
+export interface DivergedReplay {
+  readonly stored: StoredRun;
+  readonly plan: Plan;
+  readonly result: RunResult;
+  readonly runsDir: string;
+}
+
+/** Null if the stored run has no failure. `run` is the variant that has it, which is stored. */
+export async function searchAround(
+  { stored, plan, result, runsDir }: DivergedReplay,
+  context: Context,
+): Promise<{ readonly search: ReplaySearch; readonly run?: RecordedRun } | null> {
+  const failure = worstFailure(stored.result!.results);
+  if (failure === null) return null;
+  const what = `the stored failure (${failure.type})`;
+  if (anomaliesLike(failure, result.results).length > 0)
+    return { search: { failure, foundIn: 'replay', summary: `the replay has ${what} all the same` } };
+  context.observer.note(`the replay has diverged; searching variants of its plan for ${what}`);
+  const known = { scenario: stored.scenario, plan, failure };
+  const runner = await VariantRunner.start(known, context);
+  const { status, now, shown, outcome } = await searchWith(runner, known, { ignoresOthers: true });
+  if (status !== 'fails') {
+    const end = runner.isOver ? 'the search was interrupted' : 'that does not prove it fixed';
+    const summary = `${what} is not in the replay or in ${plural(now.runs, 'variant')} of its plan; ${end}`;
+    return { search: { failure, foundIn: null, summary } };
+  }
+  const found = { version: 1, ...known, ...shown, ...fingerprintField(outcome.nativeFiles) } as const;
+  const scenario = { ...found.scenario, file: displayPath(write(found, stored, runsDir)) };
+  const run = await recordedRun({ scenario, plan: found.plan, runsDir, report: true }, context);
+  const summary = `${what} is not in the replay, but in a variant of its plan, which is the run shown here`;
+  return { search: { failure, foundIn: 'variant', summary }, run };
+}
+
+/** No seed generates a variant, so the command that reproduces it needs a file. */
+function write(found: Reproduction, stored: StoredRun, runsDir: string): string {
+  guarded({ verb: 'write', path: runsDir }, () => mkdirSync(runsDir, { recursive: true }));
+  const name = `${path.basename(path.resolve(stored.dir))}.variant.json`;
+  return writeContained(runsDir, name, reproductionText(found));
+}
