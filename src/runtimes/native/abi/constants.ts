@@ -12,14 +12,28 @@ export const OPEN = {
   O_TMPFILE: 0o20000000,
 } as const;
 
-export const AT = { FDCWD: -100, SYMLINK_NOFOLLOW: 0x100, REMOVEDIR: 0x200, EMPTY_PATH: 0x1000 } as const;
+export const AT = {
+  FDCWD: -100,
+  SYMLINK_NOFOLLOW: 0x100,
+  REMOVEDIR: 0x200,
+  SYMLINK_FOLLOW: 0x400,
+  EMPTY_PATH: 0x1000,
+} as const;
 
 /** `poll` and `epoll` use the same bits. */
 export const POLL = { IN: 0x1, OUT: 0x4, ERR: 0x8, HUP: 0x10, NVAL: 0x20, RDHUP: 0x2000 } as const;
 
 export const PROT = { READ: 0x1, WRITE: 0x2, EXEC: 0x4 } as const;
 export const MAP = { SHARED: 0x1, PRIVATE: 0x2, FIXED: 0x10, ANONYMOUS: 0x20, HUGETLB: 0x40000 } as const;
-export const MSG = { PEEK: 0x2, TRUNC: 0x20, DONTWAIT: 0x40, WAITALL: 0x100, NOSIGNAL: 0x4000 } as const;
+export const MSG = {
+  OOB: 0x1,
+  ERRQUEUE: 0x2000,
+  PEEK: 0x2,
+  TRUNC: 0x20,
+  DONTWAIT: 0x40,
+  WAITALL: 0x100,
+  NOSIGNAL: 0x4000,
+} as const;
 export const FILE_TYPE = { FIFO: 0o010000, SOCKET: 0o140000 } as const;
 
 export const SIG = { KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, MAX: 64 } as const;

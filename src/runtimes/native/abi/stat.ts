@@ -1,6 +1,6 @@
 /** `struct stat` and `struct statfs`. */
 import type { Stat } from '../../../sim/kernel/fs/stat.ts';
-import { NS_PER_MS } from './constants.ts';
+import { NS_PER_US } from './constants.ts';
 import { ints, longs, PAGE_BYTES, padded } from './words.ts';
 
 const STAT_BYTES = 144;
@@ -8,9 +8,11 @@ const STATFS_BYTES = 120;
 const EXT4_MAGIC = 0xef53;
 const DISK = { blocks: 2 ** 24, files: 2 ** 20, nameBytes: 255 } as const;
 
+/** A double is exact only to the microsecond here. */
 function timeOf(ms: number): [number, number] {
-  const seconds = Math.floor(ms / 1000);
-  return [seconds, Math.floor((ms - seconds * 1000) * NS_PER_MS)];
+  const us = Math.round(ms * 1000);
+  const seconds = Math.floor(us / 1e6);
+  return [seconds, (us - seconds * 1e6) * NS_PER_US];
 }
 
 export function statBytes(stat: Stat): Buffer {

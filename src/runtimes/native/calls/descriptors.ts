@@ -1,14 +1,17 @@
 /** The system calls that create, copy, configure and close descriptors, and that lock files. */
+
 import { Inode } from '../../../sim/inode.ts';
+import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { OPEN } from '../abi/constants.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
 import { EventFd } from '../descriptions/events.ts';
 import { Conduit, PIPE_BYTES, PipeReader, PipeWriter } from '../descriptions/pipe.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
 import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
-import { type Handlers, type Outcome, unsupported, until } from '../guest/outcome.ts';
+import { Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const F = {
@@ -33,13 +36,22 @@ const IOCTL = { FIONREAD: 0x541b, FIONBIO: 0x5421, FIONCLEX: 0x5450, FIOCLEX: 0x
 const FLOCK = { SH: 1, EX: 2, NB: 4, UN: 8 } as const;
 /** By `l_type`. */
 const LOCK_MODES = ['shared', 'exclusive', 'none'] as const;
+const UNFIT_ACCESS = { shared: OPEN.O_WRONLY, exclusive: OPEN.O_RDONLY, none: undefined } as const;
 /** The offsets in `struct flock`. */
 const RECORD = { type: 0, whence: 2, start: 8, length: 16, pid: 24, bytes: 32 } as const;
 
 function pipe({ process: { descriptors }, memory }: Thread, result: number, flags: number): void {
+  if ((checkFlags(flags, OPEN.O_NONBLOCK | OPEN.O_CLOEXEC | O_DIRECT) & O_DIRECT) !== 0)
+    unsupported('it creates a pipe in packet mode');
+  descriptors.requireFree(2);
   const conduit = new Conduit(PIPE_BYTES);
   const ends = [new PipeReader(conduit, flags), new PipeWriter(conduit, flags)];
   memory.write(result, ints(...ends.map((end) => descriptors.install(end, flags))));
+}
+
+function conduitOf(description: Description): Conduit {
+  const isPipe = description instanceof PipeReader || description instanceof PipeWriter;
+  return isPipe ? description.conduit : fail('EBADF');
 }
 
 function duplicateTo(
@@ -79,7 +91,10 @@ function setStatusFlags({ process }: Thread, fd: number, flags: number): void {
 function lock({ process }: Thread, { entry }: OpenFile, wanted: FileLock, waits: boolean): Outcome {
   const { locks } = process.machine;
   const attempt = () => (locks.acquire(entry, wanted) ? 0 : undefined);
-  return waits ? until({ attempt, sources: [locks.releases], onSignal: 'restart' }) : (attempt() ?? AGAIN);
+  const result = attempt();
+  if (result !== undefined || !waits) return result ?? AGAIN;
+  const onEnd = locks.startWaiting(entry, wanted);
+  return new Blocked({ attempt, sources: [locks.releases], onSignal: 'restart', onEnd });
 }
 
 function lockRecord(thread: Thread, fd: number, command: number, address: number): Outcome {
@@ -94,8 +109,11 @@ function lockRecord(thread: Thread, fd: number, command: number, address: number
     length < 0 ? { start: from + length, end: from } : { start: from, end: from + (length || Infinity) };
   if (range.start < 0) return new Errno('EINVAL');
   const wanted = { owner: command >= F.OFD_GETLK ? file : process, mode, ...range };
-  if (command !== F.GETLK && command !== F.OFD_GETLK)
+  if (command !== F.GETLK && command !== F.OFD_GETLK) {
+    if ((file.flags & OPEN.O_ACCMODE) === UNFIT_ACCESS[mode]) return new Errno('EBADF');
     return lock(thread, file, wanted, command === F.SETLKW || command === F.OFD_SETLKW);
+  }
+  if (mode === 'none' && command === F.GETLK) return new Errno('EINVAL');
   const other = process.machine.locks.conflict(file.entry, wanted);
   record.writeInt16LE(LOCK_MODES.indexOf(other?.mode ?? 'none'), RECORD.type);
   if (other !== undefined) {
@@ -135,9 +153,9 @@ function control(thread: Thread, fd: number, given: number, value: number): Outc
     case F.SET_RW_HINT:
       return 0;
     case F.GETPIPE_SZ:
-      return PIPE_BYTES;
+      return conduitOf(description).capacity;
     case F.SETPIPE_SZ:
-      return (value | 0) <= PIPE_BYTES ? PIPE_BYTES : new Errno('EPERM');
+      return conduitOf(description).resize(value >>> 0);
     case F.ADD_SEALS:
     case F.GET_SEALS:
       return new Errno('EINVAL');
@@ -155,10 +173,13 @@ export const DESCRIPTOR_CALLS: Handlers = {
   dup: ({ process: { descriptors } }, fd) => descriptors.install(descriptors.get(fd)),
   dup2: (thread, fd, target) => duplicateTo(thread, fd | 0, target | 0, 0),
   dup3: (thread, fd, target, flags) =>
-    (fd | 0) === (target | 0) ? new Errno('EINVAL') : duplicateTo(thread, fd | 0, target | 0, flags),
+    (fd | 0) === (target | 0)
+      ? new Errno('EINVAL')
+      : duplicateTo(thread, fd | 0, target | 0, checkFlags(flags, OPEN.O_CLOEXEC)),
   close: ({ process }, fd) => process.descriptors.close(fd | 0),
   close_range(thread, first, last, flags) {
     const { descriptors } = thread.process;
+    if (first >>> 0 > last >>> 0) fail('EINVAL');
     for (const fd of descriptors.all.filter((each) => each >= first >>> 0 && each <= last >>> 0))
       if ((flags & CLOSE_RANGE_CLOEXEC) === 0) descriptors.close(fd);
       else setCloseOnExec(thread, fd, true);
@@ -193,6 +214,11 @@ export const DESCRIPTOR_CALLS: Handlers = {
       [FLOCK.UN]: 'none',
     };
     const mode = modes[operation & ~FLOCK.NB] ?? fail('EINVAL');
-    return lock(thread, file, { owner: file, mode, ...FLOCK_RANGE }, (operation & FLOCK.NB) === 0);
+    const { locks } = thread.process.machine;
+    const wanted = { owner: file, mode, ...FLOCK_RANGE };
+    // A conversion gives up the former lock first, so two holders that upgrade do not wait for each other.
+    if (locks.conflict(file.entry, wanted) !== undefined)
+      locks.acquire(file.entry, { ...wanted, mode: 'none' });
+    return lock(thread, file, wanted, (operation & FLOCK.NB) === 0);
   },
 };

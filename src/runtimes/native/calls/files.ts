@@ -1,14 +1,16 @@
 /** The system calls that take the descriptor of a file, other than to read, write or lock it. */
+
 import { Directory } from '../../../sim/directory.ts';
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { anonymousStat, type EntryType, type Stat, typeOf } from '../../../sim/kernel/fs/stat.ts';
+import { OPEN } from '../abi/constants.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, longs, padded } from '../abi/words.ts';
 import type { Stream } from '../descriptions/stream.ts';
-import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
+import type { Handlers, Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
@@ -23,11 +25,15 @@ const DIRENT_TYPES: Readonly<Record<EntryType, number>> = {
 };
 /** The names of each open directory, as of the start of its listing. */
 const LISTINGS = new WeakMap<OpenFile, readonly string[]>();
+const STREAM_INODES = new WeakMap<Description, Inode>();
 
 export function statOfDescription({ process }: Thread, description: Description): Stat {
   if (description instanceof OpenFile) return process.files.stat(description);
   const stat = anonymousStat(false);
-  return { ...stat, mode: stat.mode | (description as Stream).fileType };
+  const inode = STREAM_INODES.get(description) ?? new Inode();
+  STREAM_INODES.set(description, inode);
+  const { ino } = process.files.vfs.tree.attributes(inode);
+  return { ...stat, ino, mode: stat.mode | (description as Stream).fileType };
 }
 
 function seek({ process: { files } }: Thread, fd: number, offset: number, whence: number): Outcome {
@@ -48,11 +54,17 @@ function list({ process: { files }, memory }: Thread, fd: number, result: number
   if (!(directory instanceof Directory)) return new Errno('ENOTDIR');
   if (file.position === 0 || !LISTINGS.has(file)) LISTINGS.set(file, ['.', '..', ...tree.names(directory)]);
   const names = LISTINGS.get(file)!;
+  const parent = () => files.find(files.absolute('..', fd), true).entry;
   const records: Buffer[] = [];
   let total = 0;
   for (; file.position < names.length; file.position++) {
     const name = cString(names[file.position]!);
-    const entry = file.position < 2 ? directory : directory.entries.get(names[file.position]!);
+    const entry =
+      file.position === 1
+        ? parent()
+        : file.position === 0
+          ? directory
+          : directory.entries.get(names[file.position]!);
     if (entry === undefined) continue;
     const length = Math.ceil((DIRENT.headBytes + name.length) / DIRENT.alignment) * DIRENT.alignment;
     if (total + length > room) {
@@ -74,10 +86,10 @@ function allocate(
   offset: number,
   length: number,
 ): Outcome {
-  const { entry, volume } = files.fileOf(fd, 'ESPIPE');
+  const { entry, volume, flags } = files.fileOf(fd, 'ESPIPE');
   if (offset < 0 || length <= 0) return new Errno('EINVAL');
   if ((mode & ~FALLOC_FL_KEEP_SIZE) !== 0) return new Errno('ENOTSUP');
-  if (!(entry instanceof Inode)) return new Errno('EBADF');
+  if (!(entry instanceof Inode) || (flags & OPEN.O_ACCMODE) === OPEN.O_RDONLY) return new Errno('EBADF');
   const end = offset + length;
   if (end <= entry.size) return 0;
   if (volume.storage.roomFor(entry, end) < end) return new Errno('ENOSPC');
@@ -87,6 +99,11 @@ function allocate(
 function syncDisk({ process: { machine } }: Thread): void {
   machine.mirrors.collectAll();
   machine.incarnation.machine.storage?.keepAll();
+}
+
+/** It makes nothing durable. */
+function hint({ process }: Thread, fd: number): void {
+  process.files.fileOf(fd, 'ESPIPE');
 }
 
 export const FILE_CALLS: Handlers = {
@@ -103,13 +120,14 @@ export const FILE_CALLS: Handlers = {
   fsync: ({ process }, fd) => process.files.sync(fd | 0, 'fsync'),
   fdatasync: ({ process }, fd) => process.files.sync(fd | 0, 'fdatasync'),
   sync: syncDisk,
-  syncfs: syncDisk,
-  // These are hints, which make nothing durable.
-  ...always(0, 'fadvise64 sync_file_range readahead'),
-  fchdir({ process }, fd) {
-    const { entry, path } = process.files.fileOf(fd, 'ENOTDIR');
-    process.task.cwd = entry instanceof Directory ? path : fail('ENOTDIR');
+  syncfs(thread, fd) {
+    thread.process.descriptors.get(fd);
+    syncDisk(thread);
   },
+  fadvise64: hint,
+  sync_file_range: hint,
+  readahead: hint,
+  fchdir: ({ process: { files } }, fd) => files.changeDirectory(files.fileOf(fd, 'ENOTDIR')),
   fchmod: ({ process: { descriptors, files } }, fd, mode) =>
     descriptors.get(fd) instanceof OpenFile
       ? files.calls.setAttributes('fchmod', fd | 0, { mode: mode & 0o7777 })

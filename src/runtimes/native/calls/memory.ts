@@ -1,18 +1,20 @@
 /** The system calls that map files and shared memory. Private memory is the real kernel's concern. */
+
 import { closeSync, ftruncateSync } from 'node:fs';
 import { Inode } from '../../../sim/inode.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
 import { MAP, OPEN, PROT } from '../abi/constants.ts';
-import { ints, longs, padded, roundedToPages } from '../abi/words.ts';
+import { checkFlags } from '../abi/flags.ts';
+import { ints, longs, PAGE_BYTES, padded, roundedToPages } from '../abi/words.ts';
 import { type Segment, SharedMemory } from '../guest/address-space.ts';
-import { always, type Handlers, type Outcome, PASS, type Result } from '../guest/outcome.ts';
+import { always, type Handlers, type Outcome, PASS, type Result, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
 import { pathOfOwn } from '../tracer/shared-area.ts';
 
-const MS_SYNC = 4;
+const MS = { ASYNC: 1, INVALIDATE: 2, SYNC: 4 } as const;
 const MFD_CLOEXEC = 1;
 const IPC = { PRIVATE: 0, CREAT: 0o1000, EXCL: 0o2000, RMID: 0, SET: 1, STAT: 2, COMMAND: 0xff } as const;
 const SHM = { HUGETLB: 0o4000, RDONLY: 0o10000 } as const;
@@ -41,16 +43,26 @@ function map(thread: Thread, mapping: Mapping, memory: SharedMemory | null, sour
   if (start < 0) return start;
   const { space } = thread.process;
   const end = start + roundedToPages(length);
-  if (memory === null || (flags & MAP.SHARED) === 0) space.remove(start, end);
+  if (memory === null) space.remove(start, end);
   else space.add({ start, end, offset, memory });
   return start;
+}
+
+function mapAnonymous(thread: Thread, mapping: Mapping): Result {
+  const memory = (mapping.flags & MAP.SHARED) === 0 ? null : new SharedMemory();
+  return map(thread, { ...mapping, flags: mapping.flags | MAP.ANONYMOUS }, memory);
+}
+
+/** A private mapping shows later writes to the file, so it needs the mirror too, but never changes it. */
+function privateView(memory: SharedMemory): SharedMemory {
+  memory.retain();
+  return new SharedMemory(() => memory.release());
 }
 
 function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const { kernel, mirrors, codeFiles } = thread.process.machine;
   const { device, unread } = kernel.files.attributes(file.entry);
-  if (device === 'zero')
-    return map(thread, { ...mapping, flags: mapping.flags | MAP.ANONYMOUS }, new SharedMemory());
+  if (device === 'zero') return mapAnonymous(thread, mapping);
   if (device !== null || !(file.entry instanceof Inode)) return new Errno('ENODEV');
   const mode = file.flags & OPEN.O_ACCMODE;
   const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
@@ -59,14 +71,15 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   if (unread !== null) return map(thread, mapping, null, { path: unread.path, isWritable: false });
   const mirror = mirrors.of(file);
   mirror.isWritable ||= isChanging;
-  mirror.memory.retain();
+  const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;
+  memory.retain();
   try {
-    return map(thread, mapping, mirror.memory, {
+    return map(thread, mapping, memory, {
       path: pathOfOwn(mirror.fd),
       isWritable: mode === OPEN.O_RDWR,
     });
   } finally {
-    mirror.memory.release();
+    memory.release();
   }
 }
 
@@ -86,13 +99,17 @@ function getSegment({ process: { machine } }: Thread, given: number, bytes: numb
   const mayCreate = key === IPC.PRIVATE || (flags & IPC.CREAT) !== 0;
   if (id !== undefined) return mayCreate && (flags & IPC.EXCL) !== 0 ? new Errno('EEXIST') : id;
   if (!mayCreate) return new Errno('ENOENT');
+  if (bytes <= 0) return new Errno('EINVAL');
   if ((flags & SHM.HUGETLB) !== 0) return new Errno('ENOMEM');
   const fd = machine.host.memoryFile();
   ftruncateSync(fd, roundedToPages(bytes));
-  const memory = new SharedMemory(() => closeSync(fd));
-  memory.retain();
   const created = machine.kernel.newId(machine.incarnation.machine);
-  machine.kernel.releaseId(created);
+  const memory = new SharedMemory(() => {
+    closeSync(fd);
+    machine.segments.delete(created);
+    machine.kernel.releaseId(created);
+  });
+  memory.retain();
   machine.segments.set(created, { key, bytes, fd, memory });
   return created;
 }
@@ -102,11 +119,11 @@ export const MEMORY_CALLS: Handlers = {
     // Whether there are huge pages depends on the host.
     if ((flags & MAP.HUGETLB) !== 0) return new Errno('ENOMEM');
     const mapping = { address, length, access, flags, offset };
-    if ((flags & MAP.ANONYMOUS) !== 0) return map(thread, mapping, new SharedMemory());
+    if ((flags & MAP.ANONYMOUS) !== 0) return mapAnonymous(thread, mapping);
     return mapFile(thread, mapping, thread.process.files.fileOf(fd, 'ENODEV'));
   },
   munmap({ process }, address, length) {
-    process.space.remove(address, address + roundedToPages(length));
+    if (address % PAGE_BYTES === 0) process.space.remove(address, address + roundedToPages(length));
     return PASS;
   },
   mremap(thread, address, oldLength, length, flags, target) {
@@ -134,8 +151,13 @@ export const MEMORY_CALLS: Handlers = {
   },
   msync(thread, address, length, flags) {
     const { files } = thread.process;
-    const [mirror] = mirrorsWithin(thread, address, length);
-    if (mirror === undefined || (flags & MS_SYNC) === 0) return 0;
+    const mode = checkFlags(flags, MS.ASYNC | MS.INVALIDATE | MS.SYNC) & ~MS.INVALIDATE;
+    if (mode === (MS.ASYNC | MS.SYNC)) return new Errno('EINVAL');
+    // The real kernel only checks the range.
+    const error = thread.inject('msync', address, length, MS.ASYNC)!;
+    const [mirror, other] = new Set(mirrorsWithin(thread, address, length));
+    if (error < 0 || mirror === undefined || mode !== MS.SYNC) return error;
+    if (other !== undefined) unsupported('it syncs the mappings of several files in one call');
     return files.withDescriptor(mirror.file, (fd) => files.sync(fd, 'msync'));
   },
   // Nothing is ever paged out.
@@ -170,14 +192,15 @@ export const MEMORY_CALLS: Handlers = {
     return thread.inject('munmap', address, end - address)!;
   },
   shmctl(thread, id, command, result) {
-    const { key, bytes, memory } = segmentOf(thread, id);
+    const segment = segmentOf(thread, id);
+    const { key, bytes, memory, isRemoved = false } = segment;
     switch (command & IPC.COMMAND) {
       case IPC.RMID:
-        thread.process.machine.segments.delete(id | 0);
-        return memory.release();
+        Object.assign(segment, { key: IPC.PRIVATE, isRemoved: true });
+        return isRemoved ? 0 : memory.release();
       case IPC.STAT: {
         const permissions = padded(IPC_PERM_BYTES, ints(key, USER_ID, USER_ID, USER_ID, USER_ID, 0o600));
-        const [times, pids, attached] = [[0, 0, 0], 0, memory.userCount - 1] as const;
+        const [times, pids, attached] = [[0, 0, 0], 0, memory.userCount - (isRemoved ? 0 : 1)] as const;
         return thread.memory.write(
           result,
           Buffer.concat([permissions, longs(bytes, ...times, pids, attached, 0, 0)]),

@@ -1,9 +1,11 @@
 /** The system calls that take paths. Each older form is its `at` form in the working directory. */
+
 import { Directory } from '../../../sim/directory.ts';
-import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { Errno } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { AttributeChange } from '../../../sim/kernel/fs/vfs.ts';
-import { AT, NS_PER_MS, OPEN } from '../abi/constants.ts';
+import { AT, NS_PER_MS, NS_PER_S, OPEN } from '../abi/constants.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, readLong } from '../abi/words.ts';
 import { orFail } from '../guest/guest-files.ts';
@@ -12,7 +14,7 @@ import type { Thread } from '../guest/thread.ts';
 import { statOfDescription } from './files.ts';
 
 const CWD = AT.FDCWD;
-const X_OK = 1;
+const ACCESS = { EXECUTE: 1, ALL: 7 } as const;
 const RENAME_NOREPLACE = 1;
 const UTIME = { NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2 } as const;
 
@@ -29,28 +31,34 @@ function stat(thread: Thread, directory: number, name: number, result: number, f
   const { files, descriptors } = process;
   const given = name === 0 ? '' : memory.string(name);
   const isOfDescriptor = given === '' && (flags & AT.EMPTY_PATH) !== 0;
-  const path = isOfDescriptor ? process.task.cwd : files.absolute(given, directory);
+  const path = isOfDescriptor ? '' : files.absolute(given, directory);
   const description =
     isOfDescriptor && (directory | 0) !== CWD ? descriptors.get(directory) : files.descriptionAt(path);
   const follow = (flags & AT.SYMLINK_NOFOLLOW) === 0;
   memory.write(
     result,
-    statBytes(description ? statOfDescription(thread, description) : files.stat(files.find(path, follow))),
+    statBytes(
+      description
+        ? statOfDescription(thread, description)
+        : files.stat(files.find(path || files.cwd, follow)),
+    ),
   );
 }
 
 /** Only execution can be denied. */
-function access(thread: Thread, directory: number, name: number, mode: number): Outcome {
+function access(thread: Thread, directory: number, name: number, mode: number, flags = 0): Outcome {
   const { files } = thread.process;
+  checkFlags(mode, ACCESS.ALL);
   const path = pathAt(thread, directory, name);
   if (files.descriptionAt(path) !== undefined) return 0;
-  const found = files.find(path, true);
+  const found = files.find(path, (flags & AT.SYMLINK_NOFOLLOW) === 0);
   const isExecutable = found.entry instanceof Directory || (files.stat(found).mode & 0o111) !== 0;
-  return (mode & X_OK) === 0 || isExecutable ? 0 : new Errno('EACCES');
+  return (mode & ACCESS.EXECUTE) === 0 || isExecutable ? 0 : new Errno('EACCES');
 }
 
 function readLink(thread: Thread, directory: number, name: number, result: number, room: number): Outcome {
   const { files, image } = thread.process;
+  if ((room | 0) <= 0) return new Errno('EINVAL');
   const path = pathAt(thread, directory, name);
   const description = files.descriptionAt(path);
   if (description !== undefined && !(description instanceof OpenFile)) return new Errno('ENOENT');
@@ -68,20 +76,29 @@ function makeDirectory(thread: Thread, directory: number, name: number, mode: nu
 }
 
 function remove(thread: Thread, directory: number, name: number, flags: number): Outcome {
-  const call = (flags & AT.REMOVEDIR) === 0 ? 'unlink' : 'rmdir';
+  const call = checkFlags(flags, AT.REMOVEDIR) === 0 ? 'unlink' : 'rmdir';
   return thread.process.files.paths[call](pathAt(thread, directory, name));
 }
 
 function rename(thread: Thread, from: string, to: string, flags = 0): Outcome {
   const { vfs, paths } = thread.process.files;
-  if ((flags & ~RENAME_NOREPLACE) !== 0) return new Errno('EINVAL');
-  if (flags !== 0 && vfs.locateName(to).entry !== undefined) return new Errno('EEXIST');
+  const exists = (path: string): boolean => vfs.locateName(path).entry !== undefined;
+  if (checkFlags(flags, RENAME_NOREPLACE) !== 0 && exists(from) && exists(to)) return new Errno('EEXIST');
   return paths.rename(from, to);
 }
 
-function link(thread: Thread, fromDirectory: number, from: number, toDirectory: number, to: number): Outcome {
-  return thread.process.files.paths.link(
-    pathAt(thread, fromDirectory, from),
+function link(
+  thread: Thread,
+  fromDirectory: number,
+  from: number,
+  toDirectory: number,
+  to: number,
+  flags = 0,
+): Outcome {
+  const { paths } = thread.process.files;
+  const existing = pathAt(thread, fromDirectory, from);
+  return paths.link(
+    (flags & AT.SYMLINK_FOLLOW) === 0 ? existing : orFail(paths.realpath(existing)),
     pathAt(thread, toDirectory, to),
   );
 }
@@ -97,8 +114,10 @@ function changeMode(thread: Thread, directory: number, name: number, mode: numbe
 }
 
 /** Files keep their owner. */
-function changeOwner(thread: Thread, directory: number, name: number): void {
-  thread.process.files.find(pathAt(thread, directory, name), false);
+function changeOwner(thread: Thread, directory: number, name: number, flags: number): void {
+  const { files, descriptors } = thread.process;
+  if ((flags & AT.EMPTY_PATH) !== 0 && thread.memory.string(name) === '') descriptors.get(directory);
+  else files.find(pathAt(thread, directory, name), (flags & AT.SYMLINK_NOFOLLOW) === 0);
 }
 
 /** `unitNs` is that of the fractions of the two times. Without a name, `directory` is the file. */
@@ -108,6 +127,7 @@ function changeTimes(
   name: number,
   times: number,
   unitNs: number,
+  flags = 0,
 ): Outcome {
   const { files, machine } = thread.process;
   const bytes = times === 0 ? null : thread.memory.read(times, 32);
@@ -115,11 +135,13 @@ function changeTimes(
   for (const [i, field] of (['atimeMs', 'mtimeMs'] as const).entries()) {
     const fraction = bytes === null ? UTIME.NOW : readLong(bytes, 16 * i + 8);
     if (fraction === UTIME.NOW) change[field] = machine.clock.wallMs;
-    else if (fraction !== UTIME.OMIT)
-      change[field] = 1000 * readLong(bytes!, 16 * i) + (fraction * unitNs) / NS_PER_MS;
+    else if (fraction === UTIME.OMIT) continue;
+    else if (fraction < 0 || fraction * unitNs >= NS_PER_S) return new Errno('EINVAL');
+    else change[field] = 1000 * readLong(bytes!, 16 * i) + (fraction * unitNs) / NS_PER_MS;
   }
   if (name === 0) return files.calls.setAttributes('futime', directory | 0, change);
-  return files.paths.setAttributes('utime', pathAt(thread, directory, name), change);
+  const call = (flags & AT.SYMLINK_NOFOLLOW) === 0 ? 'utime' : 'lutime';
+  return files.paths.setAttributes(call, pathAt(thread, directory, name), change);
 }
 
 export const PATH_CALLS: Handlers = {
@@ -133,7 +155,7 @@ export const PATH_CALLS: Handlers = {
     const { volume } = thread.process.files.find(pathAt(thread, CWD, name), true);
     thread.memory.write(result, statfsBytes(volume.storage.isFull));
   },
-  faccessat: access,
+  faccessat: (thread, directory, name, mode) => access(thread, directory, name, mode),
   faccessat2: access,
   access: (thread, name, mode) => access(thread, CWD, name, mode),
   readlinkat: readLink,
@@ -165,11 +187,11 @@ export const PATH_CALLS: Handlers = {
 
   fchmodat: changeMode,
   chmod: (thread, name, mode) => changeMode(thread, CWD, name, mode),
-  fchownat: changeOwner,
-  chown: (thread, name) => changeOwner(thread, CWD, name),
-  lchown: (thread, name) => changeOwner(thread, CWD, name),
+  fchownat: (thread, directory, name, _user, _group, flags) => changeOwner(thread, directory, name, flags),
+  chown: (thread, name) => changeOwner(thread, CWD, name, 0),
+  lchown: (thread, name) => changeOwner(thread, CWD, name, AT.SYMLINK_NOFOLLOW),
   fchown: ({ process }, fd) => void process.descriptors.get(fd),
-  utimensat: (thread, directory, name, times) => changeTimes(thread, directory, name, times, 1),
+  utimensat: (thread, directory, name, times, flags) => changeTimes(thread, directory, name, times, 1, flags),
   utimes: (thread, name, times) => changeTimes(thread, CWD, name, times, 1000),
   ...always(new Errno('ENOTSUP'), 'getxattr lgetxattr fgetxattr setxattr lsetxattr fsetxattr'),
   ...always(new Errno('ENOTSUP'), 'listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr'),
@@ -180,11 +202,11 @@ export const PATH_CALLS: Handlers = {
     return previous;
   },
   chdir(thread, name) {
-    const { entry, path } = thread.process.files.find(pathAt(thread, CWD, name), true);
-    thread.process.task.cwd = entry instanceof Directory ? path : fail('ENOTDIR');
+    const { files } = thread.process;
+    files.changeDirectory(files.find(pathAt(thread, CWD, name), true));
   },
   getcwd({ process, memory }, result, room) {
-    const path = cString(process.task.cwd);
+    const path = cString(process.files.cwd);
     if (path.length > room) return new Errno('ERANGE');
     memory.write(result, path);
     return path.length;

@@ -1,7 +1,9 @@
 /** The system calls that wait for descriptors: `poll`, `select` and `epoll`. */
+
 import type { Description } from '../../../sim/kernel/descriptors.ts';
-import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import { NS_PER_MS, NS_PER_US, POLL } from '../abi/constants.ts';
+import { attempt, Errno, fail } from '../../../sim/kernel/errno.ts';
+import { NS_PER_MS, NS_PER_US, OPEN, POLL } from '../abi/constants.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { EPOLL_EVENT_BYTES, Epoll } from '../descriptions/epoll.ts';
 import { eventsOf, Stream } from '../descriptions/stream.ts';
 import { timeBytes } from '../guest/clock.ts';
@@ -9,8 +11,6 @@ import { Blocked, type Handlers, type Outcome, type Wait } from '../guest/outcom
 import type { Thread } from '../guest/thread.ts';
 
 const POLLFD = { bytes: 8, events: 4, revents: 6 } as const;
-/** POLLRDNORM and POLLWRNORM say the same as POLLIN and POLLOUT. */
-const NORMAL = { read: 0x40, write: 0x100 } as const;
 /** What makes a descriptor of the three sets of `select` ready. There is no urgent data. */
 const SELECTED = [POLL.IN | POLL.HUP | POLL.ERR, POLL.OUT | POLL.ERR, 0] as const;
 const EPOLL_CTL = { ADD: 1, DEL: 2, MOD: 3 } as const;
@@ -49,7 +49,8 @@ function waitFor(
   const onEnd = (): void => {
     if (remainder === undefined || deadline === undefined || thread.hasEnded) return;
     const leftNs = Math.min(timeoutNs!, machine.clock.remainingNs(deadline));
-    thread.memory.write(remainder.address, timeBytes(leftNs, remainder.unitNs));
+    // The timeout may be a constant.
+    attempt(() => thread.memory.write(remainder.address, timeBytes(leftNs, remainder.unitNs)));
   };
   const wait: Wait = {
     attempt: () => ready(false) || undefined,
@@ -70,7 +71,7 @@ function poll(thread: Thread, address: number, count: number, patience: Patience
     for (const [i, description] of watched.entries()) {
       const wanted = entries.readUInt16LE(POLLFD.bytes * i + POLLFD.events) | POLL.ERR | POLL.HUP;
       const invalid = fds[i]! < 0 ? 0 : POLL.NVAL;
-      const events = description === undefined ? invalid : withNormal(eventsOf(description, thread)) & wanted;
+      const events = description === undefined ? invalid : eventsOf(description, thread) & wanted;
       entries.writeUInt16LE(events, POLLFD.bytes * i + POLLFD.revents);
       if (events !== 0) total++;
     }
@@ -85,16 +86,10 @@ function poll(thread: Thread, address: number, count: number, patience: Patience
   );
 }
 
-function withNormal(events: number): number {
-  return (
-    events | ((events & POLL.IN) === 0 ? 0 : NORMAL.read) | ((events & POLL.OUT) === 0 ? 0 : NORMAL.write)
-  );
-}
-
 function select(thread: Thread, count: number, addresses: readonly number[], patience: Patience): Outcome {
   const { memory, process } = thread;
   if (count < 0) return new Errno('EINVAL');
-  const bytes = Math.ceil(count / 8);
+  const bytes = 8 * Math.ceil(count / 64);
   const sets = addresses.map((address) => {
     const bits = memory.read(address, address === 0 ? 0 : bytes);
     const members: (readonly [number, Description])[] = [];
@@ -146,8 +141,10 @@ export const POLL_CALLS: Handlers = {
     return select(thread, count | 0, [reads, writes, errors], patienceAt(thread, timeout, 1, mask));
   },
 
-  epoll_create: ({ process }) => process.descriptors.install(new Epoll(0)),
-  epoll_create1: ({ process }, flags) => process.descriptors.install(new Epoll(0), flags),
+  epoll_create: ({ process }, size) =>
+    (size | 0) > 0 ? process.descriptors.install(new Epoll(0)) : new Errno('EINVAL'),
+  epoll_create1: ({ process }, flags) =>
+    process.descriptors.install(new Epoll(0), checkFlags(flags, OPEN.O_CLOEXEC)),
   epoll_ctl(thread, epollFd, given, fd, event) {
     const [epoll, operation] = [epollOf(thread, epollFd), given | 0];
     const stream = thread.process.descriptors.get(fd);
@@ -155,7 +152,7 @@ export const POLL_CALLS: Handlers = {
     if (operation < EPOLL_CTL.ADD || operation > EPOLL_CTL.MOD) return new Errno('EINVAL');
     const isAdding = operation === EPOLL_CTL.ADD;
     if (epoll.has(fd | 0, stream) === isAdding) return new Errno(isAdding ? 'EEXIST' : 'ENOENT');
-    if (operation === EPOLL_CTL.DEL) return epoll.remove(fd | 0);
+    if (operation === EPOLL_CTL.DEL) return epoll.remove(fd | 0, stream);
     return epoll.add(fd | 0, stream, thread.memory.read(event, EPOLL_EVENT_BYTES));
   },
   epoll_wait: (thread, fd, result, count, ms) =>

@@ -1,6 +1,8 @@
 /** The system calls that create processes and threads, end them, and wait for them. */
+
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { SIG } from '../abi/constants.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { ints } from '../abi/words.ts';
 import { exec } from '../guest/exec.ts';
 import {
@@ -39,7 +41,7 @@ const CLONE = {
 } as const;
 /** The real kernel does only this much. Ids and the wait of `vfork` are emulated. */
 const REAL_FLAGS = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SETTLS;
-const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000 } as const;
+const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000, OF_WAIT4: 0xe000_000b } as const;
 const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2 } as const;
 const PR = {
   SET_PDEATHSIG: 1,
@@ -159,7 +161,7 @@ export const PROCESS_CALLS: Handlers = {
   exit_group: ({ process }, code) => process.end({ code: code & 0xff }),
 
   wait4: (thread, pid, status, options, usage) =>
-    waitForChild(thread, pid | 0, options, (child) => {
+    waitForChild(thread, pid | 0, checkFlags(options, WAIT.OF_WAIT4), (child) => {
       if (child === undefined) return 0;
       const ending = child.ending!;
       thread.memory.writeOptional(status, ints('code' in ending ? ending.code << 8 : ending.signal));
@@ -184,10 +186,17 @@ export const PROCESS_CALLS: Handlers = {
   getsid: (thread, pid) => processOf(thread, pid).sessionId,
   setpgid(thread, pid, group) {
     const process = processOf(thread, pid);
-    process.groupId = group | 0 || process.pid;
+    const groupId = group | 0 || process.pid;
+    if (process !== thread.process && process.parent !== thread.process) fail('ESRCH');
+    const isMember = (each: GuestProcess) => each.groupId === groupId && each.sessionId === process.sessionId;
+    const exists = groupId === process.pid || [...process.machine.processes.values()].some(isMember);
+    if (!exists || (process.sessionId === process.pid && process.parent !== null)) fail('EPERM');
+    process.groupId = groupId;
   },
   setsid({ process }) {
-    if (process.groupId === process.pid && process.sessionId !== process.pid) return new Errno('EPERM');
+    // A command leads its session only because its starter is not simulated.
+    if (process.groupId === process.pid && (process.sessionId !== process.pid || process.parent !== null))
+      return new Errno('EPERM');
     process.groupId = process.pid;
     process.sessionId = process.pid;
     return process.pid;

@@ -32,17 +32,19 @@ function sendToThread(sender: Thread, processes: readonly GuestProcess[], id: nu
 }
 
 function signalFd({ process, memory }: Thread, fd: number, set: number, flags: number): Outcome {
-  const { descriptors, signals } = process;
-  if ((fd | 0) === -1) return descriptors.install(new SignalFd(signals, memory.signalSet(set), flags), flags);
-  const existing = descriptors.get(fd);
-  if (!(existing instanceof SignalFd)) return new Errno('EINVAL');
-  existing.set = memory.signalSet(set);
-  return fd | 0;
+  const { descriptors } = process;
+  const isNew = (fd | 0) === -1;
+  const description = isNew ? new SignalFd(flags) : descriptors.get(fd);
+  if (!(description instanceof SignalFd)) return new Errno('EINVAL');
+  description.select(memory.signalSet(set));
+  return isNew ? descriptors.install(description, flags) : fd | 0;
 }
 
 export const SIGNAL_CALLS: Handlers = {
-  rt_sigaction({ process, memory }, given, action) {
+  rt_sigaction(thread, given, action) {
+    const { process, memory } = thread;
     const signal = checked(given);
+    if (signal === SIG.SEGV) process.signals.restoreFaultAction(thread);
     if (action !== 0 && signal !== SIG.KILL && signal !== SIGSTOP)
       process.signals.setAction(signal, memory.read(action, SIGACTION_BYTES));
     return PASS;

@@ -1,4 +1,5 @@
 /** The system calls of sockets. None reaches the real network. */
+
 import { Errno, errnoNumber, fail } from '../../../sim/kernel/errno.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
@@ -8,7 +9,8 @@ import { decodeAddress, encodeAddress } from '../abi/socket-address.ts';
 import { ints, longs, readLong } from '../abi/words.ts';
 import { ConnectionSocket } from '../descriptions/connection-socket.ts';
 import { PairedSocket } from '../descriptions/paired-socket.ts';
-import { FAMILY, OPTION, optionKey, SHUT, SOCKET_TYPE, Socket } from '../descriptions/socket.ts';
+import { FAMILY, LEVEL, OPTION, optionKey, SHUT, SOCKET_TYPE, Socket } from '../descriptions/socket.ts';
+import { AGAIN } from '../descriptions/stream.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
 import { timeBytes } from '../guest/clock.ts';
 import { always, Blocked, type Handlers, type Outcome, type Result, unsupported } from '../guest/outcome.ts';
@@ -17,8 +19,6 @@ import type { Span } from '../tracer/guest-memory.ts';
 import { onStream, receive, send, wouldBlock } from './transfer.ts';
 
 const FAMILIES: readonly number[] = Object.values(FAMILY);
-/** The default, TCP and UDP. Go asks for multipath TCP first. */
-const PROTOCOLS: readonly number[] = [0, 6, 17];
 const AF_UNSPEC = 0;
 const ADDRESS_BYTES_MAX = 128;
 /** The offsets in `struct msghdr`. */
@@ -31,6 +31,7 @@ const HEADER = {
   flags: 48,
   bytes: 52,
 } as const;
+const POSITIVE_OPTIONS: readonly number[] = [OPTION.KEEPIDLE, OPTION.KEEPINTVL, OPTION.KEEPCNT];
 const TIMEOUTS: Readonly<Record<number, 'receive' | 'send'>> = {
   [OPTION.RCVTIMEO]: 'receive',
   [OPTION.SNDTIMEO]: 'send',
@@ -50,9 +51,16 @@ function isNamedByFile({ address, port }: SocketAddress): boolean {
   return port === UNIX_PORT && !address.startsWith('\0');
 }
 
-function addressAt({ memory, process: { files } }: Thread, at: number, length: number): SocketAddress {
+function givenAddress({ memory }: Thread, { family }: Socket, at: number, length: number): SocketAddress {
   if (length >>> 0 > ADDRESS_BYTES_MAX) fail('EINVAL');
   const given = decodeAddress(memory.read(at, length | 0));
+  if (family === FAMILY.UNIX) return given.port === UNIX_PORT ? given : fail('EINVAL');
+  return given.port === UNIX_PORT ? fail('EAFNOSUPPORT') : given;
+}
+
+function addressAt(thread: Thread, socket: Socket, at: number, length: number): SocketAddress {
+  const { files } = thread.process;
+  const given = givenAddress(thread, socket, at, length);
   return isNamedByFile(given)
     ? { ...given, address: files.vfs.locate(files.absolute(given.address), true).path }
     : given;
@@ -69,7 +77,9 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
   const [family, kind] = [given | 0, type & SOCKET_TYPE.MASK];
   // Such as netlink, without which programs assume that they have addresses of both families.
   if (!FAMILIES.includes(family)) return new Errno('EAFNOSUPPORT');
-  if (!PROTOCOLS.includes(protocol | 0)) return new Errno('EPROTONOSUPPORT');
+  // Go asks for multipath TCP first.
+  if (![0, kind === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP].includes(protocol | 0))
+    return new Errno('EPROTONOSUPPORT');
   const isUdp = kind === SOCKET_TYPE.DGRAM && family !== FAMILY.UNIX;
   // Only a pair of Unix sockets can exchange messages. Others are for a system daemon, and there is none.
   if (!isUdp && kind !== SOCKET_TYPE.STREAM) return new Errno('EPROTONOSUPPORT');
@@ -80,15 +90,11 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
 function accept(thread: Thread, fd: number, peer: number, lengthAt: number, flags: number): Outcome {
   const stream = connectionOf(thread, fd);
   const attempt = (): Result | undefined => {
+    thread.process.descriptors.requireFree(1);
     const socket = stream.accept(flags);
     if (socket instanceof Errno) return wouldBlock(socket) ? undefined : socket;
     const accepted = thread.process.descriptors.install(socket, flags);
-    writeSized(
-      thread,
-      peer,
-      lengthAt,
-      encodeAddress(socket.family, socket.family === FAMILY.UNIX ? undefined : socket.peer),
-    );
+    writeSized(thread, peer, lengthAt, encodeAddress(socket.family, socket.peer));
     return accepted;
   };
   return onStream(thread, { stream, direction: 'receive', flags: 0, attempt });
@@ -99,11 +105,14 @@ function connect(thread: Thread, fd: number, at: number, length: number): Outcom
   const socket = socketOf(thread, fd);
   if (socket instanceof UdpSocket)
     return socket.connect(
-      thread.memory.read(at, 2).readUInt16LE() === AF_UNSPEC ? null : addressAt(thread, at, length),
+      thread.memory.read(at, 2).readUInt16LE() === AF_UNSPEC ? null : addressAt(thread, socket, at, length),
     );
   if (!(socket instanceof ConnectionSocket)) return new Errno('EISCONN');
-  const to = addressAt(thread, at, length);
+  const to = addressAt(thread, socket, at, length);
   const isUnix = to.port === UNIX_PORT;
+  // Outside the node's disk, another node may have removed the file.
+  if (isNamedByFile(to) && files.vfs.locate(to.address, true).volume.machine !== null)
+    files.find(to.address, true);
   if (isUnix && machine.stack.listeners.find(to) === undefined)
     return new Errno(
       isNamedByFile(to) && !new SocketFiles(files.vfs).exists(to.address) ? 'ENOENT' : 'ECONNREFUSED',
@@ -137,9 +146,10 @@ interface Message {
 
 function sendMessage(thread: Thread, fd: number, { spans, flags, name, nameLength }: Message): Outcome {
   const socket = socketOf(thread, fd);
+  if ((flags & MSG.OOB) !== 0) unsupported('it sends urgent data');
   const bytes = thread.memory.gather(spans);
   if (!(socket instanceof UdpSocket) || name === 0) return send(thread, socket, bytes, flags);
-  return thread.process.task.live() ? socket.send(bytes, addressAt(thread, name, nameLength)) : 0;
+  return thread.process.task.live() ? socket.send(bytes, addressAt(thread, socket, name, nameLength)) : 0;
 }
 
 /** `onFlags` gets the flags of the message. */
@@ -151,20 +161,18 @@ function receiveMessage(
 ): Outcome {
   const { spans, flags, name, nameLength } = message;
   const socket = socketOf(thread, fd);
+  // There is neither urgent data nor a queue of errors.
+  if ((flags & MSG.OOB) !== 0) return new Errno('EINVAL');
+  if ((flags & MSG.ERRQUEUE) !== 0) return AGAIN;
   const report = (count: number): number => {
-    const datagram = socket instanceof UdpSocket ? socket.latest : undefined;
-    const length = datagram?.data.length ?? count;
-    writeSized(
-      thread,
-      name,
-      nameLength,
-      datagram ? encodeAddress(socket.family, datagram.from) : Buffer.alloc(0),
-    );
+    const sender = socket instanceof UdpSocket ? socket.latestSender : undefined;
+    const length = socket.latestMessageBytes ?? count;
+    writeSized(thread, name, nameLength, sender ? encodeAddress(socket.family, sender) : Buffer.alloc(0));
     onFlags?.(length > count ? MSG.TRUNC : 0);
     return (flags & MSG.TRUNC) === 0 ? count : length;
   };
   return receive(thread, socket, spans, {
-    flags: socket instanceof UdpSocket ? flags & ~MSG.WAITALL : flags,
+    flags: socket.type === SOCKET_TYPE.STREAM ? flags : flags & ~MSG.WAITALL,
     report,
   });
 }
@@ -192,6 +200,12 @@ function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
     }
     case OPTION.TYPE:
       return ints(socket.type);
+    case OPTION.PROTOCOL:
+      return ints(socket.protocol);
+    case OPTION.SNDBUF:
+    case OPTION.RCVBUF:
+      // Linux doubles what was set, for its own bookkeeping.
+      return ints(socket.option(key) * (socket.options.has(key) ? 2 : 1));
     case OPTION.DOMAIN:
       return ints(socket.family);
     case OPTION.ACCEPTCONN:
@@ -216,9 +230,11 @@ export const SOCKET_CALLS: Handlers = {
     );
   },
   bind(thread, fd, at, length) {
-    const [socket, local] = [socketOf(thread, fd), addressAt(thread, at, length)];
+    const socket = socketOf(thread, fd);
+    const local = addressAt(thread, socket, at, length);
     if (!isNamedByFile(local)) return socket.bind(local);
-    return new SocketFiles(thread.process.files.vfs).create(local.address) ?? socket.bind(local);
+    const name = givenAddress(thread, socket, at, length);
+    return new SocketFiles(thread.process.files.vfs).create(local.address) ?? socket.bind(local, name);
   },
   listen: (thread, fd) => connectionOf(thread, fd).listen(),
   accept: (thread, fd, peer, lengthAt) => accept(thread, fd, peer, lengthAt, 0),
@@ -240,6 +256,8 @@ export const SOCKET_CALLS: Handlers = {
   setsockopt(thread, fd, level, name, value, length) {
     const [socket, key] = [socketOf(thread, fd), optionKey(level, name)];
     if ((length | 0) <= 0) return new Errno('EINVAL');
+    if (socket.family === FAMILY.UNIX && (level | 0) !== LEVEL.SOCKET) return new Errno('ENOTSUP');
+    if (POSITIVE_OPTIONS.includes(key) && thread.memory.int(value) < 1) return new Errno('EINVAL');
     const direction = TIMEOUTS[key];
     if (direction !== undefined) socket.timeoutsNs[direction] = thread.memory.timeNs(value, NS_PER_US);
     socket.options.set(key, thread.memory.read(value, length | 0));

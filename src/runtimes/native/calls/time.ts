@@ -51,8 +51,15 @@ function createTimer({ process, memory }: Thread, clock: number, event: number, 
     number,
     number,
   ];
-  const info = { signal, code: SENT_BY.TIMER, pid: id, value: fields.subarray(0, 8) };
-  const timer = new Timer(machine.clock, checkTimerClock(clock), () => {
+  if (kind !== SIGEV.NONE && (signal < 1 || signal > SIG.MAX)) fail('EINVAL');
+  const onTaken = (): void => {
+    timer.overruns = info.overruns;
+  };
+  const info = { signal, code: SENT_BY.TIMER, pid: id, value: fields.subarray(0, 8), overruns: 0, onTaken };
+  const timer = new Timer(machine.clock, checkTimerClock(clock), (count) => {
+    const isPending = signals.isPending(info);
+    info.overruns = isPending ? info.overruns + count : count - 1;
+    if (isPending) return;
     const thread = kind === SIGEV.THREAD_ID ? threads.find((each) => each.id === threadId) : undefined;
     if (kind !== SIGEV.NONE) machine.scheduler.guarded(process, () => signals.send(info, thread));
   });
@@ -84,7 +91,8 @@ export const TIME_CALLS: Handlers = {
     memory.write(result, timeBytes(process.machine.clock.nowNs(isWall), 1, isWall ? EPOCH_S : 0));
     return thread.afterIdleCall(0);
   },
-  clock_getres: ({ memory }, _id, result) => memory.writeOptional(result, timeBytes(1)),
+  clock_getres: ({ memory }, id, result) =>
+    (id | 0) > CLOCK.TAI ? new Errno('EINVAL') : memory.writeOptional(result, timeBytes(1)),
   gettimeofday({ process, memory }, result, zone) {
     memory.writeOptional(result, timeBytes(process.machine.clock.nowNs(true), NS_PER_US, EPOCH_S));
     memory.writeOptional(zone, ints(0, 0));
@@ -116,7 +124,7 @@ export const TIME_CALLS: Handlers = {
   },
 
   alarm({ process: { alarm, machine } }, seconds) {
-    const remainingS = Math.ceil(alarm.remainingNs / NS_PER_S);
+    const remainingS = alarm.remainingNs === 0 ? 0 : Math.max(1, Math.round(alarm.remainingNs / NS_PER_S));
     const ns = (seconds >>> 0) * NS_PER_S;
     alarm.set({ due: ns === 0 ? null : machine.clock.after(ns), intervalNs: 0 });
     return remainingS;
@@ -137,6 +145,7 @@ export const TIME_CALLS: Handlers = {
     timer.set(setting);
   },
   timer_gettime: (thread, id, result) => thread.memory.write(result, timerOf(thread, id).bytes()),
+  timer_getoverrun: (thread, id) => timerOf(thread, id).overruns,
   timer_delete(thread, id) {
     timerOf(thread, id).stop();
     thread.process.timers.delete(id | 0);

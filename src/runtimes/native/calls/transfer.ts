@@ -33,7 +33,18 @@ export function onStream(thread: Thread, call: StreamCall): Result | Blocked {
     timeoutNs > 0 ? thread.process.machine.clock.timeout(timeoutNs) : undefined;
   const onSignal: Wait['onSignal'] = deadline === undefined ? 'restart' : 'fail';
   const onTimeout = () => partial() ?? AGAIN;
-  return new Blocked({ attempt, sources: [stream], deadline, onTimeout, onSignal, onInterrupt: partial });
+  // The call continues if another thread closes the descriptor.
+  stream.retain();
+  const onEnd = () => stream.release();
+  return new Blocked({
+    attempt,
+    sources: [stream],
+    deadline,
+    onTimeout,
+    onSignal,
+    onInterrupt: partial,
+    onEnd,
+  });
 }
 
 export function wouldBlock(result: unknown): boolean {
@@ -67,9 +78,15 @@ export function receive(
   return onStream(thread, { stream, direction: 'receive', flags, attempt, doneBytes: () => done });
 }
 
+function signalBrokenPipe(thread: Thread, error: Errno): Errno {
+  const { signals, pid } = thread.process;
+  if (error.code === 'EPIPE') signals.send({ signal: SIG.PIPE, code: SENT_BY.USER, pid }, thread);
+  return error;
+}
+
 /** A call that may block sends everything. */
 export function send(thread: Thread, stream: Stream, bytes: Uint8Array, flags = 0): Result | Blocked {
-  const { task, signals, pid } = thread.process;
+  const { task } = thread.process;
   let done = 0;
   const attempt = (): Result | undefined => {
     do {
@@ -78,8 +95,7 @@ export function send(thread: Thread, stream: Stream, bytes: Uint8Array, flags = 
       const count = stream.send(bytes.subarray(done));
       if (wouldBlock(count)) return undefined;
       if (count instanceof Errno) {
-        if (count.code === 'EPIPE' && (flags & MSG.NOSIGNAL) === 0)
-          signals.send({ signal: SIG.PIPE, code: SENT_BY.USER, pid }, thread);
+        if ((flags & MSG.NOSIGNAL) === 0) signalBrokenPipe(thread, count);
         return done || count;
       }
       done += count;
@@ -132,9 +148,10 @@ function sendFile(
   // Callers fall back to `read` and `write`.
   if (stream === undefined) return new Errno('EINVAL');
   const attempt = (): Result | undefined => {
+    if (!thread.process.task.live()) return 0;
     const position = offset === 0 ? file.position : thread.memory.long(offset);
     const count = stream.send(files.read(from | 0, Math.min(length, SENDFILE_BYTES_MAX), position));
-    if (count instanceof Errno) return wouldBlock(count) ? undefined : count;
+    if (count instanceof Errno) return wouldBlock(count) ? undefined : signalBrokenPipe(thread, count);
     if (offset === 0) file.position += count;
     else thread.memory.write(offset, longs(position + count));
     return count;

@@ -4,14 +4,17 @@ import { isLoopback, isWildcard, type SocketAddress, UNIX_PORT } from '../../../
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import { POLL } from '../abi/constants.ts';
-import { FAMILY, OPTION, SHUT, Socket } from './socket.ts';
+import { FAMILY, OPTION, SHUT, Socket, UNNAMED } from './socket.ts';
 import { AGAIN, END_OF_DATA } from './stream.ts';
 
 export class ConnectionSocket extends Socket {
   isListening = false;
   readonly #stack: NetworkStack;
-  readonly #inner: StreamSocket;
+  #inner: StreamSocket;
   #bound: SocketAddress | undefined;
+  /** Of a Unix socket: the path as the program gave it. */
+  #name: SocketAddress | undefined;
+  readonly #isAccepted: boolean;
   /** Read from the kernel by a peek, but not yet by the program. */
   #peeked: Uint8Array = END_OF_DATA;
   #isErrorReported = false;
@@ -21,23 +24,43 @@ export class ConnectionSocket extends Socket {
   constructor(stack: NetworkStack, family: number, type: number, inner = new StreamSocket(stack)) {
     super(family, type);
     this.#stack = stack;
-    this.#inner = inner;
+    this.#inner = this.#adopted(inner);
+    this.#isAccepted = inner.isEstablished;
     this.#isConnectReported = inner.isEstablished;
+  }
+
+  #adopted(inner: StreamSocket): StreamSocket {
     inner.retain();
     inner.watch(() => this.notify());
+    return inner;
+  }
+
+  /** It is unconnected again, and can be used for another attempt. */
+  #disconnect(): void {
+    this.#inner.release();
+    this.#inner = this.#adopted(new StreamSocket(this.#stack));
+    this.isListening = false;
+    this.#isErrorReported = false;
+    this.notify();
+  }
+
+  /** A Unix socket learns of its peer's close without sending anything. */
+  get #isPeerGone(): boolean {
+    return this.family === FAMILY.UNIX && this.#inner.hasFin && this.#inner.isPeerClosed;
   }
 
   get local(): SocketAddress | undefined {
+    if (this.family === FAMILY.UNIX) return this.#name;
     return this.isListening ? this.#bound : (this.#inner.local ?? this.#bound);
   }
 
   get remote(): SocketAddress | undefined {
-    return this.#inner.isEstablished && this.#inner.error === null ? this.#inner.remote : undefined;
+    return this.#inner.isEstablished && this.#inner.error === null ? this.peer : undefined;
   }
 
   /** Of an accepted socket, even if it has been reset since. */
   get peer(): SocketAddress | undefined {
-    return this.#inner.remote;
+    return this.family === FAMILY.UNIX && this.#isAccepted ? UNNAMED : this.#inner.remote;
   }
 
   override get readableBytes(): number {
@@ -51,7 +74,9 @@ export class ConnectionSocket extends Socket {
     if (inner.error !== null)
       return POLL.IN | POLL.OUT | POLL.RDHUP | POLL.HUP | (this.#isErrorReported ? 0 : POLL.ERR);
     const hasEnded = inner.hasFin || this.#isShut.read;
-    const ended = hasEnded ? POLL.IN | POLL.RDHUP | (this.#isShut.write ? POLL.HUP : 0) : 0;
+    const ended = hasEnded
+      ? POLL.IN | POLL.RDHUP | (this.#isShut.write || this.#isPeerGone ? POLL.HUP : 0)
+      : 0;
     return ended | (this.readableBytes > 0 ? POLL.IN : 0) | (inner.isWritable ? POLL.OUT : 0);
   }
 
@@ -61,7 +86,7 @@ export class ConnectionSocket extends Socket {
     return error;
   }
 
-  override bind(at: SocketAddress): Errno | undefined {
+  override bind(at: SocketAddress, name = at): Errno | undefined {
     if (this.local !== undefined) return new Errno('EINVAL');
     const { listeners, address: own } = this.#stack;
     const { address, port } = at;
@@ -72,6 +97,7 @@ export class ConnectionSocket extends Socket {
     if (trial instanceof Errno) return trial;
     listeners.unbind(trial);
     this.#bound = { address, port: trial.port };
+    this.#name = name;
     return undefined;
   }
 
@@ -95,6 +121,7 @@ export class ConnectionSocket extends Socket {
     const inner = this.#inner.accept();
     if (inner instanceof Errno) return inner;
     const socket = new ConnectionSocket(this.#stack, this.family, this.type | flags, inner);
+    socket.#name = this.#name;
     for (const [key, value] of this.options) socket.options.set(key, value);
     Object.assign(socket.timeoutsNs, this.timeoutsNs);
     socket.applyOptions();
@@ -112,7 +139,10 @@ export class ConnectionSocket extends Socket {
     }
     this.#isConnectReported = inner.isEstablished;
     if (inner.isEstablished) return 0;
-    return new Errno(inner.error === null ? 'EALREADY' : (this.takeError() ?? inner.error));
+    if (inner.error === null) return new Errno('EALREADY');
+    const error = this.takeError() ?? 'ECONNABORTED';
+    this.#disconnect();
+    return new Errno(error);
   }
 
   override applyOptions(): void {
@@ -150,11 +180,12 @@ export class ConnectionSocket extends Socket {
 
   override send(bytes: Uint8Array): number | Errno {
     if (this.#inner.error !== null) return new Errno(this.takeError() ?? 'EPIPE');
-    return this.#inner.send(bytes);
+    return this.#isPeerGone ? new Errno('EPIPE') : this.#inner.send(bytes);
   }
 
   shutdown(how: number): Errno | undefined {
-    if (this.isListening) return undefined;
+    // Programs do this to end an `accept` in another thread.
+    if (this.isListening) return how === SHUT.WR ? undefined : void this.#disconnect();
     if (this.#inner.remote === undefined || this.#inner.error !== null) return new Errno('ENOTCONN');
     this.#isShut.read ||= how !== SHUT.WR;
     this.#isShut.write ||= how !== SHUT.RD;

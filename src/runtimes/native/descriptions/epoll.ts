@@ -3,7 +3,7 @@ import { fail } from '../../../sim/kernel/errno.ts';
 import { POLL } from '../abi/constants.ts';
 import { ints } from '../abi/words.ts';
 import type { Thread } from '../guest/thread.ts';
-import { Stream } from './stream.ts';
+import { eventsOf, Stream } from './stream.ts';
 
 const EPOLLONESHOT = 1 << 30;
 const EPOLLET = 1 << 31;
@@ -17,8 +17,8 @@ interface Interest {
 }
 
 export class Epoll extends Stream {
-  /** By descriptor. That of a closed description is stale. */
-  readonly #interests = new Map<number, Interest>();
+  /** By descriptor. An interest outlasts its descriptor, until the last copy of that is closed. */
+  readonly #interests = new Map<number, readonly Interest[]>();
   readonly #changed = new Set<Interest>();
 
   events(thread: Thread): number {
@@ -26,29 +26,39 @@ export class Epoll extends Stream {
   }
 
   has(fd: number, stream: Stream): boolean {
-    return this.#interests.get(fd)?.stream === stream;
+    return this.#interests.get(fd)?.some((each) => each.stream === stream) === true;
+  }
+
+  #watches(other: Epoll): boolean {
+    return [...this.#interests.values()]
+      .flat()
+      .some(({ stream }) => stream === other || (stream instanceof Epoll && stream.#watches(other)));
   }
 
   /** `event` is a `struct epoll_event`. */
   add(fd: number, stream: Stream, event: Buffer): void {
     if (stream === this) fail('EINVAL');
-    this.remove(fd);
+    if (stream instanceof Epoll && stream.#watches(this)) fail('ELOOP');
+    this.remove(fd, stream);
     const onChange = (): void => {
       this.#changed.add(interest);
       this.notify();
     };
     const events = event.readInt32LE() | POLL.ERR | POLL.HUP;
     const interest = { stream, events, data: event.subarray(4), unwatch: stream.watch(onChange) };
-    this.#interests.set(fd, interest);
+    this.#interests.set(fd, [...this.#interests.get(fd)!, interest]);
     onChange();
   }
 
-  remove(fd: number): void {
-    const interest = this.#interests.get(fd);
-    if (interest === undefined) return;
-    interest.unwatch();
-    this.#interests.delete(fd);
-    this.#changed.delete(interest);
+  remove(fd: number, stream: Stream): void {
+    const kept: Interest[] = [];
+    for (const interest of this.#interests.get(fd) ?? [])
+      if (interest.stream !== stream && interest.stream.isOpen) kept.push(interest);
+      else {
+        interest.unwatch();
+        this.#changed.delete(interest);
+      }
+    this.#interests.set(fd, kept);
   }
 
   /** Up to `count` structures of `epoll_event`. */
@@ -67,10 +77,11 @@ export class Epoll extends Stream {
   }
 
   protected override onLastClose(): void {
-    for (const fd of [...this.#interests.keys()]) this.remove(fd);
+    for (const { unwatch } of [...this.#interests.values()].flat()) unwatch();
+    this.#interests.clear();
   }
 }
 
 function readyEvents({ stream, events }: Interest, thread: Thread): number {
-  return stream.isOpen ? stream.events(thread) & events : 0;
+  return stream.isOpen ? eventsOf(stream, thread) & events : 0;
 }

@@ -1,10 +1,12 @@
 /** `eventfd`, `timerfd` and `signalfd`. */
+
 import { Errno } from '../../../sim/kernel/errno.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
-import { POLL } from '../abi/constants.ts';
+import { OPEN, POLL, SENT_BY } from '../abi/constants.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { ints, longs, padded } from '../abi/words.ts';
 import type { GuestClock } from '../guest/clock.ts';
-import type { Signals } from '../guest/signals.ts';
+import type { SignalInfo, Signals } from '../guest/signals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { Timer, type TimerSetting } from '../guest/timer.ts';
 import { AGAIN, Stream } from './stream.ts';
@@ -13,15 +15,13 @@ const COUNTER_BYTES = 8;
 const COUNTER_MAX = 0xffff_ffff_ffff_fffen;
 const EFD_SEMAPHORE = 1;
 const SIGNAL_RECORD_BYTES = 128;
-/** In `struct signalfd_siginfo`, the fields between `ssi_uid` and `ssi_status`. */
-const UNUSED_FIELD_BYTES = 20;
 
 export class EventFd extends Stream {
   readonly #isSemaphore: boolean;
   #count: bigint;
 
   constructor(count: number, flags: number) {
-    super(flags);
+    super(checkFlags(flags, EFD_SEMAPHORE | OPEN.O_NONBLOCK | OPEN.O_CLOEXEC));
     this.#count = BigInt(count);
     this.#isSemaphore = (flags & EFD_SEMAPHORE) !== 0;
   }
@@ -83,37 +83,48 @@ export class TimerFd extends Stream {
 }
 
 export class SignalFd extends Stream {
-  set: bigint;
-  readonly #unwatch: () => void;
+  #set = 0n;
+  readonly #unwatch = new Map<Signals, () => void>();
 
-  constructor(signals: Signals, set: bigint, flags: number) {
-    super(flags);
-    this.set = set;
-    this.#unwatch = signals.arrivals.watch(() => this.notify());
+  select(set: bigint): void {
+    this.#set = set;
+    this.notify();
+  }
+
+  /** Each process that has inherited it reads its own signals. */
+  #signalsOf({ process: { signals } }: Thread): Signals {
+    if (!this.#unwatch.has(signals))
+      this.#unwatch.set(
+        signals,
+        signals.arrivals.watch(() => this.notify()),
+      );
+    return signals;
   }
 
   events(thread: Thread): number {
-    return thread.process.signals.firstIn(thread, this.set) === undefined ? 0 : POLL.IN;
+    return this.#signalsOf(thread).firstIn(thread, this.#set) === undefined ? 0 : POLL.IN;
   }
 
   override receive(bytesMax: number, _: boolean, thread: Thread): Uint8Array | Errno {
     if (bytesMax < SIGNAL_RECORD_BYTES) return new Errno('EINVAL');
     const records: Buffer[] = [];
     while ((records.length + 1) * SIGNAL_RECORD_BYTES <= bytesMax) {
-      const info = thread.process.signals.take(thread, this.set);
+      const info = this.#signalsOf(thread).take(thread, this.#set);
       if (info === undefined) break;
-      const { signal, code, pid = 0, value = ints(0) } = info;
-      const fields = [
-        ints(signal, 0, code, pid, USER_ID),
-        Buffer.alloc(UNUSED_FIELD_BYTES),
-        value.subarray(0, 4),
-      ];
-      records.push(padded(SIGNAL_RECORD_BYTES, ...fields));
+      records.push(signalRecord(info));
     }
     return records.length === 0 ? AGAIN : Buffer.concat(records);
   }
 
   protected override onLastClose(): void {
-    this.#unwatch();
+    for (const stop of this.#unwatch.values()) stop();
   }
+}
+
+/** A `struct signalfd_siginfo`. */
+function signalRecord({ signal, code, pid = 0, overruns = 0, value = longs(0) }: SignalInfo): Buffer {
+  const [sender, timer] = code === SENT_BY.TIMER ? [0, pid] : [pid, 0];
+  const head = ints(signal, 0, code, sender, sender === 0 ? 0 : USER_ID, 0, timer, 0, overruns, 0);
+  // A value from a program has a negative code. Any other is the status of a child.
+  return padded(SIGNAL_RECORD_BYTES, head, ...(code < 0 ? [ints(0, value.readInt32LE()), value] : [value]));
 }

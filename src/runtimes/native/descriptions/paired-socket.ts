@@ -1,11 +1,8 @@
 /** One of the two sockets of `socketpair`. */
-import type { Errno } from '../../../sim/kernel/errno.ts';
-import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
 import { POLL } from '../abi/constants.ts';
 import { Conduit } from './pipe.ts';
-import { FAMILY, SHUT, SOCKET_BUFFER_BYTES, SOCKET_TYPE, Socket } from './socket.ts';
-
-const UNNAMED: SocketAddress = { address: '', port: UNIX_PORT };
+import { FAMILY, SHUT, SOCKET_BUFFER_BYTES, SOCKET_TYPE, Socket, UNNAMED } from './socket.ts';
 
 export class PairedSocket extends Socket {
   readonly local = UNNAMED;
@@ -31,7 +28,12 @@ export class PairedSocket extends Socket {
     const [input, output] = [this.#input, this.#output];
     const isCut = !output.hasReader || !output.hasWriter;
     const ended = input.hasWriter ? 0 : POLL.IN | POLL.RDHUP | (isCut ? POLL.HUP : 0);
-    return ended | (input.length > 0 ? POLL.IN : 0) | (output.hasRoom || isCut ? POLL.OUT : 0);
+    return (
+      ended |
+      (input.isReset ? POLL.ERR : 0) |
+      (input.hasData ? POLL.IN : 0) |
+      (output.hasRoom || isCut ? POLL.OUT : 0)
+    );
   }
 
   override get readableBytes(): number {
@@ -39,10 +41,19 @@ export class PairedSocket extends Socket {
   }
 
   override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
-    return this.#input.read(bytesMax, isPeek);
+    const error = this.#input.hasData ? null : this.takeError();
+    this.latestMessageBytes = this.#input.nextMessageBytes;
+    return error === null ? this.#input.read(bytesMax, isPeek) : new Errno(error);
+  }
+
+  override takeError(): ErrnoCode | null {
+    const { isReset } = this.#input;
+    this.#input.isReset = false;
+    return isReset ? 'ECONNRESET' : null;
   }
 
   override send(bytes: Uint8Array): number | Errno {
+    if (this.type === SOCKET_TYPE.DGRAM && !this.#output.hasReader) return new Errno('ECONNREFUSED');
     return this.#output.write(bytes);
   }
 
@@ -53,6 +64,8 @@ export class PairedSocket extends Socket {
 
   protected override onLastClose(): void {
     this.#input.close('hasReader');
+    if (this.type === SOCKET_TYPE.DGRAM) return;
+    this.#output.isReset = this.#input.hasData;
     this.#output.close('hasWriter');
   }
 }

@@ -8,6 +8,8 @@ import { AGAIN, END_OF_DATA, Stream } from './stream.ts';
 export const PIPE_BYTES = 65_536;
 /** A write of up to this size is never split. */
 const ATOMIC_BYTES = 4096;
+/** The default of `fs.pipe-max-size`. */
+const PIPE_BYTES_MAX = 1 << 20;
 
 export class Conduit {
   /** For the reader and for the writer. */
@@ -15,13 +17,15 @@ export class Conduit {
   readonly departures = new Notifier();
   hasReader = true;
   hasWriter = true;
-  readonly #capacity: number;
+  /** The writer has closed its socket with unread data, and the reader has not been told yet. */
+  isReset = false;
+  capacity: number;
   readonly #queue = new ByteQueue();
   /** The lengths of the messages in the queue, if it keeps them apart. */
   readonly #lengths: number[] | null;
 
   constructor(capacity: number, hasMessages = false) {
-    this.#capacity = capacity;
+    this.capacity = capacity;
     this.#lengths = hasMessages ? [] : null;
   }
 
@@ -29,15 +33,34 @@ export class Conduit {
     return this.#queue.length;
   }
 
+  /** A message may be empty. */
+  get hasData(): boolean {
+    return (this.#lengths ?? this.#queue).length > 0;
+  }
+
+  get nextMessageBytes(): number | undefined {
+    return this.#lengths?.[0];
+  }
+
+  resize(bytes: number): number | Errno {
+    const capacity = 2 ** Math.ceil(Math.log2(Math.max(bytes, ATOMIC_BYTES)));
+    if (capacity > PIPE_BYTES_MAX) return new Errno('EPERM');
+    if (capacity < this.length) return new Errno('EBUSY');
+    this.capacity = capacity;
+    this.departures.notify();
+    return capacity;
+  }
+
   get hasRoom(): boolean {
-    return this.#capacity - this.#queue.length >= ATOMIC_BYTES;
+    return this.capacity - this.#queue.length >= ATOMIC_BYTES;
   }
 
   read(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
     const queue = this.#queue;
-    if (bytesMax === 0) return END_OF_DATA;
-    if (queue.length === 0) return this.hasWriter ? AGAIN : END_OF_DATA;
-    const bytes = queue.peek(Math.min(bytesMax, this.#lengths?.[0] ?? queue.length));
+    if (bytesMax === 0 && this.#lengths === null) return END_OF_DATA;
+    if (!this.hasData) return this.hasWriter ? AGAIN : END_OF_DATA;
+    const count = Math.min(bytesMax, this.nextMessageBytes ?? queue.length);
+    const bytes = count === 0 ? END_OF_DATA : queue.peek(count);
     if (isPeek) return bytes;
     const hadRoom = this.hasRoom;
     queue.drop(this.#lengths?.shift() ?? bytes.length);
@@ -47,11 +70,11 @@ export class Conduit {
 
   write(bytes: Uint8Array): number | Errno {
     if (!this.hasReader || !this.hasWriter) return new Errno('EPIPE');
-    if (bytes.length === 0) return 0;
-    const room = this.#capacity - this.#queue.length;
+    if (bytes.length === 0 && this.#lengths === null) return 0;
+    const room = this.capacity - this.#queue.length;
     if (!this.hasRoom && room < bytes.length) return AGAIN;
     const accepted = this.#lengths === null ? bytes.subarray(0, room) : bytes;
-    this.#queue.push(accepted);
+    if (accepted.length > 0) this.#queue.push(accepted);
     this.#lengths?.push(accepted.length);
     this.arrivals.notify();
     return accepted.length;
@@ -65,16 +88,16 @@ export class Conduit {
 }
 
 export class PipeReader extends Stream {
-  readonly #conduit: Conduit;
+  readonly conduit: Conduit;
 
   constructor(conduit: Conduit, flags: number) {
     super(flags);
-    this.#conduit = conduit;
+    this.conduit = conduit;
     conduit.arrivals.watch(() => this.notify());
   }
 
   events(): number {
-    return (this.#conduit.length > 0 ? POLL.IN : 0) | (this.#conduit.hasWriter ? 0 : POLL.HUP);
+    return (this.conduit.length > 0 ? POLL.IN : 0) | (this.conduit.hasWriter ? 0 : POLL.HUP);
   }
 
   override get accessMode(): number {
@@ -86,11 +109,11 @@ export class PipeReader extends Stream {
   }
 
   override get readableBytes(): number {
-    return this.#conduit.length;
+    return this.conduit.length;
   }
 
   override receive(bytesMax: number): Uint8Array | Errno {
-    return this.#conduit.read(bytesMax, false);
+    return this.conduit.read(bytesMax, false);
   }
 
   override send(): Errno {
@@ -98,21 +121,21 @@ export class PipeReader extends Stream {
   }
 
   protected override onLastClose(): void {
-    this.#conduit.close('hasReader');
+    this.conduit.close('hasReader');
   }
 }
 
 export class PipeWriter extends Stream {
-  readonly #conduit: Conduit;
+  readonly conduit: Conduit;
 
   constructor(conduit: Conduit, flags: number) {
     super(flags);
-    this.#conduit = conduit;
+    this.conduit = conduit;
     conduit.departures.watch(() => this.notify());
   }
 
   events(): number {
-    return (this.#conduit.hasRoom ? POLL.OUT : 0) | (this.#conduit.hasReader ? 0 : POLL.ERR);
+    return (this.conduit.hasRoom ? POLL.OUT : 0) | (this.conduit.hasReader ? 0 : POLL.ERR);
   }
 
   override get accessMode(): number {
@@ -128,10 +151,10 @@ export class PipeWriter extends Stream {
   }
 
   override send(bytes: Uint8Array): number | Errno {
-    return this.#conduit.write(bytes);
+    return bytes.length === 0 ? 0 : this.conduit.write(bytes);
   }
 
   protected override onLastClose(): void {
-    this.#conduit.close('hasWriter');
+    this.conduit.close('hasWriter');
   }
 }

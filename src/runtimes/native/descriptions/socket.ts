@@ -1,6 +1,6 @@
 /** What all sockets of a guest have: a family, a type, addresses and options. */
 import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
-import type { SocketAddress } from '../../../sim/kernel/net/addresses.ts';
+import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 import { FILE_TYPE } from '../abi/constants.ts';
 import { Stream } from './stream.ts';
 
@@ -14,24 +14,25 @@ export function optionKey(level: number, name: number): number {
   return (level << 16) | name;
 }
 
-const [SOL_SOCKET, IPPROTO_TCP, IPPROTO_IPV6] = [1, 6, 41];
+export const LEVEL = { SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
 
 export const OPTION = {
-  TYPE: optionKey(SOL_SOCKET, 3),
-  ERROR: optionKey(SOL_SOCKET, 4),
-  SNDBUF: optionKey(SOL_SOCKET, 7),
-  RCVBUF: optionKey(SOL_SOCKET, 8),
-  KEEPALIVE: optionKey(SOL_SOCKET, 9),
-  LINGER: optionKey(SOL_SOCKET, 13),
-  PEERCRED: optionKey(SOL_SOCKET, 17),
-  RCVTIMEO: optionKey(SOL_SOCKET, 20),
-  SNDTIMEO: optionKey(SOL_SOCKET, 21),
-  ACCEPTCONN: optionKey(SOL_SOCKET, 30),
-  DOMAIN: optionKey(SOL_SOCKET, 39),
-  KEEPIDLE: optionKey(IPPROTO_TCP, 4),
-  KEEPINTVL: optionKey(IPPROTO_TCP, 5),
-  KEEPCNT: optionKey(IPPROTO_TCP, 6),
-  V6ONLY: optionKey(IPPROTO_IPV6, 26),
+  TYPE: optionKey(LEVEL.SOCKET, 3),
+  ERROR: optionKey(LEVEL.SOCKET, 4),
+  SNDBUF: optionKey(LEVEL.SOCKET, 7),
+  RCVBUF: optionKey(LEVEL.SOCKET, 8),
+  KEEPALIVE: optionKey(LEVEL.SOCKET, 9),
+  LINGER: optionKey(LEVEL.SOCKET, 13),
+  PEERCRED: optionKey(LEVEL.SOCKET, 17),
+  RCVTIMEO: optionKey(LEVEL.SOCKET, 20),
+  SNDTIMEO: optionKey(LEVEL.SOCKET, 21),
+  ACCEPTCONN: optionKey(LEVEL.SOCKET, 30),
+  PROTOCOL: optionKey(LEVEL.SOCKET, 38),
+  DOMAIN: optionKey(LEVEL.SOCKET, 39),
+  KEEPIDLE: optionKey(LEVEL.TCP, 4),
+  KEEPINTVL: optionKey(LEVEL.TCP, 5),
+  KEEPCNT: optionKey(LEVEL.TCP, 6),
+  V6ONLY: optionKey(LEVEL.IPV6, 26),
 } as const;
 
 const DEFAULTS: Readonly<Record<number, number>> = {
@@ -42,11 +43,15 @@ const DEFAULTS: Readonly<Record<number, number>> = {
   [OPTION.KEEPCNT]: 9,
 };
 
+export const UNNAMED: SocketAddress = { address: '', port: UNIX_PORT };
+
 export abstract class Socket extends Stream {
   readonly family: number;
   readonly type: number;
   /** The values that were set. Most have no effect. */
   readonly options = new Map<number, Buffer>();
+  /** The whole length of what `receive` has last returned a part of, unless this is a byte stream. */
+  latestMessageBytes: number | undefined;
 
   /** `type` may have flags. */
   constructor(family: number, type: number) {
@@ -64,6 +69,11 @@ export abstract class Socket extends Stream {
     return FILE_TYPE.SOCKET;
   }
 
+  get protocol(): number {
+    if (this.family === FAMILY.UNIX) return 0;
+    return this.type === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP;
+  }
+
   option(key: number): number {
     const value = this.options.get(key);
     return value === undefined ? (DEFAULTS[key] ?? 0) : value.readIntLE(0, Math.min(4, value.length));
@@ -72,7 +82,7 @@ export abstract class Socket extends Stream {
   /** Called after an option was set. */
   applyOptions(): void {}
 
-  bind(_at: SocketAddress): Errno | undefined {
+  bind(_at: SocketAddress, _name?: SocketAddress): Errno | undefined {
     return new Errno('EINVAL');
   }
 

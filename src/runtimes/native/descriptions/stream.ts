@@ -6,6 +6,8 @@ import type { Thread } from '../guest/thread.ts';
 
 export const AGAIN: Errno = new Errno('EAGAIN');
 export const END_OF_DATA: Uint8Array = new Uint8Array(0);
+/** POLLRDNORM and POLLWRNORM say the same as POLLIN and POLLOUT. */
+const NORMAL = { read: 0x40, write: 0x100 } as const;
 
 export abstract class Stream extends Description {
   isNonBlocking: boolean;
@@ -46,5 +48,8 @@ export abstract class Stream extends Description {
 
 /** A file is always ready. */
 export function eventsOf(description: Description, thread: Thread): number {
-  return description instanceof Stream ? description.events(thread) : POLL.IN | POLL.OUT;
+  const events = description instanceof Stream ? description.events(thread) : POLL.IN | POLL.OUT;
+  return (
+    events | ((events & POLL.IN) === 0 ? 0 : NORMAL.read) | ((events & POLL.OUT) === 0 ? 0 : NORMAL.write)
+  );
 }

@@ -7,8 +7,7 @@ import { POLL } from '../abi/constants.ts';
 import { FAMILY, Socket } from './socket.ts';
 
 export class UdpSocket extends Socket {
-  /** What the latest `receive` has returned, or a part of. */
-  latest: Datagram | undefined;
+  latestSender: SocketAddress | undefined;
   readonly #stack: NetworkStack;
   readonly #inner: DatagramSocket;
   #peeked: Datagram | undefined;
@@ -36,6 +35,12 @@ export class UdpSocket extends Socket {
     return POLL.OUT | (this.#peeked !== undefined || this.#inner.isReadable ? POLL.IN : 0);
   }
 
+  /** Of the next datagram. */
+  override get readableBytes(): number {
+    const next = this.receive(Infinity, true);
+    return next instanceof Errno ? 0 : next.length;
+  }
+
   override bind(at: SocketAddress): Errno | undefined {
     const result = this.#inner.bind(at);
     return result instanceof Errno ? result : undefined;
@@ -55,7 +60,8 @@ export class UdpSocket extends Socket {
     const datagram = this.#peeked ?? this.#inner.receive();
     if (datagram instanceof Errno) return datagram;
     this.#peeked = isPeek ? datagram : undefined;
-    this.latest = datagram;
+    this.latestSender = datagram.from;
+    this.latestMessageBytes = datagram.data.length;
     return datagram.data.subarray(0, bytesMax);
   }
 

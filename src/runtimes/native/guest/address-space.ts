@@ -22,7 +22,8 @@ export class SharedMemory {
 
 /** Of System V shared memory. It counts as a user of its memory until it is removed. */
 export interface Segment {
-  readonly key: number;
+  key: number;
+  isRemoved?: boolean;
   readonly bytes: number;
   readonly fd: number;
   readonly memory: SharedMemory;

@@ -46,6 +46,14 @@ export class Descriptors {
     return fd;
   }
 
+  /** For a call that must fail before it has any effect. */
+  requireFree(count: number): void {
+    let free = 0;
+    for (let fd = this.#process.limits[RLIMIT.NOFILE]!.soft - 1; fd >= 0 && free < count; fd--)
+      if (this.#table.get(fd) === undefined) free++;
+    if (free < count) fail('EMFILE');
+  }
+
   isWithinLimit(fd: number): boolean {
     return fd >= 0 && fd < this.#process.limits[RLIMIT.NOFILE]!.soft;
   }

@@ -2,6 +2,7 @@
  * The file tree as a guest process sees it: the kernel's, with generated files and a `/dev/shm` of its own.
  * A real file is read where it is, because a program's libraries are too large to copy for every run.
  */
+
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { hashBytes } from '../../../core/random.ts';
 import { Directory, type Entry } from '../../../sim/directory.ts';
@@ -14,6 +15,7 @@ import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
 import { type Stat, statOf } from '../../../sim/kernel/fs/stat.ts';
 import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, OPEN } from '../abi/constants.ts';
+import { presentPath } from './directory-path.ts';
 import { GENERATED } from './generated.ts';
 import { Blocked, type Result } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
@@ -42,25 +44,37 @@ export class GuestFiles {
   readonly calls: DescriptorCalls;
   readonly #process: GuestProcess;
   readonly #tree: FileTree;
+  /** Undefined while it is the one that the command started in. */
+  #workingDirectory: Located | undefined;
 
-  constructor(process: GuestProcess) {
+  constructor(process: GuestProcess, parent?: GuestFiles) {
     this.#process = process;
+    if (parent !== undefined) this.#workingDirectory = parent.#workingDirectory;
     this.vfs = process.machine.kernel.vfsOf(process.task);
     this.paths = new PathCalls(this.vfs);
     this.calls = new DescriptorCalls(this.vfs);
     this.#tree = this.vfs.tree;
   }
 
+  get cwd(): string {
+    const directory = this.#workingDirectory;
+    return directory === undefined ? this.#process.task.cwd : presentPath(this.vfs, directory);
+  }
+
+  changeDirectory(directory: Located): void {
+    this.#workingDirectory = directory.entry instanceof Directory ? directory : fail('ENOTDIR');
+  }
+
   /** The path in the kernel's tree. A relative one starts at the descriptor `directory`. */
   absolute(name: string, directory: number = AT.FDCWD): string {
-    const { task, descriptors, pid } = this.#process;
+    const { descriptors, pid } = this.#process;
     if (name === '') fail('ENOENT');
     if (name.startsWith('/proc/')) return name.replace(`/proc/${pid}/`, '/proc/self/');
     if (name.startsWith('/')) return name.replace(SHARED_MEMORY, () => this.#sharedMemoryPath());
-    if ((directory | 0) === AT.FDCWD) return `${task.cwd}/${name}`;
+    if ((directory | 0) === AT.FDCWD) return `${this.cwd}/${name}`;
     const file = descriptors.get(directory);
     return file instanceof OpenFile && file.entry instanceof Directory
-      ? `${file.path}/${name}`
+      ? `${presentPath(this.vfs, file)}/${name}`
       : fail('ENOTDIR');
   }
 
@@ -94,17 +108,37 @@ export class GuestFiles {
   /** Returns the descriptor. */
   open(path: string, flags: number, mode: number): number {
     const { descriptors, machine } = this.#process;
+    descriptors.requireFree(1);
     const own = this.descriptionAt(path);
+    if (own instanceof OpenFile) return this.#reopen(own, flags);
     if (own !== undefined) return descriptors.install(own, flags);
     if ((flags & OPEN.O_TMPFILE) !== 0) fail('ENOTSUP');
     if ((flags & CHANGING) === 0) {
       const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
       if (found.entry instanceof Inode)
-        return descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags);
+        return this.#unlessSocket(
+          descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags),
+        );
     }
     const fd = descriptors.adopt(orFail(this.calls.open(path, flags, mode)), flags);
     if ((flags & OPEN.O_TRUNC) !== 0) machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
+    return this.#unlessSocket(fd);
+  }
+
+  /** The new description has a position and flags of its own. */
+  #reopen({ entry, volume, path }: OpenFile, flags: number): number {
+    const isWriting = (flags & OPEN.O_ACCMODE) !== OPEN.O_RDONLY;
+    if (isWriting) this.#tree.load(entry instanceof Inode ? entry : fail('EISDIR'));
+    const fd = this.#process.descriptors.install(new OpenFile(entry, volume, path, flags), flags);
+    if (isWriting && (flags & OPEN.O_TRUNC) !== 0) this.resize(fd, 0);
     return fd;
+  }
+
+  #unlessSocket(fd: number): number {
+    const { entry, flags } = this.fileOf(fd);
+    if (this.#tree.attributes(entry).socketOf === null || (flags & OPEN.O_PATH) !== 0) return fd;
+    this.#process.descriptors.close(fd);
+    return fail('ENXIO');
   }
 
   fileOf(fd: number, otherwise: Errno['code'] = 'EINVAL'): OpenFile {
@@ -137,6 +171,7 @@ export class GuestFiles {
   /** A null position is the file's own, which then advances. */
   read(fd: number, length: number, position: number | null): Uint8Array {
     const file = this.fileOf(fd);
+    if ((file.flags & OPEN.O_PATH) !== 0) fail('EBADF');
     const { device, unread } = this.#tree.attributes(file.entry);
     const offset = position ?? file.position;
     if (unread !== null) {
@@ -163,7 +198,8 @@ export class GuestFiles {
     const count = orFail(this.calls.write(fd, bytes, position));
     if (file.volume.machine !== null) scheduler.record(hashBytes(bytes, 0, count));
     if (count > 0) mirrors.find(file.entry)?.onWrite(offset, bytes.subarray(0, count));
-    return this.calls.isSynchronous(fd) ? this.sync(fd, 'fdatasync', count) : count;
+    const waits = this.calls.isSynchronous(fd) && this.#tree.attributes(file.entry).device === null;
+    return waits ? this.sync(fd, 'fdatasync', count) : count;
   }
 
   resize(fd: number, size: number): void {

@@ -1,6 +1,8 @@
 /** The advisory file locks of a machine: those of `fcntl`, and those of `flock`. */
+
 import type { Entry } from '../../../sim/directory.ts';
 import { Description } from '../../../sim/kernel/descriptors.ts';
+import { fail } from '../../../sim/kernel/errno.ts';
 import { Notifier } from './outcome.ts';
 
 export interface FileLock {
@@ -21,6 +23,7 @@ function overlap(a: FileLock, b: FileLock): boolean {
 export class FileLocks {
   readonly releases = new Notifier();
   readonly #held = new WeakMap<Entry, readonly FileLock[]>();
+  readonly #waiting = new Map<FileLock, Entry>();
 
   conflict(entry: Entry, wanted: FileLock): FileLock | undefined {
     if (wanted.mode === 'none') return undefined;
@@ -37,16 +40,31 @@ export class FileLocks {
   /** Replaces the owner's locks in the range, and returns true, unless another owner is in the way. */
   acquire(entry: Entry, wanted: FileLock): boolean {
     if (this.conflict(entry, wanted) !== undefined) return false;
-    const others = (this.#held.get(entry) ?? []).flatMap((each) =>
-      each.owner === wanted.owner && overlap(each, wanted)
-        ? [
-            { ...each, end: wanted.start },
-            { ...each, start: wanted.end },
-          ]
-        : each,
-    );
-    this.#set(entry, [...others, wanted]);
+    let { start, end } = wanted;
+    const others = (this.#held.get(entry) ?? []).flatMap((each) => {
+      if (each.owner !== wanted.owner || each.end < wanted.start || wanted.end < each.start) return each;
+      if (each.mode !== wanted.mode)
+        return [
+          { ...each, end: Math.min(each.end, wanted.start) },
+          { ...each, start: Math.max(each.start, wanted.end) },
+        ];
+      [start, end] = [Math.min(start, each.start), Math.max(end, each.end)];
+      return [];
+    });
+    this.#set(entry, [...others, { ...wanted, start, end }]);
     return true;
+  }
+
+  /** Returns a function that ends the wait. As on Linux, deadlocks are detected only among processes. */
+  startWaiting(entry: Entry, wanted: FileLock): () => void {
+    if (wanted.owner instanceof Description) return () => {};
+    const blockers = new Set([this.conflict(entry, wanted)?.owner]);
+    for (const blocker of blockers)
+      for (const [lock, file] of this.#waiting)
+        if (lock.owner === blocker) blockers.add(this.conflict(file, lock)?.owner);
+    if (blockers.has(wanted.owner)) fail('EDEADLK');
+    this.#waiting.set(wanted, entry);
+    return () => void this.#waiting.delete(wanted);
   }
 
   /** A process loses its locks with any descriptor of the file, and a description with its last one. */
@@ -59,7 +77,9 @@ export class FileLocks {
   #set(entry: Entry, locks: readonly FileLock[]): void {
     this.#held.set(
       entry,
-      locks.filter(({ mode, start, end }) => mode !== 'none' && start < end),
+      locks
+        .filter(({ mode, start, end }) => mode !== 'none' && start < end)
+        .sort((a, b) => a.start - b.start),
     );
     this.releases.notify();
   }

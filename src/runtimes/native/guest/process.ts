@@ -80,7 +80,7 @@ export class GuestProcess implements TaskProgram {
     this.image = parent?.image ?? { file: '', argv: [] };
     this.limits = [...(parent?.limits ?? defaultLimits())];
     this.descriptors = new Descriptors(this, parent?.descriptors);
-    this.files = new GuestFiles(this);
+    this.files = new GuestFiles(this, parent?.files);
     this.signals = new Signals(this, parent?.signals);
     this.alarm = new Timer(machine.clock, false, () =>
       this.signals.send({ signal: SIG.ALRM, code: SENT_BY.KERNEL }),

@@ -3,10 +3,12 @@
  * frame. Its receiver is stopped at that moment, so it arrives at an exact point: when the thread resumes, or
  * when it unblocks the signal.
  */
+import { readFileSync } from 'node:fs';
 import { defaultAction, signalName } from '../../../sim/kernel/signals.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
 import { SENT_BY, SIG, SIGSET_BYTES } from '../abi/constants.ts';
 import { ints, longs, padded, readLong } from '../abi/words.ts';
+import { REGISTER } from '../tracer/registers.ts';
 import { PTRACE } from '../tracer/tracee.ts';
 import { Notifier, unsupported } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
@@ -20,6 +22,7 @@ const SA = { NOCLDWAIT: 0x2, RESTART: 0x1000_0000, RESETHAND: 0x8000_0000 } as c
 const FAULTS: readonly number[] = [4, 5, 7, 8, 11];
 /** SIGSTOP, SIGTSTP, SIGTTIN and SIGTTOU. */
 const STOPPING: readonly number[] = [19, 20, 21, 22];
+const FIRST_REAL_TIME = 32;
 
 /** The fields of `siginfo_t`. A timer has its id in `pid`, and `value` is a child's status too. */
 export interface SignalInfo {
@@ -27,17 +30,27 @@ export interface SignalInfo {
   readonly code: number;
   readonly pid?: number;
   readonly value?: Buffer;
+  /** Of a timer: its further expiries while this signal was pending. */
+  overruns?: number;
+  readonly onTaken?: () => void;
 }
 
-export type PendingSignals = Map<number, SignalInfo>;
+/** Only real-time signals are pending more than once. */
+export type PendingSignals = Map<number, SignalInfo[]>;
 
-export function infoBytes({ signal, code, pid = 0, value = longs(0) }: SignalInfo): Buffer {
-  const uid = code === SENT_BY.TIMER || code === SENT_BY.KERNEL ? 0 : USER_ID;
+export function infoBytes({ signal, code, pid = 0, overruns = 0, value = longs(0) }: SignalInfo): Buffer {
+  const uid = code === SENT_BY.TIMER || code === SENT_BY.KERNEL ? overruns : USER_ID;
   return padded(SIGINFO_BYTES, ints(signal, 0, code, 0, pid, uid), value);
 }
 
 function isIn(set: bigint, signal: number): boolean {
   return ((set >> BigInt(signal - 1)) & 1n) === 1n;
+}
+
+/** The real kernel drops the handler of a fault that it cannot deliver, such as one within that handler. */
+function hasRealHandler({ tracee: { id } }: Thread, signal: number): boolean {
+  const [, caught] = /^SigCgt:\s*(\w+)/m.exec(readFileSync(`/proc/${id}/status`, 'latin1'))!;
+  return isIn(BigInt(`0x${caught}`), signal);
 }
 
 export function setOf(signals: Iterable<number>): Buffer {
@@ -100,12 +113,20 @@ export class Signals {
       if (this.#handler(signal) !== HANDLER.IGNORE) this.#actions.delete(signal);
   }
 
-  /** The real kernel drops the handler of a fault that the thread has blocked. */
+  /** An emulated instruction has faulted. If the thread had blocked `SIGSEGV`, the real action is lost. */
   onHiddenFault(): void {
     this.#mayHaveLostHandler = true;
   }
 
-  /** Without a thread, any that does not block it gets it. A real-time signal is pending at most once. */
+  /** Returns whether the action may have been lost. */
+  restoreFaultAction(thread: Thread): boolean {
+    const action = this.#mayHaveLostHandler ? this.#actions.get(SIG.SEGV) : undefined;
+    this.#mayHaveLostHandler = false;
+    if (action !== undefined) thread.inject('rt_sigaction', SIG.SEGV, action, 0, SIGSET_BYTES);
+    return action !== undefined;
+  }
+
+  /** Without a thread, any that does not block it gets it. */
   send(info: SignalInfo, thread?: Thread): void {
     const { signal } = info;
     const process = this.#process;
@@ -121,13 +142,20 @@ export class Signals {
       unsupported(`it stops a process with ${signalName(signal)}`);
     const receiver = thread ?? unblocked;
     const pending = receiver?.pending ?? this.#shared;
-    if (pending.has(signal)) return;
-    pending.set(signal, info);
+    const queue = pending.get(signal) ?? [];
+    if (queue.length > 0 && signal < FIRST_REAL_TIME) return;
+    queue.push(info);
+    pending.set(signal, queue);
     const { host } = process.machine;
     if (receiver === undefined) host.call('kill', process.leader.id, signal);
     else host.call('tgkill', process.leader.id, receiver.tracee.id, signal);
     unblocked?.wake();
     this.arrivals.notify();
+  }
+
+  isPending(info: SignalInfo): boolean {
+    const all = [this.#shared, ...this.#process.threads.map(({ pending }) => pending)];
+    return all.some((pending) => pending.get(info.signal)?.includes(info));
   }
 
   hasPending(thread: Thread): boolean {
@@ -161,8 +189,10 @@ export class Signals {
 
   #dequeue(thread: Thread, signal: number): SignalInfo | undefined {
     const pending = thread.pending.has(signal) ? thread.pending : this.#shared;
-    const info = pending.get(signal);
-    pending.delete(signal);
+    const queue = pending.get(signal);
+    const info = queue?.shift();
+    if (queue?.length === 0) pending.delete(signal);
+    info?.onTaken?.();
     return info;
   }
 
@@ -176,10 +206,12 @@ export class Signals {
       this.#process.end({ signal });
       return 0;
     }
-    if (signal === SIG.SEGV && info === undefined && this.#mayHaveLostHandler) {
-      this.#mayHaveLostHandler = false;
-      // The instruction faults again.
-      thread.inject('rt_sigaction', signal, this.#actions.get(signal)!, 0, SIGSET_BYTES);
+    if (FAULTS.includes(signal) && !hasRealHandler(thread, signal)) {
+      // It resumes from the injected call, and must not repeat its own.
+      thread.tracee.registers.set(REGISTER.call, -1);
+      if (signal !== SIG.SEGV || !this.restoreFaultAction(thread)) this.#process.end({ signal });
+      // Otherwise the instruction faults again.
+      else if (info !== undefined) this.send(info, thread);
       return 0;
     }
     this.#process.machine.scheduler.record(signal);

@@ -11,6 +11,8 @@ export interface TimerSetting {
 
 export class Timer {
   readonly isWall: boolean;
+  /** Of `timer_getoverrun`. */
+  overruns = 0;
   readonly #clock: GuestClock;
   readonly #onExpiry: (count: number) => void;
   #setting: TimerSetting = { due: null, intervalNs: 0 };

@@ -46,6 +46,10 @@ export class StreamSocket extends Channel {
     return this.#endpoint?.hasFin === true;
   }
 
+  get isPeerClosed(): boolean {
+    return this.#endpoint?.isPeerClosed === true;
+  }
+
   get hasUnreadOutput(): boolean {
     return this.#endpoint?.hasUnreadOutput === true;
   }

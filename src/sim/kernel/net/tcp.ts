@@ -181,6 +181,10 @@ export class Endpoint {
     return this.#peer;
   }
 
+  get isPeerClosed(): boolean {
+    return this.#peer === null ? false : this.#peer.#isClosed;
+  }
+
   get peerMachine(): Machine {
     return this.#peerStack.machine;
   }

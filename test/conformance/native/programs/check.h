@@ -114,7 +114,7 @@ static int case_count;
 int main(int count, char **words) {
   arguments = words;
   setvbuf(stdout, 0, _IOLBF, 0);
-  umask(022);
+  umask(022), setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
   for (int i = 0; i < case_count; i++)
     if (strcmp(cases[i].name, words[1]) == 0) return cases[i].run(), puts("done"), 0;
   return 2;

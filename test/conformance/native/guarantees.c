@@ -1,0 +1,97 @@
+// The guests of guarantees.test.ts. They run only in the simulator.
+#include "check.h"
+
+#define PAGE 4096
+
+static void stay(void) {
+  puts("ready");
+  for (;;) pause();
+}
+
+CASE(unsupported) {
+  syscall(SYS_msgget, IPC_PRIVATE, 0);
+}
+
+CASE(spin) {
+  for (;;);
+}
+
+CASE(grow) {
+  memset(malloc(48 << 20), 1, 48 << 20);
+  for (int i = 0; i < 10000; i++) getppid();
+}
+
+CASE(change_files) {
+  chdir(arguments[2]);
+  int fd = open("written", O_RDWR);
+  READ(read(fd, buffer, 10));
+  SHOW(pwrite(fd, "fake", 4, 0)), SHOW(fsync(fd));
+  char *map = mmap(0, PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, open("mapped", O_RDWR), 0);
+  SHOW(msync(strcpy(map, "fake"), PAGE, MS_SYNC));
+  map = mmap(0, PAGE, PROT_READ, MAP_SHARED, open("protected", O_RDONLY), 0);
+  SHOW(mprotect(map, PAGE, PROT_READ | PROT_WRITE));
+  SHOW(truncate("truncated", 0)), SHOW(chmod("protected", 0)), SHOW(unlink("removed"));
+  SHOW(rename("renamed", "new")), SHOW(mkdir("directory", 0777));
+  SHOW(system("echo fake > created; cat written created"));
+}
+
+CASE(connect) {
+  struct sockaddr_in address = {AF_INET, htons(atoi(arguments[2])), {htonl(INADDR_LOOPBACK)}};
+  show("connect", connect(socket(AF_INET, SOCK_STREAM, 0), (void *)&address, sizeof address));
+}
+
+static void *idle(void *unused) {
+  for (;;) pause();
+}
+
+// A process with a thread, a child and an orphan, and each kind of memory that needs a real descriptor.
+CASE(family) {
+  pthread_t thread;
+  shmat(shmget(IPC_PRIVATE, PAGE, 0600), 0, 0);
+  mmap(0, PAGE, PROT_WRITE, MAP_SHARED, file_with("shared", "text"), 0);
+  mmap(0, PAGE, PROT_WRITE, MAP_PRIVATE, file_with("private", "text"), 0);
+  pthread_create(&thread, 0, idle, 0);
+  SPAWN(idle(0));
+  waitpid(SPAWN(setsid(), SPAWN(idle(0))), 0, 0);
+  stay();
+}
+
+static void *take_turns(void *letter) {
+  for (int i = 0; i < 30; i++) write(1, letter, 1);
+  return 0;
+}
+
+CASE(race) {
+  pthread_t thread;
+  long random;
+  pthread_create(&thread, 0, take_turns, "a"), take_turns("b"), pthread_join(thread, 0);
+  getentropy(&random, sizeof random);
+  printf("\n%lx %llu\n", random, __builtin_ia32_rdtsc());
+}
+
+// The first byte of each page becomes an x.
+CASE(map) {
+  int fd = file_with("pages", "");
+  write(fd, memset(buffer, '-', 4 * PAGE), 4 * PAGE), fsync(fd);
+  char *map = mmap(0, 4 * PAGE, PROT_WRITE, MAP_SHARED, fd, 0);
+  for (int i = 0; i < 4; i++) map[i * PAGE] = 'x';
+  if (arguments[2]) msync(map, 4 * PAGE, strcmp(arguments[2], "MS_SYNC") == 0 ? MS_SYNC : MS_ASYNC);
+  stay();
+}
+
+CASE(sync_file) {
+  fsync(file_with("a", "new")), stay();
+}
+
+CASE(sync_both) {
+  fsync(file_with("a", "new")), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(sync_directory) {
+  file_with("a", "new"), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(replace) {
+  file_with("a", "old"), sync();
+  file_with("b", "new"), rename("b", "a"), fsync(open(".", O_RDONLY)), stay();
+}

@@ -1,0 +1,179 @@
+/** What docs/reference/native-simulation.md promises of every guest. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import net from 'node:net';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { BadInputError } from '../../../src/core/errors.ts';
+import { drawConditions } from '../../../src/sim/conditions.ts';
+import { CAN_RUN_GUESTS, inWorld, Scratch, simulate, withGuests } from './guest.ts';
+
+const here = (name) => fileURLToPath(new URL(name, import.meta.url));
+const scratch = new Scratch();
+let program = '';
+
+function startAndWait(guests, ...words) {
+  const result = guests.start([program, ...words]);
+  expect(guests.runUntil(() => result.stdout === 'ready\n')).toBe(true);
+}
+
+/** The real processes that run the program. */
+function realGuests() {
+  return fs.readdirSync('/proc').filter((name) => {
+    try {
+      return /^\d+$/.test(name) && fs.readlinkSync(`/proc/${name}/exe`) === fs.realpathSync(program);
+    } catch {
+      return false;
+    }
+  });
+}
+
+/** The content of a file after `fault`, which loses all that it may unless `loseAllRatio` is lower. */
+function contentAfter(fault, file, words, { disk = 'ext4', seed = 1, loseAllRatio = 1 } = {}) {
+  return inWorld({ disk, seed, conditions: { ...drawConditions(seed), loseAllRatio } }, (guests) => {
+    startAndWait(guests, ...words);
+    const machine = guests.world.machine('n1');
+    guests.world[fault](machine);
+    const inode = machine.storage.file(file);
+    return inode && Buffer.from(inode.content()).toString();
+  });
+}
+
+function pagesAfter(fault, words, options) {
+  return contentAfter(fault, 'pages', ['map', ...words], options).replace(/(.).{4095}/g, '$1');
+}
+
+describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
+  beforeAll(() => {
+    program = scratch.compile('guest', fs.readFileSync(here('guarantees.c'), 'utf8'), here('programs'));
+  });
+  afterEach(() => vi.unstubAllEnvs());
+  afterAll(() => scratch.remove());
+
+  it.each([
+    ['unsupported', {}, 'it uses the system call msgget'],
+    ['spin', { FAULTLINE_HANG_TIMEOUT: '0.05' }, 'it has computed for 0.05 s without a system call'],
+    ['grow', { FAULTLINE_GUEST_MEMORY: '32' }, 'it uses more than 32 MiB of memory (FAULTLINE_GUEST_MEMORY)'],
+  ])('ends the run with a message and without a crash of its node: %s', (name, variables, reason) => {
+    for (const [variable, value] of Object.entries(variables)) vi.stubEnv(variable, value);
+    inWorld({}, (guests) => {
+      const message = expect.stringContaining(`guest on node n1 cannot be simulated: ${reason}`);
+      expect(() => guests.run([program, name])).toThrow(
+        expect.objectContaining({ constructor: BadInputError, code: 'not-simulated', message }),
+      );
+      expect(guests.world.exits).toEqual([]);
+    });
+    expect(realGuests()).toEqual([]);
+  });
+
+  it('sees its changes to real files, which do not reach the real disk', () => {
+    const directory = fs.mkdtempSync(path.join(scratch.directory, 'real-'));
+    for (const name of ['written', 'mapped', 'protected', 'truncated', 'removed', 'renamed'])
+      fs.writeFileSync(path.join(directory, name), 'real');
+    const snapshot = () =>
+      fs.readdirSync(directory).map((name) => {
+        const file = path.join(directory, name);
+        return [name, fs.readFileSync(file, 'utf8'), fs.statSync(file).mode];
+      });
+    const before = snapshot();
+    const { stdout } = simulate([program, 'change_files', directory]);
+    expect(stdout).toMatch(/"real"\n.*\nfakefake\n.* = 0\ndone\n$/s);
+    expect(stdout.match(/^\w+(?=.*: )/gm)).toEqual(['mprotect']);
+    expect(snapshot()).toEqual(before);
+  });
+
+  it('cannot connect to a real listener', async () => {
+    const server = net.createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => server.close());
+    await once(server, 'listening');
+    const { port } = server.address();
+    expect(simulate([program, 'connect', `${port}`]).stdout).toBe('connect: Connection refused\ndone\n');
+    // Connections are accepted in order, so one of the guest would come first.
+    const client = net.connect(port, '127.0.0.1');
+    const [[first]] = await Promise.all([once(server, 'connection'), once(client, 'connect')]);
+    expect(first.remotePort).toBe(client.localPort);
+    for (const socket of [first, client]) socket.destroy();
+  });
+
+  it('is gone, with its descendants, when the world has closed', () => {
+    const pids = inWorld({}, (guests) => {
+      startAndWait(guests, 'family');
+      return realGuests();
+    });
+    expect(pids).toHaveLength(3);
+    expect(pids.filter((pid) => fs.existsSync(`/proc/${pid}`))).toEqual([]);
+  });
+
+  it('is gone, with its descendants, when the tracing process has been killed', async () => {
+    const built = (name) => JSON.stringify(new URL(`../../../dist/src/${name}.js`, import.meta.url));
+    const script = `
+      import { NativeRuntime } from ${built('runtimes/native/runtime')};
+      import { REAL_DISK } from ${built('runtimes/real-disk')};
+      import { Kernel } from ${built('sim/kernel/kernel')};
+      import { SimWorld } from ${built('sim/world')};
+      const world = new SimWorld({ seed: 1, nodes: ['n1'] });
+      const runtime = new NativeRuntime(new Kernel(world, REAL_DISK));
+      const options = { environment: {}, cwd: '/data/n1', onStdout() {} };
+      runtime.run(world.spawn(world.machine('n1')), [process.argv[1], 'family'], options);
+      while (world.step());
+      process.stdin.resume();
+      console.log('ready');`;
+    const tracer = spawn(process.execPath, ['--input-type=module', '-e', script, program]);
+    onTestFinished(() => void tracer.kill('SIGKILL'));
+    await once(tracer.stdout, 'readable');
+    expect(realGuests()).toHaveLength(3);
+    tracer.kill('SIGKILL');
+    await expect.poll(realGuests, { timeout: 60_000 }).toEqual([]);
+  });
+
+  it('leaves no descriptor in the tracing process, however its world ends', () => {
+    const countAfterWorlds = (count) => {
+      for (let seed = 0; seed < count; seed++)
+        inWorld({ seed }, (guests) => {
+          startAndWait(guests, 'family');
+          if (seed % 3 > 0) guests.world[seed % 3 === 1 ? 'kill' : 'crash'](guests.world.machine('n1'));
+        });
+      return fs.readdirSync('/proc/self/fd').length;
+    };
+    const before = countAfterWorlds(1);
+    expect(countAfterWorlds(15)).toBeLessThanOrEqual(before);
+  });
+
+  it('has a schedule, random bytes and a trace hash that depend only on the seed', () => {
+    const [first, again, other] = [1, 1, 2].map((seed) =>
+      inWorld({ seed }, (guests) => [
+        ...guests.run([program, 'race']).stdout.split('\n', 2),
+        guests.world.trace.hash,
+      ]),
+    );
+    expect(first[0]).toMatch(/^[ab]{60}$/);
+    expect(again).toEqual(first);
+    expect(other.filter((each) => first.includes(each))).toEqual([]);
+  });
+
+  it.each([
+    ['crash', [], '----'],
+    ['crash', ['MS_ASYNC'], '----'],
+    ['crash', ['MS_SYNC'], 'xxxx'],
+    ['kill', [], 'xxxx'],
+  ])('has, after a %s and msync %j, the mapped pages %s', (fault, words, pages) => {
+    expect(pagesAfter(fault, words)).toBe(pages);
+  });
+
+  it('can lose a mapped page and keep a later one', () => {
+    const outcomes = [1, 2, 3, 4, 5, 6].map((seed) => pagesAfter('crash', [], { seed, loseAllRatio: 0 }));
+    expect(outcomes).toContainEqual(expect.stringContaining('-x'));
+  });
+
+  it.each([
+    ['sync_file', { ext4: 'new', posix: undefined }],
+    ['sync_both', { ext4: 'new', posix: 'new' }],
+    ['sync_directory', { ext4: '', posix: '' }],
+    ['replace', { ext4: 'new', posix: '' }],
+  ])('has, after %s and a power failure, the content %j', (name, expected) => {
+    const [ext4, posix] = ['ext4', 'posix'].map((disk) => contentAfter('crash', 'a', [name], { disk }));
+    expect({ ext4, posix }).toEqual(expected);
+  });
+});
