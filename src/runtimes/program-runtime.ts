@@ -5,6 +5,9 @@ import type { Process } from '../sim/process.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
+/** For what the runtime for Node rejects in a server. */
+export const NATIVE_ADVICE = "on Linux x86-64 add runtime: 'native' to the node's command";
+
 export interface CommandContext {
   readonly environment: Environment;
   readonly cwd: string;
@@ -32,6 +35,8 @@ export interface ProgramExit extends ExitStatus {
 }
 
 export interface CommandOptions extends CommandContext, Output {
+  /** It belongs to a server's node, for which the user can choose `runtime`. */
+  readonly isServer?: boolean;
   /** Called at the end of the event in which the command has ended by itself. */
   onExit(exit: ProgramExit): void;
 }

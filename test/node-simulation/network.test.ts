@@ -181,7 +181,7 @@ describe('isolation', () => {
     ['UDP multicast', "dgram.createSocket('udp4').addMembership('224.0.0.251')"],
     ['net.Socket on a file descriptor', 'new net.Socket({ fd: 3 })'],
   ])('%s is rejected by name', async (api, code) => {
-    const message = new RegExp(`^${api}.*program-0\\.mjs.* is not simulated; use --on local`);
+    const message = new RegExp(`^${api}.*program-0\\.mjs.* is not simulated; use --on local$`);
     await expect(new TwoNodes().start('n1', `try { ${code} } catch {}`)).rejects.toThrow(message);
   });
 });

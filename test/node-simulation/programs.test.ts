@@ -52,7 +52,7 @@ describe('a program that', () => {
       'uses child_process, and catches the error',
       "import { exec } from 'node:child_process'; try { exec('true'); } catch {}",
       254,
-      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; use --on local/,
+      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; use --on local, or .* runtime: 'native'/,
     ],
     [
       'reads the real clock',
@@ -154,7 +154,9 @@ describe('a program that', () => {
       'a.node': '',
     };
     const { exitCode, output } = await outcomeOf(files);
-    expect(output).toMatch(/native addon \S+a\.node, required by \S+native\.cjs, .*use --on local/);
+    expect(output).toMatch(
+      /native addon \S+a\.node, required by \S+native\.cjs, .*use --on local, .*'native'/,
+    );
     expect(exitCode).toBe(254);
   });
 
@@ -210,7 +212,7 @@ describe('a target that', () => {
     [
       'passes an option to node',
       `run: ['node', '--inspect', ${SERVER}],`,
-      /--inspect of node is not simulated/,
+      /--inspect of node is not simulated; .* runtime: 'native'/,
     ],
     ['names a missing script', "run: ['node', 'missing.mjs'],", /no script missing\.mjs in \/data\/n1 or /],
     ['names a missing package script', "run: ['npm', 'run', 'serve'],", /package\.json/],

@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
 import { programFile } from '../../runtimes/native/program-file.ts';
-import type { CheckContext } from '../../runtimes/program-runtime.ts';
+import { type CheckContext, NATIVE_ADVICE } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
@@ -19,10 +19,14 @@ export function whyNotSimulated(target: Server): string | undefined {
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return `install.from must be a directory, and ${from} is not`;
   for (const [words, context] of commandLinesOf(target)) {
-    const reason = runtimeFor(words, context).whyNot(words, context);
+    const runtime = runtimeFor(words, context);
+    const reason = runtime.whyNot(words, context);
     if (reason === undefined) continue;
-    const isMissing = packages.length > 0 && programFile(words[0]!, context) === undefined;
-    return isMissing ? `"${words[0]}" is not installed; install ${packages.join(' and ')} first` : reason;
+    const isMissing = programFile(words[0]!, context) === undefined;
+    if (isMissing && packages.length > 0)
+      return `"${words[0]}" is not installed; install ${packages.join(' and ')} first`;
+    const mayRunNatively = runtime !== NATIVE && !isMissing && reason.includes('not simulated');
+    return mayRunNatively ? `${reason}; ${NATIVE_ADVICE}` : reason;
   }
   return undefined;
 }

@@ -83,7 +83,8 @@ export class CommandRun {
         [this.#current, this.#lastExit] = [undefined, this.#explained(exit)];
         shell.enter(() => this.#advance(job, shellStatus(exit)));
       };
-      this.#current = this.#runtime.start(shell.process, { ...step.value, lineage: this.#lineage, onExit });
+      const inherited = { lineage: this.#lineage, isServer: this.#spec.isServer === true };
+      this.#current = this.#runtime.start(shell.process, { ...step.value, ...inherited, onExit });
     }
   }
 

@@ -283,7 +283,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   /** The run ends even if the program catches the error. */
   reject(message: string): Error {
     const error = new BadInputError('not-simulated', message);
-    if (this.isAlive) this.#runtime.turns.abort(error);
+    if (this.isAlive) this.#runtime.turns.abort(error, this);
     return error;
   }
 
@@ -291,8 +291,9 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
 
   spawn(...[words, spec]: Parameters<ProgramHost['spawn']>): ReturnType<ProgramHost['spawn']> {
     if (!this.live()) return undefined;
-    const { projects = [], lineage = {}, onStdout, onStderr } = this.spec;
-    return this.#runtime.run(this.process, words, { projects, lineage, onStdout, onStderr, ...spec });
+    const { projects = [], lineage = {}, isServer = false, onStdout, onStderr } = this.spec;
+    const inherited = { projects, lineage, isServer, onStdout, onStderr };
+    return this.#runtime.run(this.process, words, { ...inherited, ...spec });
   }
 
   onListen(): void {

@@ -5,6 +5,7 @@
  */
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { StallMonitor } from '../../env/real/stall-monitor.ts';
+import { NATIVE_ADVICE } from '../program-runtime.ts';
 import type { CallStacks } from './call-stacks.ts';
 import { LeakDetector } from './leak-detector.ts';
 import { toStringWithoutProbes } from './loader/coverage-probes.ts';
@@ -17,6 +18,7 @@ import { isMachineInUtc, TimeZone } from './time-zone.ts';
 
 /** A program, as far as its turns are concerned. */
 export interface Tenant {
+  readonly spec: { readonly isServer?: boolean };
   readonly globals: Record<PropertyKey, unknown>;
   readonly overlay: Overlay;
   /** Whether it has code that can assign to the real global object. */
@@ -142,7 +144,9 @@ export class Turns {
   }
 
   /** Ends the run with this error after the current turn. */
-  abort(error: FaultlineError): void {
+  abort(error: FaultlineError, culprit: Tenant | null = this.current): void {
+    if (culprit?.spec.isServer === true && error.message.endsWith('--on local'))
+      error.message += `, or ${NATIVE_ADVICE}`;
     this.#error ??= error;
   }
 
