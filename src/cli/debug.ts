@@ -30,7 +30,7 @@ export const debug: Command = async (options, session) => {
   const { traceHash, ...subject } = subjectOf(options, terminal);
   const atNs = atS === undefined ? undefined : Math.round(atS * 1e9);
   const debugged = await DebuggedRun.of(
-    { ...subject, op, atNs, node: options.text('node') },
+    { ...subject, op, atNs, node: options.text('node'), needsSource: dir === undefined },
     contextOf(session),
   );
   if (traceHash !== null && traceHash !== debugged.outcome.trace?.hash)

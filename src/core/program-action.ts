@@ -47,6 +47,10 @@ export type ActionDetail =
   | { readonly kind: 'history' }
   /** The node's IP address. */
   | { readonly kind: 'address'; readonly address: string }
+  /** The node's server is a native program, so its actions have no stacks. */
+  | { readonly kind: 'native' }
+  /** All nodes have started for the first time, and the target is set up. */
+  | { readonly kind: 'ready' }
   | { readonly kind: 'lifecycle'; readonly what: NodeHappening }
   | { readonly kind: 'log'; readonly text: string }
   | FileCall

@@ -7,9 +7,11 @@ import { BadInputError } from '../core/errors.ts';
 import type { DiskEntry, Inspection } from '../core/inspection.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Plan } from '../core/plan.ts';
+import type { ProgramAction } from '../core/program-action.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Turn } from '../core/turn.ts';
 import { assemble } from '../run/assemble.ts';
+import { isOptIn } from '../run/capabilities.ts';
 import { type RunOutcome, run } from '../run.ts';
 import { compileForStepping } from '../runtimes/node/loader/compile.ts';
 import type { Context } from './context.ts';
@@ -24,6 +26,8 @@ export interface DebugRequest extends MomentQuery {
   readonly plan: Plan;
   /** Default: all. */
   readonly node?: NodeId | undefined;
+  /** A debugger is to attach, so one of the nodes must run JavaScript. */
+  readonly needsSource?: boolean;
 }
 
 /** The first statement of the user's code that belongs to the moment. */
@@ -41,7 +45,7 @@ export class DebuggedRun {
 
   static async of(request: DebugRequest, context: Context): Promise<DebuggedRun> {
     const { scenario, plan, node } = request;
-    const { deployment, nodes } = await assemble(scenario, context.catalog);
+    const { target, deployment, nodes } = await assemble(scenario, context.catalog);
     if (deployment.deterministic !== true) {
       const message = `only a simulated run can be stopped, and this one ran on ${scenario.on}; test it with --on sim`;
       throw new BadInputError('bad-option', message);
@@ -51,8 +55,19 @@ export class DebuggedRun {
     // An inspector that Node's flags have opened would pause the earlier replays, and hide their hangs.
     if (inspector.url() !== undefined) inspector.close();
     compileForStepping();
-    const outcome = await run({ scenario, plan, catalog: context.catalog });
-    return new DebuggedRun(request, node === undefined ? nodes : [node], outcome, context);
+    const native = new Set<NodeId>();
+    const onAction = (action: ProgramAction) => void (action.kind === 'native' && native.add(action.node));
+    // Recording actions slows a replay down.
+    const mayBeNative = request.needsSource === true && isOptIn({ target: target.plugin, deployment });
+    const outcome = await run({ scenario, plan, catalog: context.catalog, ...(mayBeNative && { onAction }) });
+    const chosen = node === undefined ? nodes : [node];
+    if (chosen.every((each) => native.has(each))) {
+      const message =
+        `no debugger can attach to a native program (${chosen.join(', ')}); ` +
+        'use --disk DIR for its files, or set FAULTLINE_SYSCALL_LOG=FILE in a replay for its system calls';
+      throw new BadInputError('bad-option', message);
+    }
+    return new DebuggedRun(request, chosen, outcome, context);
   }
 
   private constructor(

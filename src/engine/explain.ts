@@ -4,14 +4,16 @@ import path from 'node:path';
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
+import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { dataPackets } from '../rca/steps/diagram.ts';
+import { nativeNodesOf } from '../rca/steps/native.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
 import { firstViolationOf } from '../text/explain/first-violation.ts';
-import { basisOf, suspectsOf } from '../text/explain/suspects.ts';
+import { basisOf, nativeLimit, suspectsOf } from '../text/explain/suspects.ts';
 import { displayPath } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
 import type { Cause } from '../views/report.ts';
@@ -55,15 +57,19 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
         messages,
         record,
       });
+      const native = [...nativeNodesOf(replay.actions)];
+      // Only the clients could be patched, and that would blame them for what a server did.
+      if (native.length === nodesOfScenario(reproduction.scenario).length)
+        return { shrinking, replay, explanation, native, blame: undefined };
       tracker.phase('patching the program');
       const blamePool = new BlamePool(request.jobs, () => pool.runs++);
       const blame = await blamePool
         .blame({ ...shrinking, variants }, budget, catalog)
         .finally(() => blamePool.close());
-      return { shrinking, replay, explanation, blame };
+      return { shrinking, replay, explanation, native, blame };
     },
   );
-  const { shrinking, explanation, replay, blame } = found;
+  const { shrinking, explanation, replay, native, blame } = found;
   const cause = {
     summary: summaryLine(shrinking),
     firstViolation: firstViolationOf(replay.results),
@@ -71,8 +77,8 @@ export async function explain(request: ShrinkRequest, context: Context): Promise
     findings: findingsOf(explanation),
     ...(replay.anomaly && { anomaly: replay.anomaly.message }),
     ...(await timelinesOf(shrinking, replay, explanation, catalog)),
-    suspects: suspectsOf(blame),
-    basis: basisOf(blame),
+    suspects: blame === undefined ? [] : suspectsOf(blame),
+    basis: [blame ? basisOf(blame) : 'No suspect was identified.', ...nativeLimit(native)].join(' '),
     ...explanationJson(explanation),
   };
   const report = await storeCause(path.dirname(shrinking.file), cause, context);

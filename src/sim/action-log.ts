@@ -26,6 +26,9 @@ export class ActionLog {
   /** The operation behind each turn, and behind the latest data of each sender. */
   readonly #operationOfTurn = new Map<number, number | undefined>();
   readonly #operationOfSender = new WeakMap<object, number | undefined>();
+  /** The operation whose data each thread of a native program has read last. */
+  readonly #operationOfThread = new WeakMap<object, number | undefined>();
+  #thread: object | undefined;
   #turn = 0;
 
   constructor(clock: { readonly nowNs: number }, listener: Listener) {
@@ -95,7 +98,14 @@ export class ActionLog {
     if (!isNodeTimer) this.#operationOfTurn.set(turn, this.#operationOfTurn.get(cause));
   }
 
+  /** The current turn runs this thread, whichever event has caused the turn. */
+  onThread(thread: object): void {
+    this.#thread = thread;
+    this.#operationOfTurn.set(this.#turn, this.#operationOfThread.get(thread));
+  }
+
   afterTurn(): void {
+    this.#thread = undefined;
     this.#turn = 0;
   }
 
@@ -106,6 +116,7 @@ export class ActionLog {
 
   onReceive(sender: object): void {
     if (this.#turn !== 0) this.#operationOfTurn.set(this.#turn, this.#operationOfSender.get(sender));
+    if (this.#thread) this.#operationOfThread.set(this.#thread, this.#operationOfSender.get(sender));
   }
 
   // ---- files ------------------------------------------------------------------------------------

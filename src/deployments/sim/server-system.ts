@@ -279,6 +279,7 @@ export class ServerSystem implements SimSystem {
     });
     await this.supervisor.startAll();
     await this.#access.setUp();
+    this.#world.actions?.add('', { kind: 'ready' }, []);
   }
 
   #driverOf(node: ServerNode, { port, startTimeoutS }: LifeCycle, clock: ControlClock): NodeDriver {

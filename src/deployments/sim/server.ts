@@ -77,6 +77,7 @@ export class SimServer {
     this.#onStopped = undefined;
     const { run, disk = this.#isNative(run) ? 'ext4' : 'posix' } = this.#command;
     this.#machine.storage!.isJournaled = disk === 'ext4';
+    if (this.#isNative(run)) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
@@ -129,6 +130,7 @@ export class SimServer {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);
       }),
+      isServer: true,
       onExit,
     });
   }

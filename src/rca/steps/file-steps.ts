@@ -22,8 +22,11 @@ export interface FileSteps {
 
 /** A longer title would hide the write among the calls around it. */
 const CALLS_MAX = 6;
+/** Each call of a native program takes time, so none are simultaneous. */
+const NATIVE_GAP_NS = 100e3;
+const PAGE_BYTES_MIN = 512;
 
-export function fileSteps(actions: readonly ProgramAction[]): FileSteps {
+export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet<string>): FileSteps {
   const writes = new Map<number, FileWrite>();
   const steps: Draft[] = [];
   const groups: Call[][] = [];
@@ -59,32 +62,33 @@ export function fileSteps(actions: readonly ProgramAction[]): FileSteps {
       );
     } else unsynced.set(node, pending);
     const group = open.get(node);
-    if (group !== undefined && continues(group, call)) group.push(call);
+    if (group !== undefined && continues(group, call, native.has(node) ? NATIVE_GAP_NS : 0)) group.push(call);
     else {
       open.set(node, [call]);
       groups.push(open.get(node)!);
     }
   });
-  return { steps: [...steps, ...groups.map((group) => stepOf(group, writes))], writes: [...writes.values()] };
+  const calls = groups.map((group) => stepOf(group, writes, native.has(group[0]!.node)));
+  return { steps: [...steps, ...calls], writes: [...writes.values()] };
 }
 
 /** A step has one read or write, which may take many calls, and the simultaneous calls after it. */
-function continues(group: readonly Call[], call: Call): boolean {
+function continues(group: readonly Call[], call: Call, gapNs: number): boolean {
   const last = group.at(-1)!;
-  if (call.data === undefined)
-    return call.timeNs === last.timeNs && group.filter(({ data }) => !data).length < CALLS_MAX;
+  const isSimultaneous = call.timeNs - last.timeNs <= gapNs;
+  if (call.data === undefined) return isSimultaneous && group.filter(({ data }) => !data).length < CALLS_MAX;
   if (call.call !== last.call || call.file !== last.file) return false;
-  return (
-    call.call === 'read' || (call.timeNs === last.timeNs && call.offset === last.offset! + last.data!.length)
-  );
+  return call.call === 'read' || (isSimultaneous && call.offset === last.offset! + last.data!.length);
 }
 
-function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>): Draft {
+function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, isNative: boolean): Draft {
   const { order, timeNs, node, stack, operation, call, paths } = group[0]!;
   const transfers = group.filter(({ data }) => data !== undefined);
   const data = concatenated(transfers.map((each) => each.data!));
   const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, paths[0]));
-  const size = call === 'read' ? ` (${byteCount(data.length)})` : '';
+  // The start of a database's page says nothing about what has changed in it.
+  const isPage = isNative && data.length >= PAGE_BYTES_MIN && data.includes(0);
+  const size = call === 'read' || isPage ? ` (${byteCount(data.length)})` : '';
   const write = writes.get(transfers.at(-1)?.order ?? -1);
   return {
     kind: 'file',
@@ -92,7 +96,7 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>):
     atMs: timeNs / 1e6,
     lanes: [node],
     title: [callText(group[0]!) + size, ...titles].join(', '),
-    body: payloadText(data, call === 'read' ? 'end' : 'start'),
+    body: isPage ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
     notes: write === undefined ? [] : fateOf(write, group.at(-1)!.order),
     stack,
     operation,

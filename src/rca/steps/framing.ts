@@ -17,6 +17,14 @@ export interface Frame {
   readonly end: number;
   readonly title: string;
   readonly body: string;
+  /** A driver sends it on every new connection. */
+  readonly isHandshake?: boolean;
+}
+
+/** The first frames of both directions of a connection, as the decoder of its protocol has found them. */
+export interface Dialogue {
+  readonly out: readonly Frame[];
+  readonly back: readonly Frame[];
 }
 
 const HEAD_BYTES_MAX = 16 * 1024;
@@ -42,6 +50,17 @@ export class Framer {
     this.#writes = writes;
     this.#bytes = concatenated(writes.map(({ data }) => data));
     for (const { data } of writes) this.#ends.push((this.#ends.at(-1) ?? 0) + data.length);
+  }
+
+  get bytes(): Uint8Array {
+    return this.#bytes;
+  }
+
+  /** Takes these frames as the first ones, and divides only the rest. */
+  after(decoded: readonly Frame[] = []): this {
+    for (const frame of decoded) this.#frames.push(frame);
+    this.#offset = decoded.at(-1)?.end ?? 0;
+    return this;
   }
 
   /** The index of the write that contains this offset. */

@@ -24,7 +24,8 @@ export function messageSteps(
     if (response === undefined || !isPrompt(message, response, others))
       return [sentStep(message), ...receipts(message)];
     merged.add(response);
-    return [{ ...sentStep(message), response: messageText(response) }];
+    const routine = message.isHandshake === true && { isRoutine: true as const };
+    return [{ ...sentStep(message), response: messageText(response), ...routine }];
   });
 }
 

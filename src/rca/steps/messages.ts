@@ -2,6 +2,8 @@
 import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
 import { type Frame, Framer } from './framing.ts';
 import { payloadText } from './payload.ts';
+import { postgresDialogue } from './postgres.ts';
+import { respDialogue } from './resp.ts';
 
 /** Longer than any usual latency of a healthy simulated network. */
 export const LATE_NS = 50e6;
@@ -17,7 +19,7 @@ export interface Closing extends Moment {
   readonly error?: string | undefined;
 }
 
-export interface Message extends Pick<Frame, 'title' | 'body'>, Moment {
+export interface Message extends Pick<Frame, 'title' | 'body' | 'isHandshake'>, Moment {
   /** `connect` is a connection that carried no data. */
   readonly role: Frame['role'] | 'connect';
   readonly from: string;
@@ -32,7 +34,7 @@ export interface Message extends Pick<Frame, 'title' | 'body'>, Moment {
   isCutOff?: boolean;
   /** The sender's end of the connection. */
   readonly closing: Closing | undefined;
-  /** Of an HTTP request, and of its response. */
+  /** Of a request, and of its response. */
   response?: Message;
   request?: Message;
 }
@@ -99,9 +101,11 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
     const hasFailed = wasDropped || opener.closing?.error !== undefined;
     return hasFailed ? [{ ...single, role: 'connect', title, body: '', received: undefined }] : [];
   }
-  const out = sentBy(opener, acceptor, node, peer);
+  const [sent, returned] = [new Framer(opener.writes), new Framer(acceptor.writes)];
+  const dialogue = postgresDialogue(sent.bytes, returned.bytes) ?? respDialogue(sent.bytes, returned.bytes);
+  const out = sentBy(sent.after(dialogue?.out), opener, acceptor, node, peer);
   const requests = out.filter(({ role }) => role === 'request');
-  const back = sentBy(acceptor, opener, peer, node, requests);
+  const back = sentBy(returned.after(dialogue?.back), acceptor, opener, peer, node, requests);
   back
     .filter(({ role }) => role === 'response')
     .slice(0, requests.length)
@@ -113,13 +117,13 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
 }
 
 function sentBy(
+  framer: Framer,
   own: End,
   other: End,
   from: string,
   to: string,
   requests: readonly Frame[] = [],
 ): (Message & Frame)[] {
-  const framer = new Framer(own.writes);
   let read = 0;
   return framer.frames(requests).map((frame) => {
     const { order, timeNs, stack, operation } = own.writes[framer.writeAt(frame.start)]!;

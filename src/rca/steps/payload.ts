@@ -32,6 +32,11 @@ export function payloadText(data: Uint8Array, part: 'start' | 'end' = 'start'): 
   return marked(line, TEXT_BYTES_MAX);
 }
 
+/** Limits a text that is joined from many payloads. */
+export function limited(text: string): string {
+  return text.length > TEXT_BYTES_MAX ? `${text.slice(0, TEXT_BYTES_MAX)}…` : text;
+}
+
 export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
   const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let offset = 0;

@@ -12,6 +12,7 @@ import { fileSteps } from './file-steps.ts';
 import { HistorySteps } from './history-steps.ts';
 import { messageSteps } from './message-steps.ts';
 import { messagesOf } from './messages.ts';
+import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
 import { withRepeatsFolded } from './repeats.ts';
 
 export interface StepsInput {
@@ -36,18 +37,21 @@ const AFTERMATH_MS = 20;
 const STARTUP_MS = 20;
 
 export function stepsOf(input: StepsInput): RunSteps {
-  const { actions, history, nodes } = input;
+  const { history, nodes } = input;
+  const actions = withoutNativeReads(input.actions);
+  const native = nativeNodesOf(actions);
   const invocationOf = (index: number) =>
     history.typeAt(index) === 'invoke' ? index : history.pairOf(index);
   const witness = new Set(input.witness.map(invocationOf));
   const orders = actions.flatMap(({ kind }, order) => (kind === 'history' ? [order] : []));
   const messages = messagesOf(actions);
-  const files = fileSteps(actions);
+  const files = fileSteps(actions, native);
   const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
   const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
   const others = inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]);
   const sent = messageSteps(messages, others, operations.absorbed);
-  const isRoutine = routineTest(input, orders[0] ?? actions.length);
+  const ready = native.size === 0 ? -1 : actions.findIndex(({ kind }) => kind === 'ready');
+  const isRoutine = routineTest(input, orders[0] ?? actions.length, ready);
   const drafts = inOrder([...others, ...sent]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
@@ -61,20 +65,25 @@ export function stepsOf(input: StepsInput): RunSteps {
   const addresses = actions.flatMap((each) =>
     each.kind === 'address' && nodes.includes(each.node) ? [{ node: each.node, address: each.address }] : [],
   );
-  return { ...finished(withRepeatsFolded(drafts, isPartOfOperation), input.locate), addresses };
+  const folded = withRepeatsFolded(withBurstsFolded(drafts, native), isPartOfOperation);
+  return { ...finished(folded, input.locate), addresses };
 }
 
 function inOrder(steps: readonly Draft[]): Draft[] {
   return steps.toSorted((a, b) => a.order - b.order);
 }
 
-/** The first start, the harness's own probes, and what follows the anomaly. */
+/**
+ * The first start, the harness's own probes, and what follows the anomaly. Native programs take longer to
+ * start: until `readyOrder`.
+ */
 function routineTest(
   { nodes, untilNs = Number.POSITIVE_INFINITY }: StepsInput,
   firstEntryOrder: number,
+  readyOrder: number,
 ): (step: Draft) => boolean {
   return ({ kind, order, atMs, lanes, title, operation, notes }) => {
-    if (atMs > untilNs / 1e6) return true;
+    if (atMs > untilNs / 1e6 || order < readyOrder) return true;
     const isStartup = order < firstEntryOrder && atMs < STARTUP_MS;
     if (kind === 'start' || kind === 'file') return isStartup && !notes.some((note) => note.includes('lost'));
     if (isStartup && title.startsWith('connect ')) return true;

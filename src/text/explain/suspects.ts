@@ -69,6 +69,13 @@ export function basisOf({ reason, seeds, sample, patches }: Blame): string {
   }
 }
 
+/** One sentence, or none without native nodes. */
+export function nativeLimit(nodes: readonly string[]): string[] {
+  if (nodes.length === 0) return [];
+  const subject = `Native programs (${nodes.join(', ')})`;
+  return [`${subject} cannot be instrumented, so they have no source lines or suspects.`];
+}
+
 export function suspectLines(suspects: readonly Suspect[], basis: string): string[] {
   if (suspects.length === 0) return [basis];
   const lines = suspects.flatMap(({ name, place, evidence }, i) => {

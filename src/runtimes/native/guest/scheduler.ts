@@ -70,6 +70,7 @@ export class Scheduler {
   readonly #turn = (): void => {
     const { kernel, incarnation, clock } = this.#machine;
     const [thread] = this.#runnable.splice(this.#random.int(this.#runnable.length), 1) as [Thread];
+    kernel.world.actions?.onThread(thread);
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
     this.guarded(thread.process, () => {

@@ -1,0 +1,117 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { messageText } from './message-steps.ts';
+import { messagesOf } from './messages.ts';
+
+const int = (value, bytes = 4) => {
+  const buffer = Buffer.alloc(bytes);
+  buffer.writeIntBE(value, 0, bytes);
+  return buffer;
+};
+const joined = (...parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
+const packet = (type, ...parts) => joined(type, int(joined(...parts).length + 4), ...parts);
+const values = (...all) =>
+  joined(
+    int(all.length, 2),
+    ...all.map((each) => (each === null ? int(-1) : joined(int(each.length), each))),
+  );
+const command = (...words) => `*${words.length}\r\n${words.map((w) => `$${w.length}\r\n${w}\r\n`).join('')}`;
+
+const STARTUP = packet('', int(3 << 16), 'user\0app\0\0');
+const READY = packet('Z', 'I');
+const WELCOME = joined(packet('R', int(0)), packet('K', int(57), int(1)), READY);
+
+/** What the opener sent with its responses, and then the rest. */
+function decoded(sent, returned) {
+  const common = { connection: 0, timeNs: 0, stack: [] };
+  const messages = messagesOf([
+    { ...common, kind: 'connect', isOpener: true, node: 'api', peer: 'db', port: 1 },
+    { ...common, kind: 'send', isOpener: true, node: 'api', data: Buffer.from(sent) },
+    { ...common, kind: 'send', isOpener: false, node: 'db', data: Buffer.from(returned) },
+  ]);
+  return messages
+    .filter(({ request }) => request === undefined)
+    .map((each) => [each, each.response ?? []].flat().map(messageText).join(' ⇒ '));
+}
+
+it("shows PostgreSQL's simple and extended queries as SQL, with parameters and results", () => {
+  const execute = (...all) =>
+    joined(
+      packet('B', '\0s\0', int(0, 2), values(...all), int(0, 2)),
+      packet('E', '\0', int(0)),
+      packet('S'),
+    );
+  const sent = joined(
+    STARTUP,
+    packet('Q', 'BEGIN\0'),
+    packet('P', 's\0SELECT a, b FROM t WHERE k = $1\0', int(0, 2)),
+    execute('7'),
+    execute(null),
+    execute('x'),
+    packet('X'),
+  );
+  const returned = joined(
+    WELCOME,
+    joined(packet('C', 'BEGIN\0'), READY),
+    joined(packet('1'), packet('2'), packet('D', values('1', null)), packet('C', 'SELECT 1\0'), READY),
+    joined(packet('C', 'SELECT 0\0'), READY),
+    joined(packet('E', 'SERROR\0C22P02\0Mbad integer\0\0'), READY),
+    packet('A', int(9), 'jobs\0new\0'),
+  );
+  expect(decoded(sent, returned)).toEqual([
+    '[57] startup as app ⇒ ready',
+    '[57] BEGIN ⇒ BEGIN',
+    '[57] SELECT a, b FROM t WHERE k = $1 [7] ⇒ (1, NULL)',
+    '[57] SELECT a, b FROM t WHERE k = $1 [NULL] ⇒ no rows',
+    '[57] SELECT a, b FROM t WHERE k = $1 [x] ⇒ ERROR 22P02: bad integer',
+    '[57] Terminate',
+    'NOTIFY jobs new',
+  ]);
+});
+
+it('follows a rejected request for TLS, and shows no password', () => {
+  const sent = joined(packet('', int(80877103)), STARTUP, packet('p', 'hunter2\0'));
+  const returned = joined('N', packet('R', int(3)), packet('E', 'SFATAL\0C28P01\0Mdenied\0\0'));
+  expect(decoded(sent, returned)).toEqual([
+    'startup as app ⇒ FATAL 28P01: denied',
+    'password',
+    'authentication',
+  ]);
+});
+
+it("pairs Redis's commands with their replies, until it subscribes", () => {
+  const sent = [
+    ['AUTH', 'hunter2'],
+    ['GET', 'k'],
+    ['HGETALL', 'h'],
+    ['INCR', 'h'],
+    ['SUBSCRIBE', 'c'],
+  ];
+  const returned = '+OK\r\n$-1\r\n>1\r\n+push\r\n%1\r\n$1\r\na\r\n*1\r\n:2\r\n-WRONGTYPE no\r\n';
+  expect(
+    decoded(sent.map((words) => command(...words)).join(''), returned + command('message', 'c', 'hi')),
+  ).toEqual([
+    'AUTH … ⇒ OK',
+    'GET k ⇒ (nil)',
+    'HGETALL h ⇒ [a, [2]]',
+    'INCR h ⇒ WRONGTYPE no',
+    'SUBSCRIBE c',
+    '[push]',
+    'message c hi',
+  ]);
+});
+
+it('survives any continuation of either protocol', () => {
+  const noise = fc.uint8Array({ maxLength: 12 });
+  const piece = fc.oneof(
+    noise,
+    fc.tuple(fc.constantFrom(...'QPBESDCZKRAWd'), noise).map(([type, body]) => packet(type, body)),
+    fc.constantFrom('*9999999999\r\n', '$5\r\n', '*1\r\n', '%1\r\n', ':1\r\n'),
+  );
+  const pieces = fc.array(piece, { minLength: 1 });
+  const property = fc.property(fc.boolean(), pieces, pieces, (isRedis, sent, returned) => {
+    const [first] = decoded(joined(isRedis ? command('PING') : STARTUP, ...sent), joined(...returned));
+    expect(first).toMatch(isRedis ? /^PING/ : /startup as app/);
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
