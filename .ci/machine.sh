@@ -34,6 +34,13 @@ install_kubectl() {
   echo '!!! NO KUBECTL: the operator is NOT TESTED with it'
 }
 
+# The simulator runs it as a native program, and its tracer needs a C compiler.
+install_postgres() {
+  if compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null && command -v cc >/dev/null; then return; fi
+  if can_install && install_packages postgresql gcc libc6-dev; then return; fi
+  echo '!!! NO POSTGRESQL OR NO C COMPILER: a service with its database is NOT TESTED'
+}
+
 # For the browser tests; Chrome works too.
 install_browser() {
   if command -v chromium >/dev/null || command -v google-chrome >/dev/null; then return; fi

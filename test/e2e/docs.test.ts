@@ -21,7 +21,10 @@ const commands = project.all
       ([, words]) =>
         [
           page,
-          words!.replace('./mine/', 'test/fixtures/http-kv/').replaceAll('./chaos/', 'examples/starter/'),
+          words!
+            .replace('./mine/', 'test/fixtures/http-kv/')
+            .replace('./postgres-service/', 'examples/postgres-service/')
+            .replaceAll('./chaos/', 'examples/starter/'),
         ] as const,
     ),
   );

@@ -52,7 +52,7 @@ describe('a program that', () => {
       'uses child_process, and catches the error',
       "import { exec } from 'node:child_process'; try { exec('true'); } catch {}",
       254,
-      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; use --on local, or .* runtime: 'native'/,
+      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; use --on local, .*'native'/,
     ],
     [
       'reads the real clock',
