@@ -12,6 +12,15 @@ CASE(unsupported) {
   syscall(SYS_msgget, IPC_PRIVATE, 0);
 }
 
+CASE(share_port) {
+  struct sockaddr_in address = {AF_INET, htons(80), {htonl(INADDR_LOOPBACK)}};
+  for (int i = 0; i < 2; i++) {
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &(int){1}, 4);
+    bind(fd, (void *)&address, sizeof address), listen(fd, 1);
+  }
+}
+
 CASE(spin) {
   for (;;);
 }

@@ -54,6 +54,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
 
   it.each([
     ['unsupported', {}, 'it uses the system call msgget'],
+    ['share_port', {}, 'it shares a port between sockets with SO_REUSEPORT'],
     ['spin', { FAULTLINE_HANG_TIMEOUT: '0.05' }, 'it has computed for 0.05 s without a system call'],
     ['grow', { FAULTLINE_GUEST_MEMORY: '32' }, 'it uses more than 32 MiB of memory (FAULTLINE_GUEST_MEMORY)'],
   ])('ends the run with a message and without a crash of its node: %s', (name, variables, reason) => {

@@ -9,6 +9,7 @@ import { anonymousStat, type EntryType, type Stat, typeOf } from '../../../sim/k
 import { OPEN } from '../abi/constants.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, longs, padded } from '../abi/words.ts';
+import { LinkHandle } from '../descriptions/link-handle.ts';
 import type { Stream } from '../descriptions/stream.ts';
 import type { Handlers, Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
@@ -29,6 +30,7 @@ const STREAM_INODES = new WeakMap<Description, Inode>();
 
 export function statOfDescription({ process }: Thread, description: Description): Stat {
   if (description instanceof OpenFile) return process.files.stat(description);
+  if (description instanceof LinkHandle) return description.stat;
   const stat = anonymousStat(false);
   const inode = STREAM_INODES.get(description) ?? new Inode();
   STREAM_INODES.set(description, inode);

@@ -41,6 +41,7 @@ export const FUTEX_CALLS: Handlers = {
     const command = operation & ~(FLAG.PRIVATE | FLAG.REALTIME);
     const word = process.space.futexAt(address, isPrivate);
     const bits = command >= FUTEX.WAIT_BITSET ? third | 0 : ALL_BITS;
+    if (address % 4 !== 0 || (bits === 0 && command <= FUTEX.WAKE_BITSET)) return new Errno('EINVAL');
     switch (command) {
       case FUTEX.WAKE:
       case FUTEX.WAKE_BITSET:

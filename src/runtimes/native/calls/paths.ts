@@ -108,9 +108,11 @@ function symlink(thread: Thread, target: number, directory: number, name: number
 }
 
 function changeMode(thread: Thread, directory: number, name: number, mode: number): Outcome {
-  return thread.process.files.paths.setAttributes('chmod', pathAt(thread, directory, name), {
-    mode: mode & 0o7777,
-  });
+  const { files } = thread.process;
+  const [path, change] = [pathAt(thread, directory, name), { mode: mode & 0o7777 }];
+  const file = files.descriptionAt(path);
+  if (!(file instanceof OpenFile)) return files.paths.setAttributes('chmod', path, change);
+  return files.withDescriptor(file, (fd) => files.calls.setAttributes('chmod', fd, change));
 }
 
 /** Files keep their owner. */

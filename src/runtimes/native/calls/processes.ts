@@ -6,7 +6,6 @@ import { checkFlags } from '../abi/flags.ts';
 import { ints } from '../abi/words.ts';
 import { exec } from '../guest/exec.ts';
 import {
-  always,
   Blocked,
   type Handlers,
   type Outcome,
@@ -16,6 +15,7 @@ import {
   until,
 } from '../guest/outcome.ts';
 import { GuestProcess } from '../guest/process.ts';
+import { abandonMutexes, setRobustList } from '../guest/robust-mutexes.ts';
 import { infoBytes, SIGINFO_BYTES } from '../guest/signals.ts';
 import { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
@@ -114,6 +114,7 @@ function exitThread(thread: Thread, code: number): void {
     process.end({ code: code & 0xff });
     return;
   }
+  abandonMutexes(thread);
   if (exitFutex !== 0) {
     thread.memory.write(exitFutex, ints(0));
     const { table, key } = process.space.futexAt(exitFutex, false);
@@ -205,8 +206,7 @@ export const PROCESS_CALLS: Handlers = {
     thread.exitFutex = word;
     return thread.id;
   },
-  // The list matters only if a thread dies while it holds a robust mutex.
-  ...always(0, 'set_robust_list'),
+  set_robust_list: setRobustList,
   prctl({ process, memory }, option, value) {
     switch (option | 0) {
       case PR.SET_PDEATHSIG:

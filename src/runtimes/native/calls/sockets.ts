@@ -87,6 +87,11 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
   return process.descriptors.install(new Kind(process.machine.stack, family, type), type);
 }
 
+function unlessSharing(socket: Socket, error: Errno | undefined): Errno | undefined {
+  const isSharing = error?.code === 'EADDRINUSE' && socket.option(OPTION.REUSEPORT) !== 0;
+  return isSharing ? unsupported('it shares a port between sockets with SO_REUSEPORT') : error;
+}
+
 function accept(thread: Thread, fd: number, peer: number, lengthAt: number, flags: number): Outcome {
   const stream = connectionOf(thread, fd);
   const attempt = (): Result | undefined => {
@@ -232,11 +237,14 @@ export const SOCKET_CALLS: Handlers = {
   bind(thread, fd, at, length) {
     const socket = socketOf(thread, fd);
     const local = addressAt(thread, socket, at, length);
-    if (!isNamedByFile(local)) return socket.bind(local);
+    if (!isNamedByFile(local)) return unlessSharing(socket, socket.bind(local));
     const name = givenAddress(thread, socket, at, length);
     return new SocketFiles(thread.process.files.vfs).create(local.address) ?? socket.bind(local, name);
   },
-  listen: (thread, fd) => connectionOf(thread, fd).listen(),
+  listen(thread, fd) {
+    const socket = connectionOf(thread, fd);
+    return unlessSharing(socket, socket.listen());
+  },
   accept: (thread, fd, peer, lengthAt) => accept(thread, fd, peer, lengthAt, 0),
   accept4: accept,
   connect,

@@ -23,6 +23,7 @@ export const OPTION = {
   RCVBUF: optionKey(LEVEL.SOCKET, 8),
   KEEPALIVE: optionKey(LEVEL.SOCKET, 9),
   LINGER: optionKey(LEVEL.SOCKET, 13),
+  REUSEPORT: optionKey(LEVEL.SOCKET, 15),
   PEERCRED: optionKey(LEVEL.SOCKET, 17),
   RCVTIMEO: optionKey(LEVEL.SOCKET, 20),
   SNDTIMEO: optionKey(LEVEL.SOCKET, 21),

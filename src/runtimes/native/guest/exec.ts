@@ -1,9 +1,11 @@
 /** Replaces the image of a guest process. */
+
 import { Inode } from '../../../sim/inode.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { prepareImage } from '../tracer/bootstrap.ts';
 import { AddressSpace } from './address-space.ts';
 import { type Result, unsupported } from './outcome.ts';
+import { abandonMutexes, setRobustList } from './robust-mutexes.ts';
 import type { Thread } from './thread.ts';
 
 const HEAD_BYTES = 256;
@@ -44,6 +46,7 @@ function replaceImage(thread: Thread, file: string, { argv, environment }: Invoc
   const { process } = thread;
   if (thread.tracee !== process.leader) unsupported('it calls execve in a thread other than the first');
   for (const other of process.threads.splice(1)) {
+    abandonMutexes(other);
     other.inject('exit', 0);
     other.end();
   }
@@ -58,6 +61,7 @@ function replaceImage(thread: Thread, file: string, { argv, environment }: Invoc
   process.space.leave();
   process.space = new AddressSpace();
   thread.exitFutex = 0;
+  setRobustList(thread, 0);
   process.stopTimers();
   process.descriptors.onExec();
   process.signals.onExec();

@@ -5,7 +5,7 @@
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { hashBytes } from '../../../core/random.ts';
-import { Directory, type Entry } from '../../../sim/directory.ts';
+import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
@@ -15,6 +15,7 @@ import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
 import { type Stat, statOf } from '../../../sim/kernel/fs/stat.ts';
 import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, OPEN } from '../abi/constants.ts';
+import { LinkHandle } from '../descriptions/link-handle.ts';
 import { presentPath } from './directory-path.ts';
 import { GENERATED } from './generated.ts';
 import { Blocked, type Result } from './outcome.ts';
@@ -115,6 +116,8 @@ export class GuestFiles {
     if ((flags & OPEN.O_TMPFILE) !== 0) fail('ENOTSUP');
     if ((flags & CHANGING) === 0) {
       const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
+      if (found.entry instanceof Symlink && (flags & OPEN.O_PATH) !== 0)
+        return descriptors.install(new LinkHandle(this.stat(found)), flags);
       if (found.entry instanceof Inode)
         return this.#unlessSocket(
           descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags),

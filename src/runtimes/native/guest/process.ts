@@ -1,4 +1,5 @@
 /** A process of a guest: a task of the simulated kernel, whose code runs in real threads. */
+
 import path from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { hashBytes } from '../../../core/random.ts';
@@ -13,6 +14,7 @@ import { Descriptors } from './descriptors.ts';
 import { GuestFiles } from './guest-files.ts';
 import type { GuestMachine } from './machine.ts';
 import { Notifier } from './outcome.ts';
+import { abandonMutexes } from './robust-mutexes.ts';
 import { type SignalInfo, Signals } from './signals.ts';
 import { Thread } from './thread.ts';
 import { Timer } from './timer.ts';
@@ -145,6 +147,7 @@ export class GuestProcess implements TaskProgram {
   #onEnd(cause: EndCause): void {
     const { machine, leader } = this;
     this.ending ??= { signal: SIG.KILL };
+    for (const thread of this.threads) abandonMutexes(thread);
     machine.host.call('kill', leader.id, SIG.KILL);
     // The leader can be reaped only after all other threads.
     for (const thread of this.threads.splice(0)) {

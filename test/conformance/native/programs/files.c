@@ -184,6 +184,9 @@ CASE(attributes) {
   SHOW(faccessat(AT_FDCWD, "dangling", F_OK, AT_SYMLINK_NOFOLLOW));
   SHOW(chmod("link", 0750));
   describe("a");
+  SHOW(fchmodat(AT_FDCWD, "link", 0700, AT_SYMLINK_NOFOLLOW));
+  SHOW(fchmodat(AT_FDCWD, "a", 0700, AT_SYMLINK_NOFOLLOW));
+  describe("a");
   SHOW(fchmod(fd, 0600));
   describe("a");
   SHOW(chown("dangling", -1, -1));

@@ -65,3 +65,10 @@ CASE(vfork_and_spawn) {
   SHOW(system("echo text > a; read word < a; echo $word; exit 4"));
   TEXT(fgets(buffer, 100, popen("echo piped", "r")));
 }
+
+CASE(shell_tools) {
+  SHOW(system("mkdir -p a/b && seq 20000 > a/b/c && cp -a a d && mv d e && diff -r a e && ln -s b/c a/l; "
+              "tar cf - a | gzip | (cd e && tar xzf -); find e | sort; sort -rn e/a/l | head -2; "
+              "sed -i s/1/x/ e/b/c; tail -1 e/b/c; cksum e/b/c; timeout 0.01 sleep 100; echo $?; "
+              "flock a/l flock -n a/l true; echo $?; rm -r a e; ls"));
+}

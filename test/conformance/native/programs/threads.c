@@ -64,6 +64,33 @@ CASE(futex_between_processes) {
   show_end("child", child);
 }
 
+CASE(futex_errors) {
+  SHOW(futex(&word, FUTEX_WAIT, 1, 0, 0, 0));
+  SHOW(futex(&word, FUTEX_WAIT, 0, MS(1), 0, 0));
+  SHOW(futex(&word, FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME, 0, MS(1), 0, -1));
+  SHOW(futex(&word, FUTEX_WAIT_BITSET, 0, 0, 0, 0));
+  SHOW(futex((int *)(buffer + 1), FUTEX_WAKE, 1, 0, 0, 0));
+  SHOW(futex(0, FUTEX_WAIT, 0, 0, 0, 0));
+  SHOW(futex(&word, FUTEX_CMP_REQUEUE, 1, 0, &other_word, 1));
+}
+
+static void *lock_and_end(void *mutex) {
+  return (void *)(long)pthread_mutex_lock(mutex);
+}
+
+CASE(robust_mutexes) {
+  int ends[2], fd = file_with("locks", "text");
+  pthread_mutexattr_t robust;
+  pthread_mutex_t *shared = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+  pthread_mutexattr_init(&robust), pthread_mutexattr_setrobust(&robust, PTHREAD_MUTEX_ROBUST);
+  pthread_mutexattr_setpshared(&robust, PTHREAD_PROCESS_SHARED), pipe(ends);
+  for (int i = 0; i < 3; i++) pthread_mutex_init(shared + i, &robust);
+  SHOW(join(start(lock_and_end, shared))), SHOW(pthread_mutex_lock(shared));
+  SPAWN(lock_and_end(shared + 1), lock_and_end(shared + 2), write(ends[1], "x", 1), usleep(2000), abort());
+  read(ends[0], buffer, 1);
+  SHOW(pthread_mutex_lock(shared + 1)), SHOW(pthread_mutex_lock(shared + 2));
+}
+
 static void *sleep_forever(void *unused) {
   for (;;) pause();
 }
