@@ -8,6 +8,8 @@ const SCHEMA = `
 CREATE TABLE accounts (id integer PRIMARY KEY, balance integer NOT NULL DEFAULT 0);
 INSERT INTO accounts SELECT generate_series(0, 99);
 `;
+/** A crash while PostgreSQL starts can leave its lock file empty, and it then does not start again. */
+const REMOVE_EMPTY_LOCK = 'test -s pg/postmaster.pid || rm -f pg/postmaster.pid';
 
 /** Debian keeps PostgreSQL's programs outside PATH. */
 function shell(script: string): string[] {
@@ -22,7 +24,7 @@ function database({ host }: ServerNode): ServerCommand {
       shell('postgres --single -D pg postgres < schema.sql'),
       shell('echo "host all all all trust" >> pg/pg_hba.conf && sync -f pg'),
     ],
-    run: shell(`exec postgres -D pg -h ${host} -p ${DB_PORT} -k ''`),
+    run: shell(`${REMOVE_EMPTY_LOCK}; exec postgres -D pg -h ${host} -p ${DB_PORT} -k ''`),
     refusesRoot: true,
   };
 }
