@@ -20,7 +20,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a prepared disk'), () => {
       const preparation = { node: 'n1', nodes: ['n1', 'n2'], commands: [['bash', '-c', script]], context };
       let runs = 0;
       const launcherOf = (kernel) => ++runs && new NativeRuntime(kernel);
-      const lines = restorePrepared(preparation, guests.kernel, launcherOf);
+      const lines = restorePrepared(preparation, guests.kernel, launcherOf)?.lines;
       return { lines, runs, seen: guests.run(['sh', '-c', probe]).stdout };
     });
   }
