@@ -3,8 +3,7 @@
 target: etcd
 workload: register
 set: { reads: serializable }
-nemesis: pause
-nemesis-targets: one
-nemesis-interval: 3
+schedule: targets/external/etcd/brief-pauses.yaml
+op-timeout: 0.3
 time-limit: 12
 recovery: 5
