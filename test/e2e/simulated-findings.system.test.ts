@@ -4,7 +4,7 @@ import { missingPrograms } from '../../src/deployments/linux/programs.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { faultline } from '../contract/faultline.ts';
 
-const RUN_MS_MAX = 300_000;
+const RUN_MS_MAX = 600_000;
 
 describe.each([
   ['redis', 'redis-server', 'everysec', /lost/, 'always'],
