@@ -16,7 +16,7 @@ const SELECTED = [POLL.IN | POLL.HUP | POLL.ERR, POLL.OUT | POLL.ERR, 0] as cons
 const EPOLL_CTL = { ADD: 1, DEL: 2, MOD: 3 } as const;
 
 /** Undefined for no timeout, and for the thread's own mask. */
-interface Patience {
+interface PollTimeout {
   readonly timeoutNs: number | undefined;
   readonly mask?: bigint | undefined;
   /** Where the time that is left goes. */
@@ -27,7 +27,7 @@ function inMs(ms: number): number | undefined {
   return (ms | 0) < 0 ? undefined : (ms | 0) * NS_PER_MS;
 }
 
-function patienceAt({ memory }: Thread, address: number, unitNs: number, mask = 0): Patience {
+function timeoutAt({ memory }: Thread, address: number, unitNs: number, mask = 0): PollTimeout {
   const masked = { mask: mask === 0 ? undefined : memory.signalSet(mask) };
   if (address === 0) return { timeoutNs: undefined, ...masked };
   return { timeoutNs: memory.timeNs(address, unitNs), remainder: { address, unitNs }, ...masked };
@@ -38,7 +38,7 @@ function waitFor(
   thread: Thread,
   sources: readonly Description[],
   ready: (isFinal: boolean) => number,
-  { timeoutNs, mask, remainder }: Patience,
+  { timeoutNs, mask, remainder }: PollTimeout,
 ): Outcome {
   const { machine, signals } = thread.process;
   const count = ready(timeoutNs === 0);
@@ -60,7 +60,7 @@ function waitFor(
   return new Blocked({ ...wait, sources, deadline, mask, onEnd });
 }
 
-function poll(thread: Thread, address: number, count: number, patience: Patience): Outcome {
+function poll(thread: Thread, address: number, count: number, timeout: PollTimeout): Outcome {
   const { memory, process } = thread;
   if (count > 0 && !process.descriptors.isWithinLimit(count - 1)) return new Errno('EINVAL');
   const entries = memory.read(address, POLLFD.bytes * count);
@@ -82,11 +82,11 @@ function poll(thread: Thread, address: number, count: number, patience: Patience
     thread,
     watched.flatMap((each) => each ?? []),
     ready,
-    patience,
+    timeout,
   );
 }
 
-function select(thread: Thread, count: number, addresses: readonly number[], patience: Patience): Outcome {
+function select(thread: Thread, count: number, addresses: readonly number[], timeout: PollTimeout): Outcome {
   const { memory, process } = thread;
   if (count < 0) return new Errno('EINVAL');
   const bytes = 8 * Math.ceil(count / 64);
@@ -111,7 +111,7 @@ function select(thread: Thread, count: number, addresses: readonly number[], pat
     return total;
   };
   const sources = sets.flat().map(([, description]) => description);
-  return waitFor(thread, sources, ready, patience);
+  return waitFor(thread, sources, ready, timeout);
 }
 
 function epollOf({ process }: Thread, fd: number): Epoll {
@@ -119,7 +119,7 @@ function epollOf({ process }: Thread, fd: number): Epoll {
   return description instanceof Epoll ? description : fail('EINVAL');
 }
 
-function epollWait(thread: Thread, fd: number, result: number, count: number, patience: Patience): Outcome {
+function epollWait(thread: Thread, fd: number, result: number, count: number, timeout: PollTimeout): Outcome {
   const epoll = epollOf(thread, fd);
   if (count <= 0) return new Errno('EINVAL');
   const ready = (): number => {
@@ -127,18 +127,18 @@ function epollWait(thread: Thread, fd: number, result: number, count: number, pa
     thread.memory.write(result, events);
     return events.length / EPOLL_EVENT_BYTES;
   };
-  return waitFor(thread, [epoll], ready, patience);
+  return waitFor(thread, [epoll], ready, timeout);
 }
 
 export const POLL_CALLS: Handlers = {
   poll: (thread, entries, count, ms) => poll(thread, entries, count >>> 0, { timeoutNs: inMs(ms) }),
   ppoll: (thread, entries, count, timeout, mask) =>
-    poll(thread, entries, count >>> 0, patienceAt(thread, timeout, 1, mask)),
+    poll(thread, entries, count >>> 0, timeoutAt(thread, timeout, 1, mask)),
   select: (thread, count, reads, writes, errors, timeout) =>
-    select(thread, count | 0, [reads, writes, errors], patienceAt(thread, timeout, NS_PER_US)),
+    select(thread, count | 0, [reads, writes, errors], timeoutAt(thread, timeout, NS_PER_US)),
   pselect6(thread, count, reads, writes, errors, timeout, indirect) {
     const mask = indirect === 0 ? 0 : thread.memory.long(indirect);
-    return select(thread, count | 0, [reads, writes, errors], patienceAt(thread, timeout, 1, mask));
+    return select(thread, count | 0, [reads, writes, errors], timeoutAt(thread, timeout, 1, mask));
   },
 
   epoll_create: ({ process }, size) =>
@@ -158,9 +158,9 @@ export const POLL_CALLS: Handlers = {
   epoll_wait: (thread, fd, result, count, ms) =>
     epollWait(thread, fd, result, count | 0, { timeoutNs: inMs(ms) }),
   epoll_pwait: (thread, fd, result, count, ms, mask) =>
-    epollWait(thread, fd, result, count | 0, { ...patienceAt(thread, 0, 1, mask), timeoutNs: inMs(ms) }),
+    epollWait(thread, fd, result, count | 0, { ...timeoutAt(thread, 0, 1, mask), timeoutNs: inMs(ms) }),
   epoll_pwait2(thread, fd, result, count, timeout, given) {
-    const { timeoutNs, mask } = patienceAt(thread, timeout, 1, given);
+    const { timeoutNs, mask } = timeoutAt(thread, timeout, 1, given);
     return epollWait(thread, fd, result, count | 0, { timeoutNs, mask });
   },
 };
