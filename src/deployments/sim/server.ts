@@ -75,9 +75,10 @@ export class SimServer {
 
   boot(): void {
     this.#onStopped = undefined;
-    const { run, disk = this.#isNative(run) ? 'ext4' : 'posix' } = this.#command;
+    const isNative = this.#isNative(this.#command.run);
+    const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
     this.#machine.storage!.isJournaled = disk === 'ext4';
-    if (this.#isNative(run)) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
+    if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();
     if (seedDataDirectory(this.#machine, this.#command.files)) this.#isPrepared = false;
