@@ -33,7 +33,7 @@ describe('with a known failure', () => {
   it('a suite that acknowledges it is valid without any history, and runs all of its seeds', async () => {
     expect(await project(['amnesia'], { acknowledged, tests: [KILL] }).night()).toMatchObject({
       exitCode: 0,
-      cells: [{ valid: false, isAcknowledged: true, ran: 3 }],
+      cells: [{ valid: false, isAcknowledged: true, isNew: false, ran: 3 }],
       failures: [{ acknowledged: 'later', needs: RESTART }],
     });
   });

@@ -239,7 +239,7 @@ function cellOutcome(
   return {
     ...{ id, row, column, isRegression, seeds },
     ...evidence,
-    isNew: lead?.isNew ?? false,
+    isNew: lead?.isNew === true && lead.failure.acknowledged === null,
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),
     ran: lines.length,
