@@ -21,6 +21,26 @@ CASE(share_port) {
   }
 }
 
+CASE(share_udp_port) {
+  struct sockaddr_in address = {AF_INET, htons(80)};
+  for (int i = 0; i < 2; i++) {
+    int fd = socket(AF_INET, SOCK_DGRAM, 0);
+    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, 4), bind(fd, (void *)&address, sizeof address);
+  }
+}
+
+CASE(large_file) {
+  ftruncate(file_with("/tmp/large", ""), 2L << 30);
+}
+
+CASE(describe_machine) {
+  struct ifaddrs *each;
+  for (getifaddrs(&each); each; each = each->ifa_next)
+    if (each->ifa_addr->sa_family == AF_INET)
+      printf("%s %s\n", each->ifa_name, inet_ntoa(((struct sockaddr_in *)each->ifa_addr)->sin_addr));
+  SHOW(readlink("/etc/localtime", buffer, 100));
+}
+
 CASE(spin) {
   for (;;);
 }

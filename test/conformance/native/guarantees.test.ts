@@ -55,6 +55,8 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
   it.each([
     ['unsupported', {}, 'it uses the system call msgget'],
     ['share_port', {}, 'it shares a port between sockets with SO_REUSEPORT'],
+    ['share_udp_port', {}, 'it shares a UDP port between sockets with SO_REUSEADDR'],
+    ['large_file', {}, 'it makes /tmp/large larger than 1 GiB'],
     ['spin', { FAULTLINE_HANG_TIMEOUT: '0.05' }, 'it has computed for 0.05 s without a system call'],
     ['grow', { FAULTLINE_GUEST_MEMORY: '32' }, 'it uses more than 32 MiB of memory (FAULTLINE_GUEST_MEMORY)'],
   ])('ends the run with a message and without a crash of its node: %s', (name, variables, reason) => {
@@ -67,6 +69,13 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
       expect(guests.world.exits).toEqual([]);
     });
     expect(realGuests()).toEqual([]);
+  });
+
+  it("sees its node's interfaces, and not the host's time zone", () => {
+    const { stdout } = inWorld({ nodes: ['n1', 'n2'] }, (guests) =>
+      guests.run([program, 'describe_machine'], { node: 'n2' }),
+    );
+    expect(stdout).toMatch(/^lo 127.0.0.1\neth0 10.0.0.2\nreadlink.*: No such file or directory\n/);
   });
 
   it('sees its changes to real files, which do not reach the real disk', () => {

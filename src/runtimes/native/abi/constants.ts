@@ -29,12 +29,32 @@ export const MSG = {
   OOB: 0x1,
   ERRQUEUE: 0x2000,
   PEEK: 0x2,
+  CTRUNC: 0x8,
   TRUNC: 0x20,
   DONTWAIT: 0x40,
   WAITALL: 0x100,
   NOSIGNAL: 0x4000,
+  WAITFORONE: 0x1_0000,
+  CMSG_CLOEXEC: 0x4000_0000,
 } as const;
 export const FILE_TYPE = { FIFO: 0o010000, SOCKET: 0o140000 } as const;
+
+export const CLONE = {
+  VM: 0x100,
+  FS: 0x200,
+  FILES: 0x400,
+  SIGHAND: 0x800,
+  PIDFD: 0x1000,
+  VFORK: 0x4000,
+  PARENT: 0x8000,
+  THREAD: 0x1_0000,
+  SYSVSEM: 0x4_0000,
+  SETTLS: 0x8_0000,
+  PARENT_SETTID: 0x10_0000,
+  CHILD_CLEARTID: 0x20_0000,
+  CHILD_SETTID: 0x100_0000,
+  NAMESPACES: 0x7e02_0000,
+} as const;
 
 export const SIG = { KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, MAX: 64 } as const;
 /** The values of `si_code`. */

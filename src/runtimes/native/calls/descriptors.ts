@@ -9,10 +9,12 @@ import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
 import { EventFd } from '../descriptions/events.ts';
 import { Conduit, PIPE_BYTES, PipeReader, PipeWriter } from '../descriptions/pipe.ts';
+import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
 import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
 import { Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
+import { describeInterface } from './interfaces.ts';
 
 const F = {
   ...{ DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7, SETOWN: 8 },
@@ -202,6 +204,7 @@ export const DESCRIPTOR_CALLS: Handlers = {
         return memory.write(address, ints(process.files.stat(file).size - file.position));
       }
       default:
+        if (description instanceof Socket) return describeInterface(thread, request | 0, address);
         // As Linux answers for whatever is no terminal or device.
         return new Errno('ENOTTY');
     }

@@ -6,6 +6,7 @@ import { DESCRIPTOR_CALLS } from './descriptors.ts';
 import { FILE_CALLS } from './files.ts';
 import { FUTEX_CALLS } from './futex.ts';
 import { MEMORY_CALLS } from './memory.ts';
+import { MESSAGE_CALLS } from './messages.ts';
 import { PATH_CALLS } from './paths.ts';
 import { POLL_CALLS } from './poll.ts';
 import { PROCESS_CALLS } from './processes.ts';
@@ -26,8 +27,8 @@ const ABSENT = always(
 function byNumber(): (Handler | undefined)[] {
   const handlers: (Handler | undefined)[] = [];
   for (const group of [
-    ...[ABSENT, DESCRIPTOR_CALLS, FILE_CALLS, FUTEX_CALLS, MEMORY_CALLS, PATH_CALLS, POLL_CALLS],
-    ...[PROCESS_CALLS, SIGNAL_CALLS, SOCKET_CALLS, SYSTEM_CALLS, TIME_CALLS, TRANSFER_CALLS],
+    ...[ABSENT, DESCRIPTOR_CALLS, FILE_CALLS, FUTEX_CALLS, MEMORY_CALLS, MESSAGE_CALLS, PATH_CALLS],
+    ...[POLL_CALLS, PROCESS_CALLS, SIGNAL_CALLS, SOCKET_CALLS, SYSTEM_CALLS, TIME_CALLS, TRANSFER_CALLS],
   ])
     for (const [name, handler] of Object.entries(group)) handlers[numberOfCall(name)] = handler;
   return Array.from(handlers);

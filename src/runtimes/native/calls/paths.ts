@@ -1,7 +1,7 @@
 /** The system calls that take paths. Each older form is its `at` form in the working directory. */
 
-import { Directory } from '../../../sim/directory.ts';
-import { Errno } from '../../../sim/kernel/errno.ts';
+import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
+import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { AttributeChange } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, NS_PER_MS, NS_PER_S, OPEN } from '../abi/constants.ts';
@@ -56,16 +56,19 @@ function access(thread: Thread, directory: number, name: number, mode: number, f
   return (mode & ACCESS.EXECUTE) === 0 || isExecutable ? 0 : new Errno('EACCES');
 }
 
+function targetOf(entry: Entry): string {
+  return entry instanceof Symlink ? entry.target : fail('EINVAL');
+}
+
 function readLink(thread: Thread, directory: number, name: number, result: number, room: number): Outcome {
-  const { files, image } = thread.process;
+  const { files } = thread.process;
   if ((room | 0) <= 0) return new Errno('EINVAL');
   const path = pathAt(thread, directory, name);
   const description = files.descriptionAt(path);
   if (description !== undefined && !(description instanceof OpenFile)) return new Errno('ENOENT');
   // `realpath` walks through these to the program.
   if (path === '/proc/self') return new Errno('EINVAL');
-  const target =
-    path === '/proc/self/exe' ? image.file : (description?.path ?? orFail(files.paths.readlink(path)));
+  const target = description?.path ?? targetOf(files.find(path, false).entry);
   const bytes = Buffer.from(target).subarray(0, room | 0);
   thread.memory.write(result, bytes);
   return bytes.length;

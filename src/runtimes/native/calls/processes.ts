@@ -1,7 +1,7 @@
 /** The system calls that create processes and threads, end them, and wait for them. */
 
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import { SIG } from '../abi/constants.ts';
+import { CLONE, SIG } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { ints } from '../abi/words.ts';
 import { exec } from '../guest/exec.ts';
@@ -23,22 +23,6 @@ import { REGISTER } from '../tracer/registers.ts';
 import { Tracee } from '../tracer/tracee.ts';
 import { RUSAGE_BYTES } from './time.ts';
 
-const CLONE = {
-  VM: 0x100,
-  FS: 0x200,
-  FILES: 0x400,
-  SIGHAND: 0x800,
-  PIDFD: 0x1000,
-  VFORK: 0x4000,
-  PARENT: 0x8000,
-  THREAD: 0x1_0000,
-  SYSVSEM: 0x4_0000,
-  SETTLS: 0x8_0000,
-  PARENT_SETTID: 0x10_0000,
-  CHILD_CLEARTID: 0x20_0000,
-  CHILD_SETTID: 0x100_0000,
-  NAMESPACES: 0x7e02_0000,
-} as const;
 /** The real kernel does only this much. Ids and the wait of `vfork` are emulated. */
 const REAL_FLAGS = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SETTLS;
 const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000, OF_WAIT4: 0xe000_000b } as const;

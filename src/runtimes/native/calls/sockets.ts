@@ -1,43 +1,36 @@
-/** The system calls of sockets. None reaches the real network. */
+/** The system calls that create, connect and configure sockets. None reaches the real network. */
 
 import { Errno, errnoNumber, fail } from '../../../sim/kernel/errno.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
-import { MSG, NS_PER_US } from '../abi/constants.ts';
+import { NS_PER_US, POLL } from '../abi/constants.ts';
 import { decodeAddress, encodeAddress } from '../abi/socket-address.ts';
-import { ints, longs, readLong } from '../abi/words.ts';
+import { ints, padded } from '../abi/words.ts';
 import { ConnectionSocket } from '../descriptions/connection-socket.ts';
+import { NetlinkSocket } from '../descriptions/netlink-socket.ts';
 import { PairedSocket } from '../descriptions/paired-socket.ts';
 import { FAMILY, LEVEL, OPTION, optionKey, SHUT, SOCKET_TYPE, Socket } from '../descriptions/socket.ts';
-import { AGAIN } from '../descriptions/stream.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
 import { timeBytes } from '../guest/clock.ts';
-import { always, Blocked, type Handlers, type Outcome, type Result, unsupported } from '../guest/outcome.ts';
+import { interfacesOf } from '../guest/interfaces.ts';
+import { Blocked, type Handlers, type Outcome, type Result, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
-import type { Span } from '../tracer/guest-memory.ts';
-import { onStream, receive, send, wouldBlock } from './transfer.ts';
+import { onStream, wouldBlock } from './transfer.ts';
 
 const FAMILIES: readonly number[] = Object.values(FAMILY);
 const AF_UNSPEC = 0;
+const NETLINK_ROUTE = 0;
+const TCP_STATE = { ESTABLISHED: 1, CLOSE: 7, CLOSE_WAIT: 8, LISTEN: 10 } as const;
+const TCP_INFO_BYTES = 232;
 const ADDRESS_BYTES_MAX = 128;
-/** The offsets in `struct msghdr`. */
-const HEADER = {
-  name: 0,
-  nameLength: 8,
-  spans: 16,
-  spanCount: 24,
-  controlLength: 40,
-  flags: 48,
-  bytes: 52,
-} as const;
 const POSITIVE_OPTIONS: readonly number[] = [OPTION.KEEPIDLE, OPTION.KEEPINTVL, OPTION.KEEPCNT];
 const TIMEOUTS: Readonly<Record<number, 'receive' | 'send'>> = {
   [OPTION.RCVTIMEO]: 'receive',
   [OPTION.SNDTIMEO]: 'send',
 };
 
-function socketOf({ process }: Thread, fd: number): Socket {
+export function socketOf({ process }: Thread, fd: number): Socket {
   const description = process.descriptors.get(fd);
   return description instanceof Socket ? description : fail('ENOTSOCK');
 }
@@ -51,14 +44,17 @@ function isNamedByFile({ address, port }: SocketAddress): boolean {
   return port === UNIX_PORT && !address.startsWith('\0');
 }
 
-function givenAddress({ memory }: Thread, { family }: Socket, at: number, length: number): SocketAddress {
+function givenAddress({ memory }: Thread, socket: Socket, at: number, length: number): SocketAddress {
   if (length >>> 0 > ADDRESS_BYTES_MAX) fail('EINVAL');
-  const given = decodeAddress(memory.read(at, length | 0));
-  if (family === FAMILY.UNIX) return given.port === UNIX_PORT ? given : fail('EINVAL');
-  return given.port === UNIX_PORT ? fail('EAFNOSUPPORT') : given;
+  const bytes = memory.read(at, length | 0);
+  const given = decodeAddress(bytes);
+  const family = bytes.readUInt16LE();
+  const isIpv4ForIpv6 = family === FAMILY.INET && socket.family === FAMILY.INET6;
+  if (family === socket.family || (isIpv4ForIpv6 && socket instanceof UdpSocket)) return given;
+  return fail(socket.family === FAMILY.UNIX || isIpv4ForIpv6 ? 'EINVAL' : 'EAFNOSUPPORT');
 }
 
-function addressAt(thread: Thread, socket: Socket, at: number, length: number): SocketAddress {
+export function addressAt(thread: Thread, socket: Socket, at: number, length: number): SocketAddress {
   const { files } = thread.process;
   const given = givenAddress(thread, socket, at, length);
   return isNamedByFile(given)
@@ -67,7 +63,7 @@ function addressAt(thread: Thread, socket: Socket, at: number, length: number): 
 }
 
 /** The value is cut to the length that the guest has room for, which is replaced by its own. */
-function writeSized({ memory }: Thread, at: number, lengthAt: number, value: Buffer): void {
+export function writeSized({ memory }: Thread, at: number, lengthAt: number, value: Buffer): void {
   if (at === 0) return;
   memory.write(at, value.subarray(0, memory.int(lengthAt)));
   memory.write(lengthAt, ints(value.length));
@@ -75,8 +71,12 @@ function writeSized({ memory }: Thread, at: number, lengthAt: number, value: Buf
 
 function create({ process }: Thread, given: number, type: number, protocol: number): Outcome {
   const [family, kind] = [given | 0, type & SOCKET_TYPE.MASK];
-  // Such as netlink, without which programs assume that they have addresses of both families.
   if (!FAMILIES.includes(family)) return new Errno('EAFNOSUPPORT');
+  if (family === FAMILY.NETLINK) {
+    if ((protocol | 0) !== NETLINK_ROUTE) return new Errno('EPROTONOSUPPORT');
+    const socket = new NetlinkSocket(interfacesOf(process.machine.stack), process.pid, type);
+    return process.descriptors.install(socket, type);
+  }
   // Go asks for multipath TCP first.
   if (![0, kind === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP].includes(protocol | 0))
     return new Errno('EPROTONOSUPPORT');
@@ -88,8 +88,12 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
 }
 
 function unlessSharing(socket: Socket, error: Errno | undefined): Errno | undefined {
-  const isSharing = error?.code === 'EADDRINUSE' && socket.option(OPTION.REUSEPORT) !== 0;
-  return isSharing ? unsupported('it shares a port between sockets with SO_REUSEPORT') : error;
+  if (error?.code !== 'EADDRINUSE') return error;
+  if (socket.option(OPTION.REUSEPORT) !== 0)
+    unsupported('it shares a port between sockets with SO_REUSEPORT');
+  if (socket instanceof UdpSocket && socket.option(OPTION.REUSEADDR) !== 0)
+    unsupported('it shares a UDP port between sockets with SO_REUSEADDR');
+  return error;
 }
 
 function accept(thread: Thread, fd: number, peer: number, lengthAt: number, flags: number): Outcome {
@@ -112,6 +116,7 @@ function connect(thread: Thread, fd: number, at: number, length: number): Outcom
     return socket.connect(
       thread.memory.read(at, 2).readUInt16LE() === AF_UNSPEC ? null : addressAt(thread, socket, at, length),
     );
+  if (socket instanceof NetlinkSocket) return 0;
   if (!(socket instanceof ConnectionSocket)) return new Errno('EISCONN');
   const to = addressAt(thread, socket, at, length);
   const isUnix = to.port === UNIX_PORT;
@@ -141,60 +146,15 @@ function connect(thread: Thread, fd: number, at: number, length: number): Outcom
   });
 }
 
-interface Message {
-  readonly spans: readonly Span[];
-  readonly flags: number;
-  /** The peer's address. To receive it, `nameLength` is the address of its length. */
-  readonly name: number;
-  readonly nameLength: number;
+function tcpState(socket: Socket): number {
+  if (!(socket instanceof ConnectionSocket) || socket.family === FAMILY.UNIX) fail('ENOTSUP');
+  if (socket.remote === undefined) return socket.isListening ? TCP_STATE.LISTEN : TCP_STATE.CLOSE;
+  return (socket.events() & POLL.RDHUP) === 0 ? TCP_STATE.ESTABLISHED : TCP_STATE.CLOSE_WAIT;
 }
 
-function sendMessage(thread: Thread, fd: number, { spans, flags, name, nameLength }: Message): Outcome {
-  const socket = socketOf(thread, fd);
-  if ((flags & MSG.OOB) !== 0) unsupported('it sends urgent data');
-  const bytes = thread.memory.gather(spans);
-  if (!(socket instanceof UdpSocket) || name === 0) return send(thread, socket, bytes, flags);
-  return thread.process.task.live() ? socket.send(bytes, addressAt(thread, socket, name, nameLength)) : 0;
-}
-
-/** `onFlags` gets the flags of the message. */
-function receiveMessage(
-  thread: Thread,
-  fd: number,
-  message: Message,
-  onFlags?: (flags: number) => void,
-): Outcome {
-  const { spans, flags, name, nameLength } = message;
-  const socket = socketOf(thread, fd);
-  // There is neither urgent data nor a queue of errors.
-  if ((flags & MSG.OOB) !== 0) return new Errno('EINVAL');
-  if ((flags & MSG.ERRQUEUE) !== 0) return AGAIN;
-  const report = (count: number): number => {
-    const sender = socket instanceof UdpSocket ? socket.latestSender : undefined;
-    const length = socket.latestMessageBytes ?? count;
-    writeSized(thread, name, nameLength, sender ? encodeAddress(socket.family, sender) : Buffer.alloc(0));
-    onFlags?.(length > count ? MSG.TRUNC : 0);
-    return (flags & MSG.TRUNC) === 0 ? count : length;
-  };
-  return receive(thread, socket, spans, {
-    flags: socket.type === SOCKET_TYPE.STREAM ? flags : flags & ~MSG.WAITALL,
-    report,
-  });
-}
-
-function messageAt(
-  { memory }: Thread,
-  at: number,
-  flags: number,
-): Message & { readonly hasControl: boolean } {
-  const header = memory.read(at, HEADER.bytes);
-  return {
-    spans: memory.spans(readLong(header, HEADER.spans), readLong(header, HEADER.spanCount)),
-    flags,
-    name: readLong(header, HEADER.name),
-    nameLength: header.readInt32LE(HEADER.nameLength),
-    hasControl: readLong(header, HEADER.controlLength) > 0,
-  };
+/** As on a kernel without segmentation offload, which a program would otherwise use for its datagrams. */
+function keyOf(level: number, name: number): number {
+  return (level | 0) === LEVEL.UDP ? fail('ENOPROTOOPT') : optionKey(level, name);
 }
 
 function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
@@ -215,6 +175,8 @@ function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
       return ints(socket.family);
     case OPTION.ACCEPTCONN:
       return ints(socket instanceof ConnectionSocket && socket.isListening ? 1 : 0);
+    case OPTION.TCP_INFO:
+      return padded(TCP_INFO_BYTES, Buffer.of(tcpState(socket)));
     case OPTION.PEERCRED:
       return ints(process.pid, USER_ID, USER_ID);
     case OPTION.RCVTIMEO:
@@ -229,6 +191,7 @@ export const SOCKET_CALLS: Handlers = {
   socket: create,
   socketpair({ process, memory }, family, type, _protocol, result) {
     if ((family | 0) !== FAMILY.UNIX) return new Errno('ENOTSUP');
+    process.descriptors.requireFree(2);
     return memory.write(
       result,
       ints(...PairedSocket.pair(type).map((end) => process.descriptors.install(end, type))),
@@ -262,7 +225,7 @@ export const SOCKET_CALLS: Handlers = {
     writeSized(thread, result, lengthAt, encodeAddress(family, remote ?? fail('ENOTCONN')));
   },
   setsockopt(thread, fd, level, name, value, length) {
-    const [socket, key] = [socketOf(thread, fd), optionKey(level, name)];
+    const [socket, key] = [socketOf(thread, fd), keyOf(level, name)];
     if ((length | 0) <= 0) return new Errno('EINVAL');
     if (socket.family === FAMILY.UNIX && (level | 0) !== LEVEL.SOCKET) return new Errno('ENOTSUP');
     if (POSITIVE_OPTIONS.includes(key) && thread.memory.int(value) < 1) return new Errno('EINVAL');
@@ -272,27 +235,7 @@ export const SOCKET_CALLS: Handlers = {
     return socket.applyOptions();
   },
   getsockopt(thread, fd, level, name, result, lengthAt) {
-    const value = optionOf(thread, socketOf(thread, fd), optionKey(level, name));
+    const value = optionOf(thread, socketOf(thread, fd), keyOf(level, name));
     writeSized(thread, result, lengthAt, value.subarray(0, thread.memory.int(lengthAt)));
   },
-
-  sendto: (thread, fd, address, length, flags, name, nameLength) =>
-    sendMessage(thread, fd, { spans: [{ address, length }], flags, name, nameLength }),
-  recvfrom: (thread, fd, address, length, flags, name, nameLength) =>
-    receiveMessage(thread, fd, { spans: [{ address, length }], flags, name, nameLength }),
-  sendmsg(thread, fd, header, flags) {
-    const message = messageAt(thread, header, flags);
-    if (message.hasControl && socketOf(thread, fd).family === FAMILY.UNIX)
-      unsupported('it passes descriptors or credentials over a socket');
-    return sendMessage(thread, fd, message);
-  },
-  recvmsg: (thread, fd, header, given) =>
-    receiveMessage(
-      thread,
-      fd,
-      { ...messageAt(thread, header, given), nameLength: header + HEADER.nameLength },
-      (flags) => thread.memory.write(header + HEADER.controlLength, Buffer.concat([longs(0), ints(flags)])),
-    ),
-  // Callers fall back to one message at a time.
-  ...always(new Errno('ENOSYS'), 'sendmmsg recvmmsg'),
 };

@@ -2,7 +2,7 @@
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
 import { longs } from '../abi/words.ts';
-import { AGAIN, Stream } from '../descriptions/stream.ts';
+import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
 import { always, Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
@@ -55,12 +55,18 @@ function lengthOf(spans: readonly Span[]): number {
   return spans.reduce((sum, { length }) => (length < 0 ? fail('EINVAL') : sum + length), 0);
 }
 
-/** `report` gets the count, and returns the result of the call. */
+interface Reception {
+  readonly flags?: number;
+  /** Gets the count, and returns the result of the call. */
+  readonly report?: (count: number) => Result;
+  readonly onPassed?: OnPassed;
+}
+
 export function receive(
   thread: Thread,
   stream: Stream,
   spans: readonly Span[],
-  { flags = 0, report = (count: number): Result => count } = {},
+  { flags = 0, report = (count) => count, onPassed }: Reception = {},
 ): Result | Blocked {
   const length = lengthOf(spans);
   const isPeek = (flags & MSG.PEEK) !== 0;
@@ -68,7 +74,7 @@ export function receive(
   let done = 0;
   const attempt = (): Result | undefined => {
     for (;;) {
-      const bytes = stream.receive(length - done, isPeek, thread);
+      const bytes = stream.receive(length - done, isPeek, thread, onPassed);
       if (bytes instanceof Errno) return wouldBlock(bytes) ? undefined : done || bytes;
       thread.memory.scatter(spans, bytes, done);
       done += bytes.length;
@@ -85,17 +91,23 @@ function signalBrokenPipe(thread: Thread, error: Errno): Errno {
 }
 
 /** A call that may block sends everything. */
-export function send(thread: Thread, stream: Stream, bytes: Uint8Array, flags = 0): Result | Blocked {
+export function send(
+  thread: Thread,
+  stream: Stream,
+  bytes: Uint8Array,
+  flags = 0,
+  offer = (rest: Uint8Array) => stream.send(rest),
+): Result | Blocked {
   const { task } = thread.process;
   let done = 0;
   const attempt = (): Result | undefined => {
     do {
       // A pending kill may strike here.
       if (!task.live()) return 0;
-      const count = stream.send(bytes.subarray(done));
+      const count = offer(bytes.subarray(done));
       if (wouldBlock(count)) return undefined;
       if (count instanceof Errno) {
-        if ((flags & MSG.NOSIGNAL) === 0) signalBrokenPipe(thread, count);
+        if ((flags & MSG.NOSIGNAL) === 0 && stream.raisesSigpipe) signalBrokenPipe(thread, count);
         return done || count;
       }
       done += count;

@@ -93,17 +93,12 @@ export class ConnectionSocket extends Socket {
     if (port !== UNIX_PORT && !isWildcard(address) && !isLoopback(address) && address !== own)
       return new Errno('EADDRNOTAVAIL');
     // The port is claimed only by `listen`, but a conflict is reported here.
-    const trial = listeners.bind(this.#claimed(at), { isDualStack: false, accept() {} });
+    const trial = listeners.bind(this.claimed(at), { isDualStack: false, accept() {} });
     if (trial instanceof Errno) return trial;
     listeners.unbind(trial);
     this.#bound = { address, port: trial.port };
     this.#name = name;
     return undefined;
-  }
-
-  /** Loopback is the only IPv6 address of a machine. */
-  #claimed({ address, port }: SocketAddress): SocketAddress {
-    return { address: address === '::' && this.option(OPTION.V6ONLY) !== 0 ? '::1' : address, port };
   }
 
   listen(): Errno | undefined {
@@ -112,7 +107,7 @@ export class ConnectionSocket extends Socket {
     if (this.#bound === undefined)
       this.bind({ address: this.family === FAMILY.INET ? '0.0.0.0' : '::', port: 0 });
     const result =
-      this.#bound === undefined ? new Errno('EINVAL') : this.#inner.listen(this.#claimed(this.#bound));
+      this.#bound === undefined ? new Errno('EINVAL') : this.#inner.listen(this.claimed(this.#bound));
     this.isListening = !(result instanceof Errno);
     return result instanceof Errno ? result : undefined;
   }
@@ -132,6 +127,7 @@ export class ConnectionSocket extends Socket {
   connect(to: SocketAddress): Errno | 0 {
     const inner = this.#inner;
     if (this.isListening || this.#isConnectReported) return new Errno('EISCONN');
+    if (this.excludes(to)) return new Errno('ENETUNREACH');
     if (inner.remote === undefined) {
       const error = inner.connect(to, Math.max(0, this.#bound?.port ?? 0));
       this.applyOptions();

@@ -1,8 +1,11 @@
 /** One of the two sockets of `socketpair`. */
+import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
 import { POLL } from '../abi/constants.ts';
+import type { Thread } from '../guest/thread.ts';
 import { Conduit } from './pipe.ts';
 import { FAMILY, SHUT, SOCKET_BUFFER_BYTES, SOCKET_TYPE, Socket, UNNAMED } from './socket.ts';
+import type { OnPassed } from './stream.ts';
 
 export class PairedSocket extends Socket {
   readonly local = UNNAMED;
@@ -40,10 +43,10 @@ export class PairedSocket extends Socket {
     return this.#input.length;
   }
 
-  override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+  override receive(bytesMax: number, isPeek: boolean, _: Thread, onPassed?: OnPassed): Uint8Array | Errno {
     const error = this.#input.hasData ? null : this.takeError();
     this.latestMessageBytes = this.#input.nextMessageBytes;
-    return error === null ? this.#input.read(bytesMax, isPeek) : new Errno(error);
+    return error === null ? this.#input.read(bytesMax, isPeek, onPassed) : new Errno(error);
   }
 
   override takeError(): ErrnoCode | null {
@@ -52,9 +55,9 @@ export class PairedSocket extends Socket {
     return isReset ? 'ECONNRESET' : null;
   }
 
-  override send(bytes: Uint8Array): number | Errno {
+  override send(bytes: Uint8Array, descriptions?: readonly Description[]): number | Errno {
     if (this.type === SOCKET_TYPE.DGRAM && !this.#output.hasReader) return new Errno('ECONNREFUSED');
-    return this.#output.write(bytes);
+    return this.#output.write(bytes, descriptions);
   }
 
   shutdown(how: number): undefined {

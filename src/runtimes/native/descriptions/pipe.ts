@@ -1,15 +1,23 @@
 /** Pipes, and the one-way channels of which a pair of sockets has two. */
+import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno } from '../../../sim/kernel/errno.ts';
 import { ByteQueue } from '../../../sim/kernel/net/byte-queue.ts';
 import { FILE_TYPE, OPEN, POLL } from '../abi/constants.ts';
 import { Notifier } from '../guest/outcome.ts';
-import { AGAIN, END_OF_DATA, Stream } from './stream.ts';
+import { AGAIN, END_OF_DATA, type OnPassed, Stream } from './stream.ts';
 
 export const PIPE_BYTES = 65_536;
 /** A write of up to this size is never split. */
 const ATOMIC_BYTES = 4096;
 /** The default of `fs.pipe-max-size`. */
 const PIPE_BYTES_MAX = 1 << 20;
+
+/** The descriptions that travel with a range of all bytes ever written, or of all messages. */
+interface Attachment {
+  readonly start: number;
+  readonly end: number;
+  readonly descriptions: readonly Description[];
+}
 
 export class Conduit {
   /** For the reader and for the writer. */
@@ -23,6 +31,9 @@ export class Conduit {
   readonly #queue = new ByteQueue();
   /** The lengths of the messages in the queue, if it keeps them apart. */
   readonly #lengths: number[] | null;
+  readonly #attachments: Attachment[] = [];
+  /** Of bytes, or of messages. */
+  #readCount = 0;
 
   constructor(capacity: number, hasMessages = false) {
     this.capacity = capacity;
@@ -55,25 +66,44 @@ export class Conduit {
     return this.capacity - this.#queue.length >= ATOMIC_BYTES;
   }
 
-  read(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+  read(bytesMax: number, isPeek: boolean, onPassed?: OnPassed): Uint8Array | Errno {
     const queue = this.#queue;
     if (bytesMax === 0 && this.#lengths === null) return END_OF_DATA;
     if (!this.hasData) return this.hasWriter ? AGAIN : END_OF_DATA;
-    const count = Math.min(bytesMax, this.nextMessageBytes ?? queue.length);
+    const [attachment] = this.#attachments;
+    // A read ends with the first bytes that carry descriptions.
+    const limit = this.nextMessageBytes ?? (attachment ? attachment.end - this.#readCount : queue.length);
+    const count = Math.min(bytesMax, limit);
     const bytes = count === 0 ? END_OF_DATA : queue.peek(count);
+    const end = this.#readCount + (this.#lengths === null ? count : 1);
+    if (attachment !== undefined && attachment.start < end) {
+      for (const description of attachment.descriptions) onPassed?.(description);
+      if (!isPeek) this.#dropAttachments(1);
+    }
     if (isPeek) return bytes;
+    this.#readCount = end;
     const hadRoom = this.hasRoom;
     queue.drop(this.#lengths?.shift() ?? bytes.length);
     if (!hadRoom) this.departures.notify();
     return bytes;
   }
 
-  write(bytes: Uint8Array): number | Errno {
+  #dropAttachments(count: number): void {
+    for (const { descriptions } of this.#attachments.splice(0, count))
+      for (const description of descriptions) description.release();
+  }
+
+  write(bytes: Uint8Array, descriptions: readonly Description[] = []): number | Errno {
     if (!this.hasReader || !this.hasWriter) return new Errno('EPIPE');
     if (bytes.length === 0 && this.#lengths === null) return 0;
     const room = this.capacity - this.#queue.length;
     if (!this.hasRoom && room < bytes.length) return AGAIN;
     const accepted = this.#lengths === null ? bytes.subarray(0, room) : bytes;
+    if (descriptions.length > 0) {
+      const start = this.#readCount + (this.#lengths ?? this.#queue).length;
+      this.#attachments.push({ start, end: start + accepted.length, descriptions });
+      for (const description of descriptions) description.retain();
+    }
     if (accepted.length > 0) this.#queue.push(accepted);
     this.#lengths?.push(accepted.length);
     this.arrivals.notify();
@@ -82,6 +112,7 @@ export class Conduit {
 
   close(end: 'hasReader' | 'hasWriter'): void {
     this[end] = false;
+    if (end === 'hasReader') this.#dropAttachments(Infinity);
     this.arrivals.notify();
     this.departures.notify();
   }

@@ -1,10 +1,10 @@
 /** What all sockets of a guest have: a family, a type, addresses and options. */
 import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
-import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import { familyOf, type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
 import { FILE_TYPE } from '../abi/constants.ts';
 import { Stream } from './stream.ts';
 
-export const FAMILY = { UNIX: 1, INET: 2, INET6: 10 } as const;
+export const FAMILY = { UNIX: 1, INET: 2, INET6: 10, NETLINK: 16 } as const;
 export const SOCKET_TYPE = { STREAM: 1, DGRAM: 2, SEQPACKET: 5, MASK: 0xf } as const;
 export const SHUT = { RD: 0, WR: 1, RDWR: 2 } as const;
 /** Linux's default. */
@@ -17,6 +17,7 @@ export function optionKey(level: number, name: number): number {
 export const LEVEL = { SOCKET: 1, TCP: 6, UDP: 17, IPV6: 41 } as const;
 
 export const OPTION = {
+  REUSEADDR: optionKey(LEVEL.SOCKET, 2),
   TYPE: optionKey(LEVEL.SOCKET, 3),
   ERROR: optionKey(LEVEL.SOCKET, 4),
   SNDBUF: optionKey(LEVEL.SOCKET, 7),
@@ -25,20 +26,25 @@ export const OPTION = {
   LINGER: optionKey(LEVEL.SOCKET, 13),
   REUSEPORT: optionKey(LEVEL.SOCKET, 15),
   PEERCRED: optionKey(LEVEL.SOCKET, 17),
+  RCVLOWAT: optionKey(LEVEL.SOCKET, 18),
   RCVTIMEO: optionKey(LEVEL.SOCKET, 20),
   SNDTIMEO: optionKey(LEVEL.SOCKET, 21),
   ACCEPTCONN: optionKey(LEVEL.SOCKET, 30),
   PROTOCOL: optionKey(LEVEL.SOCKET, 38),
   DOMAIN: optionKey(LEVEL.SOCKET, 39),
+  MAXSEG: optionKey(LEVEL.TCP, 2),
   KEEPIDLE: optionKey(LEVEL.TCP, 4),
   KEEPINTVL: optionKey(LEVEL.TCP, 5),
   KEEPCNT: optionKey(LEVEL.TCP, 6),
+  TCP_INFO: optionKey(LEVEL.TCP, 11),
   V6ONLY: optionKey(LEVEL.IPV6, 26),
 } as const;
 
 const DEFAULTS: Readonly<Record<number, number>> = {
   [OPTION.SNDBUF]: SOCKET_BUFFER_BYTES,
   [OPTION.RCVBUF]: SOCKET_BUFFER_BYTES,
+  [OPTION.RCVLOWAT]: 1,
+  [OPTION.MAXSEG]: 1448,
   [OPTION.KEEPIDLE]: 7200,
   [OPTION.KEEPINTVL]: 75,
   [OPTION.KEEPCNT]: 9,
@@ -53,6 +59,8 @@ export abstract class Socket extends Stream {
   readonly options = new Map<number, Buffer>();
   /** The whole length of what `receive` has last returned a part of, unless this is a byte stream. */
   latestMessageBytes: number | undefined;
+  /** Of that message, if it has an address. */
+  latestSender: SocketAddress | undefined;
 
   /** `type` may have flags. */
   constructor(family: number, type: number) {
@@ -70,14 +78,28 @@ export abstract class Socket extends Stream {
     return FILE_TYPE.SOCKET;
   }
 
+  override get raisesSigpipe(): boolean {
+    return this.type === SOCKET_TYPE.STREAM;
+  }
+
   get protocol(): number {
-    if (this.family === FAMILY.UNIX) return 0;
+    if (this.family === FAMILY.UNIX || this.family === FAMILY.NETLINK) return 0;
     return this.type === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP;
   }
 
   option(key: number): number {
     const value = this.options.get(key);
     return value === undefined ? (DEFAULTS[key] ?? 0) : value.readIntLE(0, Math.min(4, value.length));
+  }
+
+  /** What it occupies when it is bound there. Loopback is the only IPv6 address of a machine. */
+  protected claimed({ address, port }: SocketAddress): SocketAddress {
+    return { address: address === '::' && this.option(OPTION.V6ONLY) !== 0 ? '::1' : address, port };
+  }
+
+  /** Whether `IPV6_V6ONLY` keeps it from this address. */
+  protected excludes({ address }: SocketAddress): boolean {
+    return this.family === FAMILY.INET6 && this.option(OPTION.V6ONLY) !== 0 && familyOf(address) === 'IPv4';
   }
 
   /** Called after an option was set. */

@@ -9,6 +9,9 @@ export const END_OF_DATA: Uint8Array = new Uint8Array(0);
 /** POLLRDNORM and POLLWRNORM say the same as POLLIN and POLLOUT. */
 const NORMAL = { read: 0x40, write: 0x100 } as const;
 
+/** Gets each description that was sent with the data, and must retain those that it keeps. */
+export type OnPassed = (description: Description) => void;
+
 export abstract class Stream extends Description {
   isNonBlocking: boolean;
   /** Of `SO_RCVTIMEO` and `SO_SNDTIMEO`; 0 for none. */
@@ -35,8 +38,13 @@ export abstract class Stream extends Description {
     return 0;
   }
 
+  /** Whether a write that fails with `EPIPE` also raises `SIGPIPE`. */
+  get raisesSigpipe(): boolean {
+    return true;
+  }
+
   /** `AGAIN` if it would block. */
-  receive(_bytesMax: number, _isPeek: boolean, _thread: Thread): Uint8Array | Errno {
+  receive(_bytesMax: number, _isPeek: boolean, _thread: Thread, _onPassed?: OnPassed): Uint8Array | Errno {
     return new Errno('EINVAL');
   }
 

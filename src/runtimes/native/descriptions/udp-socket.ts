@@ -4,13 +4,16 @@ import { destinationOf, isWildcard, type SocketAddress } from '../../../sim/kern
 import { type Datagram, DatagramSocket } from '../../../sim/kernel/net/datagram-socket.ts';
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import { POLL } from '../abi/constants.ts';
-import { FAMILY, Socket } from './socket.ts';
+import { FAMILY, SHUT, Socket } from './socket.ts';
+import { END_OF_DATA } from './stream.ts';
 
 export class UdpSocket extends Socket {
-  latestSender: SocketAddress | undefined;
   readonly #stack: NetworkStack;
   readonly #inner: DatagramSocket;
   #peeked: Datagram | undefined;
+  /** As the program gave it. */
+  #boundAddress: string | undefined;
+  readonly #isShut = { read: false, write: false };
 
   constructor(stack: NetworkStack, family: number, type: number) {
     super(family, type);
@@ -23,7 +26,9 @@ export class UdpSocket extends Socket {
   /** Programs connect a UDP socket to learn their own address. */
   get local(): SocketAddress | undefined {
     const { local, remote } = this.#inner;
-    if (local === null || remote === null || !isWildcard(local.address)) return local ?? undefined;
+    if (local === null) return undefined;
+    const address = this.#boundAddress ?? local.address;
+    if (remote === null || !isWildcard(address)) return { address, port: local.port };
     return { address: this.#stack.sourceFor(destinationOf(remote.address)), port: local.port };
   }
 
@@ -32,44 +37,64 @@ export class UdpSocket extends Socket {
   }
 
   events(): number {
-    return POLL.OUT | (this.#peeked !== undefined || this.#inner.isReadable ? POLL.IN : 0);
+    const { read, write } = this.#isShut;
+    const ended = read ? POLL.IN | POLL.RDHUP | (write ? POLL.HUP : 0) : 0;
+    return ended | POLL.OUT | (this.#peeked !== undefined || this.#inner.isReadable ? POLL.IN : 0);
   }
 
   /** Of the next datagram. */
   override get readableBytes(): number {
-    const next = this.receive(Infinity, true);
-    return next instanceof Errno ? 0 : next.length;
+    const next = this.#next(true);
+    return next instanceof Errno ? 0 : next.data.length;
   }
 
   override bind(at: SocketAddress): Errno | undefined {
-    const result = this.#inner.bind(at);
-    return result instanceof Errno ? result : undefined;
+    const result = this.#inner.bind(this.claimed(at));
+    if (result instanceof Errno) return result;
+    this.#boundAddress = at.address;
+    return undefined;
+  }
+
+  #reaches(to: SocketAddress): boolean {
+    return !this.excludes(to) && this.#stack.route(destinationOf(to.address)) !== undefined;
   }
 
   /** Null disconnects it. */
   connect(to: SocketAddress | null): Errno | 0 {
-    if (to !== null && this.#stack.route(destinationOf(to.address)) === undefined)
-      return new Errno('ENETUNREACH');
+    if (to !== null && !this.#reaches(to)) return new Errno('ENETUNREACH');
     if (this.#inner.local === null)
       this.bind({ address: this.family === FAMILY.INET ? '0.0.0.0' : '::', port: 0 });
     this.#inner.remote = to;
     return 0;
   }
 
-  override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+  #next(isPeek: boolean): Datagram | Errno {
     const datagram = this.#peeked ?? this.#inner.receive();
-    if (datagram instanceof Errno) return datagram;
-    this.#peeked = isPeek ? datagram : undefined;
-    this.latestSender = datagram.from;
-    this.latestMessageBytes = datagram.data.length;
-    return datagram.data.subarray(0, bytesMax);
+    if (!(datagram instanceof Errno)) this.#peeked = isPeek ? datagram : undefined;
+    return datagram;
+  }
+
+  /** After a shutdown, only a call that would block reports the end. */
+  override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+    const datagram = this.#next(isPeek);
+    const isEmpty = datagram instanceof Errno;
+    this.latestSender = isEmpty ? undefined : datagram.from;
+    this.latestMessageBytes = isEmpty ? 0 : datagram.data.length;
+    if (!isEmpty) return datagram.data.subarray(0, bytesMax);
+    return this.#isShut.read && !this.isNonBlocking ? END_OF_DATA : datagram;
   }
 
   override send(bytes: Uint8Array, to = this.remote): number | Errno {
-    return to === undefined ? new Errno('EDESTADDRREQ') : this.#inner.send(bytes, to);
+    if (to === undefined) return new Errno('EDESTADDRREQ');
+    if (!this.#reaches(to)) return new Errno('ENETUNREACH');
+    return this.#isShut.write ? new Errno('EPIPE') : this.#inner.send(bytes, to);
   }
 
-  shutdown(): Errno | undefined {
+  /** It takes effect even if it fails, and programs rely on that to wake a reader. */
+  shutdown(how: number): Errno | undefined {
+    this.#isShut.read ||= how !== SHUT.WR;
+    this.#isShut.write ||= how !== SHUT.RD;
+    this.notify();
     return this.remote === undefined ? new Errno('ENOTCONN') : undefined;
   }
 

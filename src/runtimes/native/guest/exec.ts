@@ -2,7 +2,11 @@
 
 import { Inode } from '../../../sim/inode.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { CLONE, SIG } from '../abi/constants.ts';
 import { prepareImage } from '../tracer/bootstrap.ts';
+import { hostRefuses } from '../tracer/host.ts';
+import type { Argument } from '../tracer/shared-area.ts';
+import { Tracee } from '../tracer/tracee.ts';
 import { AddressSpace } from './address-space.ts';
 import { type Result, unsupported } from './outcome.ts';
 import { abandonMutexes, setRobustList } from './robust-mutexes.ts';
@@ -42,9 +46,24 @@ export function exec(thread: Thread, invocation: Invocation, depth = 0): Result 
   return replaceImage(thread, unread.path, invocation);
 }
 
+/** The other threads must end before the real call, but only if it will succeed. So a child tries it. */
+function refusalOf(thread: Thread, ...args: readonly Argument[]): number | undefined {
+  const { host } = thread.process.machine;
+  const id = thread.inject('clone', CLONE.VM | CLONE.PARENT | SIG.CHLD, 0, 0, 0, 0)!;
+  if (id < 0) throw hostRefuses('another process', id);
+  const child = new Tracee(host, id);
+  child.wait();
+  const error = child.inject('execve', ...args);
+  host.call('kill', id, SIG.KILL);
+  child.reap();
+  return error;
+}
+
 function replaceImage(thread: Thread, file: string, { argv, environment }: Invocation): Result {
   const { process } = thread;
   if (thread.tracee !== process.leader) unsupported('it calls execve in a thread other than the first');
+  const refusal = process.threads.length > 1 ? refusalOf(thread, file, argv, environment) : undefined;
+  if (refusal !== undefined) return refusal;
   for (const other of process.threads.splice(1)) {
     abandonMutexes(other);
     other.inject('exit', 0);

@@ -18,7 +18,7 @@ import { AT, OPEN } from '../abi/constants.ts';
 import { LinkHandle } from '../descriptions/link-handle.ts';
 import { presentPath } from './directory-path.ts';
 import { GENERATED } from './generated.ts';
-import { Blocked, type Result } from './outcome.ts';
+import { Blocked, type Result, unsupported } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
 
 const SHARED_MEMORY = /^\/dev\/shm(?=\/|$)/;
@@ -27,6 +27,7 @@ const STANDARD_STREAMS: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/
 const CHANGING = OPEN.O_ACCMODE | OPEN.O_CREAT | OPEN.O_TRUNC | OPEN.O_DIRECTORY;
 /** A read of a device returns at most this much. */
 const DEVICE_BYTES_MAX = 1 << 20;
+const EXT4_FILE_BYTES_MAX = 2 ** 44;
 
 export interface Located {
   readonly entry: Entry;
@@ -37,6 +38,13 @@ export interface Located {
 export function orFail<T>(result: T | Errno): T {
   if (result instanceof Errno) throw result;
   return result;
+}
+
+/** A size that only the simulator rejects must not look like a failure of the program. */
+function withinLimit<T>(result: T | Errno, { path }: OpenFile, size: number): T {
+  if (result instanceof Errno && result.code === 'EFBIG' && size < EXT4_FILE_BYTES_MAX)
+    unsupported(`it makes ${path} larger than 1 GiB`);
+  return orFail(result);
 }
 
 export class GuestFiles {
@@ -97,7 +105,12 @@ export class GuestFiles {
   }
 
   find(path: string, follow: boolean): Located {
-    if (path === '/proc/self/exe') return this.vfs.find(this.#process.image.file, true);
+    if (path === '/proc/self/exe') {
+      const { file } = this.#process.image;
+      return follow
+        ? this.vfs.find(file, true)
+        : { entry: new Symlink(file), volume: this.#tree.shared, path };
+    }
     const generate = GENERATED[path];
     if (generate === undefined) return this.vfs.find(path, follow);
     const entry = new Inode();
@@ -198,7 +211,7 @@ export class GuestFiles {
     const file = this.fileOf(fd);
     const isAppend = (file.flags & OPEN.O_APPEND) !== 0 && file.entry instanceof Inode;
     const offset = isAppend ? (file.entry as Inode).size : (position ?? file.position);
-    const count = orFail(this.calls.write(fd, bytes, position));
+    const count = withinLimit(this.calls.write(fd, bytes, position), file, offset);
     if (file.volume.machine !== null) scheduler.record(hashBytes(bytes, 0, count));
     if (count > 0) mirrors.find(file.entry)?.onWrite(offset, bytes.subarray(0, count));
     const waits = this.calls.isSynchronous(fd) && this.#tree.attributes(file.entry).device === null;
@@ -207,7 +220,7 @@ export class GuestFiles {
 
   resize(fd: number, size: number): void {
     if (size < 0) fail('EINVAL');
-    orFail(this.calls.truncate(fd, size));
+    withinLimit(this.calls.truncate(fd, size), this.fileOf(fd), size);
     this.#process.machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
   }
 

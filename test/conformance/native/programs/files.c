@@ -217,4 +217,7 @@ CASE(devices) {
   READ(read(fd, buffer, 10));
   memset(buffer, 0, 1000), readlink("/proc/self/exe", buffer, 1000);
   TEXT(strrchr(buffer, '/'));
+  struct stat link;
+  SHOW(lstat("/proc/self/exe", &link)), SHOW(S_ISLNK(link.st_mode));
+  SHOW(readlink("/proc/meminfo", buffer, 1000));
 }

@@ -56,6 +56,22 @@ CASE(exec) {
   IN_CHILD(execl("./script", "ignored", "one", NULL));
 }
 
+static void *echo(void *unused) {
+  return (void *)read(ends[0], buffer, 1);
+}
+
+CASE(exec_with_threads) {
+  pthread_t thread;
+  void *result;
+  char *too_long[] = {"true", memset(buffer, 'x', 200000), 0};
+  pipe(ends), pthread_create(&thread, 0, echo, 0);
+  close(file_with("script", "#!/bin/true")), chmod("script", 0755);
+  SHOW(execv("/bin/true", too_long)), SHOW(execv("script", too_long));
+  write(ends[1], "x", 1), pthread_join(thread, &result);
+  SHOW(result), SHOW(wait(0));
+  IN_CHILD(pthread_create(&thread, 0, echo, 0), execl("/bin/echo", "echo", "once", NULL));
+}
+
 CASE(vfork_and_spawn) {
   volatile int shared = 0;
   pid_t child = vfork();

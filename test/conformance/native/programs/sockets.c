@@ -1,36 +1,4 @@
-#include "check.h"
-
-static struct sockaddr_in address, peer;
-static struct sockaddr_un local = {AF_UNIX, "socket"}, found;
-static socklen_t length;
-static int ends[2], listener, client, server, count;
-
-#define AT(where) (struct sockaddr *)&(where), sizeof(where)
-#define INTO(where) (struct sockaddr *)&(where), (length = sizeof(where), &length)
-
-static int option(int fd, int level, int name) {
-  int value;
-  return getsockopt(fd, level, name, &value, (length = sizeof value, &length)) == -1 ? -1 : value;
-}
-
-static int set(int fd, int level, int name, int value) {
-  return setsockopt(fd, level, name, &value, sizeof value);
-}
-
-// Leaves the socket's address in `address`.
-static int bound(int type) {
-  int fd = socket(AF_INET, type, 0);
-  address = (struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
-  bind(fd, AT(address)), getsockname(fd, INTO(address));
-  return fd;
-}
-
-static void establish(void) {
-  signal(SIGPIPE, SIG_IGN);
-  listen(listener = bound(SOCK_STREAM), 8);
-  connect(client = socket(AF_INET, SOCK_STREAM, 0), AT(address));
-  server = accept(listener, INTO(peer));
-}
+#include "sockets.h"
 
 CASE(unconnected) {
   int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
@@ -45,6 +13,10 @@ CASE(unconnected) {
   SHOW(events(listener)), SHOW(accept(listener, 0, 0)), SHOW(read(listener, buffer, 1));
 }
 
+static int state(int fd) {
+  return option(fd, IPPROTO_TCP, TCP_INFO) & 0xff;
+}
+
 CASE(options) {
   establish();
   SHOW(option(client, SOL_SOCKET, SO_TYPE)), SHOW(option(client, SOL_SOCKET, SO_DOMAIN));
@@ -56,6 +28,10 @@ CASE(options) {
   SHOW(set(socket(AF_UNIX, SOCK_STREAM, 0), IPPROTO_TCP, TCP_NODELAY, 1));
   SHOW(setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 1000}, sizeof(struct timeval)));
   SHOW(read(client, buffer, 1));
+  SHOW(option(client, SOL_SOCKET, SO_RCVLOWAT)), SHOW(option(client, IPPROTO_TCP, TCP_MAXSEG) > 500);
+  SHOW(state(listener)), SHOW(state(client)), SHOW(state(socket(AF_INET, SOCK_STREAM, 0)));
+  close(server), await(client, POLLIN);
+  SHOW(state(client));
 }
 
 CASE(tcp_transfer) {
@@ -179,6 +155,19 @@ CASE(udp) {
   for (int i = 0; i < 2; i++) READ(recv(client, buffer, 10, MSG_WAITALL));
   SHOW(bind(socket(AF_INET, SOCK_DGRAM, 0), AT(address)));
   SHOW(connect(server, AT((struct sockaddr){AF_UNSPEC}))), SHOW(getpeername(server, INTO(peer)));
+}
+
+CASE(udp_shutdown) {
+  client = bound(SOCK_DGRAM), server = bound(SOCK_DGRAM);
+  pid_t child = SPAWN(_exit(recv(server, buffer, 10, 0)));
+  usleep(2000);
+  SHOW(shutdown(server, SHUT_RD)), show_end("reader", child), SHOW(events(server));
+  SHOW(sendto(client, "late", 4, 0, AT(address)));
+  while ((count = recv(server, buffer, 10, 0)) == 0) usleep(100);
+  SHOW(count), SHOW(shutdown(server, SHUT_WR)), SHOW(events(server));
+  SHOW(sendto(server, "x", 1, 0, AT(address))), SHOW(connect(server, AT(address))), SHOW(write(server, "x", 1));
+  fcntl(server, F_SETFL, O_NONBLOCK);
+  SHOW(read(server, buffer, 10));
 }
 
 static void *read_one(void *unused) {
