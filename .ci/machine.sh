@@ -60,6 +60,7 @@ install_from_conda() {
 }
 
 install_nightly_programs() {
+  install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
   install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'
   if command -v etcd >/dev/null || { can_install && install_packages etcd-server; }; then return; fi

@@ -95,8 +95,8 @@ export interface Deployment {
   readonly optInCapabilities?: readonly Capability[];
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<'server' | 'compose'>): string | undefined;
-  /** Whether it runs this server only if the user names it, and not where faultline chooses a deployment. */
-  isOptInFor?(target: LoadedTarget<'server' | 'compose'>): boolean;
+  /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */
+  isOptInFor?(target: LoadedTarget, workload: string): boolean;
   /** The default number of operations per second. */
   readonly defaultRate: number;
   /** The default number of client threads per node. */

@@ -4,8 +4,9 @@
  */
 
 import type { Capability } from '../core/cluster.ts';
+import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { SIMULATOR } from '../core/scenario.ts';
-import { isServer } from '../target/kinds.ts';
+import { isServer, type LoadedTarget } from '../target/kinds.ts';
 import type { MaelstromTarget } from '../target/maelstrom-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
@@ -38,7 +39,7 @@ const sim: Deployment = {
   capabilities: CAPABILITIES,
   serverCapabilities: [...CAPABILITIES, ...OF_CONNECTIONS, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
   whyNotServer: whyNotSimulated,
-  isOptInFor: hasNativeCommand,
+  isOptInFor: mayRunNatively,
   deterministic: true,
   defaultRate: 200,
   defaultThreadsPerNode: 2,
@@ -50,6 +51,11 @@ const sim: Deployment = {
   },
 };
 
+function mayRunNatively(target: LoadedTarget, workload: string): boolean {
+  if (target.kind === 'maelstrom') return !isNodeProgram(target.maelstrom);
+  return isServer(target) && (typeof target.clients[workload] === 'object' || hasNativeCommand(target));
+}
+
 /** The kernel and the runtimes are large, and only servers need them. */
 async function startServers(spec: ClusterSpec): Promise<SimCluster> {
   const { ServerSystem } = await import('./sim/server-system.ts');
@@ -59,7 +65,8 @@ async function startServers(spec: ClusterSpec): Promise<SimCluster> {
 
 async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {
   const { MaelstromSystem } = await import('./maelstrom/sim-system.ts');
-  return new SimCluster(spec, (world) => new MaelstromSystem(world, spec, target));
+  const runtimes = await loadRuntimes();
+  return new SimCluster(spec, (world) => new MaelstromSystem(world, spec, target, runtimes));
 }
 
 export default sim;

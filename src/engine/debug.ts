@@ -45,7 +45,7 @@ export class DebuggedRun {
 
   static async of(request: DebugRequest, context: Context): Promise<DebuggedRun> {
     const { scenario, plan, node } = request;
-    const { target, deployment, nodes } = await assemble(scenario, context.catalog);
+    const { target, deployment, workload, nodes } = await assemble(scenario, context.catalog);
     if (deployment.deterministic !== true) {
       const message = `only a simulated run can be stopped, and this one ran on ${scenario.on}; test it with --on sim`;
       throw new BadInputError('bad-option', message);
@@ -58,7 +58,8 @@ export class DebuggedRun {
     const native = new Set<NodeId>();
     const onAction = (action: ProgramAction) => void (action.kind === 'native' && native.add(action.node));
     // Recording actions slows a replay down.
-    const mayBeNative = request.needsSource === true && isOptIn({ target: target.plugin, deployment });
+    const mayBeNative =
+      request.needsSource === true && isOptIn({ target: target.plugin, deployment, workload: workload.name });
     const outcome = await run({ scenario, plan, catalog: context.catalog, ...(mayBeNative && { onAction }) });
     const chosen = node === undefined ? nodes : [node];
     if (chosen.every((each) => native.has(each))) {

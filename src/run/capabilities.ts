@@ -3,7 +3,6 @@
 import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
-import { isNodeProgram, type MaelstromCommand } from '../core/maelstrom-command.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
@@ -55,7 +54,7 @@ export function usedCapabilities(parts: {
 
 /** Not every deployment can run every external server. */
 export function checkDeployment({ target, deployment }: TargetDeployment): void {
-  if (target.kind === 'maelstrom') checkMaelstromDeployment(target.maelstrom, deployment);
+  if (target.kind === 'maelstrom') checkMaelstromDeployment(deployment);
   if (target.kind === 'compose' && deployment.runsComposeFiles !== true)
     throw new BadInputError(
       'no-capability',
@@ -70,20 +69,15 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
 }
 
 /** The deployment must be able to run the target. */
-export function isOptIn({ target, deployment }: TargetDeployment): boolean {
-  return isServer(target) && deployment.isOptInFor?.(target) === true;
+export function isOptIn({ target, deployment, workload }: TargetDeployment & { workload: string }): boolean {
+  return deployment.isOptInFor?.(target, workload) === true;
 }
 
-function checkMaelstromDeployment(command: MaelstromCommand, deployment: Deployment): void {
+function checkMaelstromDeployment(deployment: Deployment): void {
   if (deployment.runsMaelstromNodes !== true)
     throw new BadInputError(
       'no-capability',
       `Maelstrom nodes run on local or sim, not on ${deployment.name}`,
-    );
-  if (deployment.deterministic === true && !isNodeProgram(command))
-    throw new BadInputError(
-      'no-capability',
-      `the simulator runs JavaScript and TypeScript files, and ${command.program} is neither; use --on local`,
     );
 }
 

@@ -44,7 +44,7 @@ export const DEFAULTS = {
 
 /** Where a target runs without `--on`. */
 export function defaultDeploymentOf(target: LoadedTarget): string {
-  // The simulator runs only those Maelstrom nodes that are Node programs.
+  // Not every host can simulate a native program.
   if (target.kind === 'maelstrom' && !isNodeProgram(target.maelstrom)) return 'local';
   return traitsOf(target).defaultDeployment;
 }

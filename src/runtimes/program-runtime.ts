@@ -37,11 +37,21 @@ export interface ProgramExit extends ExitStatus {
 export interface CommandOptions extends CommandContext, Output {
   /** It belongs to a server's node, for which the user can choose `runtime`. */
   readonly isServer?: boolean;
+  /** Standard input stays open, for `RunningCommand.input`. Default: it is empty. */
+  readonly hasInput?: boolean;
   /** Called at the end of the event in which the command has ended by itself. */
   onExit(exit: ProgramExit): void;
 }
 
+/** Call these from an event of the command's process. */
+export interface CommandInput {
+  write(text: string): void;
+  end(): void;
+}
+
 export interface RunningCommand {
+  /** Set if the command was started with `hasInput`. */
+  readonly input?: CommandInput | undefined;
   /** What invariants see of the program, if its runtime can show them anything. */
   readonly exports?: unknown;
   /** Sends a signal from outside the machine to the program that the command is running. */

@@ -77,6 +77,8 @@ export type ServerClientFactory = (node: ServerNode) => AsyncClient | Promise<As
 /** A client in any language: a program that speaks the protocol of docs/reference/line-protocol.md. */
 export interface ClientCommand {
   readonly command: CommandLine;
+  /** In the simulator, `native` runs even a Node program as a real process. */
+  readonly runtime?: 'native';
 }
 
 /** The client of a server for one workload: a function that connects, or a program. */

@@ -103,9 +103,4 @@ node.on('echo', async () => ({ echo: await node.read('lin-kv', '<script>', 'noth
     const section = /id="messages"[\s\S]*?<\/ol>/.exec(user.read('store/latest/report.html'))![0];
     expect(section).toMatch(/n\d → lin-kv: <\/span>.*&lt;script&gt;/);
   });
-
-  it('a program in another language is sent to --on local', async () => {
-    const { exitCode, stderr } = await test(`-w echo --bin ${EXAMPLES}/python/echo.py`);
-    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('is neither; use --on local')]);
-  });
 });

@@ -61,7 +61,7 @@ export const maelstrom: CommandSpec = {
     'Not in Maelstrom:': {
       on: {
         takes: 'NAME',
-        doc: 'local, or sim for JavaScript and TypeScript: exact replay (default: local)',
+        doc: 'local, or sim for virtual time and exact replay (default: local)',
       },
       seed: TARGET_OPTIONS.seed,
       loss: { takes: 'N', doc: 'Fraction of the messages between nodes that are lost (default: 0)' },

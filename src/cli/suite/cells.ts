@@ -113,19 +113,19 @@ async function matrix(test: GivenTest, before: number, night: string, catalog: C
   checkSize(before + rows.length * columnCount);
   const cells: Cell[] = [];
   for (const row of rows)
-    for (const on of test.on ?? [await defaultDeployment(row.target, catalog)])
+    for (const on of test.on ?? [await defaultDeployment(row.target, row.workload, catalog)])
       for (const nemesis of test.nemeses)
         cells.push(await cellOf({ ...row, on, nemesis }, { test, night, catalog }));
   return cells;
 }
 
 /** The simulator, where failures replay and shrink. Any other target has the default of `test`. */
-async function defaultDeployment(name: string, catalog: Catalog): Promise<string> {
+async function defaultDeployment(name: string, workload: string, catalog: Catalog): Promise<string> {
   const { plugin: target } = await catalog.target(name);
   const { plugin: deployment } = await catalog.find('deployment', SIMULATOR);
   try {
     checkDeployment({ target, deployment });
-    return isOptIn({ target, deployment }) ? defaultDeploymentOf(target) : SIMULATOR;
+    return isOptIn({ target, deployment, workload }) ? defaultDeploymentOf(target) : SIMULATOR;
   } catch (thrown) {
     if (thrown instanceof BadInputError) return defaultDeploymentOf(target);
     throw thrown;

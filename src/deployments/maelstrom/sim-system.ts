@@ -1,10 +1,9 @@
-/**
- * Maelstrom nodes in the simulator: each is a Node program, and its messages travel through the `SimWorld`.
- */
+/** Maelstrom nodes in the simulator: each is a program, and its messages travel through the `SimWorld`. */
 
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
@@ -12,9 +11,10 @@ import { seedDataDirectory } from '../../runtimes/data-directory.ts';
 import { SimEnv } from '../../runtimes/env/sim-env.ts';
 import type { BridgeEnv, ProgramEvents } from '../../runtimes/maelstrom/node-bridge.ts';
 import { SERVICES } from '../../runtimes/maelstrom/services.ts';
-import { NodeRuntime } from '../../runtimes/node/runtime.ts';
+import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
+import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
-import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
+import { dataDirectory, type FileTree } from '../../sim/kernel/fs/file-tree.ts';
 import { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import { Storage } from '../../sim/storage.ts';
@@ -22,10 +22,12 @@ import type { SimWorld } from '../../sim/world.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
 import { ENVIRONMENT } from '../sim/server.ts';
+import { type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
 import type { SimSystem } from '../sim/system.ts';
 import type { SliceGuard } from '../sim/time.ts';
-import { locateProgram } from './program.ts';
+import { locatedWords, locateProgram } from './program.ts';
 import { Session } from './session.ts';
 import { UnorderedLink } from './unordered-link.ts';
 
@@ -36,18 +38,21 @@ export class MaelstromSystem implements SimSystem {
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
   readonly #target: MaelstromTarget;
-  readonly #script: string;
+  readonly #command: StdioCommand;
+  readonly #launcher: Launchers;
   readonly #runtime: NodeRuntime;
   readonly #session: Session;
   /** The nodes, the open clients, and the services that have been used. */
   readonly #machines = new Map<NodeId, Machine>();
 
-  constructor(world: SimWorld, spec: ClusterSpec, target: MaelstromTarget) {
+  constructor(world: SimWorld, spec: ClusterSpec, target: MaelstromTarget, runtimes: LoadedRuntimes) {
     this.#world = world;
     this.#spec = spec;
     this.#target = target;
-    this.#script = locateProgram(target.maelstrom);
-    this.#runtime = new NodeRuntime(new Kernel(world, REAL_DISK));
+    const kernel = new Kernel(world, REAL_DISK);
+    this.#command = commandOf(target.maelstrom, kernel.files);
+    this.#launcher = new Launchers(kernel, runtimes);
+    this.#runtime = this.#launcher.of(NODE_RUNTIME);
     this.#session = new Session(spec, () => world.nowNs);
     this.guard = this.#runtime.turns;
     this.faults = { net: this.#session.network };
@@ -62,6 +67,10 @@ export class MaelstromSystem implements SimSystem {
 
   boot(node: NodeId): void {
     const machine = this.#world.machine(node);
+    if (NATIVE.accepts(this.#command.words, this.#command.context)) {
+      machine.storage!.isJournaled = true;
+      this.#world.actions?.add(node, { kind: 'native' }, []);
+    }
     seedDataDirectory(machine, {});
     const process = this.#world.spawn(machine);
     const host: BridgeEnv['host'] = {
@@ -105,6 +114,10 @@ export class MaelstromSystem implements SimSystem {
     return this.#runtime.coverage.files;
   }
 
+  nativeFiles(): readonly string[] {
+    return this.#launcher.nativeFiles;
+  }
+
   close(): void {
     this.#runtime.kernel.close();
   }
@@ -113,31 +126,16 @@ export class MaelstromSystem implements SimSystem {
     const { id } = process.machine;
     const log = this.#session.logOf(id);
     log.takeTail();
-    const program = this.#runtime.start(process, {
-      command: { script: this.#script, args: this.#target.maelstrom.args, execArgv: [], preload: [] },
-      environment: ENVIRONMENT,
+    const { words, context } = this.#command;
+    const { input } = this.#launcher.run(process, words, {
+      ...context,
       cwd: dataDirectory(id),
-      hasStdin: true,
+      hasInput: true,
       onStdout: events.onStdout,
       onStderr: (text) => log.push(text),
       onExit: ({ code, signal }) => events.onExit(signal === null ? `with code ${code}` : `on ${signal}`),
     });
-    // Input waits for an event of its own if the script has not run yet, or is running now.
-    let deferred = '';
-    let hasStarted = false;
-    const flush = () => {
-      const text = deferred;
-      [deferred, hasStarted] = ['', true];
-      program.writeStdin(text);
-    };
-    return (text) => {
-      if (hasStarted && deferred === '' && this.#runtime.turns.current === null) {
-        program.writeStdin(text);
-        return;
-      }
-      if (deferred === '') this.#world.begin(process, flush);
-      deferred += text;
-    };
+    return (text) => input!.write(text);
   }
 
   #attach<P extends Pick<NodeProgram<Message>, 'onMessage'>>(
@@ -167,4 +165,11 @@ export class MaelstromSystem implements SimSystem {
     this.#machines.set(id, machine);
     return machine;
   }
+}
+
+function commandOf(command: MaelstromCommand, files: FileTree): StdioCommand {
+  if (!isNodeProgram(command))
+    return stdioCommand({ words: locatedWords(command), subject: 'the node' }, files);
+  const words = ['node', locateProgram(command), ...command.args];
+  return { words, context: { environment: ENVIRONMENT, cwd: process.cwd() } };
 }

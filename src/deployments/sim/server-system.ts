@@ -31,11 +31,13 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
+import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { type LifeCycle, lifeCycleOf } from '../server/definition.ts';
 import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
+import { simClientLauncher } from './client-launcher.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
 import { restorePrepared } from './prepared-disks.ts';
 import { logOutput } from './program-output.ts';
@@ -78,6 +80,7 @@ export class ServerSystem implements SimSystem {
   readonly #runtime: NodeRuntime;
   readonly #nodes: readonly ServerNode[];
   readonly #control: NodeProgram;
+  readonly #launchClient: ClientLauncher | undefined;
   readonly #stops: ServerStops;
   readonly #servers = new Map<NodeId, SimServer>();
   readonly #invariants: ServerInvariants | undefined;
@@ -91,11 +94,6 @@ export class ServerSystem implements SimSystem {
 
   constructor(world: SimWorld, spec: ClusterSpec, runtimes: LoadedRuntimes) {
     const target = serverTarget(spec.target);
-    if (typeof target.clients[spec.workload] !== 'function')
-      throw new BadInputError(
-        'not-simulated',
-        `the client of "${spec.workload}" is a separate program, which is not simulated; use --on local`,
-      );
     this.#world = world;
     this.#spec = spec;
     this.#kernel = new Kernel(world, REAL_DISK);
@@ -123,6 +121,8 @@ export class ServerSystem implements SimSystem {
     this.versions = NodeVersions.of(spec);
     this.#nodes = serverNodes({ ...spec, versions: this.versions }, machines);
     this.#control = this.#startControl();
+    const client = target.clients[spec.workload];
+    if (typeof client === 'object') this.#launchClient = simClientLauncher(client, this.#control, launcher);
     this.#stops = new ServerStops(this.#control, this.#runtime.turns);
     const { network } = this.#kernel;
     this.faults = {
@@ -257,6 +257,7 @@ export class ServerSystem implements SimSystem {
       target,
       workload,
       nodes: this.#nodes,
+      launchClient: this.#launchClient,
       concurrency,
       clock,
       exits: () =>

@@ -86,11 +86,11 @@ function simulatedInput(scenario: Scenario): ScenarioInput {
 /** Whether the simulator supports the target and its faults, without the user's choice of it. */
 export async function canSimulate(scenario: Scenario, { catalog }: Context): Promise<boolean> {
   try {
-    const { target, deployment } = await assemble(
+    const { target, deployment, workload } = await assemble(
       await resolveScenario(simulatedInput(scenario), catalog),
       catalog,
     );
-    return !isOptIn({ target: target.plugin, deployment });
+    return !isOptIn({ target: target.plugin, deployment, workload: workload.name });
   } catch (thrown) {
     if (thrown instanceof BadInputError) return false;
     throw thrown;

@@ -47,7 +47,9 @@ function scriptText(file: string | undefined): string {
     if (file === undefined || !path.isAbsolute(file)) return '';
     const stats = statSync(file);
     const text = stats.isFile() && stats.size <= SCRIPT_BYTES_MAX ? readFileSync(file, 'utf8') : '';
-    return text.includes('\0') ? '' : text.replace(/(^|\s)#(?!!).*/g, '');
+    // In another language, `node` is a variable.
+    const otherInterpreter = /^#!(?!.*\b(ba|da|a)?sh\b).*/.exec(text)?.[0];
+    return text.includes('\0') ? '' : (otherInterpreter ?? text.replace(/(^|\s)#(?!!).*/g, ''));
   } catch {
     return '';
   }

@@ -5,6 +5,7 @@ import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Process } from '../../sim/process.ts';
 import type { CommandOptions, Launcher, RunningCommand } from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
+import { InputPipe } from './descriptions/input-pipe.ts';
 import { exec } from './guest/exec.ts';
 import { GuestMachine } from './guest/machine.ts';
 import { unsupported } from './guest/outcome.ts';
@@ -26,12 +27,16 @@ export class NativeRuntime implements Launcher {
 
   run(incarnation: Process, words: readonly string[], options: CommandOptions): RunningCommand {
     let process: GuestProcess | undefined;
+    const input = options.hasInput === true ? new InputPipe() : undefined;
     this.#kernel.world.begin(incarnation, () => {
       process = this.#start(incarnation, words, options);
+      if (input === undefined) return;
+      process.descriptors.close(0);
+      process.descriptors.install(input.reader);
     });
     const signal = (name: string): void =>
       this.#kernel.world.begin(incarnation, () => process?.task.signal(name));
-    return { signal };
+    return { signal, input };
   }
 
   #start(incarnation: Process, argv: readonly string[], options: CommandOptions): GuestProcess {

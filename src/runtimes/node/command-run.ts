@@ -9,10 +9,12 @@ import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './lau
 import type { NodeProgram } from './program.ts';
 import type { CommandSpec, Lineage, ProgramSpec } from './program-host.ts';
 import type { NodeRuntime } from './runtime.ts';
+import { StandardInput } from './standard-input.ts';
 
 const SHELL: NodeCommand = { script: '[shell]', args: [], execArgv: [], preload: [] };
 
 export class CommandRun {
+  readonly input: StandardInput | undefined;
   readonly #runtime: NodeRuntime;
   readonly #spec: CommandSpec;
   readonly #lineage: Lineage;
@@ -23,7 +25,8 @@ export class CommandRun {
 
   constructor(runtime: NodeRuntime, process: Process, words: readonly string[], spec: CommandSpec) {
     this.#runtime = runtime;
-    this.#lineage = spec.lineage ?? {};
+    this.input = spec.hasInput === true ? new StandardInput(runtime, process) : undefined;
+    this.#lineage = spec.lineage ?? { input: this.input };
     this.#spec = { ...spec, lineage: this.#lineage };
     const command = directCommand(words);
     const onExit = (exit: ProgramExit) => spec.onExit(this.#explained(exit));
@@ -34,6 +37,7 @@ export class CommandRun {
       onExit,
     });
     if (command === undefined) this.#first.later(0, () => this.#advance(this.#jobOf(words), 0));
+    else this.input?.readBy(this.#first.pid);
   }
 
   /** The process that signals go to. */

@@ -9,8 +9,6 @@ import type { TimeZone } from './time-zone.ts';
 export interface ProgramSpec extends Launch, CommandOptions {
   /** It runs no script and never exits for lack of work: the harness gives it events. */
   readonly isEmbedded?: boolean;
-  /** Whether standard input stays open for `NodeProgram.writeStdin`. Default: it is empty. */
-  readonly hasStdin?: boolean;
   readonly lineage?: Lineage;
   /** If present, uncaught errors are passed here and do not end the program. */
   onUncaught?(thrown: unknown): void;
@@ -20,6 +18,8 @@ export type CommandSpec = CommandOptions & Pick<ProgramSpec, 'lineage'>;
 
 /** What the programs that one command starts, directly or not, have in common. */
 export interface Lineage {
+  /** Default: standard input is empty. */
+  readonly input?: { readBy(pid: number): void } | undefined;
   /** The latest of them to listen on a port. */
   serverPid?: number;
   /** The uncaught error whose exit code the programs above it are passing on. */

@@ -12,6 +12,7 @@ import { DEFAULT_TIMEOUT_S } from '../../server/definition.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
+import type { ClientLauncher } from './client-process.ts';
 import { ClientPrograms } from './client-programs.ts';
 
 const ROLE_POLL_MS = 200;
@@ -29,6 +30,8 @@ export interface ServerAccessOptions {
   readonly nodes: readonly ServerNode[];
   /** Where client programs reach the nodes, if not at the nodes' own addresses. */
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
+  /** Default: client programs are real processes. */
+  readonly launchClient?: ClientLauncher | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** Default: real time. */
@@ -60,6 +63,7 @@ export class ServerAccess {
       host: options.programHosts?.get(node.id) ?? node.host,
     });
     const programs = {
+      launch: options.launchClient,
       nodes: this.#clientNodes.map((node) => ({ ...reached(node), nodes: node.nodes.map(reached) })),
       onLog: (id: NodeId, text: string) => onLog(`client-of-${id}`, text),
     };

@@ -5,10 +5,13 @@
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
+import { type ClientLauncher, realClientLauncher } from './client-process.ts';
 import { LineClient } from './line-client.ts';
 
 export interface ClientProgramsOptions {
   readonly command: CommandLine;
+  /** Default: the command runs as a real process. */
+  readonly launch?: ClientLauncher | undefined;
   readonly nodes: readonly ServerNode[];
   readonly onLog: (node: NodeId, text: string) => void;
 }
@@ -47,9 +50,9 @@ export class ClientPrograms {
   }
 
   #start(id: NodeId): LineClient {
-    const { command, nodes, onLog } = this.#options;
+    const { command, launch = realClientLauncher(command), nodes, onLog } = this.#options;
     const node = nodes.find((each) => each.id === id);
     assert(node !== undefined, `there is no node ${id}`);
-    return new LineClient({ command, node, onLog: (text) => onLog(id, text) });
+    return new LineClient({ command, launch, node, onLog: (text) => onLog(id, text) });
   }
 }

@@ -3,11 +3,11 @@
  * first its node and then the operations, and replies to each with one line on standard output. See
  * docs/reference/line-protocol.md.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import type { AsyncClient } from '../../../core/client.ts';
 import type { Completion, CompletionType, Invocation } from '../../../core/history/op.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
+import type { ClientLauncher, ClientProcess } from './client-process.ts';
 
 const TYPES: readonly CompletionType[] = ['ok', 'fail', 'info'];
 
@@ -18,6 +18,7 @@ interface Waiting {
 
 export interface LineClientOptions {
   readonly command: CommandLine;
+  readonly launch: ClientLauncher;
   readonly node: ServerNode;
   /** Receives each line of its standard error. */
   readonly onLog: (text: string) => void;
@@ -26,24 +27,20 @@ export interface LineClientOptions {
 export class LineClient implements AsyncClient {
   /** Resolves when it has replied to the first line. */
   readonly ready: Promise<unknown>;
-  readonly #child: ChildProcess;
+  readonly #child: ClientProcess;
   readonly #name: string;
   #waiting: Waiting | null = null;
   #end: Error | null = null;
 
-  constructor({ command, node, onLog }: LineClientOptions) {
-    const [program, ...args] = command;
+  constructor({ command, launch, node, onLog }: LineClientOptions) {
     this.#name = command.join(' ');
-    // It exits when its standard input is closed, which the kernel does however we exit.
-    this.#child = spawn(program!, args, { stdio: ['pipe', 'pipe', 'pipe'] });
-    const { stdin, stdout, stderr } = this.#child;
     const answers = new LineSplitter((line) => this.#onLine(line));
     const log = new LineSplitter(onLog);
-    stdout!.setEncoding('utf8').on('data', (text: string) => answers.push(text));
-    stderr!.setEncoding('utf8').on('data', (text: string) => log.push(text));
-    stdin!.on('error', () => {});
-    this.#child.once('error', (error) => this.#ended(error.message));
-    this.#child.once('close', (code, signal) => this.#ended(signal ?? `exit code ${code}`));
+    this.#child = launch({
+      onStdout: (text) => answers.push(text),
+      onStderr: (text) => log.push(text),
+      onEnd: (how) => this.#ended(how),
+    });
     this.ready = this.#ask(node);
     // The caller that takes this client from the pool sees the error.
     this.ready.catch(() => {});
@@ -54,8 +51,7 @@ export class LineClient implements AsyncClient {
   }
 
   close(): void {
-    this.#child.stdin!.end();
-    this.#child.kill('SIGKILL');
+    this.#child.kill();
   }
 
   #ask(what: object): Promise<Completion> {
@@ -65,7 +61,7 @@ export class LineClient implements AsyncClient {
         return;
       }
       this.#waiting = { resolve, reject };
-      this.#child.stdin!.write(`${JSON.stringify(what)}\n`);
+      this.#child.write(`${JSON.stringify(what)}\n`);
     });
   }
 

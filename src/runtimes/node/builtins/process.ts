@@ -155,7 +155,9 @@ function inputStream(host: ProgramHost): Readable {
   handle.unref();
   const stream: Readable = new Readable({
     read() {
-      if (host.spec.hasStdin === true) return;
+      const input = host.spec.lineage?.input;
+      input?.readBy(host.pid);
+      if (input !== undefined) return;
       const pending = host.handle();
       host.later(0, () => {
         pending.close();

@@ -1,0 +1,39 @@
+/** Starts client programs on the clients' machine of the simulator, for the control program. */
+import type { NodeProgram } from '../../runtimes/node/program.ts';
+import type { Launcher } from '../../runtimes/program-runtime.ts';
+import type { ClientCommand } from '../../target/server-target.ts';
+import type { ClientLauncher } from '../linux/server/client-process.ts';
+import { stdioCommand } from './stdio-command.ts';
+
+export function simClientLauncher(
+  { command, runtime }: ClientCommand,
+  control: NodeProgram,
+  launcher: Launcher,
+): ClientLauncher {
+  const subject = `the client "${command.join(' ')}"`;
+  const { words, context } = stdioCommand(
+    { words: command.map(String), runtime, subject },
+    control.kernel.files,
+  );
+  // Promises settle only in a turn of the control program.
+  const asControl = (fn: () => void): void => void control.later(0, fn);
+  return (events) => {
+    const program = control.outside(() =>
+      launcher.run(control.process, words, {
+        ...context,
+        hasInput: true,
+        isServer: true,
+        onStdout: (text) => asControl(() => events.onStdout(text)),
+        onStderr: (text) => asControl(() => events.onStderr(text)),
+        onExit: ({ code, signal }) => asControl(() => events.onEnd(signal ?? `exit code ${code}`)),
+      }),
+    );
+    return {
+      write: (text) => program.input!.write(text),
+      kill() {
+        program.signal('SIGKILL');
+        program.input!.end();
+      },
+    };
+  };
+}

@@ -1,0 +1,75 @@
+/** Maelstrom nodes and client programs in the simulator. Go and Rust are in the nightly test. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { cellsOf } from '../../src/cli/suite/cells.ts';
+import { readSuite } from '../../src/cli/suite/suite-file.ts';
+import { MAELSTROM, needing, Project } from './project.ts';
+
+const { title, ...options } = needing('programs on standard streams', ['/usr/bin/python3']);
+
+describe(title, options, () => {
+  const user = new Project();
+  beforeAll(() => void execFileSync('cc', ['-o', 'ids', 'unique-ids.c'], { cwd: user.dir }));
+
+  it('the bug of a node in C is found, replayed and shrunk', async () => {
+    const found = await user.runJson(`${MAELSTROM} -w unique-ids --bin ids --nemesis kill`);
+    expect(found.valid).toBe(false);
+    expect(user.read('store/latest/result.json')).toMatch(/"fingerprint"[\s\S]*\/ids"/);
+    await user.expectReplay(found);
+    const { stdout } = await user.run('shrink store/latest --jobs 1 --no-report');
+    expect(stdout).toMatch(/duplicate-id[\s\S]*Shrunk to 1 fault, 2 operations, 1 node/);
+  });
+
+  it("a script runs with the interpreter in the user's PATH, though it has a variable named node", async () => {
+    user.write('bin/echo.py', user.read('python/echo.py').replace('python3', 'own-python'));
+    user.write('bin/node.py', user.read('python/node.py'));
+    chmodSync(path.join(user.dir, 'bin/echo.py'), 0o755);
+    symlinkSync('/usr/bin/python3', path.join(user.dir, 'bin/own-python'));
+    vi.stubEnv('PATH', `${user.dir}/bin:${process.env.PATH}`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { exitCode, stdout } = await user.run(`${MAELSTROM} -w echo --bin bin/echo.py`);
+    expect(exitCode, stdout).toBe(0);
+  });
+
+  it('a node that exits is reported with its last words', async () => {
+    user.write('quit', '#!/bin/sh\nread request\necho "no $(echo luck)" >&2\nexit 3\n');
+    chmodSync(path.join(user.dir, 'quit'), 0o755);
+    const { exitCode, stdout } = await user.run(`${MAELSTROM} -w echo --bin quit`);
+    expect(stdout).toMatch(/node n\d exited with code 3[\s\S]*stderr: no luck/);
+    expect(exitCode).toBe(1);
+  });
+
+  it.each([
+    [['/usr/bin/python3', 'client.py']],
+    [['node', 'client.mjs']],
+    [['sh', '-c', 'echo starting >&2; node client.mjs']],
+  ])('the client %j is replaced after a timeout, and replays', (command) =>
+    user.expectClientToWork({ command }),
+  );
+
+  it.each([
+    [['no-such-client'], 'there is no program "no-such-client"'],
+    [['false'], 'the client "false" has ended (exit code 1)'],
+  ])('the client %j gives its reason, and no verdict', async (command, message) => {
+    const { error, valid, reasons } = await user.testClient({ command });
+    expect(error?.message ?? reasons.join()).toContain(message);
+    expect(valid ?? 'unknown').toBe('unknown');
+  });
+
+  it('a suite uses the simulator for them only if it says so', async () => {
+    const client = path.join(user.dir, user.withClient({ command: ['node', 'client.mjs'] }));
+    const tests = [
+      { targets: `maelstrom:${user.dir}/ids`, workloads: 'echo' },
+      { targets: `maelstrom:${user.dir}/ids`, workloads: 'echo', on: 'sim' },
+      { targets: client },
+      { targets: path.join(user.dir, 'my-server.ts') },
+    ];
+    user.write('suite.yaml', JSON.stringify({ tests }));
+    const suite = await readSuite(path.join(user.dir, 'suite.yaml'));
+    const cells = await cellsOf({ suite, night: '1', catalog: new Catalog() });
+    expect(cells.map(({ work }) => work.input.on)).toEqual(['local', 'sim', 'local', 'sim']);
+  });
+});
