@@ -12,6 +12,8 @@ import { EXHAUSTIVE } from '../tiers.ts';
 import { type CliResult, COMMAND, User } from './user.ts';
 
 const load = createRequire(COMMAND);
+// It starts its service in the directory in which it was loaded, and a user's directory does not last.
+load('esbuild');
 const { Interrupt } = load('./cli/interrupt.js') as typeof interrupt;
 const { Invocation } = load('./cli/invocation.js') as typeof invocation;
 const { Terminal } = load('./cli/terminal.js') as typeof terminal;
