@@ -8,6 +8,7 @@
 import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
+import { isCrash, isCrashPoint, isDistortion, isPartition } from '../../run/adaptive/kinds.ts';
 import { rivalOf } from '../../run/resolve-faults.ts';
 import { inTurn } from './in-turn.ts';
 import type { Choice } from './strategies.ts';
@@ -62,6 +63,17 @@ export function stallNemeses(possible: readonly Nemesis[], random: Random): read
 }
 
 /**
+ * A restart frees whatever a program has leaked, so a leak of sockets or locks shows only under its own fault,
+ * repeated. Partitions and crashes have most of the other seeds.
+ */
+export function soloNemeses(possible: readonly Nemesis[], turn: number, random: Random): readonly Nemesis[] {
+  const solos = possible.filter(
+    (each) => ![isPartition, isCrash, isCrashPoint, isDistortion].some((isKind) => isKind(each)),
+  );
+  return solos.length > 0 ? [inTurn(solos, turn, 'solo')] : mixNemeses(possible, random);
+}
+
+/**
  * An adaptive run takes its nemeses one or two at a time, so it can have several. Most have a partition and a
  * crash, and each of the other nemeses joins them in turn, which covers the pairs.
  */
@@ -72,7 +84,7 @@ export function adaptiveNemeses(
 ): readonly Nemesis[] {
   const needing = (capability: Capability) => possible.filter(({ needs }) => needs[0] === capability);
   const core = inTurn(CORES, turn, 'core').flatMap(needing);
-  const others = possible.filter((each) => !CORES.flat().includes(each.needs[0]!));
+  const others = possible.filter((each) => !isPartition(each) && !isCrash(each));
   const rest = others.filter((each) => lookUp(COMPANY_EVERY, each) === undefined);
   const company = others.filter((each) => {
     const turns = Array.from({ length: lookUp(COMPANY_EVERY, each) ?? 0 }, (_, i) => i === 0);

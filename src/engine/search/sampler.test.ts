@@ -32,6 +32,12 @@ it('pairs every nemesis with a partition or a crash within one round of adaptive
   for (const mix of mixes) expect(mix.join()).toMatch(/partition|kill/);
 });
 
+it('gives each nemesis that is neither a partition nor a crash a seed of its own', async () => {
+  const target = fileURLToPath(new URL('../../../examples/npm/http-proxy/target.ts', import.meta.url));
+  const mixes = (await sample({ target, on: 'sim' }, 6, 'solo')).map(({ nemeses }) => nemeses.join());
+  expect(mixes.sort()).toEqual(['disconnect', 'disk-full', 'drop', 'pause', 'reset', 'restart']);
+});
+
 it('samples a nemesis that `all` leaves out, but never together with its rival', async () => {
   const mixes = (await sample({ target: 'raft' }, 150)).map(({ nemeses }) =>
     nemeses.filter((name) => name === 'lost-disk' || name === 'membership').join(),

@@ -16,7 +16,7 @@ import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws } from '../../target/resolve-settings.ts';
 import { ALL, type NemesisChoice, swarm } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
-import { adaptiveNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
+import { adaptiveNemeses, mixNemeses, soloNemeses, stallNemeses } from './nemesis-mix.ts';
 import { areOpen, type Choice, LONG_PACES } from './strategies.ts';
 
 interface Load {
@@ -55,7 +55,9 @@ const ADAPTIVE_PACES = [
 ] as const;
 /** The first seeds are short, so that a bug which any run shows is reported at once. */
 const EARLY_PACE = { nemesisIntervalS: 1, rate: 30, timeLimitS: 10 } as const;
-const ADAPTIVE_RECOVERY_RATE = 10;
+/** Short, so that each nemesis soon has its turn. Many brief faults each meet many requests. */
+const SOLO_PACE = { nemesisIntervalS: 0.5, rate: 100, timeLimitS: 5, concurrency: '12n' } as const;
+const LOW_RECOVERY_RATE = 10;
 
 export interface SeedRequest extends Choice {
   readonly seed: number;
@@ -124,6 +126,10 @@ function sample(request: SeedRequest, subject: Subject, random: Random): Sample 
   }
   // A load is sampled as a whole: the rate of a short run would make a long one expensive.
   const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
+  if (strategy === 'solo') {
+    const choose: NemesisChoice = (possible, choices) => soloNemeses(possible, turn, choices);
+    return { defaults: { ...SOLO_PACE, ...rates(SOLO_PACE.rate, subject) }, choose, isTriggered: false };
+  }
   const isTriggered = random.chance(TRIGGERED_RATIO);
   if (strategy === 'adaptive') {
     const defaults = adaptiveDefaults(request, subject, random);
@@ -141,18 +147,24 @@ function adaptiveDefaults(
   subject: Subject,
   random: Random,
 ): Partial<ScenarioInput> {
-  const { input, target, workload } = subject;
+  const { target, workload } = subject;
   const slowestOpS = target.kind === 'env' ? (target.slowestOpS?.[workload] ?? 0) : 0;
   const pace = isEarly ? EARLY_PACE : inTurn(ADAPTIVE_PACES, turn, 'pace');
-  const rate = Math.min(pace.rate, rateMaxOf(subject));
   return {
     ...pace,
     pace: 'adaptive',
     nemesisTargets: [],
     opTimeoutS: Math.max(random.pick([1, 1, 3]), slowestOpS),
     concurrency: random.pick(ADAPTIVE_THREADS),
+    ...rates(pace.rate, subject),
+  };
+}
+
+function rates(wanted: number, subject: Subject): Partial<ScenarioInput> {
+  const rate = Math.min(wanted, rateMaxOf(subject));
+  return {
     rate,
-    ...(input.rate === undefined && { recoveryRate: Math.min(rate, ADAPTIVE_RECOVERY_RATE) }),
+    ...(subject.input.rate === undefined && { recoveryRate: Math.min(rate, LOW_RECOVERY_RATE) }),
   };
 }
 

@@ -57,9 +57,10 @@ it('gives an expensive strategy fewer seeds, and so the same share of the cost',
 
 it('tries every strategy, except those that would override what the user has given', () => {
   const used = (input) => [...new Set(specsWith({ input }).map(strategyOf))].sort().join(' ');
-  expect(used({})).toBe('adaptive branch fault-free long timed very-long');
+  expect(used({})).toBe('adaptive branch fault-free long solo timed very-long');
   expect(used({ nemeses: ['kill'] })).toBe('adaptive branch long timed very-long');
-  for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }])
+  for (const given of [{ timeLimitS: 10 }, { rate: 50 }])
     expect(used(given)).toBe('adaptive branch fault-free timed');
+  expect(used({ recoveryS: 5 })).toBe('adaptive branch fault-free solo timed');
   expect(used({ nemesisIntervalS: 1 })).toBe('branch fault-free timed');
 });

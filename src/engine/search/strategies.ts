@@ -2,7 +2,7 @@
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 
-export const SAMPLED_STRATEGIES = ['adaptive', 'timed', 'fault-free', 'long', 'very-long'] as const;
+export const SAMPLED_STRATEGIES = ['adaptive', 'timed', 'solo', 'fault-free', 'long', 'very-long'] as const;
 export const STRATEGIES = [...SAMPLED_STRATEGIES, 'branch'] as const;
 export type Strategy = (typeof STRATEGIES)[number];
 
@@ -26,6 +26,7 @@ export type Shares = Readonly<Partial<Record<Strategy, number>>>;
 export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
   adaptive: 1,
   timed: 1,
+  solo: 0.5,
   'fault-free': 0.25,
   long: 1,
   'very-long': 2.5,
@@ -33,7 +34,15 @@ export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
 };
 
 /** Clients see a bug only if it damages their operations, which takes progress under a series of faults. */
-const EXTERNAL: Shares = { adaptive: 70, timed: 10, 'fault-free': 2, long: 6, 'very-long': 6, branch: 6 };
+const EXTERNAL: Shares = {
+  adaptive: 68,
+  timed: 7,
+  solo: 5,
+  'fault-free': 2,
+  long: 6,
+  'very-long': 6,
+  branch: 6,
+};
 /**
  * An invariant sees a bug at once, so many faults serve it best. A program on `Env` can shorten its timeouts
  * with `sampled` settings, and needs no outage of minutes.
@@ -53,6 +62,7 @@ export function sharesOf(input: ScenarioInput, target: LoadedTarget): Shares {
   const isOpen: Record<Strategy, boolean> = {
     adaptive: isPaceOpen || pace !== undefined,
     timed: pace === undefined,
+    solo: isPaceOpen && areOpen(pace, input.nemeses, input.rate, input.timeLimitS),
     'fault-free': areOpen(input.nemeses, triggers, nemesisTargets, schedule, input.nemesisOptions),
     long: isLongOpen,
     'very-long': isLongOpen,

@@ -8,6 +8,7 @@ function needsOneOf(...capabilities: readonly Capability[]): (nemesis: Nemesis) 
 
 export const isPartition = needsOneOf('net.partition');
 export const isCrash = needsOneOf('process.kill', 'disk.power-failure');
+export const isCrashPoint = needsOneOf('disk.crash-point');
 /** A brief one holds a few messages back, and releases them after later ones. */
 export const isDelay = needsOneOf('net.shape');
 /** It leaves the system running and widens its races, so it shows most beside an outage. */
