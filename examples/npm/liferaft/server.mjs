@@ -9,6 +9,10 @@ import { serial } from '../serial.mjs';
 
 const { ID, HOST, HOSTS, PORT, PEER_PORT } = process.env;
 
+// The package also rejects when a peer asks for an entry that it lacks. An exit would end most soaks before the
+// lost write shows, so this is only logged, as Node did before version 15.
+process.on('unhandledRejection', (error) => console.error(error));
+
 /** Each packet is a request. A reply is a request in the other direction. */
 function send(host, packet) {
   const options = { method: 'POST', body: JSON.stringify(packet), signal: AbortSignal.timeout(1000) };
