@@ -98,6 +98,7 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, 
     title: [callText(group[0]!) + size, ...titles].join(', '),
     body: isPage ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
     notes: write === undefined ? [] : fateOf(write, group.at(-1)!.order),
+    mishap: write?.lost ? 'lost' : group.some(({ error }) => error) ? 'failed' : undefined,
     stack,
     operation,
   };

@@ -26,7 +26,7 @@ export function withBurstsFolded(steps: readonly Draft[], native: ReadonlySet<st
   const open = new Map<string, Draft[]>();
   for (const step of steps) {
     const [node = ''] = step.lanes;
-    if (step.kind !== 'file' || !native.has(node) || isEventful(step)) {
+    if (step.kind !== 'file' || !native.has(node) || step.mishap !== undefined) {
       for (const lane of step.lanes) open.delete(lane);
       continue;
     }
@@ -41,8 +41,4 @@ export function withBurstsFolded(steps: readonly Draft[], native: ReadonlySet<st
     for (const step of rest) changed.set(step, { ...step, isRoutine: true });
   }
   return steps.map((step) => changed.get(step) ?? step);
-}
-
-function isEventful({ title, notes }: Draft): boolean {
-  return title.includes(' fails with ') || notes.some((note) => /lost|crash/.test(note));
 }

@@ -82,10 +82,10 @@ function routineTest(
   firstEntryOrder: number,
   readyOrder: number,
 ): (step: Draft) => boolean {
-  return ({ kind, order, atMs, lanes, title, operation, notes }) => {
+  return ({ kind, order, atMs, lanes, title, operation, notes, mishap }) => {
     if (atMs > untilNs / 1e6 || order < readyOrder) return true;
     const isStartup = order < firstEntryOrder && atMs < STARTUP_MS;
-    if (kind === 'start' || kind === 'file') return isStartup && !notes.some((note) => note.includes('lost'));
+    if (kind === 'start' || kind === 'file') return isStartup && mishap !== 'lost';
     if (isStartup && title.startsWith('connect ')) return true;
     const isWithHarness =
       lanes.some((lane) => !nodes.includes(lane)) || notes[0]?.startsWith('client ') === true;
@@ -103,7 +103,13 @@ function processSteps(action: ProgramAction, order: number): Draft[] {
         .map(({ text }) => ({ ...step, kind: 'log', title: 'log', body: text.slice(0, LOG_LENGTH_MAX) }));
     case 'interrupted':
       return [
-        { ...step, kind: 'file', title: `${action.call} ${action.path}`, notes: ['the crash prevents it'] },
+        {
+          ...step,
+          kind: 'file',
+          title: `${action.call} ${action.path}`,
+          notes: ['the crash prevents it'],
+          mishap: 'prevented',
+        },
       ];
     case 'lifecycle':
       return [{ ...step, ...lifecycleOf(action.what) }];
@@ -140,7 +146,7 @@ function finished(drafts: readonly Draft[], locate: StepsInput['locate']): Omit<
   const steps = drafts
     .filter((draft) => kept.has(draft))
     .map((draft): Step => {
-      const { order, operation, laterResponse, requestOrder, stack, notes, body, ...step } = draft;
+      const { order, operation, laterResponse, requestOrder, mishap, stack, notes, body, ...step } = draft;
       const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
       return { ...step, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };
     });
