@@ -2,7 +2,7 @@
 import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
 import { createTables, ERRORS, SqlClient, WORK } from '../shared/sql.ts';
 import { connect, PORT, USER } from './connection.ts';
-import { SERVER_PATTERN, withPostgres } from './programs.ts';
+import { SERVER_PATTERN, startPostgres, withPostgres } from './programs.ts';
 
 function command({ host, settings }: ServerNode): ServerCommand {
   const options = {
@@ -30,7 +30,7 @@ function command({ host, settings }: ServerNode): ServerCommand {
       ]),
       ['sh', '-c', 'echo "host all,replication all all trust" >> pg/pg_hba.conf && sync -f pg'],
     ],
-    run: withPostgres(['postgres', '-D', 'pg', ...flags]),
+    run: startPostgres(flags),
     refusesRoot: true,
   };
 }

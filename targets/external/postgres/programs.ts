@@ -11,6 +11,13 @@ newest=$(printf '%s\\n' ${SERVER_PATTERN} | sort -V | tail -n 1)
 PATH=\${newest%/*}:$PATH
 exec "$@"`;
 
+/** A power failure during startup can leave the lock file empty, and the server then refuses to start. */
+const REMOVE_EMPTY_LOCK = 'test -s pg/postmaster.pid || rm -f pg/postmaster.pid';
+
 export function withPostgres(argv: CommandLine): CommandLine {
   return ['sh', '-c', PRELUDE, 'sh', ...argv];
+}
+
+export function startPostgres(flags: readonly string[]): CommandLine {
+  return ['sh', '-c', REMOVE_EMPTY_LOCK + PRELUDE, 'sh', 'postgres', '-D', 'pg', ...flags];
 }
