@@ -22,11 +22,11 @@ install_tools() {
   echo '!!! Programs may be missing that some deployments need; what cannot run is NOT TESTED'
 }
 
-# The build compiles the tracer with it, and the tests of native programs in the simulator need both.
+# The build compiles the tracer, and the simulator, unlike a real deployment, installs no servers.
 install_native_tools() {
-  if command -v cc >/dev/null && command -v redis-server >/dev/null; then return; fi
-  if can_install && install_packages gcc libc6-dev redis-server; then return; fi
-  echo '!!! NO C COMPILER or no Redis: native programs in the simulator are NOT TESTED'
+  if type cc redis-server etcd >/dev/null 2>&1; then return; fi
+  if can_install && install_packages gcc libc6-dev redis-server etcd-server; then return; fi
+  echo '!!! NO C COMPILER, Redis or etcd: native programs in the simulator are NOT TESTED'
 }
 
 install_kubectl() {
@@ -34,11 +34,10 @@ install_kubectl() {
   echo '!!! NO KUBECTL: the operator is NOT TESTED with it'
 }
 
-# The simulator runs it as a native program, and its tracer needs a C compiler.
 install_postgres() {
-  if compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null && command -v cc >/dev/null; then return; fi
-  if can_install && install_packages postgresql gcc libc6-dev; then return; fi
-  echo '!!! NO POSTGRESQL OR NO C COMPILER: a service with its database is NOT TESTED'
+  if compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null; then return; fi
+  if can_install && install_packages postgresql; then return; fi
+  echo '!!! NO POSTGRESQL: a service with its database is NOT TESTED'
 }
 
 # For the browser tests; Chrome works too.
@@ -63,8 +62,8 @@ install_nightly_programs() {
   install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
   install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'
-  if command -v etcd >/dev/null || { can_install && install_packages etcd-server; }; then return; fi
-  echo '!!! NO ETCD: the operator on a real API server is NOT TESTED'
+  if can_install && install_packages nats-server redis-sentinel; then return; fi
+  echo '!!! NATS and Redis Sentinel may be missing: they are then NOT TESTED in the simulator'
 }
 
 # The plug-in of the docker command is used where it exists. Debian 12 has only Compose 1, which is too old.

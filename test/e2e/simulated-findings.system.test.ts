@@ -1,17 +1,37 @@
 /** The published anomalies of third-party servers show in the simulator too, and their controls are valid. */
+import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { missingPrograms } from '../../src/deployments/linux/programs.ts';
+import { Catalog } from '../../src/catalog.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { faultline } from '../contract/faultline.ts';
+import { scaled } from '../tiers.ts';
 
-const RUN_MS_MAX = 600_000;
+const RUN_MS_MAX = 1_200_000;
+const QUICK = [
+  ['redis', 'everysec', /✗ set: .*lost/, 'always'],
+  ['etcd', 'serializable-reads', /✗ linearizable/, 'linearizable-reads'],
+];
+const ALL = [
+  ...QUICK,
+  ['redis-sentinel', 'partition', /✗ set: .*lost/, 'no-faults'],
+  ['redis-cluster', 'failover', /✗ set: .*lost/, 'no-faults'],
+  ['postgres', 'asynchronous-commit', /✗ set: .*lost/, 'synchronous-commit'],
+  ['postgres', 'write-skew', /G2-item/, 'serializable'],
+  ['postgres-replica', 'stale-standby', /✗ set-full/, 'remote-apply'],
+  ['etcd', 'locks', /✗ set: .*lost/, 'fenced-locks'],
+  ['nats', 'power-failure', /✗ set: .*lost/, 'kill'],
+];
+const servers = await new Catalog().all('server');
 
-describe.each([
-  ['redis', 'redis-server', 'everysec', /lost/, 'always'],
-  ['etcd', 'etcd', 'serializable-reads', /✗ linearizable/, 'linearizable-reads'],
-])('%s in the simulator', (server, program, finding, anomaly, control) => {
-  const obstacle =
-    whyNoAddon() ?? (missingPrograms([program]).length > 0 ? `it needs ${program}` : undefined);
+/** A program may be a glob pattern. */
+function whyNot(server) {
+  const { programs } = servers.find(({ name }) => name === server).install;
+  const missing = programs.find((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
+  return whyNoAddon() ?? (missing && `it needs ${missing}`);
+}
+
+describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anomaly, control) => {
+  const obstacle = whyNot(server);
   if (obstacle !== undefined) {
     it.skip(`NOT TESTED, ${obstacle}`, () => {});
     return;
@@ -29,7 +49,8 @@ describe.each([
   });
 
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
-    const { exitCode, stdout, stderr } = await run('test --seed 1', `controls/${control}`);
+    const command = scaled('test --seed 1', 'soak --seeds 20 --jobs 1');
+    const { exitCode, stdout, stderr } = await run(command, `controls/${control}`);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });
