@@ -9,7 +9,7 @@ import { serial } from '../serial.mjs';
 
 const { ID, HOST, HOSTS, PORT, PEER_PORT } = process.env;
 
-// The package also rejects when a peer asks for an entry that it lacks. An exit would end most soaks before the
+// The package also rejects when a peer asks for an entry that it lacks. An exit would end a soak before the
 // lost write shows, so this is only logged, as Node did before version 15.
 process.on('unhandledRejection', (error) => console.error(error));
 

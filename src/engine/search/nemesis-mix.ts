@@ -63,8 +63,8 @@ export function stallNemeses(possible: readonly Nemesis[], random: Random): read
 }
 
 /**
- * A restart frees whatever a program has leaked, so a leak of sockets or locks shows only under its own fault,
- * repeated. Partitions and crashes have most of the other seeds.
+ * A restart frees whatever a program has leaked, so a leak of sockets or locks shows only under its own
+ * fault, repeated. Partitions and crashes have most of the other seeds.
  */
 export function soloNemeses(possible: readonly Nemesis[], turn: number, random: Random): readonly Nemesis[] {
   const solos = possible.filter(
