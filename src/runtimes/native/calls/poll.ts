@@ -7,7 +7,7 @@ import { checkFlags } from '../abi/flags.ts';
 import { EPOLL_EVENT_BYTES, Epoll } from '../descriptions/epoll.ts';
 import { eventsOf, Stream } from '../descriptions/stream.ts';
 import { timeBytes } from '../guest/clock.ts';
-import { Blocked, type Handlers, type Outcome, type Wait } from '../guest/outcome.ts';
+import { Blocked, type Handlers, type Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const POLLFD = { bytes: 8, events: 4, revents: 6 } as const;
@@ -27,10 +27,14 @@ function inMs(ms: number): number | undefined {
   return (ms | 0) < 0 ? undefined : (ms | 0) * NS_PER_MS;
 }
 
-function timeoutAt({ memory }: Thread, address: number, unitNs: number, mask = 0): PollTimeout {
-  const masked = { mask: mask === 0 ? undefined : memory.signalSet(mask) };
-  if (address === 0) return { timeoutNs: undefined, ...masked };
-  return { timeoutNs: memory.timeNs(address, unitNs), remainder: { address, unitNs }, ...masked };
+function maskAt({ memory }: Thread, address: number): bigint | undefined {
+  return address === 0 ? undefined : memory.signalSet(address);
+}
+
+function timeoutAt(thread: Thread, address: number, unitNs: number, mask = 0): PollTimeout {
+  if (address === 0) return { timeoutNs: undefined, mask: maskAt(thread, mask) };
+  const timeoutNs = thread.memory.timeNs(address, unitNs);
+  return { timeoutNs, mask: maskAt(thread, mask), remainder: { address, unitNs } };
 }
 
 /** `ready` counts what is ready, and tells the guest. It need not tell it a count of 0 unless `isFinal`. */
@@ -52,12 +56,15 @@ function waitFor(
     // The timeout may be a constant.
     attempt(() => thread.memory.write(remainder.address, timeBytes(leftNs, remainder.unitNs)));
   };
-  const wait: Wait = {
+  return new Blocked({
     attempt: () => ready(false) || undefined,
+    sources,
+    deadline,
     onTimeout: () => ready(true),
     onSignal: 'fail',
-  };
-  return new Blocked({ ...wait, sources, deadline, mask, onEnd });
+    mask,
+    onEnd,
+  });
 }
 
 function poll(thread: Thread, address: number, count: number, timeout: PollTimeout): Outcome {
@@ -158,7 +165,7 @@ export const POLL_CALLS: Handlers = {
   epoll_wait: (thread, fd, result, count, ms) =>
     epollWait(thread, fd, result, count | 0, { timeoutNs: inMs(ms) }),
   epoll_pwait: (thread, fd, result, count, ms, mask) =>
-    epollWait(thread, fd, result, count | 0, { ...timeoutAt(thread, 0, 1, mask), timeoutNs: inMs(ms) }),
+    epollWait(thread, fd, result, count | 0, { timeoutNs: inMs(ms), mask: maskAt(thread, mask) }),
   epoll_pwait2(thread, fd, result, count, timeout, given) {
     const { timeoutNs, mask } = timeoutAt(thread, timeout, 1, given);
     return epollWait(thread, fd, result, count | 0, { timeoutNs, mask });

@@ -160,8 +160,9 @@ export class ConnectionSocket extends Socket {
       this.#peeked = this.#peeked.length === 0 ? more : Buffer.concat([this.#peeked, more]);
     }
     if (this.#peeked.length === 0) return this.#withoutData(bytesMax);
-    const bytes = this.#peeked.subarray(0, bytesMax);
-    if (!isPeek) this.#peeked = this.#peeked.subarray(bytesMax);
+    const isWhole = this.#peeked.length <= bytesMax;
+    const bytes = isWhole ? this.#peeked : this.#peeked.subarray(0, bytesMax);
+    if (!isPeek) this.#peeked = isWhole ? END_OF_DATA : this.#peeked.subarray(bytesMax);
     return bytes;
   }
 

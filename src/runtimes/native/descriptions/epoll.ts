@@ -8,6 +8,7 @@ import { eventsOf, Stream } from './stream.ts';
 const EPOLLONESHOT = 1 << 30;
 const EPOLLET = 1 << 31;
 export const EPOLL_EVENT_BYTES = 12;
+const NO_EVENTS = Buffer.alloc(0);
 
 interface Interest {
   readonly stream: Stream;
@@ -63,6 +64,7 @@ export class Epoll extends Stream {
 
   /** Up to `count` structures of `epoll_event`. */
   take(count: number, thread: Thread): Buffer {
+    if (this.#changed.size === 0) return NO_EVENTS;
     const parts: Buffer[] = [];
     for (const interest of [...this.#changed]) {
       if (parts.length === 2 * count) break;

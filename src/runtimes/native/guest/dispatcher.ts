@@ -25,6 +25,8 @@ export class Dispatcher {
   readonly #machine: GuestMachine;
   readonly #limits: GuestLimits;
   readonly #log = CallLog.open();
+  #running: Thread | undefined;
+  readonly #onTick = (): void => this.#limits.onTick(this.#running!);
 
   constructor(machine: GuestMachine) {
     this.#machine = machine;
@@ -38,11 +40,18 @@ export class Dispatcher {
     const handler =
       this.#machine.calls.handlers[thread.call] ??
       unsupported(`it uses the system call ${nameOfCall(thread.call)}`);
-    const at = (index: number): number => registers.argument(index);
     this.#log?.onCall(thread);
     let outcome: Outcome;
     try {
-      outcome = handler(thread, at(0), at(1), at(2), at(3), at(4), at(5));
+      outcome = handler(
+        thread,
+        registers.get(REGISTER.rdi),
+        registers.get(REGISTER.rsi),
+        registers.get(REGISTER.rdx),
+        registers.get(REGISTER.r10),
+        registers.get(REGISTER.r8),
+        registers.get(REGISTER.r9),
+      );
     } catch (error) {
       outcome = errnoOf(error);
     }
@@ -61,7 +70,7 @@ export class Dispatcher {
   #reachCall(thread: Thread): boolean {
     const { clock, host } = this.#machine;
     const page = host.area.clock;
-    const onTick = (): void => this.#limits.onTick(thread);
+    this.#running = thread;
     thread.isPassing = false;
     this.#limits.onResume(thread);
     for (let signal = 0; ; ) {
@@ -70,7 +79,7 @@ export class Dispatcher {
       page[CLOCK_PAGE.epochS] = EPOCH_S;
       page[CLOCK_PAGE.readNs] = CLOCK_READ_NS;
       page[CLOCK_PAGE.readsLeft] = CLOCK_READS_MAX;
-      const status = thread.tracee.resume(signal, onTick);
+      const status = thread.tracee.resume(signal, this.#onTick);
       clock.monotonicNs = page[CLOCK_PAGE.monotonicNs]! + CALL_NS;
       if (status === STOP.call) return true;
       if (hasEnded(status))

@@ -48,16 +48,25 @@ export class Scheduler {
     try {
       body();
     } catch (error) {
-      if (error instanceof TaskEndedError) return;
-      if (error instanceof FaultlineError) throw error;
-      const who = `${process.name} on node ${this.#machine.name}`;
-      if (error instanceof Unsupported)
-        throw new BadInputError(
-          'not-simulated',
-          `${who} cannot be simulated: ${error.message}; use --on local`,
-        );
-      throw new FaultlineError('internal', `the simulator failed to run ${who}: ${messageOf(error)}`, error);
+      this.#onError(process, error);
     }
+  }
+
+  #onError(process: GuestProcess, error: unknown): void {
+    if (error instanceof TaskEndedError) return;
+    if (error instanceof FaultlineError) throw error;
+    const who = `${process.name} on node ${this.#machine.name}`;
+    if (error instanceof Unsupported)
+      throw new BadInputError(
+        'not-simulated',
+        `${who} cannot be simulated: ${error.message}; use --on local`,
+      );
+    throw new FaultlineError('internal', `the simulator failed to run ${who}: ${messageOf(error)}`, error);
+  }
+
+  #takeRunnable(): Thread {
+    const index = this.#random.int(this.#runnable.length);
+    return index === this.#runnable.length - 1 ? this.#runnable.pop()! : this.#runnable.splice(index, 1)[0]!;
   }
 
   #schedule(): void {
@@ -69,15 +78,17 @@ export class Scheduler {
 
   readonly #turn = (): void => {
     const { kernel, incarnation, clock } = this.#machine;
-    const [thread] = this.#runnable.splice(this.#random.int(this.#runnable.length), 1) as [Thread];
+    const thread = this.#takeRunnable();
     kernel.world.actions?.onThread(thread);
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
-    this.guarded(thread.process, () => {
+    try {
       if (thread.isRunnable) this.#dispatcher.retry(thread);
       // A call that the real kernel runs must take effect before another thread does anything.
       while (thread.isRunnable && (this.#callsLeft-- > 0 || thread.isPassing)) this.#dispatcher.run(thread);
-    });
+    } catch (error) {
+      this.#onError(thread.process, error);
+    }
     if (thread.isRunnable) this.#runnable.push(thread);
     thread.process.cpuNs += clock.monotonicNs - startNs;
     kernel.world.trace.add(kernel.world.nowNs, KIND.log, incarnation.machine.index, this.#digest);

@@ -9,12 +9,14 @@ export interface Addon {
   /** Makes a system call in this process. */
   systemCall(number: number, ...words: readonly Word[]): number;
   /** Copies between a thread's memory and `bytes`, and returns the count. */
-  copy(isWrite: 0 | 1, thread: number, address: number, bytes: Uint8Array, length: number): number;
+  copy(isWrite: 0 | 1, thread: number, address: number, bytes: Word, length: number): number;
+  /** Passing an address is faster than passing its buffer, which the caller must keep. */
+  addressOf(bytes: Uint8Array): number;
   /**
    * Sets the registers, makes a ptrace request, waits for the thread's next stop and gets its registers. 0
    * omits a part. Returns the wait status.
    */
-  step(thread: number, request: number, signal: number, before: Buffer | 0, after: Buffer | 0): number;
+  step(thread: number, request: number, signal: number, before: Word, after: Word): number;
   /** Starts a program as a traced child, which stops before its first instruction. */
   spawn(path: Buffer): number;
   view(address: number, length: number): ArrayBuffer;

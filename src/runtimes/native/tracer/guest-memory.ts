@@ -6,6 +6,8 @@ import type { Addon } from './addon.ts';
 
 const STRING_CHUNK_BYTES = 256;
 const IOV_MAX = 1024;
+/** For values that are decoded at once. V8 does not move a buffer of this size. */
+const SCRATCH = Buffer.alloc(128);
 
 export interface Span {
   readonly address: number;
@@ -15,10 +17,12 @@ export interface Span {
 export class GuestMemory {
   readonly #addon: Addon;
   readonly #thread: number;
+  readonly #scratchAddress: number;
 
   constructor(addon: Addon, thread: number) {
     this.#addon = addon;
     this.#thread = thread;
+    this.#scratchAddress = addon.addressOf(SCRATCH);
   }
 
   read(address: number, length: number): Buffer {
@@ -37,21 +41,26 @@ export class GuestMemory {
     if (address !== 0) this.write(address, bytes);
   }
 
+  #peek(address: number, length: number): Buffer {
+    if (this.#addon.copy(0, this.#thread, address, this.#scratchAddress, length) !== length) fail('EFAULT');
+    return SCRATCH;
+  }
+
   int(address: number): number {
-    return this.read(address, 4).readInt32LE();
+    return this.#peek(address, 4).readInt32LE();
   }
 
   long(address: number): number {
-    return readLong(this.read(address, 8), 0);
+    return readLong(this.#peek(address, 8), 0);
   }
 
   signalSet(address: number): bigint {
-    return this.read(address, 8).readBigUInt64LE();
+    return this.#peek(address, 8).readBigUInt64LE();
   }
 
   /** A `timespec`, or with a `unitNs` of 1,000 a `timeval`, in nanoseconds since `baseS`. */
   timeNs(address: number, unitNs = 1, baseS = 0): number {
-    const bytes = this.read(address, 16);
+    const bytes = this.#peek(address, 16);
     const [seconds, fractionNs] = [readLong(bytes, 0), readLong(bytes, 8) * unitNs];
     if (seconds < 0 || fractionNs < 0 || (unitNs === 1 && fractionNs >= NS_PER_S)) fail('EINVAL');
     return (seconds - baseS) * NS_PER_S + fractionNs;
@@ -90,15 +99,16 @@ export class GuestMemory {
   }
 
   gather(spans: readonly Span[]): Buffer {
-    const parts = spans.map(({ address, length }) => this.read(address, length));
-    return parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+    if (spans.length === 1) return this.read(spans[0]!.address, spans[0]!.length);
+    return Buffer.concat(spans.map(({ address, length }) => this.read(address, length)));
   }
 
   /** Fills the spans in order, after their first `skip` bytes. */
   scatter(spans: readonly Span[], bytes: Uint8Array, skip = 0): void {
     let start = -skip;
     for (const { address, length } of spans) {
-      if (start + length > 0)
+      if (start === 0 && length >= bytes.length) this.write(address, bytes);
+      else if (start + length > 0)
         this.write(address + Math.max(0, -start), bytes.subarray(Math.max(0, start), start + length));
       start += length;
     }

@@ -41,6 +41,7 @@ export class Tracee {
   readonly memory: GuestMemory;
   /** What the thread resumes with. */
   readonly registers = new Registers();
+  readonly #registersAddress: number;
   readonly #spare = new Registers();
   readonly #word = Buffer.alloc(8);
 
@@ -48,6 +49,7 @@ export class Tracee {
     this.host = host;
     this.id = id;
     this.memory = new GuestMemory(host.addon, id);
+    this.#registersAddress = host.addon.addressOf(this.registers.bytes);
   }
 
   request(request: number, address: Word, data: Word): number {
@@ -66,11 +68,15 @@ export class Tracee {
 
   /** Runs the thread to its next stop, and returns the status. `onTick` is called while that takes long. */
   resume(signal: number, onTick: () => void): number {
-    return this.step(PTRACE.CONT, signal, this.registers, onTick);
+    return this.#step(PTRACE.CONT, signal, this.#registersAddress, onTick);
   }
 
   /** A `request` of 0 only waits. */
-  step(request: number, signal: number, { bytes }: Registers, onTick?: () => void): number {
+  step(request: number, signal: number, { bytes }: Registers): number {
+    return this.#step(request, signal, bytes);
+  }
+
+  #step(request: number, signal: number, bytes: Word, onTick?: () => void): number {
     const { addon } = this.host;
     let status = addon.step(this.id, request, signal, request === 0 ? 0 : bytes, bytes);
     while (status === INTERRUPTED) {

@@ -61,6 +61,12 @@ static Value copy(Env env, Arguments arguments) {
   return number(env, call(which, thread, (long)local, 1, (long)remote, 1, 0));
 }
 
+static Value address_of(Env env, Arguments arguments) {
+  long w[WORDS_MAX];
+  read_words(env, arguments, w);
+  return number(env, w[0]);
+}
+
 static Value step(Env env, Arguments arguments) {
   long w[WORDS_MAX];
   read_words(env, arguments, w);
@@ -125,6 +131,7 @@ static void export_function(Env env, Value exports, const char *name, Function f
 Value napi_register_module_v1(Env env, Value exports) {
   export_function(env, exports, "systemCall", system_call);
   export_function(env, exports, "copy", copy);
+  export_function(env, exports, "addressOf", address_of);
   export_function(env, exports, "step", step);
   export_function(env, exports, "spawn", spawn);
   export_function(env, exports, "view", view);
