@@ -1,5 +1,6 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
+import { runQueue } from './run-queue.ts';
 import { HANG_TIMEOUT_S, Watchdog } from './watchdog.ts';
 
 afterEach(() => {
@@ -11,12 +12,15 @@ it.each([
   ['a whole core', 1, 1],
   ['a quarter of a core', 0.25, 4],
   ['a tenth of a core', 0.1, 10],
+  ['a hundredth of a core', 0.01, 100],
   ['several threads', 3, 1],
   ['nothing to do', 0, 1],
 ])('a standstill with %s is a hang after the same work', (_, share, factor) => {
   StallMonitor.shared();
   vi.useFakeTimers({ now: 0 });
   vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: Date.now() * 1000 * share, system: 0 }));
+  const waitedShare = share > 0 && share < 1 ? 1 - share : 0;
+  vi.spyOn(runQueue, 'waitedMs').mockImplementation(() => Date.now() * waitedShare);
   const onHang = vi.fn();
   const watchdog = new Watchdog({
     steps: () => 0,

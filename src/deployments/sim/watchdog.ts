@@ -8,6 +8,7 @@ import { HangError } from '../../core/hang-error.ts';
 import { captureStack } from '../../core/stack.ts';
 import { isDebugged, STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
 import { HeapGuard } from './heap-guard.ts';
+import { runQueue } from './run-queue.ts';
 
 /** Default CPU time for which virtual time may stand still. */
 export const HANG_TIMEOUT_S = 10;
@@ -16,6 +17,8 @@ const FRAMES_MAX = 12;
 const SAMPLES_MAX = 20;
 /** A process that uses less CPU time per probe is waiting, and not merely short of a core. */
 const IDLE_CPU_MS_MAX = STALL_PROBE_MS / 25;
+/** On an overloaded machine, a busy thread gets even less. But it then waits this long for a core. */
+const STARVED_MS_MIN = STALL_PROBE_MS / 2;
 /** The frames of the probe end with the first; those of the simulator start with the second. */
 const PROBE_FRAME = /^<anonymous>:\d+:\d+$/;
 const SIMULATOR_FRAME = /[\\/](sim[\\/]world|deployments[\\/]sim[\\/]time)\.[jt]s|node:internal/;
@@ -44,6 +47,7 @@ export class Watchdog {
   #steps = -1;
   #standstillMs = 0;
   #cpuMs = 0;
+  #queuedMs = runQueue.waitedMs();
   /** The stacks seen during the standstill, the latest first. V8 formats one only when it is read. */
   #samples: readonly Error[] = [];
   #hang: HangError | null = null;
@@ -124,7 +128,9 @@ export class Watchdog {
     const { user, system } = process.cpuUsage();
     const usedMs = (user + system) / 1000 - this.#cpuMs;
     this.#cpuMs += usedMs;
-    if (steps === this.#steps) this.#standstillMs += chargeMs(usedMs);
+    const queuedMs = runQueue.waitedMs() - this.#queuedMs;
+    this.#queuedMs += queuedMs;
+    if (steps === this.#steps) this.#standstillMs += chargeMs(usedMs, queuedMs);
     else [this.#steps, this.#standstillMs, this.#samples] = [steps, 0, []];
     return this.#standstillMs >= this.#timeoutS * 1000 && !isDebugged();
   }
@@ -144,8 +150,9 @@ export class Watchdog {
  * What one probe interval counts for. A busy process is charged its CPU time, so that the verdict does not
  * depend on the machine's load. An idle one is charged the interval: no amount of CPU would end its wait.
  */
-function chargeMs(cpuMs: number): number {
-  return cpuMs < IDLE_CPU_MS_MAX ? STALL_PROBE_MS : Math.min(cpuMs, STALL_PROBE_MS);
+function chargeMs(cpuMs: number, queuedMs: number): number {
+  const isIdle = cpuMs < IDLE_CPU_MS_MAX && queuedMs < STARVED_MS_MIN;
+  return isIdle ? STALL_PROBE_MS : Math.min(cpuMs, STALL_PROBE_MS);
 }
 
 function timeoutS(): number {
