@@ -72,7 +72,7 @@ async function measure(name: string): Promise<Row> {
 }
 
 const bench: Bench = {
-  about: `${SECONDS.load} simulated seconds at 100 operations/s, after ${SECONDS.warmUp} s of warm-up; CPU of the simulator, the client and all guests.`,
+  about: `${SECONDS.load} s at 100 operations/s, after a warm-up; CPU of the simulator, the client and the guests.`,
   async measure() {
     const rows: Row[] = [];
     for (const name of process.env.SERVERS?.split(',') ?? Object.keys(SERVERS))

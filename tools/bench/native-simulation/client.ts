@@ -12,7 +12,10 @@ const PAUSE_MS_MAX = 100;
 const ACCOUNTS = 5;
 const CONNECT_TRIES = 300;
 const DEADLOCK = '40P01';
-const [server = '', seconds = '', prefix = ''] = process.argv.slice(2);
+
+export type ClientArguments = [server: string, seconds: string, prefix: string];
+
+const [server, seconds, prefix] = process.argv.slice(2) as ClientArguments;
 
 interface RemoteSet {
   /** False if the server has aborted it. */

@@ -11,6 +11,7 @@ import { drawConditions } from '../../../src/sim/conditions.ts';
 import { dataDirectory } from '../../../src/sim/kernel/fs/file-tree.ts';
 import { Kernel } from '../../../src/sim/kernel/kernel.ts';
 import { SimWorld } from '../../../src/sim/world.ts';
+import type { ClientArguments } from './client.ts';
 
 const CLIENT = fileURLToPath(new URL('./client.js', import.meta.url));
 const CONDITIONS = {
@@ -46,7 +47,7 @@ export class Cluster {
   }
 
   /** Returns the number of operations that succeeded. */
-  async runClient(...args: readonly string[]): Promise<number> {
+  async runClient(...args: ClientArguments): Promise<number> {
     return Number(await this.finish(this.#start(this.#node, 'client', ['node', CLIENT, ...args], '/tmp')));
   }
 
