@@ -59,6 +59,9 @@ install_from_conda() {
 }
 
 install_nightly_programs() {
+  if ! command -v javac >/dev/null && ! { can_install && install_packages default-jdk-headless; }; then
+    echo '!!! NO JDK: the replay of the JVM is NOT TESTED'
+  fi
   install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
   install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'

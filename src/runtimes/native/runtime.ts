@@ -15,6 +15,8 @@ import { spawnTracee } from './tracer/bootstrap.ts';
 
 /** RDRAND and RDSEED cannot be trapped, so OpenSSL is told that the CPU lacks them. */
 const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
+/** Go hashes with AES if the CPU has it, and the order of its maps follows the hash. */
+const GO_SETTING = 'cpu.aes=off';
 
 export class NativeRuntime implements Launcher {
   readonly nativeFiles: Set<string> = new Set();
@@ -51,7 +53,8 @@ export class NativeRuntime implements Launcher {
     const process = spawned(machine, options);
     process.image = { file, argv };
     const PATH = [options.environment.PATH ?? [], SYSTEM_DIRECTORIES].flat().join(':');
-    const environment = Object.entries({ ...ENVIRONMENT, ...options.environment, PATH }).flatMap(
+    const GODEBUG = [GO_SETTING, options.environment.GODEBUG ?? []].flat().join(',');
+    const environment = Object.entries({ ...ENVIRONMENT, ...options.environment, PATH, GODEBUG }).flatMap(
       ([name, value]) => (value === undefined ? [] : `${name}=${value}`),
     );
     machine.scheduler.guarded(process, () => {

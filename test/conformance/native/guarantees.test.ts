@@ -138,17 +138,20 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     await expect.poll(realGuests, { timeout: 60_000 }).toEqual([]);
   });
 
-  it('leaves no descriptor in the tracing process, however its world ends', () => {
+  it('leaves no descriptor or child in the tracing process, however its world ends', () => {
     const countAfterWorlds = (count) => {
       for (let seed = 0; seed < count; seed++)
         inWorld({ seed }, (guests) => {
           startAndWait(guests, 'family');
           if (seed % 3 > 0) guests.world[seed % 3 === 1 ? 'kill' : 'crash'](guests.world.machine('n1'));
         });
-      return fs.readdirSync('/proc/self/fd').length;
+      const children = fs.readFileSync('/proc/thread-self/children', 'utf8').match(/\d+/g) ?? [];
+      return { descriptors: fs.readdirSync('/proc/self/fd').length, children };
     };
     const before = countAfterWorlds(1);
-    expect(countAfterWorlds(15)).toBeLessThanOrEqual(before);
+    const after = countAfterWorlds(15);
+    expect(after.descriptors).toBeLessThanOrEqual(before.descriptors);
+    expect(before.children).toEqual(expect.arrayContaining(after.children));
   });
 
   it('has a schedule, random bytes and a trace hash that depend only on the seed', () => {

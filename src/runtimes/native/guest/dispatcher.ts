@@ -7,6 +7,7 @@ import { CLOCK_PAGE } from '../tracer/shared-area.ts';
 import { hasEnded, STOP, signalOf } from '../tracer/tracee.ts';
 import { CallLog } from './call-log.ts';
 import { EPOCH_S } from './clock.ts';
+import { isFailedProbe } from './library-probes.ts';
 import { GuestLimits } from './limits.ts';
 import type { GuestMachine } from './machine.ts';
 import { Blocked, type Outcome, PASS, type Result, unsupported, type Wait } from './outcome.ts';
@@ -18,8 +19,11 @@ const CALL_NS = 1000;
 const CLOCK_READ_NS = 200;
 /** After so many reads of the clock without a system call, a thread stops, so that it can be preempted. */
 const CLOCK_READS_MAX = 200;
+/** Time must pass for a program that polls a path which looks like one of the loader's. */
+const FREE_PROBES_MAX = 1000;
 const SYSCALL_BYTES = 2;
 const INTERRUPTED = new Errno('EINTR');
+const NOT_FOUND = new Errno('ENOENT');
 
 export class Dispatcher {
   readonly #machine: GuestMachine;
@@ -34,16 +38,31 @@ export class Dispatcher {
   }
 
   run(thread: Thread): void {
-    if (!this.#reachCall(thread)) return;
+    for (let probes = 0; this.#reachCall(thread); probes++) {
+      const outcome = this.#handle(thread);
+      if (thread.hasEnded) return;
+      if (probes < FREE_PROBES_MAX && isFailedProbe(thread, outcome)) {
+        this.#machine.clock.monotonicNs -= CALL_NS;
+        this.#log?.onResult(thread, NOT_FOUND);
+        thread.tracee.registers.setResult(-errnoNumber(NOT_FOUND.code));
+        continue;
+      }
+      if (outcome instanceof Blocked) this.#advance(thread, outcome.wait, false);
+      else if (outcome === PASS) thread.isPassing = true;
+      else this.#finish(thread, outcome ?? 0);
+      return;
+    }
+  }
+
+  #handle(thread: Thread): Outcome {
     const { registers } = thread.tracee;
     thread.call = registers.get(REGISTER.call) | 0;
     const handler =
       this.#machine.calls.handlers[thread.call] ??
       unsupported(`it uses the system call ${nameOfCall(thread.call)}`);
     this.#log?.onCall(thread);
-    let outcome: Outcome;
     try {
-      outcome = handler(
+      return handler(
         thread,
         registers.get(REGISTER.rdi),
         registers.get(REGISTER.rsi),
@@ -53,12 +72,8 @@ export class Dispatcher {
         registers.get(REGISTER.r9),
       );
     } catch (error) {
-      outcome = errnoOf(error);
+      return errnoOf(error);
     }
-    if (thread.hasEnded) return;
-    if (outcome instanceof Blocked) this.#advance(thread, outcome.wait, false);
-    else if (outcome === PASS) thread.isPassing = true;
-    else this.#finish(thread, outcome ?? 0);
   }
 
   /** Continues the call in which a thread was woken, if any. */
