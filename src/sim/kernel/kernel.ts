@@ -12,6 +12,9 @@ import { Vfs } from './fs/vfs.ts';
 import { Network } from './net/stack.ts';
 import { Task, type TaskProgram } from './task.ts';
 
+/** What every machine reports as its memory. */
+export const MEMORY_BYTES: number = 8 * 2 ** 30;
+
 /** Process ids are unique in the world, as they are when all nodes share a machine. */
 const PIDS_PER_MACHINE = 10_000;
 

@@ -76,4 +76,3 @@ export const NS_PER_US = 1e3;
 export const RLIMIT = { STACK: 3, CORE: 4, NOFILE: 7, COUNT: 16 } as const;
 /** The limit of the stack decides where Linux puts mappings, so it is the same on every host. */
 export const STACK_BYTES = 8 * 2 ** 20;
-export const MEMORY_BYTES = 8 * 2 ** 30;

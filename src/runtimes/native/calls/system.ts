@@ -1,7 +1,8 @@
 /** The system calls that describe the machine and the user: one CPU, and one user without privileges. */
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
-import { MEMORY_BYTES, NS_PER_S } from '../abi/constants.ts';
+import { NS_PER_S } from '../abi/constants.ts';
 import { ints, longs, padded, readLong } from '../abi/words.ts';
 import { always, type Handler, type Handlers } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';

@@ -1,7 +1,8 @@
 /** The files that describe the machine. They are the same on every host. */
+
+import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { addressOf, LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
-import { MEMORY_BYTES } from '../abi/constants.ts';
 import type { GuestProcess } from './process.ts';
 
 const USER = 'faultline';

@@ -1,10 +1,10 @@
 /** `node:os`: the same machine for every run. */
 import os from 'node:os';
+import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { addressOf } from '../../../sim/kernel/net/addresses.ts';
 import type { NodeHost } from '../host.ts';
 import { overriding } from './unsupported.ts';
 
-const MEMORY_BYTES = 8 * 2 ** 30;
 const CPU = { model: 'simulated', speed: 2000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } };
 
 function simulatedOs(host: NodeHost): object {
