@@ -33,6 +33,7 @@ const timeout = v.pipe(v.number(SECONDS), v.gtValue(0, SECONDS), v.maxValue(TIME
 const argument = v.union([v.string(), v.number()], 'a string');
 const ARGV = 'a list with a program and its arguments';
 const argv = v.pipe(listOf(argument, ARGV), v.minLength(1, ARGV));
+const runtime = v.optional(v.picklist(['native']));
 const names = v.optional(listOf(text));
 
 const VERSIONS = 'a list of different names, oldest first';
@@ -49,7 +50,7 @@ const COMMAND = pluginFields(
     prepare: v.optional(listOf(argv)),
     environment: v.optional(v.record(v.string(), v.optional(argument))),
     refusesRoot: v.optional(flag),
-    runtime: v.optional(v.picklist(['native'])),
+    runtime,
     disk: v.optional(v.picklist(['ext4', 'posix'])),
   } satisfies Fields<ServerCommand>,
   'a server command',
@@ -93,7 +94,10 @@ export const COMMON_FIELDS = {
   readClock: v.optional(fn),
   invariants: v.optional(fn),
   survivesLostDisks: v.optional(flag),
-  clients: v.record(v.string(), v.union([fn, v.object({ command: argv })], 'a function or { command }')),
+  clients: v.record(
+    v.string(),
+    v.union([fn, v.object({ command: argv, runtime })], 'a function or { command }'),
+  ),
   workloads: v.optional(listOf(object)),
   errors: v.optional(v.record(v.string(), text)),
   settings: v.optional(object),

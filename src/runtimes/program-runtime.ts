@@ -5,8 +5,8 @@ import type { Process } from '../sim/process.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** For what the runtime for Node rejects in a server. */
-export const NATIVE_ADVICE = "on Linux x86-64 add runtime: 'native' to the node's command";
+/** For what the runtime for Node rejects in a server or a client program. */
+export const NATIVE_ADVICE = "on Linux x86-64 add runtime: 'native' to its command";
 
 export interface CommandContext {
   readonly environment: Environment;
@@ -35,7 +35,7 @@ export interface ProgramExit extends ExitStatus {
 }
 
 export interface CommandOptions extends CommandContext, Output {
-  /** It belongs to a server's node, for which the user can choose `runtime`. */
+  /** It is a server's or a client program, for which the user can choose `runtime`. */
   readonly isServer?: boolean;
   /** Standard input stays open, for `RunningCommand.input`. Default: it is empty. */
   readonly hasInput?: boolean;
@@ -66,11 +66,17 @@ export interface Launcher {
   run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand;
 }
 
+export interface Obstacle {
+  readonly reason: string;
+  /** It is a limit of this runtime, which the native one does not have. */
+  readonly mayRunNatively?: boolean;
+}
+
 export interface ProgramRuntime<L extends Launcher = Launcher> {
   /** Whether the command is of its kind. */
   accepts(words: readonly string[], context: CommandContext): boolean;
   /** Why it cannot run a command that it accepts, as far as can be seen before the run. */
-  whyNot(words: readonly string[], context: CheckContext): string | undefined;
+  whyNot(words: readonly string[], context: CheckContext): Obstacle | undefined;
   /** Every start of faultline loads this object, so what is large is imported here. */
   load(): Promise<(kernel: Kernel) => L>;
 }

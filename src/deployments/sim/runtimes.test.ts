@@ -67,7 +67,7 @@ it('leaves a command that no other runtime accepts to Node, which says why it ca
       projects: [],
       hostname: 'n1',
       hasAllFiles,
-    });
+    })?.reason;
   expect(whyNot(['serve', 'x'], false)).toBe('its command is "serve", not "node SCRIPT"');
   expect(whyNot(['sh', 'start.sh'], true)).toBe('there is no script start.sh');
   expect(whyNot(['sh', 'start.sh'], false)).toBe(undefined);

@@ -19,14 +19,12 @@ export function whyNotSimulated(target: Server): string | undefined {
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return `install.from must be a directory, and ${from} is not`;
   for (const [words, context] of commandLinesOf(target)) {
-    const runtime = runtimeFor(words, context);
-    const reason = runtime.whyNot(words, context);
+    const { reason, mayRunNatively = false } = runtimeFor(words, context).whyNot(words, context) ?? {};
     if (reason === undefined) continue;
     const isMissing = programFile(words[0]!, context) === undefined;
     if (isMissing && packages.length > 0)
       return `"${words[0]}" is not installed; install ${packages.join(' and ')} first`;
-    const mayRunNatively = runtime !== NATIVE && !isMissing && reason.includes('not simulated');
-    return mayRunNatively ? `${reason}; ${NATIVE_ADVICE}` : reason;
+    return mayRunNatively && !isMissing ? `${reason}; ${NATIVE_ADVICE}` : reason;
   }
   return undefined;
 }

@@ -38,7 +38,7 @@ export function stdioCommand(
   const reason =
     programs.length === 0
       ? `there is no program ${JSON.stringify(words[0])}`
-      : runtimeFor(words, context).whyNot(words, check)?.concat('; use --on local');
+      : runtimeFor(words, context).whyNot(words, check)?.reason.concat('; use --on local');
   if (reason !== undefined)
     throw new BadInputError('not-simulated', `${subject} cannot be simulated: ${reason}`);
   for (const each of [cwd, ...programs, ...words.filter((word) => path.isAbsolute(word))]) files.expose(each);

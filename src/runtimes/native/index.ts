@@ -9,7 +9,7 @@ export const NATIVE_RUNTIME: ProgramRuntime = {
   whyNot([program = ''], context) {
     const isMissing = !program.includes('/') && programFile(program, context) === undefined;
     const reason = isMissing ? 'it is not installed' : whyNoAddon();
-    return reason === undefined ? undefined : `its command is "${program}", but ${reason}`;
+    return reason === undefined ? undefined : { reason: `its command is "${program}", but ${reason}` };
   },
   async load() {
     const { NativeRuntime } = await import('./runtime.ts');

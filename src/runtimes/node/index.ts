@@ -2,7 +2,7 @@
 import type { ProgramRuntime } from '../program-runtime.ts';
 import { checkCommand } from './launch/check.ts';
 import { NotInProjectError } from './launch/launch.ts';
-import { LaunchError } from './launch/node-command.ts';
+import { LaunchError, UnsupportedError } from './launch/node-command.ts';
 import type { NodeRuntime } from './runtime.ts';
 
 export const NODE_RUNTIME: ProgramRuntime<NodeRuntime> = {
@@ -13,7 +13,8 @@ export const NODE_RUNTIME: ProgramRuntime<NodeRuntime> = {
       checkCommand(words, context);
     } catch (error) {
       if (!(error instanceof LaunchError)) throw error;
-      if (hasAllFiles || !(error instanceof NotInProjectError)) return error.message;
+      if (hasAllFiles || !(error instanceof NotInProjectError))
+        return { reason: error.message, mayRunNatively: error instanceof UnsupportedError };
     }
     return undefined;
   },

@@ -1,7 +1,7 @@
 /** Follows a command line to the Node programs behind it, through package scripts and shell scripts. */
 import path from 'node:path';
 import type { Disk, Job, JobContext } from './job.ts';
-import { isRunner, LaunchError, parseNodeCommand } from './node-command.ts';
+import { isRunner, LaunchError, parseNodeCommand, UnsupportedError } from './node-command.ts';
 import { runShell } from './shell.ts';
 import { ASSIGNMENT } from './shell-words.ts';
 
@@ -159,7 +159,7 @@ function parseRunArguments(
     if (option !== undefined) prefix = inline ?? words[++at];
     else if (!word.startsWith('-')) operands.push(word);
     else if (!QUIET_OPTION.test(word))
-      throw new LaunchError(`the option ${word} of ${manager} is not simulated`);
+      throw new UnsupportedError(`the option ${word} of ${manager} is not simulated`);
   }
   const [name, ...args] = operands.slice(nameAt());
   if (name === undefined || (manager === 'npm' && nameAt() === 0 && !/^(start|test)$/.test(name)))

@@ -25,6 +25,9 @@ export interface NodeCommand extends NodeOptions {
 /** Why the simulator cannot run a command. */
 export class LaunchError extends Error {}
 
+/** The command is sound, and a real shell or a real `node` would run it. */
+export class UnsupportedError extends LaunchError {}
+
 const RUNNER = /^(node(js)?(\.exe)?|tsx|ts-node(-esm|-script|-transpile-only)?)$/;
 const HOOK =
   /^(tsx|ts-node|esbuild-register|@swc-node\/register|@swc\/register|tsconfig-paths(?=\/register))(?:\/|$)/;
@@ -62,7 +65,7 @@ export function parseNodeCommand([program = '', ...rest]: readonly string[]): No
   const { options, count } = parseNodeOptions(rest, runner);
   const script = rest[count];
   if (script === undefined) throw new LaunchError('its command names no script');
-  if (runner === 'tsx' && script === 'watch') throw new LaunchError('"tsx watch" is not simulated');
+  if (runner === 'tsx' && script === 'watch') throw new UnsupportedError('"tsx watch" is not simulated');
   return { ...options, script, args: rest.slice(count + 1), execArgv: rest.slice(0, count) };
 }
 
@@ -87,7 +90,7 @@ export function parseNodeOptions(
         IGNORED.some((each) => each.test(word)) || (runner === 'ts-node' && IGNORED_OF_TS_NODE.test(word));
       if (word === '--experimental-websocket') hasWebSocket = true;
       else if (!isIgnored)
-        throw new LaunchError(`the option ${word} of ${runner ?? 'node'} is not simulated`);
+        throw new UnsupportedError(`the option ${word} of ${runner ?? 'node'} is not simulated`);
       continue;
     }
     const value = inline ?? words[++at];

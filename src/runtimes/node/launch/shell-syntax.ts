@@ -1,5 +1,5 @@
 /** Parses the part of the POSIX shell language that start scripts use. Anything else is rejected by name. */
-import { LaunchError } from './node-command.ts';
+import { LaunchError, UnsupportedError } from './node-command.ts';
 
 export type Part = { readonly isQuoted: boolean } & (
   | { readonly text: string }
@@ -80,7 +80,7 @@ class Parser {
     const where = this.#text.includes('\n') ? `line ${before.length} of ${this.#source}` : this.#source;
     const what = this.#peek(/\S{1,20}|\s/y)?.[0];
     if (what === undefined) throw new LaunchError(`${this.#source} ends in the middle of a command`);
-    throw new LaunchError(`the shell syntax ${JSON.stringify(what)} in ${where} is not simulated`);
+    throw new UnsupportedError(`the shell syntax ${JSON.stringify(what)} in ${where} is not simulated`);
   }
 
   #list(): Command[] {

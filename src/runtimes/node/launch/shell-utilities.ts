@@ -1,12 +1,12 @@
 /** The standard utilities that start scripts use, on the simulated disk. */
 import path from 'node:path';
 import type { JobContext } from './job.ts';
-import { LaunchError } from './node-command.ts';
+import { UnsupportedError } from './node-command.ts';
 
 type Utility = (operands: readonly string[], flags: string, context: JobContext) => unknown;
 
 function notSimulated(words: readonly string[]): never {
-  throw new LaunchError(`the shell command ${JSON.stringify(words.join(' '))} is not simulated`);
+  throw new UnsupportedError(`the shell command ${JSON.stringify(words.join(' '))} is not simulated`);
 }
 
 const printing =

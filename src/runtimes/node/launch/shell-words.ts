@@ -1,6 +1,6 @@
 /** Expands the words of a shell command: parameters, command substitution and field splitting. */
 import type { Job } from './job.ts';
-import { LaunchError } from './node-command.ts';
+import { UnsupportedError } from './node-command.ts';
 import type { Command, Part, Word } from './shell-syntax.ts';
 
 export const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
@@ -49,7 +49,7 @@ function* expand(part: Part, scope: Scope): Job<Piece[]> {
 export function* textOf(word: Word, scope: Scope): Job<string> {
   const [first] = word;
   if (first !== undefined && 'text' in first && !first.isQuoted && /^(\w+=)?~/.test(first.text))
-    throw new LaunchError(`the shell syntax "~" is not simulated`);
+    throw new UnsupportedError(`the shell syntax "~" is not simulated`);
   return (yield* piecesOf(word, scope)).map((piece) => piece?.text ?? ' ').join('');
 }
 
@@ -66,7 +66,7 @@ export function* fieldsOf(word: Word, scope: Scope): Job<string[]> {
         const field = fields.at(-1) ?? '';
         // A word such as `DEBUG=app:*` or `--host=[::]` matches no file, and so stays as it is.
         if ((GLOB.test(text) || /^~|\{.*,.*\}/.test(field === text ? text : '')) && !field.includes('='))
-          throw new LaunchError(`the shell pattern ${JSON.stringify(field)} is not simulated`);
+          throw new UnsupportedError(`the shell pattern ${JSON.stringify(field)} is not simulated`);
       }
   }
   return fields.filter((field) => field !== undefined);
@@ -77,7 +77,7 @@ export function* matches(pattern: Word, text: string, scope: Scope): Job<boolean
   const sources = (yield* piecesOf(pattern, scope)).map((piece) =>
     (piece?.text ?? ' ').replace(piece?.isQuoted ? /\W/g : /\[!?[\w-]+\]|\W/g, (token) => {
       if (piece?.isQuoted || !/^[*?[]/.test(token)) return `\\${token}`;
-      if (token === '[') throw new LaunchError(`the shell pattern "${piece!.text}" is not simulated`);
+      if (token === '[') throw new UnsupportedError(`the shell pattern "${piece!.text}" is not simulated`);
       return token === '*' ? '.*' : token === '?' ? '.' : token.replace('!', '^');
     }),
   );

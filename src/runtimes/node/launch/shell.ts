@@ -2,7 +2,7 @@
 import path from 'node:path';
 import type { Output } from '../../program-runtime.ts';
 import type { Job, JobContext } from './job.ts';
-import { LaunchError } from './node-command.ts';
+import { LaunchError, UnsupportedError } from './node-command.ts';
 import { type Command, parseShell, type Redirection, type Word } from './shell-syntax.ts';
 import { runUtility } from './shell-utilities.ts';
 import { ASSIGNMENT, fieldsOf, isAssignment, matches, type Scope, textOf } from './shell-words.ts';
@@ -193,7 +193,7 @@ class Shell implements Scope {
     const isNumber = operands.length === 0 || /^\d+(\.\d+)?$/.test(operands.join(' '));
     if (name === 'set') this.setOptions(args);
     else if (first.startsWith('-') || (/^(shift|exit|sleep)$/.test(name!) && !isNumber))
-      throw new LaunchError(`the shell command "${[name, ...args].join(' ')}" is not simulated`);
+      throw new UnsupportedError(`the shell command "${[name, ...args].join(' ')}" is not simulated`);
     else if (name === 'exit') throw new Exit(Number(first || this.#status) & 0xff);
     else if (name === 'sleep') yield { sleepMs: Number(first) * 1000 };
     else if (name === 'exec' && operands.length === 0)
@@ -248,14 +248,14 @@ class Shell implements Scope {
       }
       const letters = word.slice(1).replace(/o$/, () => OPTION_NAMES[words[++at] ?? ''] ?? '?');
       if (!/^[euaxvE]*$/.test(letters))
-        throw new LaunchError(`the shell options "${words.join(' ')}" are not simulated`);
+        throw new UnsupportedError(`the shell options "${words.join(' ')}" are not simulated`);
       for (const letter of letters) this.#options[word.startsWith('-') ? 'add' : 'delete'](letter);
     }
   }
 }
 
 function ordinary(name: string): string {
-  if (SPECIAL_VARIABLE.test(name)) throw new LaunchError(`the shell variable ${name} is not simulated`);
+  if (SPECIAL_VARIABLE.test(name)) throw new UnsupportedError(`the shell variable ${name} is not simulated`);
   return name;
 }
 
