@@ -6,12 +6,13 @@
 import type { Capability } from '../core/cluster.ts';
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { SIMULATOR } from '../core/scenario.ts';
+import { NODE_RUNTIME } from '../runtimes/node/index.ts';
 import { isServer, type LoadedTarget } from '../target/kinds.ts';
 import type { MaelstromTarget } from '../target/maelstrom-target.ts';
 import type { ClusterSpec, Deployment } from './deployment.ts';
 import { SimCluster } from './sim/cluster.ts';
 import { loadRuntimes } from './sim/runtimes.ts';
-import { hasNativeCommand, whyNotSimulated } from './sim/server-support.ts';
+import { hasNativeCommand, runsOnlyNode, whyNotSimulated } from './sim/server-support.ts';
 
 const CAPABILITIES: readonly Capability[] = [
   'net.partition',
@@ -47,7 +48,7 @@ const sim: Deployment = {
   runsMaelstromNodes: true,
   start(spec) {
     if (spec.target.kind === 'maelstrom') return startMaelstromNodes(spec, spec.target);
-    return isServer(spec.target) ? startServers(spec) : new SimCluster(spec);
+    return isServer(spec.target) ? startServers(spec, spec.target) : new SimCluster(spec);
   },
 };
 
@@ -57,15 +58,18 @@ function mayRunNatively(target: LoadedTarget, workload: string): boolean {
 }
 
 /** The kernel and the runtimes are large, and only servers need them. */
-async function startServers(spec: ClusterSpec): Promise<SimCluster> {
+async function startServers(
+  spec: ClusterSpec,
+  target: LoadedTarget<'server' | 'compose'>,
+): Promise<SimCluster> {
   const { ServerSystem } = await import('./sim/server-system.ts');
-  const runtimes = await loadRuntimes();
+  const runtimes = await loadRuntimes(runsOnlyNode(target, spec) ? [NODE_RUNTIME] : undefined);
   return new SimCluster(spec, (world) => new ServerSystem(world, spec, runtimes));
 }
 
 async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {
   const { MaelstromSystem } = await import('./maelstrom/sim-system.ts');
-  const runtimes = await loadRuntimes();
+  const runtimes = await loadRuntimes(isNodeProgram(target.maelstrom) ? [NODE_RUNTIME] : undefined);
   return new SimCluster(spec, (world) => new MaelstromSystem(world, spec, target, runtimes));
 }
 

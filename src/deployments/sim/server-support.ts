@@ -2,16 +2,18 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
-import { programFile } from '../../runtimes/native/program-file.ts';
+import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts';
 import { type CheckContext, NATIVE_ADVICE } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import { layoutOf } from '../../target/server-target.ts';
+import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
 type Server = LoadedTarget<'server' | 'compose'>;
+type CheckedCommand = readonly [words: string[], context: CheckContext];
 
 /** The reason why it cannot, if any. */
 export function whyNotSimulated(target: Server): string | undefined {
@@ -33,15 +35,27 @@ export function hasNativeCommand(target: Server): boolean {
   return commandLinesOf(target).some(([words, context]) => NATIVE.accepts(words, context));
 }
 
-/** With the default settings. */
-function commandLinesOf(target: Server): (readonly [words: string[], context: CheckContext])[] {
+/** True only if it is certain before the run. */
+export function runsOnlyNode(target: Server, { workload, nodes, settings }: ClusterSpec): boolean {
+  const isNode = ([words, context]: CheckedCommand) =>
+    context.runtime === undefined && mentionsNode(words, context);
+  return (
+    typeof target.clients[workload] === 'function' &&
+    commandLinesOf(target, nodes.length, settings).every(isNode)
+  );
+}
+
+function commandLinesOf(
+  target: Server,
+  nodeCount = target.nodeCount,
+  settings = settingsInForce(target.settings, {}),
+): CheckedCommand[] {
   const { from } = target.install ?? {};
   const installFolder = from === undefined ? '' : path.resolve(from);
-  const nodes = layoutOf(target, target.nodeCount).map((node, index) => ({
+  const nodes = layoutOf(target, nodeCount).map((node, index) => ({
     ...node,
     host: addressOf({ index }),
   }));
-  const settings = settingsInForce(target.settings, {});
   const versions = new NodeVersions(target.versions ?? [], []);
   const commands = nodes.flatMap((node) =>
     versions
