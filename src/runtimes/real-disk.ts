@@ -5,15 +5,25 @@
 import { lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import type { LowerEntry, LowerLayer } from '../sim/kernel/fs/file-tree.ts';
 
+/** Python compiles a project's modules when they really run, and that must not change a simulated run. */
+const PROJECT_BYTECODE = /^(?!.*\/lib(64)?\/py).*\/__pycache__$/;
+
 export const REAL_DISK: LowerLayer = {
   entry: (path) => orElse(undefined, () => entryOf(path)),
-  names: (directory) => orElse([], () => readdirSync(directory).sort()),
+  names: (directory) => orElse([], () => namesIn(directory)),
   content: (file) => orElse(undefined, () => readFileSync(file)),
   realPath: (path) => orElse(path, () => realpathSync(path)),
 };
 
+function namesIn(directory: string): string[] {
+  return readdirSync(directory)
+    .filter((name) => !PROJECT_BYTECODE.test(`${directory}/${name}`))
+    .sort();
+}
+
 /** Sockets, pipes, devices and whatever cannot be examined do not exist. */
 function entryOf(path: string): LowerEntry | undefined {
+  if (PROJECT_BYTECODE.test(path)) return undefined;
   const stats = lstatSync(path, { throwIfNoEntry: false });
   if (stats?.isDirectory()) return { type: 'directory' };
   if (stats?.isSymbolicLink()) return { type: 'symlink', target: readlinkSync(path) };

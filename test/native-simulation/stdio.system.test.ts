@@ -23,15 +23,17 @@ describe(title, options, () => {
     expect(stdout).toMatch(/duplicate-id[\s\S]*Shrunk to 1 fault, 2 operations, 1 node/);
   });
 
-  it("a script runs with the interpreter in the user's PATH, though it has a variable named node", async () => {
+  it("a script with a variable named node runs on the user's interpreter, and replays once compiled", async () => {
     user.write('bin/echo.py', user.read('python/echo.py').replace('python3', 'own-python'));
     user.write('bin/node.py', user.read('python/node.py'));
     chmodSync(path.join(user.dir, 'bin/echo.py'), 0o755);
     symlinkSync('/usr/bin/python3', path.join(user.dir, 'bin/own-python'));
     vi.stubEnv('PATH', `${user.dir}/bin:${process.env.PATH}`);
     onTestFinished(() => void vi.unstubAllEnvs());
-    const { exitCode, stdout } = await user.run(`${MAELSTROM} -w echo --bin bin/echo.py`);
-    expect(exitCode, stdout).toBe(0);
+    const result = await user.runJson(`${MAELSTROM} -w echo --bin bin/echo.py`);
+    expect(result.valid).toBe(true);
+    execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', 'bin'], { cwd: user.dir });
+    await user.expectReplay(result);
   });
 
   it('a node that exits is reported with its last words', async () => {
