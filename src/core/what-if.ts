@@ -14,6 +14,8 @@ export interface WhatIf {
   readonly delivered?: readonly number[];
   /** Nodes whose unsynced writes survive a crash. */
   readonly durable?: readonly NodeId[];
+  /** Native programs get the `ext4` disk, whichever their command selects. */
+  readonly ext4?: boolean;
   /** All clocks show the same time, and run at the same speed. */
   readonly trueClocks?: boolean;
 }

@@ -11,6 +11,7 @@ import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { shrink } from '../rca/shrink.ts';
+import { strictDiskNeed } from '../rca/strict-disk.ts';
 import type { Variant } from '../rca/variants.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
@@ -98,6 +99,7 @@ export async function withShrunk<T>(
     };
     const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
+    const strictDisk = trial?.nativeFiles && (await strictDiskNeed(smallest, pool));
     const wallMs = performance.now() - startMs;
     if (withBaseline) tracker.phase('variants');
     const deadline = budget.part(share === 1 ? 1 : BASELINE_SHARE).signal();
@@ -106,7 +108,7 @@ export async function withShrunk<T>(
     if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
       writeContained(stored.dir, FILES.shrunk, reproductionText({ ...smallest, baseline }));
     return await next(
-      { original, smallest, pairs, isMinimal, runs: pool.runs, wallMs, file },
+      { original, smallest, pairs, isMinimal, strictDisk, runs: pool.runs, wallMs, file },
       { pool, budget, tracker, variants },
     );
   } finally {

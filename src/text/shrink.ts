@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { isFault } from '../rca/planned-faults.ts';
+import { pValue, SIGNIFICANCE, type Tally } from '../rca/tally.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import { duration, plural } from './format.ts';
 
@@ -28,7 +29,7 @@ export function sizeText({ faults, operations, nodes, lengthMs }: Size): string 
   return `${parts.join(', ')}, ${duration(lengthMs)}`;
 }
 
-export function summaryLine({ original, smallest, pairs, isMinimal }: Shrinking): string {
+export function summaryLine({ original, smallest, pairs, isMinimal, strictDisk }: Shrinking): string {
   const proof = isMinimal
     ? 'removing any one fault or operation makes it pass'
     : 'the budget ran out, so it may not be minimal; run the command again to continue';
@@ -39,7 +40,16 @@ export function summaryLine({ original, smallest, pairs, isMinimal }: Shrinking)
       `--anomaly ${type} follows that instead.`;
   return (
     `Shrunk to ${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}: ` +
-    `${proof}.${instead}`
+    `${proof}.${instead}${strictDisk === undefined ? '' : ` The failure ${strictDiskText(strictDisk)}.`}`
+  );
+}
+
+/** Continues "The failure". */
+export function strictDiskText({ failing, runs }: Tally): string {
+  const isEstablished = pValue({ failing, runs }, { failing: 0, runs }) < SIGNIFICANCE;
+  return (
+    `${isEstablished ? 'needs' : 'may need'} the strict disk model, disk: 'posix': with 'ext4' this run passes, ` +
+    `and 0/${runs} reruns fail instead of ${failing}/${runs}`
   );
 }
 
@@ -47,12 +57,22 @@ export function effortText({ runs, wallMs }: Shrinking): string {
   return `${plural(runs, 'replay')} in ${duration(wallMs)}`;
 }
 
-export function sizeJson({ original, smallest, pairs, isMinimal, runs, wallMs, file }: Shrinking) {
+export function sizeJson({
+  original,
+  smallest,
+  pairs,
+  isMinimal,
+  strictDisk,
+  runs,
+  wallMs,
+  file,
+}: Shrinking) {
   return {
     file: path.resolve(file),
     size: sizeOf(smallest, pairs),
     originalSize: sizeOf(original, pairs),
     isMinimal,
+    ...(strictDisk && { strictDisk }),
     failure: smallest.failure,
     replays: runs,
     shrinkMs: Math.round(wallMs),

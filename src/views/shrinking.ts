@@ -8,6 +8,8 @@ export interface Shrinking {
   readonly pairs: readonly FaultPair[];
   /** False if the budget ran out first. */
   readonly isMinimal: boolean;
+  /** Set if it passes on the `ext4` disk, as all its reruns do: how many of those fail on `posix`. */
+  readonly strictDisk?: { readonly failing: number; readonly runs: number } | undefined;
   /** Number of replays. */
   readonly runs: number;
   readonly wallMs: number;

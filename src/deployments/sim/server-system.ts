@@ -107,6 +107,7 @@ export class ServerSystem implements SimSystem {
       world,
       launcher,
       projects: [installFolder || path.dirname(spec.targetPath)],
+      forcesExt4: spec.whatIf?.ext4,
       restorePrepared: (preparation) => {
         const disk = restorePrepared(preparation, this.#kernel, runtimes.get(NATIVE)!);
         this.#preparerFiles.push(...(disk?.nativeFiles ?? []));

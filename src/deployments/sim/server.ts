@@ -27,6 +27,8 @@ export interface SimServerHost {
   readonly launcher: Launcher;
   /** See `CommandContext.projects`. */
   readonly projects: readonly string[];
+  /** See `WhatIf.ext4`. */
+  readonly forcesExt4?: boolean | undefined;
   /** Puts the result of the commands on the disk and returns their output, unless they must run here. */
   restorePrepared?(preparation: Preparation): readonly string[] | undefined;
 }
@@ -77,7 +79,7 @@ export class SimServer {
     this.#onStopped = undefined;
     const isNative = this.#isNative(this.#command.run);
     const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
-    this.#machine.storage!.isJournaled = disk === 'ext4';
+    this.#machine.storage!.isJournaled = disk === 'ext4' || (isNative && this.#host.forcesExt4 === true);
     if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
     // An interrupted preparation starts again from an empty directory.
     if (!this.#isPrepared) this.#machine.storage!.wipe();

@@ -5,7 +5,7 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
-import { sizeOf, sizeText } from '../../text/shrink.ts';
+import { sizeOf, sizeText, strictDiskText } from '../../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
 import type { ShrunkFailure } from '../../views/suite.ts';
 import type { StoredFailingRun } from '../../views/suite-history.ts';
@@ -111,7 +111,8 @@ export async function shrunkFinding(
       { runsDir: store.runsDir, report: true },
       context,
     );
-    const { smallest, file, isMinimal } = shrinking;
+    const { smallest, file, isMinimal, strictDisk } = shrinking;
+    const diskNote = strictDisk === undefined ? null : `the failure ${strictDiskText(strictDisk)}`;
     const needs = () => needsOf(smallest, readRun(run.dir).history, context);
     const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
     const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
@@ -122,7 +123,7 @@ export async function shrunkFinding(
       reason,
       ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),
-      note: isMinimal ? null : 'the budget ran out before shrinking was complete',
+      note: isMinimal ? diskNote : 'the budget ran out before shrinking was complete',
       run: keptRun(smallest),
       kinds: [...new Set(symptoms.map(kindOf))],
     };
