@@ -1,4 +1,4 @@
-/** Maelstrom nodes and client programs in Go and Rust, in the simulator. */
+/** Maelstrom nodes and client programs in Go and Rust, and a real `node` as a client, in the simulator. */
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { MAELSTROM, needing, Project } from './project.ts';
@@ -37,4 +37,10 @@ describe(rust.title, rust, () => {
     await build('rustc', '--edition', '2021', '-o', 'rust-client', 'client.rs');
     await user.expectClientToWork({ command: ['./rust-client'] });
   });
+});
+
+const node = needing('a real node', []);
+describe(node.title, node, () => {
+  it('works as a client', () =>
+    user.expectClientToWork({ command: ['node', 'client.mjs'], runtime: 'native' }));
 });
