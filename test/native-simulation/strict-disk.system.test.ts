@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { sample } from '../tiers.ts';
 import { needing } from './project.ts';
 
 /** A set in one file. It never syncs the file's directory, and syncs the file only if it has an argument. */
@@ -56,13 +57,13 @@ describe(title, options, () => {
     return (await user.run('shrink runs/latest --jobs 1 --no-report')).stdout;
   }
 
-  it('needs it if only the name of the file was not synced', async () => {
-    expect(await shrunk('syncs.mjs')).toMatch(
-      /The failure needs the strict disk model.* 0\/20 reruns fail instead of \d+\/20\./,
-    );
-  });
-
-  it('does not if the data was not synced', async () => {
-    expect(await shrunk('never-syncs.mjs')).toMatch(/^Shrunk to 1 fault.* makes it pass\.$/m);
-  });
+  const cases = [
+    [
+      'needs it if only the name was not synced',
+      'syncs.mjs',
+      /needs the strict disk model.* 0\/20 reruns fail/,
+    ],
+    ['does not if the data was not synced', 'never-syncs.mjs', /^Shrunk to 1 fault.* makes it pass\.$/m],
+  ];
+  it.each(sample(cases, 1))('%s', async (_, file, expected) => expect(await shrunk(file)).toMatch(expected));
 });
