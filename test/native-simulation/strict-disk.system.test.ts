@@ -52,7 +52,10 @@ describe(title, options, () => {
 
   async function shrunk(file) {
     const faults = '--nemesis power --nemesis-interval 0.2 -t 2 --recovery 1 --rate 10 --concurrency 1';
-    const found = await user.run(`test ./${file} --on sim ${faults} --seed 1 --no-report`);
+    // Which seeds fail depends on the host's C library.
+    let found = { exitCode: 0, stdout: '', stderr: '' };
+    for (let seed = 1; seed <= 40 && found.exitCode === 0; seed++)
+      found = await user.run(`test ./${file} --on sim ${faults} --seed ${seed} --no-report`);
     expect(found.stdout, found.stderr).toMatch(/^INVALID[\s\S]*lost/m);
     return (await user.run('shrink runs/latest --jobs 1 --no-report')).stdout;
   }
@@ -61,7 +64,7 @@ describe(title, options, () => {
     [
       'needs it if only the name was not synced',
       'syncs.mjs',
-      /needs the strict disk model.* 0\/20 reruns fail/,
+      /needs? the strict disk model.* 0\/20 reruns fail/,
     ],
     ['does not if the data was not synced', 'never-syncs.mjs', /^Shrunk to 1 fault.* makes it pass\.$/m],
   ];
