@@ -31,7 +31,8 @@ import { text } from 'node:stream/consumers';
 const invoke = (host) => async ({ f, value }) => {
   const reply = await text(connect(7000, host).end(f === 'add' ? \`<\${value}>\` : ''));
   if (!reply.endsWith('ok')) return { type: 'info' };
-  return { type: 'ok', value: f === 'add' ? value : [...reply.matchAll(/<(\\d+)>/g)].map(([, n]) => Number(n)) };
+  const elements = [...reply.matchAll(/<(\\d+)>/g)].map(([, n]) => Number(n));
+  return { type: 'ok', value: f === 'add' ? value : elements };
 };
 export default {
   name: 'file-set', nodeCount: 1, ports: [7000], install: { from: import.meta.dirname },

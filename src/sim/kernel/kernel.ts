@@ -13,7 +13,7 @@ import { Network } from './net/stack.ts';
 import { Task, type TaskProgram } from './task.ts';
 
 /** What every machine reports as its memory. */
-export const MEMORY_BYTES: number = 8 * 2 ** 30;
+export const MEMORY_BYTES: number = 8 * 1024 * 1024 * 1024;
 
 /** Process ids are unique in the world, as they are when all nodes share a machine. */
 const PIDS_PER_MACHINE = 10_000;
