@@ -11,13 +11,14 @@ import { EventFd } from '../descriptions/events.ts';
 import { Conduit, PIPE_BYTES, PipeReader, PipeWriter } from '../descriptions/pipe.ts';
 import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
+import { InputSignal } from '../guest/input-signal.ts';
 import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
 import { Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { describeInterface } from './interfaces.ts';
 
 const F = {
-  ...{ DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7, SETOWN: 8 },
+  ...{ DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7 },
   ...{
     OFD_GETLK: 36,
     OFD_SETLK: 37,
@@ -26,15 +27,22 @@ const F = {
     SETPIPE_SZ: 1031,
     GETPIPE_SZ: 1032,
   },
-  ...{ ADD_SEALS: 1033, GET_SEALS: 1034, SET_RW_HINT: 1036 },
+  ...{ SETOWN: 8, GETOWN_EX: 16, ADD_SEALS: 1033, GET_SEALS: 1034, SET_RW_HINT: 1036 },
 } as const;
 const FD_CLOEXEC = 1;
+const F_OWNER_PID = 1;
 const CLOSE_RANGE_CLOEXEC = 4;
 const O_ASYNC = 0o20000;
 const O_DIRECT = 0o40000;
 const SETTABLE = OPEN.O_APPEND | OPEN.O_NONBLOCK | O_DIRECT;
 const ONLY_AT_OPEN = OPEN.O_CREAT | OPEN.O_EXCL | OPEN.O_TRUNC | OPEN.O_CLOEXEC;
-const IOCTL = { FIONREAD: 0x541b, FIONBIO: 0x5421, FIONCLEX: 0x5450, FIOCLEX: 0x5451 } as const;
+const IOCTL = {
+  FIONREAD: 0x541b,
+  FIONBIO: 0x5421,
+  FIONCLEX: 0x5450,
+  FIOCLEX: 0x5451,
+  FIOASYNC: 0x5452,
+} as const;
 const FLOCK = { SH: 1, EX: 2, NB: 4, UN: 8 } as const;
 /** By `l_type`. */
 const LOCK_MODES = ['shared', 'exclusive', 'none'] as const;
@@ -75,16 +83,23 @@ function setCloseOnExec({ process: { descriptors } }: Thread, fd: number, isSet:
 
 function statusFlags({ process }: Thread, fd: number): number {
   const description = process.descriptors.get(fd);
-  if (description instanceof Stream)
-    return description.accessMode | (description.isNonBlocking ? OPEN.O_NONBLOCK : 0);
+  if (description instanceof Stream) {
+    const { accessMode, isNonBlocking } = description;
+    return (
+      accessMode | (isNonBlocking ? OPEN.O_NONBLOCK : 0) | (InputSignal.of(description).isOn ? O_ASYNC : 0)
+    );
+  }
   return (process.files.fileOf(fd).flags & ~ONLY_AT_OPEN) | OPEN.O_LARGEFILE;
 }
 
-function setStatusFlags({ process }: Thread, fd: number, flags: number): void {
-  if ((flags & O_ASYNC) !== 0) unsupported('it asks for SIGIO with O_ASYNC');
+function setStatusFlags(thread: Thread, fd: number, flags: number): void {
+  const { process } = thread;
   const description = process.descriptors.get(fd);
-  if (description instanceof Stream) description.isNonBlocking = (flags & OPEN.O_NONBLOCK) !== 0;
-  else {
+  if (description instanceof Stream) {
+    description.isNonBlocking = (flags & OPEN.O_NONBLOCK) !== 0;
+    // Only pipes and sockets have a file type.
+    if (description.fileType !== 0) InputSignal.of(description).turn(thread, (flags & O_ASYNC) !== 0);
+  } else {
     const file = process.files.fileOf(fd);
     file.flags = (file.flags & ~SETTABLE) | (flags & SETTABLE);
   }
@@ -152,6 +167,13 @@ function control(thread: Thread, fd: number, given: number, value: number): Outc
     case F.OFD_SETLKW:
       return lockRecord(thread, fd, command, value);
     case F.SETOWN:
+      if ((value | 0) < 0) unsupported('it asks for SIGIO for a process group');
+      if (description instanceof Stream) InputSignal.of(description).owner = value | 0;
+      return 0;
+    case F.GETOWN_EX: {
+      const owner = description instanceof Stream ? InputSignal.of(description).owner : 0;
+      return thread.memory.write(value, ints(F_OWNER_PID, owner));
+    }
     case F.SET_RW_HINT:
       return 0;
     case F.GETPIPE_SZ:
@@ -191,9 +213,11 @@ export const DESCRIPTOR_CALLS: Handlers = {
     const { process, memory } = thread;
     const description = process.descriptors.get(fd);
     switch (request | 0) {
-      case IOCTL.FIONBIO: {
-        const others = statusFlags(thread, fd) & ~OPEN.O_NONBLOCK;
-        return setStatusFlags(thread, fd, others | (memory.int(address) === 0 ? 0 : OPEN.O_NONBLOCK));
+      case IOCTL.FIONBIO:
+      case IOCTL.FIOASYNC: {
+        const flag = (request | 0) === IOCTL.FIONBIO ? OPEN.O_NONBLOCK : O_ASYNC;
+        const others = statusFlags(thread, fd) & ~flag;
+        return setStatusFlags(thread, fd, others | (memory.int(address) === 0 ? 0 : flag));
       }
       case IOCTL.FIOCLEX:
       case IOCTL.FIONCLEX:

@@ -63,3 +63,15 @@ CASE(batches) {
   pid_t child = SPAWN(usleep(2000), sendto(client, "u", 1, 0, AT(address)));
   READ(recvmmsg(server, all, 3, MSG_WAITFORONE, 0)), SHOW(all[0].msg_len), show_end("sender", child);
 }
+
+CASE(sigio) {
+  sigprocmask(SIG_BLOCK, only(SIGIO), 0), socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
+  SHOW(ioctl(ends[0], FIOASYNC, &(int){1})), SHOW(fcntl(ends[0], F_GETFL));
+  SHOW(fcntl(ends[0], F_SETOWN, getpid())), SHOW(fcntl(ends[0], F_GETOWN) == getpid());
+  write(ends[0], "out", 3);
+  SHOW(sigtimedwait(only(SIGIO), 0, MS(2)));
+  write(ends[1], "in", 2);
+  SHOW(sigwaitinfo(only(SIGIO), &last)), SHOW(last.si_code), SHOW(fcntl(ends[0], F_SETFL, 0));
+  write(ends[1], "in", 2);
+  SHOW(sigtimedwait(only(SIGIO), 0, MS(2)));
+}
