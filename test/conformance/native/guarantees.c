@@ -1,5 +1,6 @@
 // The guests of guarantees.test.ts. They run only in the simulator.
 #include "check.h"
+#include <dlfcn.h>
 
 #define PAGE 4096
 
@@ -39,6 +40,16 @@ CASE(describe_machine) {
     if (each->ifa_addr->sa_family == AF_INET)
       printf("%s %s\n", each->ifa_name, inet_ntoa(((struct sockaddr_in *)each->ifa_addr)->sin_addr));
   SHOW(readlink("/etc/localtime", buffer, 100));
+}
+
+// As `std::random_device()()`, without a C++ compiler.
+CASE(random_device) {
+  void *library = dlopen("libstdc++.so.6", RTLD_NOW);
+  void (*init)(void *, void *) =
+    dlsym(library, "_ZNSt13random_device7_M_initERKNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEEE");
+  unsigned (*next)(void *) = dlsym(library, "_ZNSt13random_device9_M_getvalEv");
+  init(buffer, &(struct { char *text; size_t length, room[2]; }){"default", 7});
+  for (int i = 0; i < 3; i++) printf("%u\n", next(buffer));
 }
 
 CASE(spin) {

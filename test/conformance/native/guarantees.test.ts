@@ -78,6 +78,14 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     expect(stdout).toMatch(/^lo 127.0.0.1\neth0 10.0.0.2\nreadlink.*: No such file or directory\n/);
   });
 
+  it("gets the values of C++'s random_device from the seed", () => {
+    const values = (seed) => inWorld({ seed }, (guests) => guests.run([program, 'random_device'])).stdout;
+    const first = values(1);
+    expect(new Set(first.match(/^\d+$/gm)).size).toBe(3);
+    expect(values(1)).toBe(first);
+    expect(values(2)).not.toBe(first);
+  });
+
   it('sees its changes to real files, which do not reach the real disk', () => {
     const directory = fs.mkdtempSync(path.join(scratch.directory, 'real-'));
     for (const name of ['written', 'mapped', 'protected', 'truncated', 'removed', 'renamed'])

@@ -35,7 +35,7 @@ export class Scratch {
   compile(name, source, headers = '.') {
     const program = path.join(this.directory, name);
     const options = ['-D_GNU_SOURCE', '-w', '-pthread', '-I', headers, '-o', program];
-    execFileSync('cc', [...options, '-x', 'c', '-', '-lrt'], { input: source, stdio: 'pipe' });
+    execFileSync('cc', [...options, '-x', 'c', '-', '-lrt', '-ldl'], { input: source, stdio: 'pipe' });
     return program;
   }
 

@@ -10,6 +10,7 @@ import { checkFlags } from '../abi/flags.ts';
 import { ints, longs, PAGE_BYTES, padded, roundedToPages } from '../abi/words.ts';
 import { type Segment, SharedMemory } from '../guest/address-space.ts';
 import { always, type Handlers, type Outcome, PASS, type Result, unsupported } from '../guest/outcome.ts';
+import { seedRandomDevice } from '../guest/random-device.ts';
 import type { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
 import { pathOfOwn } from '../tracer/shared-area.ts';
@@ -34,7 +35,7 @@ interface Source {
   readonly isWritable: boolean;
 }
 
-function map(thread: Thread, mapping: Mapping, memory: SharedMemory | null, source?: Source): Result {
+function map(thread: Thread, mapping: Mapping, memory: SharedMemory | null, source?: Source): number {
   const { address, length, access, flags, offset } = mapping;
   const fd = source && thread.inject('open', source.path, source.isWritable ? OPEN.O_RDWR : OPEN.O_RDONLY)!;
   if (fd !== undefined && fd < 0) throw hostRefuses(`to open ${source!.path}`, fd);
@@ -59,16 +60,23 @@ function privateView(memory: SharedMemory): SharedMemory {
   return new SharedMemory(() => memory.release());
 }
 
+function mapRealFile(thread: Thread, mapping: Mapping, path: string): Result {
+  const start = map(thread, mapping, null, { path, isWritable: false });
+  if (start < 0 || (mapping.access & PROT.EXEC) === 0) return start;
+  thread.process.machine.codeFiles.add(path);
+  if ((mapping.flags & MAP.SHARED) === 0) seedRandomDevice(thread.tracee, path, mapping, start);
+  return start;
+}
+
 function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
-  const { kernel, mirrors, codeFiles } = thread.process.machine;
+  const { kernel, mirrors } = thread.process.machine;
   const { device, unread } = kernel.files.attributes(file.entry);
   if (device === 'zero') return mapAnonymous(thread, mapping);
   if (device !== null || !(file.entry instanceof Inode)) return new Errno('ENODEV');
   const mode = file.flags & OPEN.O_ACCMODE;
   const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
   if (mode === OPEN.O_WRONLY || (isChanging && mode !== OPEN.O_RDWR)) return new Errno('EACCES');
-  if (unread !== null && (mapping.access & PROT.EXEC) !== 0) codeFiles.add(unread.path);
-  if (unread !== null) return map(thread, mapping, null, { path: unread.path, isWritable: false });
+  if (unread !== null) return mapRealFile(thread, mapping, unread.path);
   const mirror = mirrors.of(file);
   mirror.isWritable ||= isChanging;
   const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;
