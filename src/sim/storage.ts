@@ -45,6 +45,8 @@ export class Storage {
   /** The same changes by the directories that they edit, so that a sync does not visit the others. */
   readonly #changesOf = new Map<Directory, Set<NameChange>>();
   #changeCount = 0;
+  /** The files whose writes before a mark reach the disk with the next commit of the journal. */
+  readonly #flushing = new Map<Inode, number>();
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
   /**
@@ -291,8 +293,15 @@ export class Storage {
     return this.#changes.size < sizeBefore;
   }
 
-  /** Makes all changes of names before `mark` durable. */
+  /** As ext4 does when a file is closed that was truncated to nothing and written again. */
+  flushWithJournal(inode: Inode): void {
+    if (this.isJournaled) this.#flushing.set(inode, inode.mark);
+  }
+
+  /** Commits the journal: makes all changes of names before `mark` durable. */
   syncNames(mark: number): void {
+    for (const [inode, written] of this.#flushing) inode.syncUpTo(written);
+    this.#flushing.clear();
     for (const change of this.#changes) {
       if (change.number >= mark) return;
       this.#persist(change);

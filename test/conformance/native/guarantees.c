@@ -131,6 +131,20 @@ CASE(sync_directory) {
   file_with("a", "new"), fsync(open(".", O_RDONLY)), stay();
 }
 
+CASE(rewrite) {
+  close(file_with("a", "old")), sync();
+  close(file_with("a", "new")), fsync(file_with("b", "")), stay();
+}
+
+CASE(rewrite_without_sync) {
+  close(file_with("a", "old")), sync();
+  close(file_with("a", "new")), stay();
+}
+
+CASE(sync_other) {
+  close(file_with("a", "new")), fsync(file_with("b", "")), stay();
+}
+
 CASE(replace) {
   file_with("a", "old"), sync();
   file_with("b", "new"), rename("b", "a"), fsync(open(".", O_RDONLY)), stay();

@@ -192,6 +192,9 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     ['sync_file', { ext4: 'new', posix: undefined }],
     ['sync_both', { ext4: 'new', posix: 'new' }],
     ['sync_directory', { ext4: '', posix: '' }],
+    ['rewrite', { ext4: 'new', posix: 'old' }],
+    ['rewrite_without_sync', { ext4: 'old', posix: 'old' }],
+    ['sync_other', { ext4: '', posix: undefined }],
     ['replace', { ext4: 'new', posix: '' }],
   ])('has, after %s and a power failure, the content %j', (name, expected) => {
     const [ext4, posix] = ['ext4', 'posix'].map((disk) => contentAfter('crash', 'a', [name], { disk }));

@@ -62,8 +62,9 @@ export class Descriptors {
     const description = this.get(fd);
     this.closeOnExec.delete(fd);
     this.#table.close(fd);
-    if (description instanceof OpenFile)
-      this.#process.machine.locks.onClose(description.entry, this.#process);
+    if (!(description instanceof OpenFile)) return;
+    this.#process.machine.locks.onClose(description.entry, this.#process);
+    this.#process.files.onClose(description);
   }
 
   onExec(): void {

@@ -8,7 +8,7 @@ import { hashBytes } from '../../../core/random.ts';
 import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
-import { Errno, fail } from '../../../sim/kernel/errno.ts';
+import { attempt, Errno, fail } from '../../../sim/kernel/errno.ts';
 import { DescriptorCalls, OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { FileTree, Volume } from '../../../sim/kernel/fs/file-tree.ts';
 import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
@@ -28,6 +28,8 @@ const CHANGING = OPEN.O_ACCMODE | OPEN.O_CREAT | OPEN.O_TRUNC | OPEN.O_DIRECTORY
 /** A read of a device returns at most this much. */
 const DEVICE_BYTES_MAX = 1 << 20;
 const EXT4_FILE_BYTES_MAX = 2 ** 44;
+/** The files that have been truncated to nothing since they were last closed. */
+const EMPTIED = new WeakSet<Entry>();
 
 export interface Located {
   readonly entry: Entry;
@@ -121,7 +123,7 @@ export class GuestFiles {
 
   /** Returns the descriptor. */
   open(path: string, flags: number, mode: number): number {
-    const { descriptors, machine } = this.#process;
+    const { descriptors } = this.#process;
     descriptors.requireFree(1);
     const own = this.descriptionAt(path);
     if (own instanceof OpenFile) return this.#reopen(own, flags);
@@ -136,8 +138,10 @@ export class GuestFiles {
           descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags),
         );
     }
+    const isRewrite =
+      (flags & OPEN.O_TRUNC) !== 0 && !(attempt(() => this.find(path, true)) instanceof Errno);
     const fd = descriptors.adopt(orFail(this.calls.open(path, flags, mode)), flags);
-    if ((flags & OPEN.O_TRUNC) !== 0) machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
+    if (isRewrite) this.#onResize(this.fileOf(fd), 0);
     return this.#unlessSocket(fd);
   }
 
@@ -221,7 +225,16 @@ export class GuestFiles {
   resize(fd: number, size: number): void {
     if (size < 0) fail('EINVAL');
     withinLimit(this.calls.truncate(fd, size), this.fileOf(fd), size);
-    this.#process.machine.mirrors.find(this.fileOf(fd).entry)?.onResize();
+    this.#onResize(this.fileOf(fd), size);
+  }
+
+  #onResize({ entry }: OpenFile, size: number): void {
+    this.#process.machine.mirrors.find(entry)?.onResize();
+    if (size === 0) EMPTIED.add(entry);
+  }
+
+  onClose({ entry, volume, isOpen }: OpenFile): void {
+    if (!isOpen && entry instanceof Inode && EMPTIED.delete(entry)) volume.storage.flushWithJournal(entry);
   }
 
   /** The call returns `result` when the disk has the data. */
