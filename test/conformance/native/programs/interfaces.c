@@ -35,7 +35,8 @@ CASE(netlink) {
   struct nlmsghdr *reply = (void *)buffer;
   struct ifaddrmsg *first = NLMSG_DATA(reply);
   TRY(recvfrom(fd, buffer, sizeof buffer, 0, INTO(sender))), SHOW(length), SHOW(sender.nl_pid);
-  SHOW(reply->nlmsg_type), SHOW(reply->nlmsg_flags), SHOW(reply->nlmsg_seq), SHOW(reply->nlmsg_pid == getpid());
+  SHOW(reply->nlmsg_type), SHOW(reply->nlmsg_flags), SHOW(reply->nlmsg_seq);
+  SHOW(reply->nlmsg_pid == getpid());
   SHOW(first->ifa_family), SHOW(first->ifa_prefixlen), SHOW(first->ifa_scope), SHOW(first->ifa_index);
 }
 
@@ -46,10 +47,12 @@ CASE(ioctl) {
   SHOW(ioctl(fd, SIOCGIFCONF, &list)), SHOW(list.ifc_len >= sizeof one);
   list = (struct ifconf){sizeof one + 1, {.ifcu_req = all}};
   SHOW(ioctl(fd, SIOCGIFCONF, &list)), SHOW(list.ifc_len), TEXT(all->ifr_name), TEXT(ipv4(&all->ifr_addr));
-  SHOW(ioctl(fd, SIOCGIFFLAGS, &one)), SHOW(one.ifr_flags), SHOW(ioctl(fd, SIOCGIFMTU, &one)), SHOW(one.ifr_mtu);
+  SHOW(ioctl(fd, SIOCGIFFLAGS, &one)), SHOW(one.ifr_flags), SHOW(ioctl(fd, SIOCGIFMTU, &one));
+  SHOW(one.ifr_mtu);
   SHOW(ioctl(fd, SIOCGIFADDR, &one)), TEXT(ipv4(&one.ifr_addr));
   SHOW(ioctl(fd, SIOCGIFNETMASK, &one)), TEXT(ipv4(&one.ifr_addr));
   SHOW(ioctl(fd, SIOCGIFBRDADDR, &one)), TEXT(ipv4(&one.ifr_addr));
   SHOW(ioctl(fd, SIOCGIFHWADDR, &one)), SHOW(one.ifr_hwaddr.sa_family);
-  SHOW(ioctl(fd, SIOCGIFFLAGS, &(struct ifreq){"missing"})), SHOW(ioctl(file_with("a", ""), SIOCGIFFLAGS, &one));
+  SHOW(ioctl(fd, SIOCGIFFLAGS, &(struct ifreq){"missing"}));
+  SHOW(ioctl(file_with("a", ""), SIOCGIFFLAGS, &one));
 }

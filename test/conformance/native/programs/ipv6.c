@@ -37,7 +37,8 @@ CASE(tcp_loopback) {
   SHOW(server = accept(listener, INTO(other))), SHOW(length), TEXT(text_of(&other));
   SHOW(write(client, "six", 3)), READ(read(server, buffer, 10));
   SHOW(connect(socket(AF_INET, SOCK_STREAM, 0), AT(address)));
-  SHOW(connect(socket(AF_INET, SOCK_STREAM, 0), AT(six))), SHOW(connect(socket6(SOCK_STREAM, 0), AT(address)));
+  SHOW(connect(socket(AF_INET, SOCK_STREAM, 0), AT(six)));
+  SHOW(connect(socket6(SOCK_STREAM, 0), AT(address)));
   SHOW(bind(socket(AF_INET, SOCK_STREAM, 0), AT(six))), SHOW(bind(socket6(SOCK_STREAM, 0), AT(address)));
   SHOW(bind(socket6(SOCK_STREAM, 0), AT(*at("2001:db8::1"))));
 }
@@ -77,7 +78,8 @@ CASE(udp_dual_stack) {
 CASE(udp_only) {
   server = bound6(SOCK_DGRAM, "::", 1), client = socket6(SOCK_DGRAM, 1);
   TEXT(text_of(&six)), SHOW(bind(listener = socket(AF_INET, SOCK_DGRAM, 0), AT(address)));
-  SHOW(sendto(client, "x", 1, 0, AT(*at("::ffff:127.0.0.1")))), SHOW(connect(client, AT(*at("::ffff:127.0.0.1"))));
+  SHOW(sendto(client, "x", 1, 0, AT(*at("::ffff:127.0.0.1"))));
+  SHOW(connect(client, AT(*at("::ffff:127.0.0.1"))));
   SHOW(sendto(listener, "four", 4, 0, AT(address))), SHOW(sendto(client, "six", 3, 0, AT(*at("::1"))));
   READ(read(server, buffer, 10)), READ(read(listener, buffer, 10));
 }

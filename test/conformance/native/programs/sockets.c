@@ -165,7 +165,8 @@ CASE(udp_shutdown) {
   SHOW(sendto(client, "late", 4, 0, AT(address)));
   while ((count = recv(server, buffer, 10, 0)) == 0) usleep(100);
   SHOW(count), SHOW(shutdown(server, SHUT_WR)), SHOW(events(server));
-  SHOW(sendto(server, "x", 1, 0, AT(address))), SHOW(connect(server, AT(address))), SHOW(write(server, "x", 1));
+  SHOW(sendto(server, "x", 1, 0, AT(address))), SHOW(connect(server, AT(address)));
+  SHOW(write(server, "x", 1));
   fcntl(server, F_SETFL, O_NONBLOCK);
   SHOW(read(server, buffer, 10));
 }
