@@ -1,6 +1,7 @@
 /** The command-line client: keys, backup and restore, and membership. Files are passed as their contents. */
 import { BadInputError, type ClientFactory, type Env } from '../../src/index.ts';
 import {
+  choiceArgument,
   commandClient,
   type Done,
   jsonArgument,
@@ -9,8 +10,9 @@ import {
 } from '../shared/commands.ts';
 import { memorySink } from './backup/backup-client.ts';
 import { extentOf } from './backup/backup-file.ts';
-import { BackupOpener, Operator } from './backup/operator.ts';
+import { BackupOpener, type OpenedBackup, Operator } from './backup/operator.ts';
 import type { RestorePoint } from './backup/recovery.ts';
+import { ArchiveClient } from './backup/scheduled/archive-client.ts';
 import { keyValueClient } from './clients/key-value.ts';
 import { MembershipClient } from './clients/membership.ts';
 import type { Message } from './messages.ts';
@@ -24,6 +26,7 @@ export const commands: ClientFactory<Message> = (env, node) => {
   const store = keyValueClient(env, node);
   const members = new MembershipClient(env, node);
   const operator = new Operator(env, node);
+  const archive = new ArchiveClient(env);
   const onKey =
     (f: string) =>
     ([key = '', value]: readonly unknown[], done: Done) =>
@@ -32,6 +35,7 @@ export const commands: ClientFactory<Message> = (env, node) => {
     clients: [
       store,
       members,
+      archive,
       {
         onMessage: (from, message) => message.kind === 'reply' && operator.onReply(from, message),
         close: () => operator.cancel(),
@@ -42,6 +46,8 @@ export const commands: ClientFactory<Message> = (env, node) => {
       'put KEY VALUE': onKey('put'),
       'delete KEY': onKey('delete'),
       'list [PREFIX]': onKey('list'),
+      'backups [NODE]': ([owner = node], done) =>
+        archive.list(choiceArgument('node', owner, env.nodes), (value) => done({ type: 'ok', value })),
       ...membershipCommands(env.nodes, members),
     },
     longRunning: {
@@ -50,7 +56,7 @@ export const commands: ClientFactory<Message> = (env, node) => {
         const sink = memorySink((pieces) => done({ type: 'ok', value: concat(pieces) }));
         operator.backUp(sink, earlier === undefined ? undefined : extentOf(earlier));
       },
-      'restore @FILE …': (args, done) => restore(env, operator, args, done),
+      'restore @FILE|NAME …': (args, done) => restore(env, { operator, archive }, args, done),
     },
   });
 };
@@ -59,20 +65,36 @@ function filesIn(args: readonly unknown[]): Uint8Array[] {
   return args.filter((arg) => arg instanceof Uint8Array);
 }
 
-function restore(env: Env<Message>, operator: Operator, args: readonly unknown[], done: Done): void {
-  const last = args.at(-1);
-  const options = (last instanceof Uint8Array ? {} : (last ?? {})) as RestoreOptions;
+function restore(
+  env: Env<Message>,
+  { operator, archive }: { operator: Operator; archive: ArchiveClient },
+  args: readonly unknown[],
+  done: Done,
+): void {
+  const [first] = args;
+  const isScheduled = typeof first === 'string';
+  const sources: readonly unknown[] = isScheduled ? [first] : filesIn(args);
+  if (sources.length === 0) throw new BadInputError('bad-argument', 'restore needs a backup: restore @FILE');
+  const options = restoreOptions(args.filter((arg, at) => (isScheduled ? at > 0 : !sources.includes(arg))));
   const opener = new BackupOpener(env.settings, options);
-  const opened = filesIn(args).map((bytes) => {
+  const replace = (backup: OpenedBackup) =>
+    operator.restore(backup, { force: options.force ?? false }, (error) => {
+      if (error !== null) throw error;
+      done({ type: 'ok', value: backup.extent });
+    });
+  const open = (bytes: Uint8Array) => {
     opener.push(bytes);
     return opener.end();
-  });
-  const backup = opened.at(-1);
-  if (backup === undefined) throw new BadInputError('bad-argument', 'restore needs a backup: restore @FILE');
-  operator.restore(backup, { force: options.force ?? false }, (error) => {
-    if (error !== null) throw error;
-    done({ type: 'ok', value: backup.extent });
-  });
+  };
+  if (isScheduled) archive.open(first, opener, replace);
+  else replace(filesIn(args).map(open).at(-1)!);
+}
+
+/** A second name must not be ignored: the restore would go back further than intended. */
+function restoreOptions([options = null, ...more]: readonly unknown[]): RestoreOptions {
+  if (more.length === 0 && typeof options === 'object' && !(options instanceof Uint8Array))
+    return options ?? {};
+  throw new BadInputError('bad-argument', 'restore takes files or one name, and then options as JSON');
 }
 
 function concat(pieces: readonly Uint8Array[]): Uint8Array {

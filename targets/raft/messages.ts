@@ -13,9 +13,18 @@ import {
 /**
  * `command` and `query` go to the state machine. `members` reads the configuration, `join` and `leave` change
  * it, and `lead` transfers leadership; see `admin.ts`. Any node serves `copy`, which reads part of a backup
- * (see `backup/`), and `watch`, a long-polling query.
+ * (see `backup/`), `archive`, which reads its scheduled backups, and `watch`, a long-polling query.
  */
-export type RequestName = 'command' | 'query' | 'members' | 'join' | 'leave' | 'lead' | 'copy' | 'watch';
+export type RequestName =
+  | 'command'
+  | 'query'
+  | 'members'
+  | 'join'
+  | 'leave'
+  | 'lead'
+  | 'copy'
+  | 'watch'
+  | 'archive';
 
 /** The longest time that a node holds a `watch` before it replies. */
 export const WATCH_MS = 1000;
@@ -68,6 +77,7 @@ const REQUESTS: readonly RequestName[] = [
   'lead',
   'copy',
   'watch',
+  'archive',
 ];
 const STATUSES: readonly ReplyStatus[] = ['ok', 'session-expired', 'not-leader', 'busy'];
 

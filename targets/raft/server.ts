@@ -7,6 +7,7 @@ import { readChange, writeMembersSince, writeOutcome } from './admin.ts';
 import { BackupServer } from './backup/backup-server.ts';
 import { readCopyRequest } from './backup/copy-messages.ts';
 import { Replaceable } from './backup/replaceable.ts';
+import { serveArchive } from './backup/scheduled/archive-messages.ts';
 import type { RaftConfig } from './consensus/config.ts';
 import type { GroupOptions, GroupOwner } from './consensus/core.ts';
 import { RaftGroup } from './consensus/group.ts';
@@ -73,8 +74,10 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
   // ---- requests ---------------------------------------------------------------------------------
 
   #onRequest(from: NodeId, request: Request): void {
-    if (!this.group.isRunning) return;
-    if (request.f === 'copy') this.#onCopy(from, request);
+    // Backups are needed most when the group has stopped.
+    if (request.f === 'archive') this.#onArchive(from, request);
+    else if (!this.group.isRunning) return;
+    else if (request.f === 'copy') this.#onCopy(from, request);
     else if (request.f === 'watch') this.#onWatch(from, request);
     else if (!this.group.isLeader) this.#reject(from, request, 'not-leader');
     else if (request.f === 'query') this.#onQuery(from, request);
@@ -136,6 +139,10 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
     this.#backups.read(request.session, readCopyRequest(request.body), (body) =>
       this.#reply(from, request, { status: 'ok', body }),
     );
+  }
+
+  #onArchive(from: NodeId, request: Request): void {
+    serveArchive(this.#env.disk, request.body, (body) => this.#reply(from, request, { status: 'ok', body }));
   }
 
   #onWatch(from: NodeId, request: Request): void {

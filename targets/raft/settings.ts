@@ -109,6 +109,42 @@ export const CLIENT_SETTINGS = {
   },
 } as const satisfies Readonly<Record<string, Setting>>;
 
+/** Settings of scheduled backups. Targets that embed Raft do not include them. */
+export const BACKUP_SETTINGS = {
+  backupIntervalMs: {
+    doc: 'time between the scheduled backups of a node; 0 disables them',
+    default: 0,
+    sampled: { backup: [0, 500, 2000] },
+  },
+  backupIncrementals: {
+    doc: 'incremental backups between two full scheduled backups',
+    default: 23,
+    sampled: { backup: [0, 2, 23] },
+  },
+  backupsRetained: {
+    doc: 'full scheduled backups that a node retains, each with its incremental backups',
+    default: 3,
+    sampled: { backup: [1, 3] },
+    min: 1,
+  },
+} as const satisfies Readonly<Record<string, Setting>>;
+
+export interface BackupPlan {
+  readonly intervalMs: number;
+  readonly incrementals: number;
+  readonly retained: number;
+}
+
+export function backupPlanOf(settings: Settings): BackupPlan {
+  const numberOf = (name: keyof typeof BACKUP_SETTINGS) =>
+    Number(settings[name] ?? BACKUP_SETTINGS[name].default);
+  return {
+    intervalMs: numberOf('backupIntervalMs'),
+    incrementals: numberOf('backupIncrementals'),
+    retained: numberOf('backupsRetained'),
+  };
+}
+
 /** Overrides the fields of `config` that have a setting. Targets that embed Raft may declare only some. */
 function withOverrides<C extends object>(settings: Settings, config: C): C {
   return { ...config, ...Object.fromEntries(Object.entries(settings).filter(([name]) => name in config)) };

@@ -16,18 +16,18 @@ import { uniqueIdsClient } from './clients/unique-ids.ts';
 import { WatchClient } from './clients/watch.ts';
 import { commands } from './commands.ts';
 import { type Message, protocol } from './messages.ts';
-import { CLIENT_SETTINGS, SETTINGS } from './settings.ts';
-import { StoreServer } from './store-server.ts';
+import { RaftNode } from './node.ts';
+import { BACKUP_SETTINGS, CLIENT_SETTINGS, SETTINGS } from './settings.ts';
 
 const raft: Target<Message> = {
   name: 'raft',
   summary: 'A key-value store on the Raft consensus algorithm, with linearizable reads and client sessions.',
   protocol,
   nodeCount: 5,
-  program: (env) => new StoreServer(env),
+  program: (env) => new RaftNode(env),
   membership: (env, node) => new MembershipClient(env, node),
   survivesLostDisks: true,
-  settings: { ...SETTINGS, ...CLIENT_SETTINGS },
+  settings: { ...SETTINGS, ...CLIENT_SETTINGS, ...BACKUP_SETTINGS },
   operator: commands,
   isReady: ({ leader, role }) => leader !== null && role !== 'stopped',
   clients: {
