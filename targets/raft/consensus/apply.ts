@@ -17,6 +17,8 @@ export interface Applied {
 const ENTRY_OVERHEAD_BYTES = 8;
 /** No snapshot is taken until the log since the last one has reached this fraction of the state's size. */
 const MIN_LOG_TO_STATE_RATIO = 0.25;
+/** After less log than this, a snapshot takes a few writes, and need not wait for the node's turn. */
+const STAGGER_BYTES_MIN = 128 << 10;
 
 export interface ApplierEvents {
   onBatchApplied(): void;
@@ -37,6 +39,8 @@ export class Applier {
   readonly #events: ApplierEvents;
   /** Log bytes applied since the last snapshot started. */
   #bytesSinceSnapshot = 0;
+  /** The index for which a due snapshot waits; null if none is due. */
+  #turnIndex: number | null = null;
   /** A timer is pending that will apply the next batch. */
   #isApplyScheduled = false;
 
@@ -113,7 +117,24 @@ export class Applier {
     const isOverThreshold =
       index - this.snapshot.index >= snapshotEntries || this.#bytesSinceSnapshot >= snapshotBytes;
     if (!isOverThreshold || this.checkpoints.isSaving) return false;
-    return this.#bytesSinceSnapshot >= this.core.machine.sizeBytes * MIN_LOG_TO_STATE_RATIO;
+    if (this.#bytesSinceSnapshot < this.core.machine.sizeBytes * MIN_LOG_TO_STATE_RATIO) return false;
+    this.#turnIndex ??= this.#bytesSinceSnapshot < STAGGER_BYTES_MIN ? index : this.#nextTurn(index);
+    return index >= this.#turnIndex;
+  }
+
+  /**
+   * All nodes apply the same log, so their snapshots fall due together and would slow every quorum. Instead
+   * the voters take turns along the log, which delays a snapshot by less than half its interval. The length
+   * of a turn is a power of two, so that nodes with slightly different intervals agree on it.
+   */
+  #nextTurn(index: number): number {
+    const { voters } = this.core.members.at(index);
+    const rank = voters.indexOf(this.core.env.id);
+    if (rank < 0 || voters.length === 1) return index;
+    let turn = 1;
+    while (4 * turn * voters.length <= index - this.snapshot.index) turn *= 2;
+    const round = turn * voters.length;
+    return Math.ceil((index - rank * turn) / round) * round + rank * turn;
   }
 
   /** Saves the state as of `index` in the background, while later entries are applied. */
@@ -123,6 +144,7 @@ export class Applier {
     const snapshot = { index, term: this.core.log.termAt(index), members: this.core.members.at(index) };
     const capture = this.core.machine.capture(index, this.checkpoints.since);
     this.#bytesSinceSnapshot = 0;
+    this.#turnIndex = null;
     this.checkpoints.save({ number: index, header: snapshotHeader(snapshot), capture }, () => {
       // A newer snapshot from the leader may have been installed in the meantime.
       if (index <= this.snapshot.index) return;
@@ -145,6 +167,7 @@ export class Applier {
   resetToSnapshot(snapshot: Snapshot): void {
     this.core.assert(snapshot.index >= this.core.commitIndex, 'the commit index never decreases');
     this.snapshot = snapshot;
+    this.#turnIndex = null;
     this.core.commitIndex = snapshot.index;
     this.appliedIndex = snapshot.index;
   }
