@@ -3,6 +3,7 @@
  * 16 bytes and values 100. Every write is durable on a majority before it is acknowledged.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import raft from '../../targets/raft/index.ts';
 import type { Bench, Row } from './main.ts';
 import { type Drive, drive, medianPace, type Pace } from './shared/closed-loop.ts';
@@ -11,6 +12,7 @@ import { Nodes } from './shared/nodes.ts';
 import { steady } from './shared/open-loop.ts';
 import { keyOf, VALUE } from './shared/put-load.ts';
 import { BatchedLoad, RaftLoad } from './shared/raft-load.ts';
+import { SyncProbe } from './shared/sync-probe.ts';
 import { measureParts } from './shared/system-bench.ts';
 
 const REPEATS = 3;
@@ -55,14 +57,23 @@ async function etcdStore(version: string): Promise<Store> {
   };
 }
 
-/** Whether it keeps up with the rate, and its latency distribution. */
+/** Whether it keeps up with the rate, and its latency beside that of the disk's syncs meanwhile. */
 async function steadyRows(of: readonly Store[]): Promise<Row[]> {
-  const rows: Row[] = [];
+  const idle = new SyncProbe();
+  await sleep(1000 * STEADY.seconds);
+  const rows: Row[] = [{ what: 'the disk without load', figures: await idle.stop() }];
   for (const store of of) {
     const paces: Pace[] = [];
+    const load = store.load(STEADY.inFlightMax);
+    const probe = new SyncProbe();
     while (paces.length < REPEATS && paces.every(({ opsPerS }) => opsPerS > BEHIND_RATIO * STEADY.perS))
-      paces.push(await steady({ ...store.load(STEADY.inFlightMax), ...STEADY }));
-    rows.push({ what: `${store.name}, ${STEADY.perS} writes due each second`, figures: medianPace(paces) });
+      paces.push(await steady({ ...load, ...STEADY }));
+    const figures = medianPace(paces);
+    const disk = await probe.stop();
+    rows.push({
+      what: `${store.name}, ${STEADY.perS} writes due each second`,
+      figures: { ...figures, ...disk, p99TimesDisk: figures.p99Ms / disk.diskP99Ms },
+    });
   }
   return rows;
 }
