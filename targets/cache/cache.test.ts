@@ -1,6 +1,6 @@
 /** Scenario tests on a simulated cluster of one store and three caches. */
 import { expect, it } from 'vitest';
-import type { Settings } from '../../src/index.ts';
+import { type Settings, scopedEnv } from '../../src/index.ts';
 import { resolveScenario, run } from '../../test/contract/compiled.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import cache from './index.ts';
@@ -165,6 +165,49 @@ it('retransmits a lost load and a lost invalidation, well within the lease', asy
     await sim.advance(500);
     expect([outcomes, sum(sim, 'misses')]).toEqual([['ok'], 1]);
   }
+});
+
+it('opens its breaker while the store is silent, serves what it has, and flushes its backlog gradually', async () => {
+  /** The flushes in each message to the store. */
+  const batches = [];
+  const program = (env) => {
+    const send = (to, message) => {
+      const flushes = message.kind === 'to-store' ? message.items.filter(({ kind }) => kind === 'flush') : [];
+      if (flushes.length > 0) batches.push(flushes.length);
+      env.send(to, message);
+    };
+    return cache.program({ ...scopedEnv(env, { files: '' }), send });
+  };
+  const settings = { writes: 'behind', flushMs: 60_000, leaseMs: 10_000 };
+  const sim = new TestCluster({ ...cache, program }, { nodes: 2, workload: 'register', settings });
+  await sim.advance(200);
+  const invoke = sim.client('n2');
+  await invoke('read', 'cached', null);
+  for (let key = 0; key < 60; key++) await invoke('write', `${key}`, key);
+  sim.cluster.faults.net.cut([{ from: 'n2', to: 'n1' }]);
+  await invoke('read', 'other', null);
+  await sim.advance(3000);
+  batches.length = 0;
+  const { loads } = sim.status('n2');
+  expect((await invoke('read', 'cached', null)).type).toBe('ok');
+  expect((await invoke('read', 'other', null)).type).toBe('fail');
+  expect(sim.status('n2')).toMatchObject({ storeBreakerState: 2, loads, unflushed: 60 });
+  expect(Math.max(...batches.splice(0))).toBe(1);
+  sim.cluster.faults.net.heal();
+  await sim.advance(1000);
+  expect(batches.filter((size) => size > 1).slice(0, 2)).toEqual([16, 32]);
+  expect(sim.status('n2')).toMatchObject({ storeBreakerState: 0, unflushed: 0 });
+  expect(sim.status('n1').keys).toBe(60);
+});
+
+it('keeps its breaker closed while a read waits for a key whose owner is down', async () => {
+  const sim = await clusterOf({ writes: 'behind', flushMs: 60_000, leaseMs: 10_000 });
+  const invoke = sim.client('n2');
+  await invoke('write', 'key', 1);
+  await sim.cluster.faults.process.kill(CACHES.filter((node) => sim.status(node).unflushed > 0));
+  expect((await invoke('read', 'key', null)).type).toBe('fail');
+  expect(sum(sim, 'loads')).toBeGreaterThan(5);
+  expect(sim.logs.filter((line) => line.includes('breaker-open'))).toEqual([]);
 });
 
 // Clients fail over, which hides needless rejections from the checkers.

@@ -5,6 +5,7 @@
 
 import { type Env, type NodeId, type NodeProgram, scopedEnv, Writer } from '../../src/index.ts';
 import { type RaftMessage, RaftServer } from '../raft/system.ts';
+import { type BreakerOptions, CircuitBreaker } from '../shared/circuit-breaker.ts';
 import type { Backlog } from '../shared/drained.ts';
 import { Admission, NoAdmission } from './backpressure/admission.ts';
 import { Queries } from './backpressure/queries.ts';
@@ -19,12 +20,15 @@ import { raftConfigOf } from './raft-config.ts';
 import type { Decision, PermitRequest } from './requests.ts';
 import { configOf, settingsOf, TICK_MS } from './settings.ts';
 
+const DATABASE_TIMEOUT_MS = 500;
+
 /** Factories for the node's components, which planted bugs override. */
 export interface Parts {
   ledger(options: LedgerOptions): Ledger;
   coordinator(config: CoordinatorConfig, nowMs: number): Coordinator;
   gate(env: GateEnv, config: GateConfig): Gate;
   admission(): Admission;
+  databaseBreaker(options: BreakerOptions): CircuitBreaker;
   counts(): CountMin;
   /** The coordinator's clock. */
   timeMs(env: Env<Message>): number;
@@ -35,6 +39,7 @@ export const PARTS: Parts = {
   coordinator: (config, nowMs) => new Coordinator(config, nowMs),
   gate: (env, config) => new Gate(env, config),
   admission: () => new Admission(),
+  databaseBreaker: (options) => new CircuitBreaker(options),
   counts: () => new CountMin(),
   timeMs: (env) => env.monotonic(),
 };
@@ -92,11 +97,16 @@ export class LimiterNode implements NodeProgram<Message> {
     this.#gate = parts.gate(env, gateConfig);
     const incarnation = gateConfig.firstNumber;
     this.#meter = new Meter(env, parts.counts(), incarnation);
-    this.#queries = new Queries(
-      env,
-      backpressure === 'none' ? new NoAdmission() : parts.admission(),
+    const breaker: BreakerOptions = {
+      store: 'database',
+      timeoutMs: DATABASE_TIMEOUT_MS,
+      log: (event) => env.log(event),
+    };
+    this.#queries = new Queries(env, {
+      admission: backpressure === 'none' ? new NoAdmission() : parts.admission(),
+      breaker: backpressure === 'none' ? null : parts.databaseBreaker(breaker),
       incarnation,
-    );
+    });
   }
 
   onStart(): void {

@@ -306,6 +306,7 @@ export class Cache implements NodeProgram<Message> {
       loads: this.#loads.sentCount,
       unflushed: this.#writeBehind.unflushedCount,
       members: this.#alive.length,
+      storeBreakerState: this.#stores.breakerMetric,
     };
   }
 }

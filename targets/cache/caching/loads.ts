@@ -73,7 +73,7 @@ export class Loads {
     const store = this.#stores.storeOf(key);
     const flight = this.joinable(key);
     if (flight !== undefined) flight.waiters.push(waiter);
-    else if (!this.#stores.isLeased(store) && !this.#entries.disk.has(key))
+    else if (!this.#stores.isAvailable(store) && !this.#entries.disk.has(key))
       this.#replies.status(waiter, STATUS.rejected);
     else {
       const started = { key, store, id: 0, firstMs: 0, lastMs: 0, known: 0, changedAt: 0, waiters: [waiter] };
@@ -101,7 +101,7 @@ export class Loads {
         this.#entries.promote(key, entry);
       const slot = this.#entries.find(key);
       if (slot !== NONE) this.#serveFrom(slot, flight);
-      if (flight.waiters.length > 0 && this.#stores.isLeased(flight.store)) {
+      if (flight.waiters.length > 0 && this.#stores.isAvailable(flight.store)) {
         this.#startLoad(flight);
         return;
       }
@@ -134,6 +134,11 @@ export class Loads {
 
   #sendLoad(flight: Flight): void {
     const { id, key, known } = flight;
+    if (!this.#stores.tryCall(flight.store)) {
+      // The next tick tries again.
+      flight.lastMs = Number.NEGATIVE_INFINITY;
+      return;
+    }
     flight.lastMs = this.#env.monotonic();
     this.#sentCount++;
     this.#stores.send(flight.store, { kind: 'load', id, key, known, leased: true });

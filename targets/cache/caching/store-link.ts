@@ -1,8 +1,10 @@
 /**
  * A cache's side of its session with a store. The lease is timed from when the renewal was requested, and is
- * shortened by the drift bound, so it expires here before it does on the store.
+ * shortened by the drift bound, so it expires here before it does on the store. Renewals are also the probes
+ * of the link's circuit breaker, so that a wait for one locked key never opens it.
  */
 import type { Env } from '../../../src/index.ts';
+import { CircuitBreaker } from '../../shared/circuit-breaker.ts';
 import type { Message, ToCache, ToStore } from '../messages.ts';
 import { DRIFT_RATIO, settingsOf, TICK_MS } from '../settings.ts';
 
@@ -10,8 +12,12 @@ type Frame = Extract<Message, { kind: 'to-cache' }>;
 
 /** Renewals per lease period. */
 const RENEWALS_PER_LEASE = 5;
+/** A store that has been silent for this long is probed at this interval. */
+const PROBE_MS = 150;
+const BREAKER_TIMEOUT_MS = 500;
 
 export class StoreLink {
+  readonly breaker: CircuitBreaker;
   readonly #env: Env<Message>;
   readonly #store: number;
   readonly #incarnation: number;
@@ -28,14 +34,22 @@ export class StoreLink {
     this.#env = env;
     this.#store = store;
     this.#incarnation = incarnation;
+    this.breaker = new CircuitBreaker({
+      store: env.nodes[store]!,
+      timeoutMs: BREAKER_TIMEOUT_MS,
+      log: (event) => env.log(event),
+    });
   }
 
   /** Requests a lease renewal if one is due. */
   tick(): void {
     const nowMs = this.#env.monotonic();
-    const gapMs = settingsOf(this.#env).leaseMs / RENEWALS_PER_LEASE;
+    this.breaker.tick(nowMs);
+    const regularMs = settingsOf(this.#env).leaseMs / RENEWALS_PER_LEASE;
+    const gapMs = this.breaker.silentMs(nowMs) >= PROBE_MS ? Math.min(regularMs, PROBE_MS) : regularMs;
     if (nowMs - this.#renewedMs < gapMs - TICK_MS / 2) return;
     this.#renewedMs = nowMs;
+    this.breaker.onCall(nowMs);
     this.send({ kind: 'renew', stampMs: Math.floor(nowMs) });
   }
 
@@ -45,6 +59,7 @@ export class StoreLink {
     this.#storeIncarnation = incarnation;
     if (number <= this.#last) return [];
     this.#last = number;
+    this.breaker.onSuccess();
     return items;
   }
 

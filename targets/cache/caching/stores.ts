@@ -44,6 +44,21 @@ export class Stores {
     return ++this.#lastId;
   }
 
+  /** Whether the store's circuit breaker lets a request pass now. Replies to the store need no permit. */
+  tryCall(store: number): boolean {
+    return this.#links[store]!.breaker.tryCall(this.#env.monotonic());
+  }
+
+  /** A new request has a chance: the cache holds a lease, and the breaker is not open. */
+  isAvailable(store: number): boolean {
+    return this.isLeased(store) && !this.#links[store]!.breaker.isOpen;
+  }
+
+  /** That of the worst link. */
+  get breakerMetric(): number {
+    return Math.max(...this.#links.map(({ breaker }) => breaker.metric));
+  }
+
   send(store: number, item: ToStore): void {
     this.#links[store]!.send(item);
   }

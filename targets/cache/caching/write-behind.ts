@@ -202,6 +202,7 @@ export class WriteBehind {
   }
 
   #requestOwnership(key: string, request: OwnershipRequest): void {
+    if (!this.#stores.tryCall(request.store)) return;
     request.requestedMs = this.#env.monotonic();
     this.#stores.send(request.store, { kind: 'own', id: request.id, key });
   }
@@ -276,7 +277,8 @@ export class WriteBehind {
     for (const [key, own] of this.#own) {
       if (!own.isLeaving && nowMs - own.usedMs > IDLE_MS) own.isLeaving = true;
       const isDue = nowMs - own.flushedMs >= (own.isLeaving ? RETRY_MS : this.#settings.flushMs);
-      if (isDue && (own.isLeaving || own.count > own.flushed)) this.#flush(key, own);
+      const isWanted = isDue && (own.isLeaving || own.count > own.flushed);
+      if (isWanted && this.#stores.tryCall(own.store)) this.#flush(key, own);
     }
     for (const [key, request] of this.#acquiring) this.#checkRequest(key, request, nowMs);
   }

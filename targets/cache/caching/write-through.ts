@@ -47,7 +47,7 @@ export class WriteThrough {
 
   write(client: NodeId, { id, f, key, value, expected }: Request): void {
     const store = this.#stores.storeOf(key);
-    if (!this.#stores.isLeased(store)) {
+    if (!this.#stores.isAvailable(store) || !this.#stores.tryCall(store)) {
       this.#replies.status({ client, id }, STATUS.rejected);
       return;
     }

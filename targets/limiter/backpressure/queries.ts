@@ -1,8 +1,9 @@
 /**
  * Routes a query from a client through its node's admission control to the database on the first node, and
- * back. Each node adapts its own concurrency limit independently.
+ * back. Each node has its own concurrency limit and circuit breaker.
  */
 import type { Env, NodeId } from '../../../src/index.ts';
+import type { CircuitBreaker } from '../../shared/circuit-breaker.ts';
 import type { Message } from '../messages.ts';
 import type { Admission } from './admission.ts';
 import { Database } from './database.ts';
@@ -13,18 +14,27 @@ interface PendingQuery {
   readonly id: number;
 }
 
+export interface QueriesOptions {
+  readonly admission: Admission;
+  /** Null without backpressure. */
+  readonly breaker: CircuitBreaker | null;
+  readonly incarnation: number;
+}
+
 export class Queries {
   readonly #env: Env<Message>;
   readonly #admission: Admission;
+  readonly #breaker: CircuitBreaker | null;
   readonly #database: Database;
   /** Identifies this incarnation of the node. */
   readonly #incarnation: number;
   readonly #pending = new Map<number, PendingQuery>();
   #lastId: number;
 
-  constructor(env: Env<Message>, admission: Admission, incarnation: number) {
+  constructor(env: Env<Message>, { admission, breaker, incarnation }: QueriesOptions) {
     this.#env = env;
     this.#admission = admission;
+    this.#breaker = breaker;
     this.#database = new Database(env);
     this.#incarnation = incarnation;
     this.#lastId = incarnation;
@@ -32,10 +42,12 @@ export class Queries {
 
   onQuery(client: NodeId, { id, priority, timeoutMs }: Query): void {
     const number = ++this.#lastId;
-    if (!this.#admission.admit(number, { priority, timeoutMs }, this.#env.monotonic())) {
+    const nowMs = this.#env.monotonic();
+    if (this.#breaker?.permits === 0 || !this.#admission.admit(number, { priority, timeoutMs }, nowMs)) {
       this.#reply(client, { id, outcome: 'shed', incarnation: 0, served: 0 });
       return;
     }
+    this.#breaker?.tryCall(nowMs);
     this.#pending.set(number, { client, id });
     this.#env.send(this.#env.nodes[0]!, { kind: 'work', id: number });
   }
@@ -53,6 +65,8 @@ export class Queries {
 
   onWorked(response: QueryResponse): void {
     this.#admission.end(response.id, this.#env.monotonic());
+    if (response.outcome === 'done') this.#breaker?.onSuccess();
+    else this.#breaker?.onError();
     const pending = this.#pending.get(response.id);
     this.#pending.delete(response.id);
     if (pending !== undefined) this.#reply(pending.client, { ...response, id: pending.id });
@@ -63,10 +77,16 @@ export class Queries {
   }
 
   tick(): void {
+    this.#breaker?.tick(this.#env.monotonic());
     for (const id of this.#admission.expire(this.#env.monotonic())) this.#pending.delete(id);
   }
 
   get status(): Readonly<Record<string, number>> {
-    return { ...this.#admission.status, ...this.#database.status, pendingQueries: this.#pending.size };
+    return {
+      ...this.#admission.status,
+      ...this.#database.status,
+      pendingQueries: this.#pending.size,
+      databaseBreakerState: this.#breaker?.metric ?? 0,
+    };
   }
 }

@@ -53,9 +53,13 @@ export class SlotClient {
     this.#timers.after(ATTEMPT_TIMEOUT_MS, () => {
       if (this.#pending !== pending || id !== this.#id) return;
       pending.isUncertain = true;
-      this.#node = (this.#node + 1) % this.#env.nodes.length;
+      this.#failOver();
       this.#retry(pending);
     });
+  }
+
+  #failOver(): void {
+    this.#node = (this.#node + 1) % this.#env.nodes.length;
   }
 
   #retry(pending: Pending): void {
@@ -82,6 +86,7 @@ export class SlotClient {
     if (outcome === 'granted') this.#end('granted');
     else {
       if (outcome !== 'denied') pending.isUncertain = true;
+      if (outcome === 'unavailable') this.#failOver();
       this.#id++;
       this.#timers.after(BACKOFF_MS, () => {
         if (this.#pending === pending) this.#retry(pending);

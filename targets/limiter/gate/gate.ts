@@ -1,11 +1,12 @@
 /**
  * The entry point for requests. It grants from leased tokens immediately and forwards everything else to the
  * coordinator, in one message per turn. If the coordinator does not respond, a request is rejected or, with
- * `mayShare`, decided by the local fallback.
+ * `mayShare`, decided by the local fallback: after a timeout, or at once while the circuit breaker is open.
  */
 
 import { type Env, type NodeId, scopedEnv } from '../../../src/index.ts';
 import type { RaftMessage } from '../../raft/system.ts';
+import { CircuitBreaker } from '../../shared/circuit-breaker.ts';
 import type { Backlog } from '../../shared/drained.ts';
 import type { LedgerOp } from '../durable/ledger.ts';
 import { isLongLived } from '../limits.ts';
@@ -67,6 +68,10 @@ function isQuotaClaim({ limit }: Claim): boolean {
   return isLongLived(limit);
 }
 
+function unavailable({ id }: PermitRequest): Decision {
+  return { id, outcome: 'unavailable', retryMs: 0 };
+}
+
 export class Gate {
   readonly #env: GateEnv;
   protected readonly tokens: LeasedTokens;
@@ -76,11 +81,7 @@ export class Gate {
   readonly #pending: PendingRequests<Pending>;
   #toSend: number[] = [];
   #coordinator: NodeId = '';
-  /**
-   * The coordinator has timed out. `mayShare` requests then go to the fallback, apart from periodic probes.
-   */
-  #isIsolated = false;
-  #isProbing = false;
+  readonly #breaker: CircuitBreaker;
 
   constructor(env: GateEnv, config: GateConfig, overrides: Partial<GateParts> = {}) {
     this.#env = env;
@@ -88,6 +89,11 @@ export class Gate {
     this.#fallback = overrides.fallback ?? new LocalFallback(config, env.monotonic());
     this.#ledger = overrides.ledger ?? new LedgerClient(scopedEnv(env, RAFT_PART), config.firstNumber);
     this.#pending = new PendingRequests(config.firstNumber + 1);
+    this.#breaker = new CircuitBreaker({
+      store: 'coordinator',
+      timeoutMs: COORDINATOR_TIMEOUT_MS,
+      log: (event) => env.log(event),
+    });
   }
 
   take(request: PermitRequest, done: OnDecision): void {
@@ -97,9 +103,10 @@ export class Gate {
 
   /** Like `take`, for callers that have already checked `requestError`. */
   takeValid(request: PermitRequest, done: OnDecision): void {
-    if (request.claims.some(isQuotaClaim))
-      this.takeWithQuota(request, request.claims.filter(isQuotaClaim), done);
-    else this.takeShortLived(request, done);
+    if (!request.claims.some(isQuotaClaim)) this.takeShortLived(request, done);
+    // Before the short-lived limits are charged, or the client's retries would drain them.
+    else if (this.#ledger.breaker.isOpen) done(unavailable(request));
+    else this.takeWithQuota(request, request.claims.filter(isQuotaClaim), done);
   }
 
   /**
@@ -128,7 +135,7 @@ export class Gate {
   /** Submits an operation to the ledger: a quota charge, or the acquire or release of a slot. */
   submit(op: LedgerOp, done: (decision: Omit<Decision, 'id'>) => void): void {
     this.#ledger.add(op, (result) => {
-      if (result === null) done({ outcome: 'unknown', retryMs: 0 });
+      if (typeof result === 'string') done({ outcome: result, retryMs: 0 });
       else done({ outcome: result.isGranted ? 'granted' : 'denied', retryMs: result.retryMs });
     });
   }
@@ -136,13 +143,18 @@ export class Gate {
   protected takeShortLived(request: PermitRequest, done: OnDecision): void {
     const nowMs = this.#env.monotonic();
     if (this.tokens.spend(request, nowMs)) done({ id: request.id, outcome: 'granted', retryMs: 0 });
-    else if (request.mayShare && this.#isIsolated && this.#isProbing)
-      done(this.#fallback.decide(request, nowMs));
-    else if (this.#pending.size >= PENDING_MAX) done({ id: request.id, outcome: 'unavailable', retryMs: 0 });
+    else if (this.#breaker.isOpen && this.#toSend.length >= this.#breaker.permits)
+      done(this.#decideAlone(request, nowMs));
+    else if (this.#pending.size >= PENDING_MAX) done(unavailable(request));
     else {
-      this.#isProbing = true;
+      // Without a coordinator nothing is sent, but that is a failure too.
+      this.#breaker.onCall(nowMs);
       this.#toSend.push(this.#pending.add({ request, done, sinceMs: nowMs }));
     }
+  }
+
+  #decideAlone(request: PermitRequest, nowMs: number): Decision {
+    return request.mayShare ? this.#fallback.decide(request, nowMs) : unavailable(request);
   }
 
   /** Sets the presumed coordinator; '' (unknown) is ignored. Pending requests are resent to a new one. */
@@ -150,22 +162,31 @@ export class Gate {
     if (coordinator === '' || coordinator === this.#coordinator) return;
     this.#coordinator = coordinator;
     this.#toSend = this.#pending.ids();
+    this.#breaker.allowProbe();
   }
 
   endTurn(): void {
     this.#ledger.endTurn();
     if (this.#coordinator === '') return;
-    if (this.#toSend.length > 0) {
-      const items: PermitRequest[] = [];
-      for (const id of this.#toSend) {
-        const request = this.#pending.get(id)?.request;
-        if (request !== undefined)
-          items.push({ id, cost: request.cost, mayShare: request.mayShare, claims: request.claims });
-      }
-      this.#toSend = [];
-      this.#env.send(this.#coordinator, { kind: 'decide', items });
-    }
+    if (this.#toSend.length > 0 && this.#breaker.permits > 0) this.#forward();
     if (this.tokens.isReportDue) this.#report();
+  }
+
+  /** Requests that the breaker holds back stay in the queue. */
+  #forward(): void {
+    const nowMs = this.#env.monotonic();
+    const items: PermitRequest[] = [];
+    let count = 0;
+    for (const id of this.#toSend) {
+      const request = this.#pending.get(id)?.request;
+      if (request !== undefined) {
+        if (!this.#breaker.tryCall(nowMs)) break;
+        items.push({ id, cost: request.cost, mayShare: request.mayShare, claims: request.claims });
+      }
+      count++;
+    }
+    this.#toSend = this.#toSend.slice(count);
+    if (items.length > 0) this.#env.send(this.#coordinator, { kind: 'decide', items });
   }
 
   /** Runs every `TICK_MS`: updates demand, renews the lease and times out pending requests. */
@@ -174,19 +195,16 @@ export class Gate {
     this.tokens.tick();
     this.#report();
     this.#fallback.tick(nowMs);
-    this.#isProbing = false;
+    this.#breaker.tick(nowMs);
+    this.#ledger.tick();
     const isLate = ({ request, sinceMs }: Pending) =>
       nowMs - sinceMs >= (request.mayShare ? FALLBACK_TIMEOUT_MS : COORDINATOR_TIMEOUT_MS);
     for (const id of this.#pending.ids(isLate)) {
       const { request, done } = this.#pending.get(id)!;
       this.#pending.delete(id);
-      this.#isIsolated = true;
-      done(
-        request.mayShare
-          ? this.#fallback.decide(request, nowMs)
-          : { id: request.id, outcome: 'unavailable', retryMs: 0 },
-      );
+      done(this.#decideAlone(request, nowMs));
     }
+    this.#toSend = this.#toSend.filter((id) => this.#pending.get(id) !== undefined);
   }
 
   #report(): void {
@@ -204,7 +222,7 @@ export class Gate {
 
   #onDecided(decision: Decision): void {
     const pending = this.#pending.get(decision.id);
-    this.#isIsolated = false;
+    this.#breaker.onSuccess();
     if (pending === undefined) return;
     this.#pending.delete(decision.id);
     pending.done({ id: pending.request.id, outcome: decision.outcome, retryMs: decision.retryMs });
@@ -223,7 +241,12 @@ export class Gate {
     };
   }
 
-  get status(): { readonly hotKeys: number; readonly isAlone: boolean } {
-    return { ...this.tokens.status, isAlone: this.#isIsolated };
+  get status(): Readonly<Record<string, number | boolean>> {
+    return {
+      ...this.tokens.status,
+      isAlone: this.#breaker.isFailing,
+      coordinatorBreakerState: this.#breaker.metric,
+      ledgerBreakerState: this.#ledger.breaker.metric,
+    };
   }
 }
