@@ -42,7 +42,7 @@ export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet
           writes.get(call.order)!.lost = { order, timeNs };
       unsynced.delete(node);
       const step = { kind: 'loss', order, atMs: timeNs / 1e6, lanes: [node], stack: [], notes: [] } as const;
-      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss) });
+      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss, native.has(node)) });
     }
     if (action.kind !== 'file') {
       if (action.kind !== 'receive' && action.kind !== 'close') open.delete(node);
@@ -86,9 +86,8 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, 
   const transfers = group.filter(({ data }) => data !== undefined);
   const data = concatenated(transfers.map((each) => each.data!));
   const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, paths[0]));
-  // The start of a database's page says nothing about what has changed in it.
-  const isPage = isNative && data.length >= PAGE_BYTES_MIN && data.includes(0);
-  const size = call === 'read' || isPage ? ` (${byteCount(data.length)})` : '';
+  const isOpaque = isNative && isPage(data);
+  const size = call === 'read' || isOpaque ? ` (${byteCount(data.length)})` : '';
   const write = writes.get(transfers.at(-1)?.order ?? -1);
   return {
     kind: 'file',
@@ -96,12 +95,17 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, 
     atMs: timeNs / 1e6,
     lanes: [node],
     title: [callText(group[0]!) + size, ...titles].join(', '),
-    body: isPage ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
+    body: isOpaque ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
     notes: write === undefined ? [] : fateOf(write, group.at(-1)!.order),
     mishap: write?.lost ? 'lost' : group.some(({ error }) => error) ? 'failed' : undefined,
     stack,
     operation,
   };
+}
+
+/** The start of a database's page says nothing about what has changed in it. */
+function isPage(data: Uint8Array): boolean {
+  return data.length >= PAGE_BYTES_MIN && data.includes(0);
 }
 
 function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
@@ -126,19 +130,23 @@ function isLost({ file, offset, data }: Call, loss: FileLoss): boolean {
   return loss.isNameLost || before.some((byte, i) => byte !== after?.[i]);
 }
 
-function lossText({ path, isNameLost, before, after }: FileLoss): Pick<Draft, 'title' | 'body'> {
+function lossText(
+  { path, isNameLost, before, after }: FileLoss,
+  isNative: boolean,
+): Pick<Draft, 'title' | 'body'> {
+  const textOf = (data: Uint8Array) => (isNative && isPage(data) ? '' : payloadText(data));
   const cause = 'its directory was not synced';
-  if (after === null) return { title: `loses the file ${path}: ${cause}`, body: payloadText(before!) };
-  if (before === null) return { title: `has the file ${path} again: ${cause}`, body: payloadText(after) };
-  if (isNameLost) return { title: `has an older ${path} again: ${cause}`, body: payloadText(after) };
+  if (after === null) return { title: `loses the file ${path}: ${cause}`, body: textOf(before!) };
+  if (before === null) return { title: `has the file ${path} again: ${cause}`, body: textOf(after) };
+  if (isNameLost) return { title: `has an older ${path} again: ${cause}`, body: textOf(after) };
   const differing = before.findIndex((byte, i) => byte !== after[i]);
   if (differing === after.length) {
     const count = `${byteCount(before.length - differing)} of ${path} (${differing} remain)`;
-    return { title: `loses the last ${count}`, body: payloadText(before.subarray(differing)) };
+    return { title: `loses the last ${count}`, body: textOf(before.subarray(differing)) };
   }
   const from = differing < 0 ? before.length : differing;
   return {
     title: `has older content in ${path} from byte ${from} on`,
-    body: payloadText(after.subarray(from)),
+    body: textOf(after.subarray(from)),
   };
 }
