@@ -29,7 +29,6 @@ export function* shorterTimes(best: Reproduction, noise: 'other' | 'same'): Gene
       if (one !== best) yield one;
     }
   }
-  if (noise === 'same') yield* phaseAligned(best);
 }
 
 /** A few candidates that make every later replay cheaper. */
@@ -54,13 +53,11 @@ const STEP_MS = 13;
 /**
  * Changing a pause shifts the phase of periodic timers. Among many lengths, a few keep all of them in phase.
  */
-function* phaseAligned(best: Reproduction): Generator<Reproduction> {
+export function* phaseAligned(best: Reproduction, index: number): Generator<Reproduction> {
   const { ops } = best.plan;
-  for (const index of ops.keys()) {
-    const pauseMs = (ops[index]!.timeNs - (ops[index - 1]?.timeNs ?? 0)) / NS_PER_MS;
-    if (pauseMs < LONG_MS) continue;
-    for (let i = 1; i <= STEPS; i++) yield cut(best, { index, pauseMs: i * STEP_MS, noise: 'same' });
-  }
+  const pauseMs = (ops[index]!.timeNs - (ops[index - 1]?.timeNs ?? 0)) / NS_PER_MS;
+  if (pauseMs < LONG_MS) return;
+  for (let i = 1; i <= STEPS; i++) yield cut(best, { index, pauseMs: i * STEP_MS, noise: 'same' });
 }
 
 interface Cut {

@@ -12,7 +12,13 @@ import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
 import { focusedOnWitness } from './focus-on-witness.ts';
 import { isFault, missingEnds, unpairedHeals, withoutFaults } from './planned-faults.ts';
-import { STARTUP_NS, shorterTimes, withoutLongestPause, withoutPeriod } from './shorten-pauses.ts';
+import {
+  phaseAligned,
+  STARTUP_NS,
+  shorterTimes,
+  withoutLongestPause,
+  withoutPeriod,
+} from './shorten-pauses.ts';
 import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
 import { milderFaults, simplerFaults } from './simplify-faults.ts';
 import type { Trials } from './trials.ts';
@@ -79,6 +85,8 @@ const RERUNS_OF_FEW = 8;
 const FEW_OPS_MAX = 100_000;
 const OPS_PER_SECOND = 100;
 const RESEEDING_OPS_MAX = 100_000;
+/** With more operations, replays are so slow that the witness alone, which costs little, is tried first. */
+const HEAVY_OPS = 2000;
 /** A longer run is divided into this many periods, which are cut out as long as that saves a quarter. */
 const LONG_NS = 4e9;
 const PERIODS = [3, 5, 8];
@@ -117,6 +125,7 @@ class Shrinker {
   /** Removes time and faults, in few replays. */
   async coarsePass(): Promise<void> {
     await this.#truncate();
+    if (this.best.plan.ops.length > HEAVY_OPS) await this.#adopt([this.#changed(this.#onlyWitness())]);
     await this.#focus();
     await this.#keepKeysOfWitness();
     await this.#keepNearWitness();
@@ -142,7 +151,7 @@ class Shrinker {
       this.#attempts = RERUNS;
     }
     if (this.#isSmall()) await this.#adopt(this.#racesWithoutFaults(), RERUNS);
-    await this.#adoptAll(() => shorterTimes(this.best, 'same'));
+    await this.#shortenPauses();
     if (this.#clientOps().length <= OPS_READ_MAX) await this.#simplify();
     await this.#minimizeAll();
   }
@@ -164,6 +173,14 @@ class Shrinker {
         raced.filter(({ thread }) => thread >= 0),
       );
     }
+  }
+
+  /** Each long pause has dozens of candidates, so it gets them once. */
+  async #shortenPauses(): Promise<void> {
+    await this.#adoptAll(() => shorterTimes(this.best, 'same'));
+    const before = this.best;
+    for (const index of before.plan.ops.keys()) await this.#adopt(phaseAligned(this.best, index));
+    if (this.best !== before) await this.#adoptAll(() => shorterTimes(this.best, 'same'));
   }
 
   async #focus(): Promise<void> {
@@ -277,8 +294,12 @@ class Shrinker {
       return (all) =>
         all.filter((op) => op.thread < 0 || op.timeNs >= firstNs - s * 1e9 || witness.includes(op));
     });
-    const only: Change = (all) => all.filter((op) => op.thread < 0 || witness.includes(op));
-    await this.#adopt([only, ...near].map((change) => this.#changed(change)));
+    await this.#adopt([this.#onlyWitness(), ...near].map((change) => this.#changed(change)));
+  }
+
+  #onlyWitness(): Change {
+    const witness = new Set(this.trial.witness.map((index) => this.best.plan.ops[index]!));
+    return (all) => all.filter((op) => op.thread < 0 || witness.has(op));
   }
 
   async #minimizeFaults(): Promise<void> {
