@@ -35,6 +35,8 @@ export interface MainPhaseOptions {
   readonly waitsForHeals: boolean;
   /** The nemeses that get make-up faults while they are unproven. */
   readonly required: readonly Nemesis[];
+  /** A pause, a skew or a disk fault that is shorter proves nothing. A make-up fault must be longer. */
+  readonly faultMsMin?: number;
   /** Injects one fault, starting at `nowNs`, and heals it. */
   makeUpFault(nemesis: Nemesis, nowNs: number): GeneratorLike;
 }
@@ -181,7 +183,7 @@ export function mainPhase(options: MainPhaseOptions): GeneratorLike {
     load: lift(clients(options.load)),
     loadEndNs: Infinity,
     faults: lift(options.faults),
-    unproven: UnprovenNemeses.of(options.required),
+    unproven: UnprovenNemeses.of(options.required, options.faultMsMin),
     attempts: Array.from({ length: MAKE_UP_ATTEMPTS_MAX }, () => options.required).flat(),
     healedNs: 0,
     hasRecovered: false,

@@ -83,6 +83,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     waitsForHeals: parts.deployment.deterministic !== true || traitsOf(parts.target.plugin).isExternal,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
+    faultMsMin: (1000 * attemptSOf(scenario)) / 2,
     makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, optionsOf(nemesis), nowNs),
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
@@ -190,13 +191,17 @@ function faultsOfRound(
 }
 
 /** Attempts are sized so that a nemesis that cannot take effect costs about one more time limit at most. */
+function attemptSOf({ timeLimitS }: Scenario): number {
+  return Math.min(ATTEMPT_S_MAX, timeLimitS / MAKE_UP_ATTEMPTS_MAX);
+}
+
 function makeUpFault(
   scenario: Scenario,
   nemesis: Nemesis,
   options: NemesisOptions,
   nowNs: number,
 ): GeneratorLike {
-  const attemptNs = Math.min(ATTEMPT_S_MAX, scenario.timeLimitS / MAKE_UP_ATTEMPTS_MAX) * NS_PER_S;
+  const attemptNs = attemptSOf(scenario) * NS_PER_S;
   return concat(
     between({ beginNs: nowNs, endNs: nowNs + Math.ceil(attemptNs) }, firstFault(nemesis, options)),
     sleep((2 * attemptNs) / 3),

@@ -1,20 +1,27 @@
 /** Tracks, while a run is in progress, which nemeses have not yet injected a fault with a proven effect. */
-import { faultsOf } from '../core/faults/faults.ts';
+import type { Capability } from '../core/cluster.ts';
+import { type FaultRecord, faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { History } from '../core/history/history.ts';
 import type { Op } from '../core/history/op.ts';
 
-/** Immutable, like the generators that hold it. Uses `faultsOf`, so it always agrees with the verdict. */
+/** Such a fault counts the nodes that it has put into a state, however briefly, and leaves nothing behind. */
+const PASSING: readonly Capability[] = ['clock.skew', 'process.pause', 'disk.full', 'disk.slow'];
+
+/** Immutable, like the generators that hold it. Uses `faultsOf`, so it asks no less than the verdict does. */
 export class UnprovenNemeses {
   /** For each unproven nemesis, its operations since it last had no active fault. */
   readonly #ops: ReadonlyMap<Nemesis, readonly Op[]>;
+  readonly #lengthMsMin: number;
 
-  private constructor(ops: ReadonlyMap<Nemesis, readonly Op[]>) {
+  private constructor(ops: ReadonlyMap<Nemesis, readonly Op[]>, lengthMsMin: number) {
     this.#ops = ops;
+    this.#lengthMsMin = lengthMsMin;
   }
 
-  static of(nemeses: readonly Nemesis[]): UnprovenNemeses {
-    return new UnprovenNemeses(new Map(nemeses.map((nemesis) => [nemesis, []])));
+  /** `lengthMsMin`: how long a passing fault must last. The time limit can cut one down to nothing. */
+  static of(nemeses: readonly Nemesis[], lengthMsMin = 0): UnprovenNemeses {
+    return new UnprovenNemeses(new Map(nemeses.map((nemesis) => [nemesis, []])), lengthMsMin);
   }
 
   has(nemesis: Nemesis): boolean {
@@ -31,9 +38,14 @@ export class UnprovenNemeses {
     const next = new Map(this.#ops).set(nemesis, ops);
     if (op.type !== 'invoke') {
       const faults = faultsOf(History.of(ops), [nemesis]);
-      if (faults.some(({ effectCount }) => effectCount > 0)) next.delete(nemesis);
+      if (faults.some((fault) => this.#proves(fault, nemesis))) next.delete(nemesis);
       else if (faults.every(({ untilMs }) => untilMs !== null)) next.set(nemesis, []);
     }
-    return new UnprovenNemeses(next);
+    return new UnprovenNemeses(next, this.#lengthMsMin);
+  }
+
+  #proves({ effectCount, atMs, untilMs }: FaultRecord, { needs }: Nemesis): boolean {
+    const isBrief = PASSING.includes(needs[0]!) && (untilMs ?? atMs) - atMs < this.#lengthMsMin;
+    return effectCount > 0 && !isBrief;
   }
 }

@@ -57,6 +57,15 @@ describe('make-up faults', () => {
     }
   });
 
+  it.each(['clock', 'pause', 'disk-full', 'disk-slow'])(
+    'follow a %s fault that the time limit cut short',
+    async (name) => {
+      const { valid, faults } = await simulate({ ...BASE, nemeses: [name], nemesisIntervalS: 3.99 });
+      const lengthsMs = faults.map(({ atMs, untilMs }) => untilMs - atMs);
+      expect([valid, lengthsMs[0] < 50, lengthsMs.at(-1) > 200]).toEqual([true, true, true]);
+    },
+  );
+
   it('replay from the plan with the same trace', async () => {
     const outcome = await simulate(RARE);
     const { scenario } = outcome;
