@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CAN_RUN_GUESTS, inWorld, withGuests } from '../../../test/conformance/native/guest.ts';
@@ -43,6 +43,15 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a prepared disk'), () => {
     expect(readdirSync(path.join(project, 'cache/faultline/prepared'))).toHaveLength(1);
     writeFileSync(input, 'the second\n');
     expect(make(3)).toMatchObject({ runs: 1, seen: first.seen.replace('first', 'the second') });
+  });
+
+  it('is made again after an edit that keeps the size and the time of modification', () => {
+    const input = path.join(project, 'input');
+    for (const text of ['v1', 'v2']) {
+      writeFileSync(input, text);
+      utimesSync(input, 1, 1);
+      expect(prepared(`cat ${input} > copy`, 'cat copy').seen).toBe(text);
+    }
   });
 
   it('is made without a cache directory', () => {

@@ -55,7 +55,8 @@ function cacheDirectory(): string {
 function stateOf(input: string): string {
   if (input.endsWith('/')) return REAL_DISK.names(input).join('/');
   const entry = REAL_DISK.entry(input);
-  return JSON.stringify([entry, entry?.type === 'file' && fs.statSync(input).mtimeMs]);
+  // Unlike the time of the last modification, that of the last change cannot be set back.
+  return JSON.stringify([entry, entry?.type === 'file' && fs.statSync(input).ctimeMs]);
 }
 
 function isCurrent(cached: Cached | undefined): boolean {
