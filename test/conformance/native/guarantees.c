@@ -13,6 +13,10 @@ CASE(unsupported) {
   syscall(SYS_msgget, IPC_PRIVATE, 0);
 }
 
+CASE(no_fallback) {
+  if (syscall(SYS_inotify_init1, 0) < 0) perror("watch"), exit(1);
+}
+
 CASE(share_port) {
   struct sockaddr_in address = {AF_INET, htons(80), {htonl(INADDR_LOOPBACK)}};
   for (int i = 0; i < 2; i++) {

@@ -1,7 +1,7 @@
 /** The handlers of all system calls, by number. A call that has none ends the run. */
 import { Errno } from '../../../sim/kernel/errno.ts';
 import { numberOfCall } from '../abi/system-calls.ts';
-import { always, type CallTable, type Handler } from '../guest/outcome.ts';
+import type { CallTable, Handler, Handlers } from '../guest/outcome.ts';
 import { DESCRIPTOR_CALLS } from './descriptors.ts';
 import { FILE_CALLS } from './files.ts';
 import { FUTEX_CALLS } from './futex.ts';
@@ -17,12 +17,18 @@ import { TIME_CALLS } from './time.ts';
 import { TRANSFER_CALLS } from './transfer.ts';
 
 /** Many kernels and containers lack these, so programs test for them, and fall back to other calls. */
-const ABSENT = always(
-  new Errno('ENOSYS'),
+const ABSENT_NAMES =
   'rseq clone3 io_uring_setup io_setup statx openat2 pidfd_open copy_file_range membarrier pkey_alloc ' +
-    'get_mempolicy set_mempolicy mbind perf_event_open userfaultfd futex_waitv cachestat fchmodat2 bpf ' +
-    'landlock_create_ruleset sched_getattr sched_setattr inotify_init inotify_init1 name_to_handle_at',
-);
+  'get_mempolicy set_mempolicy mbind perf_event_open userfaultfd futex_waitv cachestat fchmodat2 bpf ' +
+  'landlock_create_ruleset sched_getattr sched_setattr inotify_init inotify_init1 name_to_handle_at';
+const ABSENT: Handlers = Object.fromEntries(ABSENT_NAMES.split(' ').map((name) => [name, absent(name)]));
+
+function absent(name: string): Handler {
+  return ({ process }) => {
+    process.absentCalls.onCall(name);
+    return new Errno('ENOSYS');
+  };
+}
 
 function byNumber(): (Handler | undefined)[] {
   const handlers: (Handler | undefined)[] = [];

@@ -4,11 +4,12 @@ import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
 import { longs } from '../abi/words.ts';
 import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
-import { always, Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
+import { always, Blocked, type Handler, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
 
 const SENDFILE_BYTES_MAX = 65_536;
+const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 16 } as const;
 
 export interface StreamCall {
   readonly stream: Stream;
@@ -147,6 +148,31 @@ function write(
     : send(thread, stream, bytes);
 }
 
+/** The `MSG` flags for those of `preadv2` and `pwritev2`. A file is always in the page cache. */
+function waitingOf(flags: number): number {
+  if ((flags & ~Object.values(RWF).reduce((all, each) => all | each, 0)) !== 0) fail('ENOTSUP');
+  return (flags & RWF.NOWAIT) === 0 ? 0 : MSG.DONTWAIT;
+}
+
+const writeWithFlags: Handler = (thread, fd, address, count, position, _, flags) => {
+  const { files } = thread.process;
+  const [spans, at] = [thread.memory.spans(address, count | 0), position === -1 ? null : position];
+  const waiting = waitingOf(flags);
+  const stream = streamOf(thread, fd, at);
+  lengthOf(spans);
+  const bytes = thread.memory.gather(spans);
+  if (stream !== undefined) return send(thread, stream, bytes, waiting);
+  const file = files.fileOf(fd);
+  const endAt = (flags & RWF.APPEND) === 0 ? null : files.stat(file).size;
+  if (at === null && endAt !== null) file.position = endAt;
+  return files.write(
+    fd | 0,
+    bytes,
+    at === null ? null : (endAt ?? at),
+    (flags & (RWF.DSYNC | RWF.SYNC)) !== 0,
+  );
+};
+
 function sendFile(
   thread: Thread,
   to: number,
@@ -183,7 +209,15 @@ export const TRANSFER_CALLS: Handlers = {
   pwritev: (thread, fd, spans, count, position) =>
     write(thread, fd, thread.memory.spans(spans, count | 0), position),
   sendfile: sendFile,
+  preadv2(thread, fd, address, count, position, _, flags) {
+    const [spans, at] = [thread.memory.spans(address, count | 0), position === -1 ? null : position];
+    const waiting = waitingOf(flags);
+    const stream = streamOf(thread, fd, at);
+    return stream === undefined
+      ? read(thread, fd, spans, at)
+      : receive(thread, stream, spans, { flags: waiting });
+  },
+  pwritev2: writeWithFlags,
   // Callers fall back to the calls above.
-  ...always(new Errno('ENOSYS'), 'preadv2 pwritev2'),
   ...always(new Errno('EINVAL'), 'splice'),
 };

@@ -210,7 +210,7 @@ export class GuestFiles {
     return target.subarray(0, orFail(this.calls.read(fd, target, position)));
   }
 
-  write(fd: number, bytes: Uint8Array, position: number | null): Result | Blocked {
+  write(fd: number, bytes: Uint8Array, position: number | null, syncs = false): Result | Blocked {
     const { mirrors, scheduler } = this.#process.machine;
     const file = this.fileOf(fd);
     const isAppend = (file.flags & OPEN.O_APPEND) !== 0 && file.entry instanceof Inode;
@@ -218,7 +218,8 @@ export class GuestFiles {
     const count = withinLimit(this.calls.write(fd, bytes, position), file, offset);
     if (file.volume.machine !== null) scheduler.record(hashBytes(bytes, 0, count));
     if (count > 0) mirrors.find(file.entry)?.onWrite(offset, bytes.subarray(0, count));
-    const waits = this.calls.isSynchronous(fd) && this.#tree.attributes(file.entry).device === null;
+    const waits =
+      (syncs || this.calls.isSynchronous(fd)) && this.#tree.attributes(file.entry).device === null;
     return waits ? this.sync(fd, 'fdatasync', count) : count;
   }
 

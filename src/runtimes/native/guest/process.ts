@@ -9,6 +9,7 @@ import type { CommandOptions } from '../../program-runtime.ts';
 import { RLIMIT, SENT_BY, SIG, STACK_BYTES } from '../abi/constants.ts';
 import { ints } from '../abi/words.ts';
 import type { Tracee } from '../tracer/tracee.ts';
+import { AbsentCalls } from './absent-calls.ts';
 import { AddressSpace } from './address-space.ts';
 import { Descriptors } from './descriptors.ts';
 import { GuestFiles } from './guest-files.ts';
@@ -52,6 +53,7 @@ export class GuestProcess implements TaskProgram {
   readonly signals: Signals;
   readonly limits: Limit[];
   readonly alarm: Timer;
+  readonly absentCalls = new AbsentCalls();
   /** Of `timer_create`, by id. */
   readonly timers = new Map<number, Timer>();
   parent: GuestProcess | null = null;
@@ -109,6 +111,7 @@ export class GuestProcess implements TaskProgram {
     this.machine.scheduler.record(hashBytes(bytes, 0, bytes.length));
     const text = this.#decoders[stream].write(Buffer.from(bytes));
     this.#options[stream === 'stdout' ? 'onStdout' : 'onStderr'](text);
+    this.absentCalls.onOutput(text);
   }
 
   actionOf(): SignalAction {
@@ -122,6 +125,7 @@ export class GuestProcess implements TaskProgram {
   }
 
   end(ending: Ending): void {
+    if ('code' in ending ? ending.code !== 0 : ending.signal === SIG.ABRT) this.absentCalls.onFailure();
     this.ending ??= ending;
     this.task.end('exit');
   }

@@ -64,6 +64,26 @@ CASE(read_and_write) {
   SHOW((fstat(fd, &status), status.st_nlink));
 }
 
+CASE(transfer_flags) {
+  int fd = file_with("a", "0123456789"), ends[2];
+  struct iovec two = {"ab", 2}, all = {buffer, 40};
+  SHOW(pwritev2(fd, &two, 1, 1, RWF_DSYNC));
+  SHOW(pwritev2(fd, &two, 1, 0, RWF_APPEND));
+  SHOW(lseek(fd, 4, SEEK_SET));
+  SHOW(pwritev2(fd, &two, 1, -1, RWF_SYNC));
+  SHOW(lseek(fd, 0, SEEK_CUR));
+  SHOW(pwritev2(fd, &two, 1, -1, RWF_APPEND));
+  SHOW(lseek(fd, 0, SEEK_CUR));
+  SHOW(pwritev2(fd, &two, 1, 0, 1 << 30));
+  READ(preadv2(fd, &all, 1, 0, 0));
+  READ(preadv2(fd, &all, 1, -1, 0));
+  SHOW(preadv2(fd, &all, 1, -2, 0));
+  pipe(ends);
+  SHOW(pwritev2(ends[1], &two, 1, -1, 0));
+  SHOW(pwritev2(ends[1], &two, 1, 0, 0));
+  READ(preadv2(ends[0], &all, 1, -1, 0));
+}
+
 CASE(sizes_and_positions) {
   int fd = file_with("a", "0123456789"), reader = open("a", O_RDONLY);
   SHOW(lseek(fd, -3, SEEK_END));
