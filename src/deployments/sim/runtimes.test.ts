@@ -68,7 +68,12 @@ it('leaves a command that no other runtime accepts to Node, which says why it ca
       hostname: 'n1',
       hasAllFiles,
     })?.reason;
-  expect(whyNot(['serve', 'x'], false)).toBe('its command is "serve", not "node SCRIPT"');
+  expect(whyNot(['serve', 'x'], false)).toBe(
+    'its command is "serve", not "node SCRIPT" or an installed native program',
+  );
+  expect(whyNot(['/no/such/store'], false)).toBe('there is no program /no/such/store');
+  expect(whyNot(['./store'], false)).toMatch(/^there is no program \.\/store in the node's data directory/);
+  expect(whyNot(['/etc/passwd'], false)).toBe('/etc/passwd is not executable');
   expect(whyNot(['sh', 'start.sh'], true)).toBe('there is no script start.sh');
   expect(whyNot(['sh', 'start.sh'], false)).toBe(undefined);
 });

@@ -296,7 +296,9 @@ export class ServerSystem implements SimSystem {
         if (machine.process === null) {
           const reason =
             this.#world.exits.slice(exitCount).find((each) => each.node === id)?.reason ?? 'killed';
-          throw new FaultlineError('node-died', `node ${id} exited before it opened port ${port}: ${reason}`);
+          const hint = reason === 'exit code 0' ? '; a server must stay in the foreground' : '';
+          const message = `node ${id} exited before it opened port ${port}: ${reason}${hint}`;
+          throw new FaultlineError('node-died', message);
         }
         if (clock.monotonicMs() >= deadlineMs) {
           const message = `node ${id} did not open port ${port} on ${node.host} within ${startTimeoutS} s (startTimeoutS)`;

@@ -4,7 +4,7 @@ import { shellStatus } from '../../sim/kernel/signals.ts';
 import type { Process } from '../../sim/process.ts';
 import type { ProgramExit } from '../program-runtime.ts';
 import type { Job } from './launch/job.ts';
-import { jobOf } from './launch/launch.ts';
+import { jobOf, NoProgramError } from './launch/launch.ts';
 import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './launch/node-command.ts';
 import type { NodeProgram } from './program.ts';
 import type { CommandSpec, Lineage, ProgramSpec } from './program-host.ts';
@@ -77,6 +77,7 @@ export class CommandRun {
     } catch (error) {
       if (!(error instanceof LaunchError)) throw error;
       const { id } = shell.process.machine;
+      if (error instanceof NoProgramError) throw shell.reject(`node ${id} cannot start: ${error.message}`);
       throw shell.reject(`node ${id} cannot be simulated: ${error.message}; use --on local`);
     }
     if (!shell.isAlive) return;

@@ -8,6 +8,9 @@ import { ASSIGNMENT } from './shell-words.ts';
 /** The command names something that is in none of the context's directories. */
 export class NotInProjectError extends LaunchError {}
 
+/** No deployment could run the command. */
+export class NoProgramError extends LaunchError {}
+
 interface Manifest {
   readonly name?: string;
   readonly version?: string;
@@ -15,6 +18,7 @@ interface Manifest {
 }
 
 const DEPTH_MAX = 24;
+const EXECUTABLE = 0o111;
 const PACKAGE_MANAGER = /^(npm(?=(-cli\.js)?$)|(yarn|pnpm)$)/;
 const SHELL = /^(ba|da|a)?sh$/;
 const DIRECTORY_OPTION = /^(--prefix|--cwd|--dir|-C)(?:=(.*))?$/;
@@ -67,9 +71,11 @@ function interpreted([program = '', ...args]: readonly string[], context: JobCon
   if (runner === undefined) {
     const Failure = file === undefined && /^[^/].*\.sh$/.test(program) ? NotInProjectError : LaunchError;
     const name = path.basename(program);
+    if (context.depth === 1 && program.includes('/') && Failure === LaunchError)
+      checkProgram(program, file, disk);
     throw new Failure(
       context.depth === 1
-        ? `its command is "${name}", not "node SCRIPT"`
+        ? `its command is "${name}", not "node SCRIPT" or an installed native program`
         : `its command runs "${name}", which is not a Node program of the project`,
     );
   }
@@ -180,6 +186,12 @@ function located(name: string, { cwd, projects, disk }: JobContext): string | un
   const files = [cwd, ...projects].map((each) => path.resolve(each, name));
   for (const file of files) disk.expose(file);
   return files.find((file) => disk.existsSync(file));
+}
+
+function checkProgram(program: string, file: string | undefined, disk: Disk): void {
+  const where = path.isAbsolute(program) ? '' : " in the node's data directory or the target's directory";
+  if (file === undefined) throw new NoProgramError(`there is no program ${program}${where}`);
+  if ((disk.statSync(file).mode & EXECUTABLE) === 0) throw new NoProgramError(`${program} is not executable`);
 }
 
 /** The first file of this name in or above one of the directories. */
