@@ -89,7 +89,9 @@ export async function withShrunk<T>(
     const input = { reproduction: original, firstViolation: violation, ...plugins, onSmaller };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
-      const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
+      const part =
+        share < 1 ? `, in the ${Math.round(100 * share)} % of the budget that is for shrinking` : '';
+      const message = `there was no time to run ${displayPath(stored.dir)} even once${part}; give it more with --budget`;
       throw new BadInputError('no-time', message);
     }
     if (shrunk === null) throw await notReproduced(stored, trial);
