@@ -1,5 +1,6 @@
 /** The published anomalies of third-party servers show in the simulator too, and their controls are valid. */
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
@@ -36,10 +37,15 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
     it.skip(`NOT TESTED, ${obstacle}`, () => {});
     return;
   }
-  const run = (command, file) =>
-    faultline(
-      `${command} --config targets/external/${server}/${file}.yaml --on sim -r 30 --no-report`.split(' '),
+  function run(command, name) {
+    const file = `targets/external/${server}/${name}.yaml`;
+    // A soak would sample faults where a single run has none.
+    const hasFaults = /^(nemesis|schedule):/m.test(
+      readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'),
     );
+    const faults = hasFaults ? [] : ['--nemesis', 'none'];
+    return faultline([...`${command} --config ${file} --on sim -r 30 --no-report`.split(' '), ...faults]);
+  }
 
   it(`has the finding ${finding}, which replays`, { timeout: RUN_MS_MAX }, async () => {
     const { exitCode, stdout, stderr } = await run('soak --seeds 10 --jobs 1', `findings/${finding}`);
