@@ -153,7 +153,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   // A server that exits before it is ready may only be misconfigured.
   if (end.notReady === undefined && !end.isAborted) {
     results.push(...exitResults(unexcused(cluster.exits, faults, parts.nemeses)));
-    if (cluster.invariants !== undefined) results.push(cluster.invariants);
+    results.push(...[cluster.invariants, cluster.diskReach?.()].filter((each) => each !== undefined));
   }
   results.push(...observed);
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));

@@ -400,6 +400,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
+  /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */
+  diskReach?(): CheckResult | undefined;
   /** Receives each recorded operation, so that the trace covers it. */
   observe?(op: NewOp): void;
   /** Heals every fault, regardless of which nemesis injected it. */

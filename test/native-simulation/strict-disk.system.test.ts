@@ -17,7 +17,7 @@ int main(int count) {
   bind(listener, (void *)&address, sizeof address);
   listen(listener, 16);
   for (int client, length; (client = accept(listener, 0, 0)) >= 0; close(client)) {
-    if ((length = read(client, text, 64)) < 0) continue;
+    if ((length = recv(client, text, 64, MSG_WAITALL)) < 0) continue;
     write(file, text, length);
     if (count > 1) fsync(file);
     send(client, text, pread(file, text, sizeof text, 0), MSG_NOSIGNAL);
@@ -32,11 +32,11 @@ const invoke = (host) => async ({ f, value }) => {
   const reply = await text(connect(7000, host).end(f === 'add' ? \`<\${value}>\` : ''));
   if (!reply.endsWith('ok')) return { type: 'info' };
   const elements = [...reply.matchAll(/<(\\d+)>/g)].map(([, n]) => Number(n));
-  return { type: 'ok', value: f === 'add' ? value : elements };
+  return { type: 'ok', value: f === 'add' ? value : [...new Set(elements)] };
 };
 export default {
   name: 'file-set', nodeCount: 1, ports: [7000], install: { from: import.meta.dirname },
-  command: () => ({ run: ${JSON.stringify(run)}, disk: 'posix' }),
+  command: () => ({ run: ${JSON.stringify(run).replace('"@server"', "import.meta.dirname + '/server'")}, disk: 'posix' }),
   clients: { set: ({ host }) => ({ invoke: invoke(host) }) },
 };`;
 
@@ -46,6 +46,7 @@ describe(title, options, () => {
   const user = new InProcessUser({
     'syncs.mjs': target(['./server', 'sync']),
     'never-syncs.mjs': target(['./server']),
+    'elsewhere.mjs': target(['sh', '-c', 'cd /tmp && exec "$0"', '@server']),
   });
   beforeAll(
     () => void execFileSync('cc', ['-w', '-o', 'server', '-x', 'c', '-'], { cwd: user.dir, input: SERVER }),
@@ -60,6 +61,13 @@ describe(title, options, () => {
     expect(found.stdout, found.stderr).toMatch(/^INVALID[\s\S]*lost/m);
     return (await user.run('shrink runs/latest --jobs 1 --no-report')).stdout;
   }
+
+  it('leaves the verdict unknown if the server keeps its data where no fault reaches', async () => {
+    const options = '--on sim --nemesis power --nemesis-interval 0.2 -t 2 --recovery 1 --rate 20 --seed 1';
+    const { stdout, exitCode } = await user.run(`test ./elsewhere.mjs ${options} --no-report`);
+    expect(stdout).toContain('node n1 writes /tmp/set, which no disk fault reaches');
+    expect(exitCode, stdout).toBe(2);
+  });
 
   const cases = [
     [

@@ -129,6 +129,10 @@ export class SimCluster implements Cluster {
     return this.#system.nativeFiles?.() ?? [];
   }
 
+  diskReach(): CheckResult | undefined {
+    return this.#system.diskReach?.();
+  }
+
   lastWords(): readonly string[] {
     return this.#system.lastWords?.() ?? [];
   }

@@ -39,6 +39,7 @@ import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simClientLauncher } from './client-launcher.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
+import { diskReachResult } from './disk-reach.ts';
 import { restorePrepared } from './prepared-disks.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from './runtimes.ts';
@@ -170,6 +171,15 @@ export class ServerSystem implements SimSystem {
     return this.#invariants?.result;
   }
 
+  diskReach(): CheckResult | undefined {
+    if (!this.#spec.needs?.some((each) => each.startsWith('disk.'))) return undefined;
+    const uses = [...this.#kernel.files.use.machines].flatMap(([{ id }, use]) => {
+      const server = this.#servers.get(id);
+      return server === undefined ? [] : [{ ...use, node: id, isNative: server.isNative }];
+    });
+    return diskReachResult(uses);
+  }
+
   settle(done: () => void): void {
     if (this.#invariants === undefined) done();
     else this.#invariants.settle(done);
@@ -282,6 +292,7 @@ export class ServerSystem implements SimSystem {
     await this.supervisor.startAll();
     await this.#access.setUp();
     this.#world.actions?.add('', { kind: 'ready' }, []);
+    this.#kernel.files.use.machines.clear();
   }
 
   #driverOf(node: ServerNode, { port, startTimeoutS }: LifeCycle, clock: ControlClock): NodeDriver {

@@ -50,6 +50,8 @@ export class SimServer {
   /** Set while it has been asked to stop. */
   #onStopped: ((exit: ProgramExit) => void) | undefined;
   #isPrepared = false;
+  /** Of its latest start. */
+  isNative = false;
   #lastLines: string[] = [];
 
   /** `commandOf` may return another command after a stop. */
@@ -78,6 +80,7 @@ export class SimServer {
   boot(): void {
     this.#onStopped = undefined;
     const isNative = this.#isNative(this.#command.run);
+    this.isNative = isNative;
     const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
     this.#machine.storage!.isJournaled = disk === 'ext4' || (isNative && this.#host.forcesExt4 === true);
     if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);

@@ -44,6 +44,7 @@ export interface SimSystem {
   settle?(done: () => void): void;
   codeCoverage?(): readonly FileCoverage[];
   nativeFiles?(): readonly string[];
+  diskReach?(): CheckResult | undefined;
   lastWords?(): readonly string[];
   close?(): void;
 }

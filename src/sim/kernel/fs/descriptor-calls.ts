@@ -177,6 +177,7 @@ export class DescriptorCalls {
       entry.write(offset, bytes.subarray(0, count), count === bytes.length);
       if (position === null) file.position = offset + count;
       this.#changed('write', file, entry);
+      vfs.tree.use.add(vfs.task.process.machine, 'writes', file);
       if (vfs.isLogged)
         vfs.log('write', [file.path], entry, { offset, data: new Uint8Array(bytes.subarray(0, count)) });
       return count;
@@ -230,6 +231,7 @@ export class DescriptorCalls {
       const { storage, machine } = file.volume;
       if (vfs.tree.attributes(entry).device !== null) fail('EINVAL');
       vfs.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
+      if (entry instanceof Inode) vfs.tree.use.add(vfs.task.process.machine, 'syncs', file);
       const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
       const { nameMark, nameChangeCount, isJournaled } = storage;
       const isClean = nameChangeCount === 0 && !(entry instanceof Inode && entry.pendingCount > 0);

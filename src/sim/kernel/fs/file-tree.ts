@@ -10,6 +10,7 @@ import { Clock, type Machine } from '../../process.ts';
 import { type Slot, Storage } from '../../storage.ts';
 import type { SimWorld } from '../../world.ts';
 import { fail } from '../errno.ts';
+import { FileUse } from './file-use.ts';
 
 export const TMP_DIRECTORY = '/tmp';
 const DATA_ROOT = '/data';
@@ -81,6 +82,7 @@ export interface LowerLayer {
 export class FileTree {
   readonly shared: Volume = { storage: new Storage(), machine: null, deviceNumber: 1 };
   readonly devices = new Map<Device, Inode>();
+  readonly use = new FileUse();
   readonly #lower: LowerLayer;
   readonly #mounts = new Map<Entry, Volume>();
   readonly #backings = new Map<Directory, Backing>();
