@@ -281,6 +281,7 @@ export { DurableState, type DurableStateOptions, type StateOwner } from './env/d
 export { inOrder } from './env/durable/in-order.ts';
 export type { JournalOwner } from './env/durable/journal/owner.ts';
 export { type DurableEnv, Journal, type JournalOptions } from './env/durable/journal.ts';
+export { LsmStore, type LsmStoreOptions } from './env/durable/lsm-store.ts';
 export { numberedFile, numbersOf } from './env/durable/numbered-file.ts';
 export { Persistence } from './env/durable/persistence.ts';
 export { replaceFile, writeEnd } from './env/durable/replace-file.ts';
