@@ -40,9 +40,10 @@ export {
   NO_PRODUCER,
   type OffsetRecord,
   type Producer as ProducerId,
+  recordsOf,
 } from './batch.ts';
 export { BrokerClient, type NewTopic } from './client/broker-client.ts';
-export { Consumer, type Polled } from './client/consumer.ts';
+export { Consumer, type Isolation, type Polled } from './client/consumer.ts';
 export { GroupMember } from './client/group-member.ts';
 export { PartitionLock } from './client/partition-lock.ts';
 export { Producer } from './client/producer.ts';

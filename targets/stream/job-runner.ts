@@ -2,6 +2,7 @@
 import type { Env, NodeId } from '../../src/index.ts';
 import { type BrokerClient, GroupMember, type NewTopic } from '../log/system.ts';
 import { inVersion, type Job, versionOf } from './api/job.ts';
+import { LocalStores } from './disk-state/local-stores.ts';
 import { openTopics } from './job-topics.ts';
 import { Manager, type ManagerOptions } from './manager/manager.ts';
 import type { StreamMessage } from './messages.ts';
@@ -9,6 +10,7 @@ import type { RunnerObserver } from './observer.ts';
 import { Placement } from './runtime/placement.ts';
 import { type JobPartitions, openState } from './runtime/topics.ts';
 import { Worker, type WorkerOptions } from './runtime/worker.ts';
+import { settingsOf } from './settings.ts';
 
 /** A node that has been silent for this long is excluded from the job. */
 const HEARTBEAT_TIMEOUT_MS = 800;
@@ -43,6 +45,7 @@ export class JobRunner {
   readonly #options: JobRunnerOptions;
   readonly #member: GroupMember;
   readonly #incarnation: number;
+  readonly #stores: LocalStores | undefined;
   readonly #lastHeartbeat = new Map<number, { readonly incarnation: number; readonly ms: number }>();
   #partitions: JobPartitions | null = null;
   #manager: Manager | null = null;
@@ -58,6 +61,8 @@ export class JobRunner {
     const { env, job, link, topics } = options;
     this.#incarnation = 1 + env.random.int(INCARNATIONS);
     this.#member = new GroupMember(link, { group: `managers of ${job.name}`, topics });
+    const { stateBackend, stateMemoryBytes } = settingsOf(env);
+    this.#stores = stateBackend === 'disk' ? new LocalStores(env, stateMemoryBytes) : undefined;
   }
 
   get #self(): number {
@@ -135,6 +140,7 @@ export class JobRunner {
         return;
       case 'deployed':
       case 'written':
+      case 'progress':
       case 'failed':
         this.#manager?.onMessage(node, message);
         return;
@@ -145,7 +151,10 @@ export class JobRunner {
     if (message.kind === 'start') worker.start();
     else if (message.kind === 'items') worker.onItems(node, message);
     else if (message.kind === 'items-ack') worker.onItemsAck(node, message);
-    else {
+    else if (message.kind === 'backpressure') worker.onBackpressure(node, message.isOn);
+    else if (message.kind === 'committed') {
+      if (message.incarnation === this.#incarnation) worker.onCommitted(message.checkpoint);
+    } else {
       const { checkpoint, epoch, producer: id, savepoint } = message;
       worker.startCheckpoint(checkpoint, { id, epoch }, savepoint);
       const reply = worker.replyFor(checkpoint);
@@ -180,6 +189,7 @@ export class JobRunner {
       sources,
       state,
       link,
+      stores: this.#stores,
       observer: this.observer,
       openState: (topic, done) => openState(link, topic, { ...topics, partitions: keyGroups }, done),
       send: (to, message) => this.#send(to, message),

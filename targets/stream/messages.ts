@@ -3,7 +3,7 @@ import { type Codec, wire } from '../../src/index.ts';
 import log, { type LogMessage } from '../log/system.ts';
 import { type Item, items } from './runtime/item.ts';
 
-const { float, list, record, text, uint, union } = wire;
+const { flag, float, list, record, text, uint, union } = wire;
 
 /** How far the job has read a source partition. */
 export interface SourceOffset {
@@ -57,7 +57,21 @@ export type StreamMessage =
       readonly items: readonly Item[];
     }
   /** A cumulative acknowledgement of `items`. */
-  | { readonly kind: 'items-ack'; readonly attempt: number; readonly stage: number; readonly number: number };
+  | { readonly kind: 'items-ack'; readonly attempt: number; readonly stage: number; readonly number: number }
+  /**
+   * The rest is sent only with the disk backend. This one tells a worker that its checkpoint has committed,
+   * unless it has restarted since it was deployed.
+   */
+  | {
+      readonly kind: 'committed';
+      readonly attempt: number;
+      readonly checkpoint: number;
+      readonly incarnation: number;
+    }
+  /** A worker is still restoring or writing its state, so the manager extends its timeout. */
+  | { readonly kind: 'progress'; readonly attempt: number }
+  /** A worker asks the others to pause or resume their sources. */
+  | { readonly kind: 'backpressure'; readonly attempt: number; readonly isOn: boolean };
 
 export type Message =
   | { readonly kind: 'log'; readonly message: LogMessage }
@@ -78,6 +92,9 @@ const streamMessage: Codec<StreamMessage> = union<StreamMessage>({
   failed: record({ attempt: uint, why: text }),
   items: record({ attempt: uint, stage: uint, number: uint, items }),
   'items-ack': record({ attempt: uint, stage: uint, number: uint }),
+  committed: record({ attempt: uint, checkpoint: uint, incarnation: uint }),
+  progress: record({ attempt: uint }),
+  backpressure: record({ attempt: uint, isOn: flag }),
 });
 
 export const protocol: Codec<Message> = union<Message>({

@@ -3,6 +3,7 @@ import type { Polled } from '../log/system.ts';
 import type { StreamEvent } from './api/job.ts';
 import type { StreamMessage } from './messages.ts';
 import type { Assignment } from './runtime/assignment.ts';
+import type { KeyChange, StoredKey } from './runtime/keyed-state.ts';
 import type { StagePart } from './runtime/stage-part.ts';
 
 /** Observes one job on one node. */
@@ -12,6 +13,8 @@ export interface RunnerObserver {
 }
 
 export interface WorkerObserver {
+  /** Only the disk backend reports this, because its keys cannot be inspected. */
+  onKeyRestored(stage: number, key: string, stored: StoredKey): void;
   onRestored(): void;
   onStart(): void;
   /** Called before the records are processed. */
@@ -21,7 +24,7 @@ export interface WorkerObserver {
   onEmit(stage: number, event: StreamEvent): void;
   onEvent(stage: number, event: StreamEvent): void;
   onWatermark(stage: number, timeMs: number): void;
-  onKeyWritten(stage: number, key: string, isSavepoint: boolean): void;
+  onKeyWritten(stage: number, change: KeyChange, isSavepoint: boolean): void;
   /** A stage has written its state for the checkpoint. */
   onBarrier(stage: number, checkpoint: number): void;
   onOutput(events: readonly StreamEvent[], checkpoint: number): void;

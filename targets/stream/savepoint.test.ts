@@ -13,14 +13,15 @@ import { Operator } from './operator.ts';
 type NewClient = NonNullable<Target<Message>['operator']>;
 
 /** Starts a cluster and creates the given clients in order. */
-function clientsOf(jobs: readonly Job[], clients: readonly NewClient[]) {
+function clientsOf(jobs: readonly Job[], clients: readonly NewClient[], stateBackend = 'memory') {
   const rest = [...clients];
   const target: Target<Message> = {
     ...stream,
     program: (env) => new StreamNode(env, {}, jobs),
     clients: { test: (env, node) => rest.shift()!(env, node) },
   };
-  const stage = new TestCluster(target, { workload: 'test', settings: { checkpointMs: 50 } });
+  const settings = { checkpointMs: 50, stateBackend, stateMemoryBytes: 100 };
+  const stage = new TestCluster(target, { workload: 'test', settings });
   return clients.map(() => stage.client('n1'));
 }
 
@@ -28,25 +29,28 @@ function clientOf(job: Job): NewClient {
   return (env: Env<Message>, node: NodeId) => new CounterClient(env, node, job);
 }
 
-it('a job that starts from a savepoint counts every event once', async () => {
-  const again: Job = { ...counter, name: 'again', from: { job: 'counter', name: 'monday' } };
-  const operator: NewClient = (env, node) => new Operator(env, node, [counter, again]);
-  const clients = [operator, clientOf(counter), clientOf(again)];
-  const [invoke, first, second] = clientsOf([counter, again], clients) as [Invoke, Invoke, Invoke];
-  for (const key of ['a', 'b', 'a']) await first('add', key, 5);
-  const saved = await invoke('savepoint', '', ['counter', 'monday']);
-  expect(saved).toMatchObject({ type: 'ok', value: { version: 2 } });
-  await first('add', 'a', 1);
-  const secondTime = await invoke('savepoint', '', ['counter', 'monday']);
-  expect(secondTime, 'an existing savepoint is not overwritten').toEqual(saved);
-  // Both jobs read the same topic.
-  await second('add', 'a', 100);
-  await second('add', 'b', 100);
-  for (const client of [first, second]) {
-    expect(await client('read', 'a', null)).toEqual({ type: 'ok', value: 111 });
-    expect(await client('read', 'b', null)).toEqual({ type: 'ok', value: 105 });
-  }
-});
+it.each(['memory', 'disk'])(
+  'a job that starts from a savepoint counts each event once: %s',
+  async (backend) => {
+    const again: Job = { ...counter, name: 'again', from: { job: 'counter', name: 'monday' } };
+    const operator: NewClient = (env, node) => new Operator(env, node, [counter, again]);
+    const clients = [operator, clientOf(counter), clientOf(again)];
+    const [invoke, first, second] = clientsOf([counter, again], clients, backend) as [Invoke, Invoke, Invoke];
+    for (const key of ['a', 'b', 'a']) await first('add', key, 5);
+    const saved = await invoke('savepoint', '', ['counter', 'monday']);
+    expect(saved).toMatchObject({ type: 'ok', value: { version: 2 } });
+    await first('add', 'a', 1);
+    const secondTime = await invoke('savepoint', '', ['counter', 'monday']);
+    expect(secondTime, 'an existing savepoint is not overwritten').toEqual(saved);
+    // Both jobs read the same topic.
+    await second('add', 'a', 100);
+    await second('add', 'b', 100);
+    for (const client of [first, second]) {
+      expect(await client('read', 'a', null)).toEqual({ type: 'ok', value: 111 });
+      expect(await client('read', 'b', null)).toEqual({ type: 'ok', value: 105 });
+    }
+  },
+);
 
 type Invoke = ReturnType<TestCluster['client']>;
 

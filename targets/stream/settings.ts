@@ -2,6 +2,7 @@
 import type { Env, Setting } from '../../src/index.ts';
 
 const EFFECTS = ['single', 'windows', 'sliding', 'sessions', 'join'] as const;
+const STATE_BACKENDS = ['memory', 'disk'] as const;
 const EXPORTED_JOBS = ['none', 'own', 'copy', 'coincidences'] as const;
 
 export const SETTINGS = {
@@ -15,6 +16,18 @@ export const SETTINGS = {
     doc: 'maximum dirty keys or output events buffered until a barrier; beyond it they are encoded early',
     default: 32_768,
     sampled: [0, 32_768],
+  },
+  stateBackend: {
+    doc: 'where keyed state and timers are held: in memory, or in local files with a cache',
+    default: 'memory',
+    choices: STATE_BACKENDS,
+    sampled: ['memory', 'memory', 'disk'],
+  },
+  stateMemoryBytes: {
+    doc: "the disk backend's memory budget for each job on each node",
+    default: 64 << 20,
+    sampled: [500, 2000, 16_000],
+    min: 1,
   },
   effects: {
     doc:
@@ -84,9 +97,11 @@ export type StreamSettings = {
     | 'keyGroups'
     | 'pollMs'
     | 'rebalanceMs'
+    | 'stateMemoryBytes'
     | 'upgradeAfter']: number;
 } & {
   readonly exportedJob: (typeof EXPORTED_JOBS)[number];
+  readonly stateBackend: (typeof STATE_BACKENDS)[number];
   readonly effects: (typeof EFFECTS)[number];
 };
 

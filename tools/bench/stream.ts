@@ -1,6 +1,7 @@
 /**
  * Throughput of `stream` when counting events by key, within a process and from log to log. Also its latency,
- * the cost of checkpointing a large state, and the recovery time after a node dies.
+ * the cost of checkpointing a large state, and the recovery time after a node dies, and the disk backend
+ * beside the memory backend.
  */
 import { Reader } from '../../src/index.ts';
 import { counter } from '../../targets/stream/jobs/counter.ts';
@@ -10,8 +11,10 @@ import { StagePart } from '../../targets/stream/runtime/stage-part.ts';
 import { contentOf, outputValue, recordOf, stateValue } from '../../targets/stream/runtime/topics.ts';
 import { TransactionWriter } from '../../targets/stream/runtime/transaction-writer.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
-import { amountOf, countingJob } from './shared/job-load.ts';
+import { amountOf, countingJob, runningJob } from './shared/job-load.ts';
+import { latestValue } from './shared/latest-value.ts';
 import { steady } from './shared/open-loop.ts';
+import { cpuMsOf } from './shared/process-cpu.ts';
 import { measureParts } from './shared/system-bench.ts';
 
 const REPEATS = 3;
@@ -21,6 +24,9 @@ const STEADY = { perS: 100_000, inFlightMax: 1, seconds: 4 };
 /** Events between two checkpoints within one process. */
 const BETWEEN = 200_000;
 const MANY_KEYS = 1_000_000;
+const BUDGET_MB = Number(process.env.BENCH_BUDGET_MB ?? 32);
+const VALUE_BYTES = 1000;
+const CHANGED_KEYS = 999;
 
 /** From stored messages to output batches. Returns a function that processes message `number`. */
 function pipeline(): (number: number) => void {
@@ -34,7 +40,7 @@ function pipeline(): (number: number) => void {
     onBarrier: (checkpoint) => {
       const writes = new TransactionWriter();
       for (const event of output.take()) writes.add(0, event.key, outputValue(event, checkpoint));
-      for (const { key, stored } of part.keys.takeChanges()) writes.add(1, key, stateValue(stored));
+      for (const { key, stored } of part.keys.takeChanges(checkpoint)) writes.add(1, key, stateValue(stored));
     },
   });
   return (number) => {
@@ -141,6 +147,67 @@ async function recovery(role: string): Promise<Row> {
   }
 }
 
+/** Hot keys with each backend. The node's own CPU time excludes the load, which would hide a difference. */
+async function backends(): Promise<Row[]> {
+  const rows: Row[] = [];
+  for (const stateBackend of ['memory', 'disk']) {
+    const { nodes, put } = await countingJob(1, { stateBackend });
+    try {
+      await put(EVENTS / 4, KEYS);
+      const nodeCpuMs = () => cpuMsOf([nodes.of('n1').pid!]);
+      const [startMs, startCpuMs] = [performance.now(), nodeCpuMs()];
+      await put(EVENTS, KEYS);
+      const figures = {
+        eventsPerS: (EVENTS * 1000) / (performance.now() - startMs),
+        eventsPerNodeCpuS: (EVENTS * 1000) / (nodeCpuMs() - startCpuMs),
+      };
+      rows.push({ what: `the ${stateBackend} backend, from the log to the log on one node, once`, figures });
+    } finally {
+      await nodes.close();
+    }
+  }
+  return rows;
+}
+
+/** Grows the state to ten times the budget. At each size, some checkpoints change the same number of keys. */
+async function largeState(): Promise<Row[]> {
+  const took = new Map<number, number>();
+  const settings = { stateBackend: 'disk', stateMemoryBytes: BUDGET_MB * 1e6, cacheBytes: 1 << 20 };
+  const targetPath = 'dist/tools/bench/shared/latest-value.js';
+  const { nodes, send } = await runningJob(latestValue, targetPath, 1, settings, (line) => {
+    const event = JSON.parse(line) as { name: string; checkpoint: number; tookMs: number };
+    if (event.name === 'checkpointed') took.set(event.checkpoint, event.tookMs);
+  });
+  const write = (count: number, keyOf: (number: number) => number) =>
+    send(count, (number) => [`key ${keyOf(number)}`, `${number} `.padEnd(VALUE_BYTES, 'x'), 0]);
+  const rows: Row[] = [];
+  let keys = 0;
+  try {
+    for (const times of [1, 5, 10]) {
+      const [first, stateMb] = [keys, times * BUDGET_MB];
+      keys = (stateMb * 1e6) / VALUE_BYTES;
+      await write(keys - first, (number) => first + number);
+      const [numbers, startCpuMs] = [[] as number[], cpuMsOf([nodes.of('n1').pid!])];
+      for (let i = 0; i < 5; i++)
+        numbers.push(
+          (await write(CHANGED_KEYS, (n) => i + Math.floor((n * keys) / CHANGED_KEYS))).checkpoint,
+        );
+      const figures = {
+        peakMemoryMb: nodes.peakMemoryMb('n1'),
+        checkpointMs: median(numbers.flatMap((number) => took.get(number) ?? [])),
+        nodeCpuMs: (cpuMsOf([nodes.of('n1').pid!]) - startCpuMs) / numbers.length,
+      };
+      rows.push({
+        what: `${stateMb} MB of state on disk, of which ${CHANGED_KEYS} keys change`,
+        figures,
+      });
+    }
+    return rows;
+  } finally {
+    await nodes.close();
+  }
+}
+
 const bench: Bench = {
   about: `${EVENTS} events of ${KEYS} keys, counted by key, the log in the page cache; medians of ${REPEATS}, the load included.`,
   measure: () =>
@@ -148,6 +215,8 @@ const bench: Bench = {
       'in-process': inProcess,
       'log-to-log': async () => [await overLog(1), await overLog(3), await untilCommitted()],
       checkpoints,
+      backends,
+      'large-state': largeState,
       recovery: async () => [await recovery('worker'), await recovery('manager')],
     }),
 };

@@ -1,13 +1,13 @@
 /** A restarting worker reads its changelog with read-uncommitted isolation. */
 import type { Bug } from '../../../src/index.ts';
-import { Table } from '../../log/system.ts';
+import type { Isolation } from '../../log/system.ts';
 import type { Message } from '../messages.ts';
 import { StreamNode } from '../node.ts';
 import { Worker } from '../runtime/worker.ts';
 
 class AbortedStateRestored extends Worker {
-  protected override tableOf(partition: number): Table {
-    return new Table(this.options.link, partition, 'uncommitted');
+  protected override isolation(): Isolation {
+    return 'uncommitted';
   }
 }
 

@@ -1,6 +1,7 @@
 /** Runs a reference stage beside one stage of one worker, and compares their results and state. */
 import { difference } from '../../shared/difference.ts';
 import type { StreamEvent } from '../api/job.ts';
+import { type KeyChange, KeyedState, type StoredKey } from '../runtime/keyed-state.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
 import type { KeyModel } from './job-model.ts';
 import type { ReferenceStage, Step } from './reference-stages.ts';
@@ -27,6 +28,8 @@ export class StageModel {
   /** The keys of a savepoint that are not yet in the job's own changelog. */
   readonly #inherited: Set<string>;
   #saved = 0;
+  /** What the disk backend has restored and written. Its other keys are on disk, out of a monitor's reach. */
+  readonly #reported = new Map<string, StoredKey>();
 
   constructor(options: StageModelOptions) {
     this.#options = options;
@@ -41,6 +44,17 @@ export class StageModel {
     this.#due.sort((a, b) => a.dueMs - b.dueMs);
   }
 
+  get #held(): Pick<KeyedState, 'size' | 'peek'> {
+    const { keys } = this.#options.part;
+    return keys instanceof KeyedState
+      ? keys
+      : { size: this.#reported.size, peek: (key) => this.#reported.get(key) };
+  }
+
+  onKeyRestored(key: string, stored: StoredKey): void {
+    this.#reported.set(key, stored);
+  }
+
   onRestored(): void {
     const { part, fail } = this.#options;
     const compare = (name: string, actual: unknown, expected: unknown) => {
@@ -48,9 +62,9 @@ export class StageModel {
       if (found !== undefined) fail('checkpoint-round-trip', `the restored ${name}${found}`);
     };
     compare('watermark', part.watermarkMs, this.#watermarkMs);
-    compare('number of keys', part.keys.size, this.#keys.size);
+    compare('number of keys', this.#held.size, this.#keys.size);
     for (const [key, { stored }] of this.#keys) {
-      const actual = part.keys.peek(key);
+      const actual = this.#held.peek(key);
       // Migrated state has another form. The stage's results show whether it is right.
       compare(
         `key "${key}"`,
@@ -109,9 +123,11 @@ export class StageModel {
     if (found !== undefined) fail('job-results', `after ${JSON.stringify(input)}, what it emits${found}`);
   }
 
-  onKeyWritten(key: string, isSavepoint: boolean): void {
+  onKeyWritten({ key, stored }: KeyChange, isSavepoint: boolean): void {
     if (isSavepoint) this.#saved++;
     else {
+      if (stored === null) this.#reported.delete(key);
+      else this.#reported.set(key, stored);
       this.#inherited.delete(key);
       this.#touched.add(key);
     }
@@ -124,7 +140,7 @@ export class StageModel {
     if (part.watermarkMs !== expectedMs)
       fail('consistent-cut', `the watermark at a barrier is ${part.watermarkMs}, not ${expectedMs}`);
     const changes = [...this.#touched].map((key): [string, KeyModel] => {
-      const model = { memory: this.#keys.get(key)?.memory, stored: part.keys.peek(key) };
+      const model = { memory: this.#keys.get(key)?.memory, stored: this.#held.peek(key) };
       const { state, timers = [] } = model.stored ?? {};
       if ((state === undefined) !== (model.memory === undefined))
         fail('job-results', `the key "${key}" has ${state === undefined ? 'no' : 'needless'} state`);
@@ -136,7 +152,7 @@ export class StageModel {
     if (this.#inherited.size > 0)
       fail('savepoints', `the first checkpoint lacks ${this.#inherited.size} keys of the savepoint`);
     const { size } = this.#keys;
-    if (part.keys.size !== size) fail('job-results', `it holds ${part.keys.size} keys, but needs ${size}`);
+    if (this.#held.size !== size) fail('job-results', `it holds ${this.#held.size} keys, but needs ${size}`);
     if (this.#saved !== (isSavepoint ? size : 0))
       fail('checkpoint-round-trip', `a savepoint gets ${this.#saved} of ${size} keys`);
     this.#saved = 0;

@@ -5,6 +5,7 @@ import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { WorkerObserver } from '../observer.ts';
 import type { Assignment } from '../runtime/assignment.ts';
+import type { KeyChange, StoredKey } from '../runtime/keyed-state.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
 import { contentOf } from '../runtime/topics.ts';
 import type { Attempt, JobModel } from './job-model.ts';
@@ -60,6 +61,10 @@ export class WorkerModel implements WorkerObserver {
   #compare(invariant: string, name: string, actual: unknown, expected: unknown): void {
     const found = difference(actual, expected);
     if (found !== undefined) this.#fail(invariant, name + found);
+  }
+
+  onKeyRestored(stage: number, key: string, stored: StoredKey): void {
+    this.#stages[stage]!.onKeyRestored(key, stored);
   }
 
   onRestored(): void {
@@ -124,8 +129,8 @@ export class WorkerModel implements WorkerObserver {
     cut.watermarkMs = this.#isStarted ? Math.min(cut.watermarkMs, ...announced) : Number.NEGATIVE_INFINITY;
   }
 
-  onKeyWritten(stage: number, key: string, isSavepoint: boolean): void {
-    this.#stages[stage]!.onKeyWritten(key, isSavepoint);
+  onKeyWritten(stage: number, change: KeyChange, isSavepoint: boolean): void {
+    this.#stages[stage]!.onKeyWritten(change, isSavepoint);
   }
 
   onBarrier(stage: number, checkpoint: number): void {

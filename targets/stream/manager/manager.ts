@@ -14,6 +14,7 @@ import {
   savepointTopic,
   stateTopic,
 } from '../runtime/topics.ts';
+import { settingsOf } from '../settings.ts';
 import { findSavepoint, type NewSavepoint, Savepoints } from './savepoints.ts';
 
 /** How long a worker may take to deploy or to write a checkpoint. */
@@ -194,11 +195,21 @@ export class Manager {
 
   #run(): void {
     const { alive, rebalanceMs } = this.#options;
+    this.#announceCommit();
     for (const worker of this.#workers.keys())
       this.#options.send(worker, { kind: 'start', attempt: this.#attempt });
     if (rebalanceMs === 0 || alive().size <= this.#workers.size) this.#moreSinceMs = Number.POSITIVE_INFINITY;
     else this.#moreSinceMs = Math.min(this.#moreSinceMs, this.#nowMs);
     if (this.#nowMs - this.#moreSinceMs > rebalanceMs) this.#restart('workers have joined');
+  }
+
+  /** The disk backend stores a checkpoint locally only after this. */
+  #announceCommit(): void {
+    const { link, send } = this.#options;
+    if (settingsOf(link.env).stateBackend !== 'disk') return;
+    const { checkpoint } = this.#last;
+    for (const [worker, incarnation] of this.#workers)
+      send(worker, { kind: 'committed', attempt: this.#attempt, checkpoint, incarnation });
   }
 
   /** Lets events flow, and schedules the next checkpoint. */
@@ -251,6 +262,8 @@ export class Manager {
       if (this.#phase !== 'ending' && this.#phase !== 'claiming') this.#restart(message.why);
     } else if (message.kind === 'deployed' && this.#phase === 'deploying') this.#onDeployed(from, message);
     else if (message.kind === 'written' && this.#phase === 'writing') this.#onWritten(from, message);
+    else if (message.kind === 'progress' && message.attempt === this.#attempt && !this.#replies.has(from))
+      this.#sinceMs = this.#nowMs;
   }
 
   #onDeployed(from: number, { attempt }: Extract<StreamMessage, { kind: 'deployed' }>): void {

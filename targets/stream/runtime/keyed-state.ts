@@ -1,6 +1,6 @@
 /**
- * The keyed state and timers of one stage on one worker. It tracks dirty keys, so that checkpoints are
- * incremental.
+ * The keyed state and timers of one stage on one worker, in memory. It tracks dirty keys, so that
+ * checkpoints are incremental.
  */
 import type { Operator } from '../api/job.ts';
 import type { OutputHint } from './output-buffer.ts';
@@ -20,7 +20,7 @@ export interface KeyChange {
 }
 
 /** Shared by all keys without timers. */
-const NO_TIMERS: readonly number[] = [];
+export const NO_TIMERS: readonly number[] = [];
 
 interface Entry extends OutputHint {
   readonly key: string;
@@ -33,6 +33,23 @@ interface Entry extends OutputHint {
 /** The state has a version that the job cannot read. */
 export class StateVersionError extends Error {
   override readonly name = 'StateVersionError';
+}
+
+/** The state in the operator's schema version. Throws `StateVersionError`. */
+export function migrated(operator: Operator, key: string, { state, version }: StoredKey): unknown {
+  const current = operator.version ?? 1;
+  if (version === current || state === undefined) return state;
+  if (version < current && operator.migrate !== undefined) return operator.migrate(state, version);
+  throw new StateVersionError(
+    `the state of "${key}" has version ${version}, but the job supports only version ${current}`,
+  );
+}
+
+/** What a stage needs of a state backend. */
+export interface Keys
+  extends Pick<KeyedState, 'get' | 'set' | 'outputHintOf' | 'addTimer' | 'fire' | 'changedCount'> {
+  /** Returns and clears the dirty keys, which this checkpoint is to write. */
+  takeChanges(checkpoint: number): Iterable<KeyChange>;
 }
 
 export class KeyedState {
@@ -66,18 +83,9 @@ export class KeyedState {
       this.#entries.delete(key);
       return;
     }
-    const state = this.#migrated(key, stored);
+    const state = migrated(this.#operator, key, stored);
     this.#entries.set(key, { key, state, timers: stored.timers, hasChanged: false, outputAt: 0 });
     for (const timeMs of stored.timers) this.#timers.add(timeMs, key);
-  }
-
-  #migrated(key: string, { state, version }: StoredKey): unknown {
-    if (version === this.#version || state === undefined) return state;
-    if (version < this.#version && this.#operator.migrate !== undefined)
-      return this.#operator.migrate(state, version);
-    throw new StateVersionError(
-      `the state of "${key}" has version ${version}, but the job supports only version ${this.#version}`,
-    );
   }
 
   get(key: string): unknown {

@@ -9,6 +9,8 @@ const WAIT_MS = 100;
 
 export interface SourcePartOwner {
   readonly link: BrokerClient;
+  /** The size of a fetch; defaults to the consumer's. */
+  readonly fetchBytes?: number | undefined;
   sourceOf(partition: number): Source;
   /** Announces the records whose events follow. */
   onPolled(polled: Polled): void;
@@ -30,7 +32,8 @@ export class SourcePart {
   constructor(owner: SourcePartOwner, offsets: readonly SourceOffset[]) {
     this.#owner = owner;
     this.#offsets = [...offsets];
-    this.#consumer = new Consumer(owner.link, { waitMs: WAIT_MS });
+    const size = owner.fetchBytes === undefined ? {} : { bytesMax: owner.fetchBytes };
+    this.#consumer = new Consumer(owner.link, { waitMs: WAIT_MS, ...size });
   }
 
   /** Exactly the records before these offsets have been passed to the first stage. */

@@ -1,6 +1,6 @@
 /** One stage on one worker: its operator and the state of its keys. */
 import type { KeyContext, Operator, StreamEvent } from '../api/job.ts';
-import { KeyedState } from './keyed-state.ts';
+import { KeyedState, type Keys } from './keyed-state.ts';
 import type { OutputHint } from './output-buffer.ts';
 
 export interface StagePartOwner {
@@ -9,16 +9,16 @@ export interface StagePartOwner {
 }
 
 export class StagePart implements KeyContext<unknown> {
-  readonly keys: KeyedState;
+  readonly keys: Keys;
   readonly #operator: Operator;
   readonly #owner: StagePartOwner;
   key = '';
   watermarkMs = Number.NEGATIVE_INFINITY;
 
-  constructor(operator: Operator, owner: StagePartOwner) {
+  constructor(operator: Operator, owner: StagePartOwner, keys: Keys = new KeyedState(operator)) {
     this.#operator = operator;
     this.#owner = owner;
-    this.keys = new KeyedState(operator);
+    this.keys = keys;
   }
 
   onEvent(event: StreamEvent): void {
@@ -29,7 +29,11 @@ export class StagePart implements KeyContext<unknown> {
   onWatermark(timeMs: number): void {
     if (timeMs <= this.watermarkMs) return;
     this.watermarkMs = timeMs;
-    this.keys.fire(timeMs, (key, dueMs) => {
+    this.fireTimers();
+  }
+
+  fireTimers(): void {
+    this.keys.fire(this.watermarkMs, (key, dueMs) => {
       this.key = key;
       this.#operator.onTimer?.(dueMs, this);
     });

@@ -14,6 +14,12 @@ export interface JobPartitions {
   readonly checkpoints: number;
 }
 
+/** A stage's watermark is stored with its state, under a reserved key. */
+export const WATERMARK = '\u0000watermark';
+
+/** The disk backend records how many keys a key group has. No job has this stage, so others skip it. */
+export const KEY_COUNT = '-1/keys';
+
 export function stateTopic(job: string): string {
   return `${job}-state`;
 }

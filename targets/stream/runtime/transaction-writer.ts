@@ -11,9 +11,18 @@ const BATCH_BYTES = 250 << 10;
 /** `isWritten` is false if the producer has been fenced. */
 type Done = (isWritten: boolean) => void;
 
+/** A batch that the log has acknowledged, and the offset after it. */
+export interface WrittenBatch {
+  readonly partition: number;
+  readonly batch: Uint8Array;
+  readonly next: number;
+}
+
 /** Encodes records immediately: a checkpoint can have millions, and the state changes after the barrier. */
 export class TransactionWriter {
   readonly #batches = new Map<number, BatchBuilder[]>();
+  /** By partition, the number of records that earlier calls of `write` have taken. */
+  readonly #sequences = new Map<number, number>();
   readonly #key = new Writer(64);
   readonly #value = new Writer(64);
 
@@ -32,16 +41,27 @@ export class TransactionWriter {
     return next;
   }
 
-  /** Writes the partitions in parallel, and each partition's batches in order. */
-  write(link: BrokerClient, producer: ProducerId, done: Done): void {
-    let left = this.#batches.size;
+  /** The size of what is not yet written. */
+  get bytes(): number {
+    return [...this.#batches.values()].flat().reduce((sum, { size }) => sum + size, 0);
+  }
+
+  /** Writes the partitions in parallel, and each one's batches in order. One call at a time. */
+  write(link: BrokerClient, producer: ProducerId, done: Done, onBatch?: Part['onBatch']): void {
+    const all = [...this.#batches];
+    this.#batches.clear();
+    let left = all.length;
     let isWritten = true;
     if (left === 0) done(true);
-    for (const [partition, batches] of this.#batches)
-      writeAll(link, { producer, partition, batches, sequence: 0 }, (isComplete) => {
+    for (const [partition, batches] of all) {
+      const sequence = this.#sequences.get(partition) ?? 0;
+      const count = batches.reduce((sum, batch) => sum + batch.count, 0);
+      this.#sequences.set(partition, sequence + count);
+      writeAll(link, { producer, partition, batches, sequence, onBatch }, (isComplete) => {
         isWritten &&= isComplete;
         if (--left === 0) done(isWritten);
       });
+    }
   }
 }
 
@@ -50,6 +70,7 @@ interface Part {
   readonly partition: number;
   readonly batches: readonly BatchBuilder[];
   readonly sequence: number;
+  readonly onBatch: ((written: WrittenBatch) => void) | undefined;
 }
 
 function writeAll(link: BrokerClient, part: Part, done: Done): void {
@@ -61,8 +82,9 @@ function writeAll(link: BrokerClient, part: Part, done: Done): void {
   }
   const batch = first.encode({ kind: 'transactional', producer, sequence, timeMs: link.env.now() });
   link.request(link.leaderOf(partition), { kind: 'produce', partition, acks: 'all', batch }, (reply) => {
-    if (reply.kind === 'produced')
+    if (reply.kind === 'produced') {
+      part.onBatch?.({ partition, batch, next: reply.offset + first.count });
       writeAll(link, { ...part, batches, sequence: sequence + first.count }, done);
-    else done(false);
+    } else done(false);
   });
 }

@@ -4,24 +4,28 @@
  */
 
 import { assert } from '../../../src/index.ts';
-import { type ProducerId, Table } from '../../log/system.ts';
+import { type Isolation, type ProducerId, Table } from '../../log/system.ts';
 import type { StreamEvent } from '../api/job.ts';
+import { DiskBackend } from '../disk-state/disk-backend.ts';
+import type { LocalStores } from '../disk-state/local-stores.ts';
 import type { SourceOffset, StreamMessage } from '../messages.ts';
 import type { RunnerObserver, WorkerObserver } from '../observer.ts';
 import { settingsOf } from '../settings.ts';
 import type { Assignment } from './assignment.ts';
-import { Gate } from './gate.ts';
+import { Gate, type GateOwner } from './gate.ts';
 import type { Item } from './item.ts';
-import { type KeyChange, StateVersionError, type StoredKey } from './keyed-state.ts';
+import { type KeyChange, KeyedState, StateVersionError, type StoredKey } from './keyed-state.ts';
 import { OutputBuffer, type OutputHint } from './output-buffer.ts';
 import { OutputChannel } from './output-channel.ts';
 import { restoreState } from './restore.ts';
 import { SourcePart } from './source-part.ts';
 import { StagePart } from './stage-part.ts';
-import { outputValue, readStateValue, stateTopic, stateValue } from './topics.ts';
+import { outputValue, readStateValue, stateTopic, stateValue, WATERMARK } from './topics.ts';
 import { TransactionWriter } from './transaction-writer.ts';
 
 export interface WorkerOptions extends Assignment {
+  /** Selects the disk backend. */
+  readonly stores?: LocalStores | undefined;
   readonly observer?: RunnerObserver | undefined;
   /** Opens a state topic and returns its partitions by key group. */
   openState(topic: string, done: (partitions: readonly number[]) => void): void;
@@ -30,8 +34,9 @@ export interface WorkerOptions extends Assignment {
   notifyManager(message: StreamMessage): void;
 }
 
-/** A stage's watermark is stored with its state, under a reserved key. */
-export const WATERMARK = '\u0000watermark';
+/** With the disk backend: the size of a fetch, and how much of a full copy is buffered. */
+const FETCH_BYTES = 128 << 10;
+const COPY_BYTES = 1 << 20;
 
 interface Stage {
   readonly part: StagePart;
@@ -45,6 +50,9 @@ interface Stage {
 export class Worker {
   protected readonly options: WorkerOptions;
   readonly #stages: readonly Stage[];
+  /** The state backend: either each stage's keys in memory, or the disk. */
+  readonly #memory: readonly KeyedState[];
+  readonly #disk: DiskBackend | undefined;
   readonly #source: SourcePart;
   readonly #observer: WorkerObserver | undefined;
   /** The output of the last stage since the last barrier. */
@@ -65,8 +73,10 @@ export class Worker {
 
   constructor(options: WorkerOptions) {
     this.options = options;
-    const { job, self, placement, sources } = options;
+    const { job, self, placement, sources, stores } = options;
     this.#output = new OutputBuffer(job);
+    this.#memory = stores === undefined ? job.stages.map((operator) => new KeyedState(operator)) : [];
+    this.#disk = stores && this.#newDiskBackend(stores);
     this.#stages = job.stages.map((_, stage) => this.#newStage(stage));
     this.#observer = options.observer?.observeWorker(
       options,
@@ -77,6 +87,7 @@ export class Worker {
     this.#source = new SourcePart(
       {
         link: options.link,
+        fetchBytes: stores && FETCH_BYTES,
         sourceOf,
         onPolled: (polled) => this.#observer?.onPolled(polled),
         onEvent: (event) => this.#emit(0, event),
@@ -87,15 +98,29 @@ export class Worker {
     );
   }
 
+  #newDiskBackend(stores: LocalStores): DiskBackend {
+    return new DiskBackend({
+      ...this.options,
+      stores,
+      restored: (stored) => this.restored(stored),
+      onKeyRestored: (stage, key, stored) => this.#observer?.onKeyRestored(stage, key, stored),
+      onWatermarkRestored: (stage, timeMs) => this.#restoreWatermark(stage, timeMs),
+      onFailed: () => this.stop(),
+    });
+  }
+
   #newStage(stage: number): Stage {
     const { attempt, job, link, self, placement, send } = this.options;
-    const part = new StagePart(job.stages[stage]!, {
-      onEmit: (event, hint) => {
-        this.#observer?.onEmit(stage, event);
-        this.#emit(stage + 1, event, hint);
-      },
-    });
-    const gate = this.newGate(placement.workers, {
+    const onEmit = (event: StreamEvent, hint?: OutputHint): void => {
+      this.#observer?.onEmit(stage, event);
+      this.#emit(stage + 1, event, hint);
+    };
+    const part = new StagePart(
+      job.stages[stage]!,
+      { onEmit },
+      this.#memory[stage] ?? this.#disk!.keys[stage]!,
+    );
+    const input: GateOwner = {
       onEvent: (event) => {
         part.onEvent(event);
         this.#observer?.onEvent(stage, event);
@@ -106,7 +131,12 @@ export class Worker {
         this.#broadcast(stage + 1, { kind: 'watermark', timeMs });
       },
       onBarrier: (checkpoint) => this.#onBarrier(stage, checkpoint),
+    };
+    const inbox = this.#disk?.newInbox(part, {
+      ...input,
+      onBarrier: (checkpoint, resume) => this.#onBarrier(stage, checkpoint, resume),
     });
+    const gate = this.newGate(placement.workers, inbox ?? input);
     const others = placement.workers.filter((worker) => worker !== self);
     const nowMs = () => link.env.monotonic();
     const channelTo = (to: number) =>
@@ -120,42 +150,54 @@ export class Worker {
 
   /** Restores the state of this worker's keys from the last checkpoint. */
   restore(done: () => void): void {
-    const { job, openState, state } = this.options;
-    openState(state, (partitions) =>
-      this.#restoreFrom(partitions, () => {
-        if (state !== stateTopic(job.name)) for (const { part } of this.#stages) part.keys.markAllDirty();
-        this.#observer?.onRestored();
-        done();
-      }),
-    );
+    const { openState, state } = this.options;
+    const onRestored = (): void => {
+      if (this.#isFromSavepoint) for (const keys of this.#memory) keys.markAllDirty();
+      this.#observer?.onRestored();
+      done();
+    };
+    openState(state, (partitions) => {
+      if (this.#disk === undefined) this.#restoreFrom(partitions, onRestored);
+      else this.#disk.restore(this.ownGroups(), partitions, this.isolation(), onRestored);
+    });
+  }
+
+  /** If so, the first checkpoint must write every key to the job's own changelog. */
+  get #isFromSavepoint(): boolean {
+    return this.options.state !== stateTopic(this.options.job.name);
   }
 
   #restoreFrom(partitions: readonly number[], done: () => void): void {
     const own = this.ownGroups().map((group) => partitions[group]!);
     restoreState(own, {
-      tableOf: (partition) => this.tableOf(partition),
+      tableOf: (partition) => new Table(this.options.link, partition, this.isolation()),
       onKey: (stage, key, stored) => {
-        const part = this.#stages[stage]?.part;
-        if (part === undefined || this.#isStopped) return;
-        if (key !== WATERMARK) this.#restore(part, key, readStateValue(stored));
-        else part.watermarkMs = Math.max(part.watermarkMs, Number(stored));
+        const keys = this.#memory[stage];
+        if (keys === undefined || this.#isStopped) return;
+        if (key !== WATERMARK) this.#restore(keys, key, readStateValue(stored));
+        else this.#restoreWatermark(stage, Number(stored));
       },
       done,
     });
+  }
+
+  #restoreWatermark(stage: number, timeMs: number): void {
+    const { part } = this.#stages[stage]!;
+    part.watermarkMs = Math.max(part.watermarkMs, timeMs);
   }
 
   protected restored(stored: StoredKey | null): StoredKey | null {
     return stored;
   }
 
-  protected tableOf(partition: number): Table {
-    return new Table(this.options.link, partition);
+  protected isolation(): Isolation {
+    return 'committed';
   }
 
   /** Unreadable state fails the attempt, instead of being dropped silently. */
-  #restore(part: StagePart, key: string, stored: StoredKey | null): void {
+  #restore(keys: KeyedState, key: string, stored: StoredKey | null): void {
     try {
-      part.keys.restore(key, this.restored(stored));
+      keys.restore(key, this.restored(stored));
     } catch (error) {
       if (!(error instanceof StateVersionError)) throw error;
       this.stop();
@@ -197,6 +239,7 @@ export class Worker {
   }
 
   get #isFull(): boolean {
+    if (this.#disk?.isFull) return true;
     return this.#stages.some(({ channels }) => [...channels.values()].some((channel) => channel.isFull));
   }
 
@@ -220,6 +263,10 @@ export class Worker {
     this.#stages[stage]!.channels.get(from)?.onAck(number);
   }
 
+  onBackpressure(from: number, isOn: boolean): void {
+    this.#disk?.backpressure.onMessage(from, isOn);
+  }
+
   // ---- checkpoints ------------------------------------------------------------------------------
 
   /** Idempotent, because the manager retries. `savepoint` is a topic name, or empty. */
@@ -238,15 +285,50 @@ export class Worker {
     this.#broadcast(0, { kind: 'barrier', checkpoint: number });
   }
 
-  #onBarrier(stage: number, checkpoint: number): void {
+  #onBarrier(stage: number, checkpoint: number, resume?: () => void): void {
     const { keys } = this.#stages[stage]!.part;
-    const { savepointPartitions } = this.#checkpoint!;
     assert(checkpoint > this.#passed, 'a barrier passes once');
-    this.#writeState(stage, keys.takeChanges(), this.options.partitions.state);
-    if (savepointPartitions.length > 0) this.#writeState(stage, keys.all(), savepointPartitions);
-    this.#observer?.onBarrier(stage, checkpoint);
-    this.#broadcast(stage + 1, { kind: 'barrier', checkpoint });
-    if (stage === this.#stages.length - 1) this.#writeAll(checkpoint);
+    this.#writeState(stage, keys.takeChanges(checkpoint), this.options.partitions.state);
+    this.#writeCopies(stage, () => {
+      this.#observer?.onBarrier(stage, checkpoint);
+      this.#broadcast(stage + 1, { kind: 'barrier', checkpoint });
+      if (stage === this.#stages.length - 1) this.#writeAll(checkpoint);
+      resume?.();
+    });
+  }
+
+  /** Writes all keys of a stage where this checkpoint needs them. From disk, they are sent piece by piece. */
+  #writeCopies(stage: number, done: () => void): void {
+    const { savepointPartitions } = this.#checkpoint!;
+    const disk = this.#disk;
+    const topics = savepointPartitions.length > 0 ? [savepointPartitions] : [];
+    if (disk === undefined) for (const to of topics) this.#writeState(stage, this.#memory[stage]!.all(), to);
+    else if (this.#isFromSavepoint && this.#passed === 0) topics.push(this.options.partitions.state);
+    if (disk === undefined || topics.length === 0) {
+      done();
+      return;
+    }
+    const writes = this.#writes;
+    const writePage = (keys: readonly KeyChange[], next: () => void): void => {
+      for (const to of topics) this.#writeState(stage, keys, to);
+      if (writes.bytes < COPY_BYTES) next();
+      else this.#send(writes, 'copies', next);
+    };
+    this.#send(writes, 'changes', () =>
+      disk.copy(stage, writePage, () => this.#send(writes, 'copies', done)),
+    );
+  }
+
+  /** The local stores need the changes after the commit, but have the content of the copies. */
+  #send(writes: TransactionWriter, content: 'changes' | 'copies', done: () => void): void {
+    const { number, producer } = this.#checkpoint!;
+    const disk = content === 'changes' ? this.#disk : undefined;
+    const onWritten = (isWritten: boolean): void => {
+      if (this.#isStopped) return;
+      if (isWritten) done();
+      else this.#fail('its producer has a successor');
+    };
+    writes.write(this.options.link, producer, onWritten, (batch) => disk?.onWritten(number, batch));
   }
 
   /**
@@ -260,7 +342,7 @@ export class Worker {
     const { changesMax } = settingsOf(link.env);
     for (const [stage, { part }] of this.#stages.entries())
       if (part.keys.changedCount > changesMax)
-        this.#writeState(stage, part.keys.takeChanges(), partitions.state);
+        this.#writeState(stage, part.keys.takeChanges(this.#passed + 1), partitions.state);
     if (this.#output.size > changesMax) this.writeOutput(this.#output.take(), this.#passed + 1);
   }
 
@@ -270,7 +352,7 @@ export class Worker {
     const { watermarkMs } = this.#stages[stage]!.part;
     const prefix = `${stage}/`;
     for (const { key, stored } of keys) {
-      this.#observer?.onKeyWritten(stage, key, partitions !== this.options.partitions.state);
+      this.#observer?.onKeyWritten(stage, { key, stored }, partitions !== this.options.partitions.state);
       this.#writes.add(partitions[placement.groupOf(key)]!, prefix + key, stateValue(this.stored(stored)));
     }
     if (Number.isFinite(watermarkMs))
@@ -294,22 +376,27 @@ export class Worker {
   }
 
   #writeAll(checkpoint: number): void {
-    const { attempt, link, notifyManager } = this.options;
+    const { attempt, notifyManager } = this.options;
     this.writeOutput(this.#output.take(), checkpoint);
     this.#passed = checkpoint;
     this.#observer?.onEncoded(checkpoint);
     const writes = this.#writes;
     this.#writes = new TransactionWriter();
-    const { producer, sources } = this.#checkpoint!;
-    writes.write(link, producer, (isWritten) => {
-      if (this.#isStopped) return;
+    this.#disk?.writeCounts(writes);
+    const { sources } = this.#checkpoint!;
+    this.#send(writes, 'changes', () => {
       const read = this.offsetsFor(sources, this.#source.offsets);
-      if (!isWritten) this.#fail('its producer has a successor');
-      else {
-        this.#writtenReply = { kind: 'written', attempt, checkpoint, sources: read };
-        notifyManager(this.#writtenReply);
-      }
+      this.onWritten(checkpoint);
+      this.#writtenReply = { kind: 'written', attempt, checkpoint, sources: read };
+      notifyManager(this.#writtenReply);
     });
+  }
+
+  /** Hook: the checkpoint is written but not yet committed. */
+  protected onWritten(_checkpoint: number): void {}
+
+  onCommitted(checkpoint: number): void {
+    this.#disk?.onCommitted(checkpoint);
   }
 
   /** The next attempt resumes from the offsets at the barrier, not from the current ones. */
@@ -334,15 +421,18 @@ export class Worker {
     if (this.#isStopped) return;
     for (const { channels } of this.#stages) for (const channel of channels.values()) channel.flush();
     this.#encodeAhead();
+    this.#disk?.endTurn();
     if (this.#isStarted) this.#source.resume();
   }
 
   tick(): void {
     for (const { channels } of this.#stages) for (const channel of channels.values()) channel.tick();
+    this.#disk?.tick();
   }
 
   /** Called when a later attempt has started. */
   stop(): void {
     this.#isStopped = true;
+    this.#disk?.stop();
   }
 }

@@ -123,21 +123,36 @@ class JobLoad {
   }
 }
 
-/** The job `counter` on its own nodes. */
-export async function countingJob(count: number, values: Settings, onLog: (line: string) => void = () => {}) {
+type OnLog = (line: string) => void;
+
+/** A job on its own nodes. `targetPath` is the compiled target that runs it. */
+export async function runningJob(
+  job: Job,
+  targetPath: string,
+  count: number,
+  values: Settings,
+  onLog: OnLog,
+) {
   const nodes = await Nodes.start({
     target: stream,
-    targetPath: 'dist/targets/stream/index.js',
+    targetPath,
     count,
     settings: chosen({ flush: 'background', keyGroups: KEY_GROUPS, ...values }),
     onLog: (_node, line) => onLog(line),
   });
   const load = nodes.client(
-    (env) => new JobLoad(env, { job: counter, replicationFactor: count, keyGroups: KEY_GROUPS }),
+    (env) => new JobLoad(env, { job, replicationFactor: count, keyGroups: KEY_GROUPS }),
   );
   const partitions = await load.ready();
-  const put = (events: number, keys: number) =>
-    load.process(partitions, events, (number) => amountOf(number, keys));
+  const send = (events: number, inputOf: (number: number) => unknown) =>
+    load.process(partitions, events, inputOf);
+  return { nodes, send };
+}
+
+/** The job `counter` on its own nodes. */
+export async function countingJob(count: number, values: Settings, onLog: OnLog = () => {}) {
+  const { nodes, send } = await runningJob(counter, 'dist/targets/stream/index.js', count, values, onLog);
+  const put = (events: number, keys: number) => send(events, (number) => amountOf(number, keys));
   await put(1, 1);
   return { nodes, put };
 }

@@ -108,6 +108,11 @@ export class Nodes<M> {
     return Math.max(...this.ids.map((id) => memoryMb(this.of(id).pid!)));
   }
 
+  /** The most that this node's process has had resident. */
+  peakMemoryMb(id: NodeId): number {
+    return memoryMb(this.of(id).pid!, 'VmHWM');
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.stop()));
     await Promise.all(this.ids.map((id) => this.of(id).retire()));
@@ -144,8 +149,9 @@ export class Nodes<M> {
   }
 }
 
-function memoryMb(pid: number): number {
-  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) / KB_PER_MB;
+function memoryMb(pid: number, field = 'VmRSS'): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) / KB_PER_MB;
 }
 
 async function found<T>(look: () => T | undefined, message: string): Promise<T> {

@@ -1,0 +1,104 @@
+/**
+ * The local store of one key group: a materialized view of its changelog partition, with the offset that it
+ * has reached. It holds only committed records, so it needs no rollback and outlives attempts. Whatever it
+ * lacks is replayed.
+ */
+import { type DurableEnv, LsmStore, type LsmStoreOptions } from '../../../src/index.ts';
+import { type BrokerClient, Consumer, type Isolation, type LogRecord } from '../../log/system.ts';
+import { textOf } from '../runtime/topics.ts';
+
+export interface CatchUp {
+  readonly link: BrokerClient;
+  readonly partition: number;
+  readonly isolation: Isolation;
+  /** Called before each step. False abandons the catch-up, but keeps what it has stored. */
+  proceeds(): boolean;
+}
+
+export class ChangelogStore {
+  readonly #env: DurableEnv;
+  readonly #options: LsmStoreOptions;
+  #store!: LsmStore;
+  #phase: 'opening' | 'open' | 'discarded' = 'opening';
+  /** Only the latest attempt waits. */
+  #onOpen = (): void => {};
+
+  /** `onDamage` is not called for what is found while opening, because the store then simply starts empty. */
+  constructor(env: DurableEnv, options: LsmStoreOptions) {
+    this.#env = env;
+    this.#options = options;
+    this.#start('open');
+  }
+
+  get store(): LsmStore {
+    return this.#store;
+  }
+
+  #start(how: 'open' | 'create'): void {
+    const onDamage = (why: string): void => {
+      const isUnused = how === 'open' && this.#phase === 'opening';
+      this.discard(why);
+      if (isUnused) this.#start('create');
+      else this.#options.onDamage(why);
+    };
+    this.#phase = 'opening';
+    this.#store = new LsmStore(this.#env, { ...this.#options, onDamage });
+    this.#store[how](() => {
+      this.#phase = 'open';
+      this.#onOpen();
+    });
+  }
+
+  /** The next catch-up starts from an empty store. */
+  discard(why: string): void {
+    this.#env.log({ name: 'state-discarded', store: this.#options.name, why });
+    this.#store.close();
+    this.#phase = 'discarded';
+  }
+
+  #whenOpen(done: () => void): void {
+    this.#onOpen = done;
+    if (this.#phase === 'open') done();
+    else if (this.#phase === 'discarded') this.#start('create');
+  }
+
+  /** Replays the partition to its end. `from` is the offset at which the local files have let it start. */
+  catchUp({ link, partition, isolation, proceeds }: CatchUp, done: (from: number) => void): void {
+    let from = 0;
+    const onReset = (): void => {
+      from = 0;
+      if (proceeds()) this.discard('the changelog no longer continues from its offset');
+    };
+    const consumer = new Consumer(link, { waitMs: 0, isolation, onReset });
+    const whenOpen = (then: () => void): void => {
+      if (proceeds()) this.#whenOpen(() => this.#store.awaitRoom(() => proceeds() && then()));
+    };
+    const poll = (offset: number): void =>
+      consumer.poll([{ partition, offset }], ([polled]) =>
+        whenOpen(() => {
+          if (polled === undefined) done(from);
+          else {
+            this.apply(polled.records, partition, polled.next);
+            poll(polled.next);
+          }
+        }),
+      );
+    const begin = (): void => {
+      const [stored = partition, offset = 0] = this.#store.position;
+      if (stored === partition) {
+        from = offset;
+        poll(offset);
+      } else {
+        this.discard('it holds another topic');
+        whenOpen(begin);
+      }
+    };
+    whenOpen(begin);
+  }
+
+  /** Adds committed records. `next` is the offset after them. */
+  apply(records: readonly LogRecord[], partition: number, next: number): void {
+    for (const { key, value } of records) this.#store.put(textOf(key), value);
+    this.#store.commit([partition, next]);
+  }
+}
