@@ -35,6 +35,8 @@ export interface Env<M> extends Partial<Assertions> {
   readonly random: Random;
   /** The target's settings; complete, and the same on every node and client. */
   readonly settings: Settings;
+  /** For a client in a test: the time after which an operation is abandoned (`--op-timeout`). */
+  readonly opTimeoutMs?: number | undefined;
   /** Durable state. A client has none: every call fails with `EIO`. */
   readonly disk: Disk;
   /** Wall clock, milliseconds since 1970; may jump and drift. */

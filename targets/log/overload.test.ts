@@ -1,6 +1,7 @@
 /** Slow brokers and long lines reduce throughput, but must not stop progress. */
 import { expect, it, vi } from 'vitest';
 import { type Completion, type Env, PlayTime, type Settings, settingsInForce } from '../../src/index.ts';
+import { resolveScenario, run } from '../../test/contract/compiled.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { Topics } from './broker/topics.ts';
 import { BrokerClient } from './client/broker-client.ts';
@@ -98,4 +99,14 @@ it('fails a dequeue that does not get the lock in time, without losing a value',
   expect(outcomes).toContainEqual({ type: 'fail', error: 'unavailable' });
   const taken = outcomes.filter(({ type }) => type === 'ok').map(({ value }) => value);
   expect(taken.toSorted()).toEqual([...clients.keys()]);
+});
+
+it('serves a bank whose line for the lock is longer than the timeout of an operation', async () => {
+  const input = { target: 'log', workload: 'bank', nodes: 3, concurrency: 15, rate: 100, opTimeoutS: 0.5 };
+  const scenario = await resolveScenario({ ...input, seed: 1, timeLimitS: 5, invariants: false });
+  const { counts, valid } = await run({ scenario });
+  expect(valid).toBe(true);
+  expect(counts.ok).toBeGreaterThan(90);
+  // A client may time out during the first election, but not in the line.
+  expect(counts.info).toBeLessThanOrEqual(input.concurrency);
 });

@@ -116,7 +116,9 @@ export const CLIENT_SETTINGS = {
     min: 1,
   },
   lockTimeoutMs: {
-    doc: 'how long a queue or bank client waits for the partition lock before it fails; 0 for no limit',
+    doc:
+      'how long a queue or bank client waits for the partition lock before it fails, at most half of ' +
+      '--op-timeout; 0 for no other limit',
     default: 2000,
     sampled: [2000, 0],
   },

@@ -47,6 +47,7 @@ export function makeClient<M>(host: ClientHost, { id, factory, node }: ClientToM
     addressOf: host.addressOf,
     seed: spec.seed,
     settings: spec.settings,
+    opTimeoutMs: spec.opTimeoutMs,
     onLog: (event) => host.onLog(id, event),
     onCrash: (error) => {
       host.onCrash(id, error);

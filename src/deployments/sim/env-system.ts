@@ -102,6 +102,7 @@ export class EnvSystem implements SimSystem {
       isOfWorkload ? world.addClient(id, label) : world.addMachine(id, label, null),
     );
     const env = new SimEnv<M>(this.#world, running, this.#target.protocol);
+    env.opTimeoutMs = this.#spec.opTimeoutMs;
     const own = asProgram(running.assertionSink, () => factory(env, node));
     // The other clients belong to the harness.
     const isMonitored = isOfWorkload || factory === this.#target.membership;

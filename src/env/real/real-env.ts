@@ -37,6 +37,7 @@ export interface RealEnvOptions<M> {
   /** The seed of `random`; random by default. */
   readonly seed?: number;
   readonly settings?: Settings;
+  readonly opTimeoutMs?: number | undefined;
   /** Connections may die silently, as they do across machines. */
   readonly findDeadLines?: boolean;
   readonly onLog: (event: LogEvent) => void;
@@ -74,6 +75,7 @@ export class RealEnv<M> implements Env<M> {
   readonly peers: readonly NodeId[];
   readonly random: Random;
   readonly settings: Settings;
+  readonly opTimeoutMs: number | undefined;
   readonly disk: Disk;
   readonly always: Assertions['always'];
   readonly sometimes: Assertions['sometimes'];
@@ -104,6 +106,7 @@ export class RealEnv<M> implements Env<M> {
     this.peers = nodes.filter((node) => node !== id);
     this.random = new KeyedRandom(options.seed ?? drawSeed(), id);
     this.settings = options.settings ?? {};
+    this.opTimeoutMs = options.opTimeoutMs;
     this.assertionSink = loggingTo((event) => this.#stopped || options.onLog(event));
     const assertions = assertionsTo(this.assertionSink);
     this.always = assertions.always;

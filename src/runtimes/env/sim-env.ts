@@ -25,6 +25,7 @@ export class SimEnv<M> implements Env<M> {
   readonly peers: readonly NodeId[];
   readonly random: Random;
   readonly settings: Settings;
+  opTimeoutMs: number | undefined;
   readonly disk: Disk;
   readonly always: Assertions['always'];
   readonly sometimes: Assertions['sometimes'];

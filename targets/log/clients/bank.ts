@@ -14,6 +14,7 @@ import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
 import { ABORTED, FENCED } from './aborted.ts';
 import { messageOf } from './json.ts';
+import { lockTimeoutMs } from './lock-timeout.ts';
 import { readAll } from './read-all.ts';
 
 const ACCOUNTS = 8;
@@ -57,7 +58,7 @@ export class BankClient implements ClientProgram<Message> {
     this.#link = new BrokerClient(env, node);
     this.#producer = new Producer(this.#link, { name: env.id, topics: this.#topics });
     this.#consumer = new Consumer(this.#link, { waitMs: 0 });
-    const timeoutMs = Number(env.settings.lockTimeoutMs);
+    const timeoutMs = lockTimeoutMs(env);
     this.#lock = new PartitionLock(this.#link, { group: BANK, topics: this.#topics, timeoutMs });
   }
 

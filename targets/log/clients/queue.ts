@@ -13,6 +13,7 @@ import type { GroupOffset } from '../requests.ts';
 import { settingsOf } from '../settings.ts';
 import { FENCED } from './aborted.ts';
 import { jsonOf, messageOf } from './json.ts';
+import { lockTimeoutMs } from './lock-timeout.ts';
 
 const QUEUE = 'queue';
 
@@ -30,7 +31,7 @@ export class QueueClient implements ClientProgram<Message> {
     this.#link = new BrokerClient(env, node);
     this.#producer = new Producer(this.#link, { name: '', topics: this.#topics });
     this.#consumer = new Consumer(this.#link, { waitMs: 0 });
-    const timeoutMs = Number(env.settings.lockTimeoutMs);
+    const timeoutMs = lockTimeoutMs(env);
     this.#lock = new PartitionLock(this.#link, { group: QUEUE, topics: this.#topics, timeoutMs });
   }
 
