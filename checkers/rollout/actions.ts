@@ -12,6 +12,8 @@ export interface Step {
   readonly by: string;
   readonly did: 'add' | 'remove' | 'add-volume' | 'remove-volume' | 'say-added' | 'say-removed' | 'lead';
   readonly member: string;
+  /** The member's database, if the operator manages several. */
+  readonly database?: string;
   /** The other members that were ready, and the voters, as far as known. */
   readonly ready: readonly string[];
   readonly voters: readonly string[];
@@ -44,10 +46,15 @@ export class ActionChecker {
   /** Every action taken so far, with its member. */
   readonly #actions = new Set<string>();
   readonly #hadTwoMembers: boolean;
+  readonly #otherDatabases: ReadonlySet<string | undefined>;
 
-  /** A database that is meant to have two members cannot restart either without losing its majority. */
-  constructor({ hadTwoMembers = false } = {}) {
+  /**
+   * A database that is meant to have two members cannot restart either without losing its majority. The
+   * history has the sizes of the declared database, but not those of `otherDatabases`.
+   */
+  constructor({ hadTwoMembers = false, otherDatabases = [] as readonly string[] } = {}) {
     this.#hadTwoMembers = hadTwoMembers;
+    this.#otherDatabases = new Set(otherDatabases);
   }
 
   take(step: Step): void {
@@ -96,7 +103,8 @@ export class ActionChecker {
     const ready = step.ready.filter((each) => voters.includes(each));
     // Removing a non-voter or a failing member is harmless, and a single voter leaves no majority anyway.
     const isMissed = !isRetired && !step.isFailing && voters.length > 1 && by.startsWith('operator');
-    const isUnavoidable = this.#hadTwoMembers && voters.length === 2 && ready.length === 1;
+    const mayBePair = this.#hadTwoMembers || this.#otherDatabases.has(step.database);
+    const isUnavoidable = mayBePair && voters.length === 2 && ready.length === 1;
     if (!isMissed || isUnavoidable || 2 * ready.length > voters.length) return;
     const left = ready.length === 0 ? 'none' : `only ${listed(ready)}`;
     this.#find(

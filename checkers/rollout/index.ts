@@ -19,7 +19,7 @@ import { Findings, malformed, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted, msOf } from '../lib/wording.ts';
-import { ActionChecker, isActionLog } from './actions.ts';
+import { ActionChecker, isActionLog, type Step } from './actions.ts';
 import { BROKEN, claimsDone, falseClaimOf, gapOf, type Observation, observationOf } from './observation.ts';
 
 export type { Step } from './actions.ts';
@@ -170,12 +170,20 @@ function checkStatusClaims(history: History, seen: readonly Seen[], findings: Fi
   }
 }
 
+/** The databases of the trail other than the declared one, which is known by its observed members. */
+function otherDatabases(steps: readonly Step[], seen: readonly Seen[]): string[] {
+  const observed = new Set(seen.flatMap(({ observation }) => observation.members.map(([name]) => name)));
+  const declared = steps.find(({ member }) => observed.has(member))?.database;
+  if (declared === undefined) return [];
+  return steps.flatMap(({ database = declared }) => (database === declared ? [] : database));
+}
+
 /** Returns the number of steps. */
-function checkActions(history: History, { trail, hadTwoMembers }: Scanned, findings: Findings): number {
+function checkActions(history: History, { trail, hadTwoMembers, seen }: Scanned, findings: Findings): number {
   if (trail === NONE) return 0;
-  const checker = new ActionChecker({ hadTwoMembers });
   const steps = history.valueAt(history.pairOf(trail));
   if (!isActionLog(steps)) return 0;
+  const checker = new ActionChecker({ hadTwoMembers, otherDatabases: otherDatabases(steps, seen) });
   for (const step of steps) checker.take(step);
   for (const { type, message, step } of checker.violations)
     findings.add(type, () => ({ message, ops: [trail], detail: step }));

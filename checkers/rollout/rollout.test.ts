@@ -117,6 +117,17 @@ describe('an operator', () => {
     expect(inPair({ ...ofTwo, ready: [] })).toEqual(['below-quorum']);
   });
 
+  it('may restart one of two members of a database whose size the history does not declare', () => {
+    const added = step({ did: 'add', member: 'db-0', database: 'db' });
+    const ofTwo = (database: string, ready: string[]) => {
+      const voters = [`${database}-0`, `${database}-1`];
+      return checked([added, step({ did: 'remove', member: voters[1]!, database, voters, ready })]);
+    };
+    expect(ofTwo('side', ['side-0'])).toEqual([]);
+    expect(ofTwo('side', [])).toEqual(['below-quorum']);
+    expect(ofTwo('db', ['db-0'])).toEqual(['below-quorum']);
+  });
+
   it('adds no member twice', () => {
     const add = step({ did: 'add', member: 'db-0' });
     expect(checked([add, add])).toEqual(['doubled-member']);
