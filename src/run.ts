@@ -10,7 +10,7 @@ import type { Cluster, LogLine } from './core/cluster.ts';
 import type { FileCoverage } from './core/code-coverage.ts';
 import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
-import { HangError } from './core/hang-error.ts';
+import { HangError, TOO_SLOW } from './core/hang-error.ts';
 import { History, type NewOp } from './core/history/history.ts';
 import { Interpreter } from './core/interpreter.ts';
 import type { MessageEvent } from './core/message-event.ts';
@@ -99,6 +99,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
   /** See `Cluster.nativeFiles`; omitted if there are none. */
   readonly nativeFiles?: readonly string[];
   readonly durationMs: number;
+  /** The watchdog ended it because virtual time crawled. `evidence.incomplete` has the details. */
+  readonly isTooSlow?: true;
 }
 
 export async function run(request: RunRequest): Promise<RunOutcome> {
@@ -166,11 +168,12 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     code,
     durationMs,
     ...(nativeFiles.length > 0 && { nativeFiles }),
+    ...(end.incomplete !== undefined && { isTooSlow: true as const }),
   };
   return { ...record, ...verdictOfRun(record), ...ran };
 }
 
-interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted'> {
+interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted' | 'incomplete'> {
   readonly durationMs: number;
   /** The failure that ended the run early, or the health of the nodes at its end. */
   readonly observed: readonly CheckResult[];
@@ -187,6 +190,8 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
     const durationMs = cluster.time.nowNs() / 1e6;
     return { durationMs, observed: abort === undefined ? await afterLoad(stage) : [standstillResult(abort)] };
   } catch (error) {
+    if (error instanceof FaultlineError && error.code === TOO_SLOW)
+      return { incomplete: error.message, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
     if (!(error instanceof NodeFailure)) throw error;
     return {
       isAborted: true,

@@ -4,6 +4,9 @@ import { FaultlineError } from './errors.ts';
 /** The error code, the name of the check result, and the type of the anomaly. */
 export const HANG = 'hang';
 
+/** The code of the error with which it ends a run whose virtual time crawls. That verdict is unknown. */
+export const TOO_SLOW = 'too-slow';
+
 export class HangError extends FaultlineError {
   /** Virtual time of the hang. */
   readonly atNs: number;

@@ -12,11 +12,12 @@ import type { Replayed } from '../views/seed.ts';
 type Request = Pick<RunRequest, 'scenario' | 'catalog' | 'plan' | 'signal' | 'recordTrace'>;
 
 /**
- * Failures are replayed, and so is every run that was made with `recordTrace`. A hang is not: each replay
- * would wait for the watchdog again.
+ * Failures are replayed, and so is every run that was made with `recordTrace`. One that the watchdog ended
+ * is not: each replay would wait for the watchdog again.
  */
 export function needsReplay(outcome: RunOutcome, { signal, recordTrace = false }: Request): boolean {
   if (outcome.trace === undefined || signal?.aborted || isHung(outcome)) return false;
+  if (outcome.isTooSlow) return false;
   return recordTrace || outcome.valid === false;
 }
 

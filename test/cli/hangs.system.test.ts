@@ -37,6 +37,16 @@ describe.concurrent('the watchdog', () => {
     expect(exitCode).toBe(1);
   });
 
+  it('stops a run whose virtual time crawls, with an unknown verdict', async () => {
+    const crawl = 'for (const from = process.cpuUsage(); process.cpuUsage(from).user < 5000; );';
+    const user = new User({ 't.mjs': register(`(function f() { ${crawl} env.after(1, f); })();`) });
+    const env = { FAULTLINE_SLOW_TIMEOUT: '1' };
+    const { stdout, exitCode } = await faultline(user, 'test ./t.mjs -t 30 -s 1 --no-report', env);
+    expect(stdout).toMatch(/^UNKNOWN .*advanced by only \d\.\d+ s in 1 s of CPU time/s);
+    expect(exitCode).toBe(2);
+    expect(await user.runJson('check latest')).toMatchObject({ valid: 'unknown' });
+  });
+
   it('works in a worker thread, as in the thread pool of a test runner', async () => {
     const user = new User({
       't.mjs': register(SPIN),

@@ -100,6 +100,12 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the seed fails as a hang',
     ],
     [
+      'CPU time in which virtual time advances by less than 10 s (`FAULTLINE_SLOW_TIMEOUT`)',
+      'src/deployments SLOW_TIMEOUT_S',
+      's',
+      'the run ends, and its verdict is unknown at best',
+    ],
+    [
       'Events per second of virtual time',
       'src/sim EVENTS_PER_SECOND_MAX',
       '',

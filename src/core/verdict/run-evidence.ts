@@ -14,7 +14,7 @@ export interface RunEvidence {
   readonly interrupted?: true;
   /** A node broke the protocol, which ended the run. */
   readonly isAborted?: true;
-  /** Why the stored run, or the one that was replayed, is not whole. */
+  /** Why the run, as it was executed or stored, or the one that was replayed, is not whole. */
   readonly incomplete?: string;
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;

@@ -54,7 +54,7 @@ export class SimTime implements Time {
     }
   }
 
-  /** Rejects with a `HangError` if virtual time stands still for too long. */
+  /** Rejects with a `HangError` if virtual time stands still for too long, or with `TOO_SLOW`. */
   async runUntil(done: () => boolean): Promise<void> {
     let watchdog: Watchdog | undefined;
     try {
@@ -62,6 +62,8 @@ export class SimTime implements Time {
         watchdog = new Watchdog({
           steps: () => (this.#isUnwatched ? ++this.#steps : this.#steps) + this.#world.progressCount,
           nowNs: () => this.nowNs(),
+          // Native programs count their progress, and most of their work is done by the tracer.
+          mayBeSlow: () => this.#isUnwatched || this.#world.progressCount > 0,
           actor: () => this.#world.actor,
           onTerminate: () => this.#guard.disarm(),
           onHang: (hang) => reject(this.#guard.failure ?? hang),
@@ -75,7 +77,7 @@ export class SimTime implements Time {
 
   async #loop(done: () => boolean, watchdog: Watchdog): Promise<void> {
     while (!done()) {
-      await watchdog.run(() => this.#slice(done));
+      await watchdog.run(() => this.#slice(() => watchdog.isTooSlow || done()));
       if (this.#held.size > 0) await Promise.allSettled([...this.#held]);
       else await new Promise((resolve) => setImmediate(resolve));
       watchdog.release();

@@ -1,5 +1,6 @@
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
+import { SLOW_TIMEOUT_S } from './pace-guard.ts';
 import { runQueue } from './run-queue.ts';
 import { HANG_TIMEOUT_S, Watchdog } from './watchdog.ts';
 
@@ -51,4 +52,32 @@ it('a probe leaves no trace in the code that it interrupts', async () => {
     Error.prepareStackTrace = prepareStackTrace;
   });
   expect(seen).toEqual({ match: "the program's", formattedStacks: 0 });
+});
+
+it.each([
+  ['crawls', 0.1, false, true],
+  ['is slow, but not too slow', 0.2, false, false],
+  ['crawls, with native programs', 0.1, true, false],
+])('a run that %s', async (_, speed, mayBeSlow, isTooSlow) => {
+  StallMonitor.shared();
+  vi.useFakeTimers({ now: 0 });
+  vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: Date.now() * 1000, system: 0 }));
+  const watched = {
+    steps: () => Date.now(),
+    nowNs: () => Date.now() * 1e6 * speed,
+    mayBeSlow: () => mayBeSlow,
+    actor: () => null,
+    onTerminate() {},
+    onHang() {},
+  };
+  const [waiting, running] = [new Watchdog(watched), new Watchdog(watched)];
+  for (const watchdog of [waiting, running]) {
+    onTestFinished(() => watchdog.stop());
+    await watchdog.run(() => {});
+    watchdog.release();
+  }
+  vi.advanceTimersByTime(SLOW_TIMEOUT_S * 1000 - STALL_PROBE_MS);
+  expect(running.isTooSlow).toBe(false);
+  vi.advanceTimersByTime(3 * SLOW_TIMEOUT_S * 1000);
+  expect([waiting.isTooSlow, running.isTooSlow]).toEqual([false, isTooSlow]);
 });

@@ -1,6 +1,6 @@
 /**
  * Ends a simulated run whose virtual time stands still: a handler that never returns, an endless chain of
- * microtasks, or a promise that never settles. It adds no work per event.
+ * microtasks, or a promise that never settles. It also ends one whose virtual time crawls.
  */
 import { MessageChannel } from 'node:worker_threads';
 import { BadInputError } from '../../core/errors.ts';
@@ -8,6 +8,7 @@ import { HangError } from '../../core/hang-error.ts';
 import { captureStack } from '../../core/stack.ts';
 import { isDebugged, STALL_PROBE_MS, StallMonitor } from '../../env/real/stall-monitor.ts';
 import { HeapGuard } from './heap-guard.ts';
+import { PaceGuard, SLOW_TIMEOUT_S, SLOW_TIMEOUT_VARIABLE } from './pace-guard.ts';
 import { runQueue } from './run-queue.ts';
 
 /** Default CPU time for which virtual time may stand still. */
@@ -25,11 +26,15 @@ const SIMULATOR_FRAME = /[\\/](sim[\\/]world|deployments[\\/]sim[\\/]time)\.[jt]
 
 /** The watchdog whose run last executed code. Several runs may share a process. */
 let active: Watchdog | null = null;
+/** The same, but kept between slices. The process' CPU time is charged to this one. */
+let latest: Watchdog | null = null;
 
 export interface Watched {
   /** Grows as long as the run makes progress. */
   steps(): number;
   nowNs(): number;
+  /** True if the run may be slow for reasons other than its target's handlers. */
+  mayBeSlow?(): boolean;
   /** The node or client whose handler is running. */
   actor(): string | null;
   /** Stands in for the `finally` blocks that termination skips. */
@@ -39,11 +44,13 @@ export interface Watched {
 
 export class Watchdog {
   readonly #watched: Watched;
-  readonly #timeoutS = timeoutS();
+  readonly #timeoutS = timeoutS(TIMEOUT_VARIABLE, HANG_TIMEOUT_S);
   readonly #channel = new MessageChannel();
   readonly #timer: NodeJS.Timeout;
   readonly #unsubscribe: () => void;
   readonly #heap = new HeapGuard();
+  readonly #pace: PaceGuard;
+  #isTooSlow = false;
   #steps = -1;
   #standstillMs = 0;
   #cpuMs = 0;
@@ -54,6 +61,7 @@ export class Watchdog {
 
   constructor(watched: Watched) {
     this.#watched = watched;
+    this.#pace = new PaceGuard(timeoutS(SLOW_TIMEOUT_VARIABLE, SLOW_TIMEOUT_S), watched.nowNs());
     this.#timer = setInterval(() => this.#onTick(), STALL_PROBE_MS);
     this.#unsubscribe = StallMonitor.shared().onStall((cause) => this.#onStall(cause === 'stall'));
   }
@@ -66,6 +74,7 @@ export class Watchdog {
     return new Promise((resolve, reject) => {
       this.#channel.port1.once('message', () => {
         active = this;
+        latest = this;
         try {
           resolve(slice());
         } catch (thrown) {
@@ -76,14 +85,21 @@ export class Watchdog {
     });
   }
 
-  /** Throws if a microtask of the slice had to be terminated. */
+  /** If so, the slice should end after the current event. */
+  get isTooSlow(): boolean {
+    return this.#isTooSlow;
+  }
+
+  /** Throws if a microtask of the slice had to be terminated, or the run is too slow. */
   release(): void {
     this.#deactivate();
     if (this.#hang !== null) throw this.#hang;
+    if (this.#isTooSlow) throw this.#pace.error(this.#watched.nowNs());
   }
 
   stop(): void {
     this.#deactivate();
+    if (latest === this) latest = null;
     this.#unsubscribe();
     clearInterval(this.#timer);
     this.#channel.port1.close();
@@ -131,8 +147,16 @@ export class Watchdog {
     const queuedMs = runQueue.waitedMs() - this.#queuedMs;
     this.#queuedMs += queuedMs;
     if (steps === this.#steps) this.#standstillMs += chargeMs(usedMs, queuedMs);
-    else [this.#steps, this.#standstillMs, this.#samples] = [steps, 0, []];
+    else {
+      [this.#steps, this.#standstillMs, this.#samples] = [steps, 0, []];
+      this.#checkPace(Math.min(usedMs, STALL_PROBE_MS));
+    }
     return this.#standstillMs >= this.#timeoutS * 1000 && !isDebugged();
+  }
+
+  #checkPace(cpuMs: number): void {
+    if (latest !== this || this.#watched.mayBeSlow?.() === true) return;
+    this.#isTooSlow ||= this.#pace.charge(cpuMs, this.#watched.nowNs()) && !isDebugged();
   }
 
   get #inTime(): string {
@@ -155,14 +179,11 @@ function chargeMs(cpuMs: number, queuedMs: number): number {
   return isIdle ? STALL_PROBE_MS : Math.min(cpuMs, STALL_PROBE_MS);
 }
 
-function timeoutS(): number {
-  const text = process.env[TIMEOUT_VARIABLE] ?? '';
-  const seconds = text === '' ? HANG_TIMEOUT_S : Number(text);
+function timeoutS(variable: string, defaultS: number): number {
+  const text = process.env[variable] ?? '';
+  const seconds = text === '' ? defaultS : Number(text);
   if (seconds >= 1) return seconds;
-  throw new BadInputError(
-    'bad-option',
-    `${TIMEOUT_VARIABLE} must be a number of seconds, at least 1, not "${text}"`,
-  );
+  throw new BadInputError('bad-option', `${variable} must be a number of seconds, at least 1, not "${text}"`);
 }
 
 function blockedFrames({ stack = '' }: Error): string[] {
