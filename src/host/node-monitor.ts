@@ -1,4 +1,5 @@
 /** The metrics and health of a node process: its role, its program's status and events, and its traffic. */
+import { statfsSync } from 'node:fs';
 import type { LogEvent, NodeProgram } from '../env/env.ts';
 import { type Health, type Metric, type Monitored, snakeCase } from '../env/real/metrics.ts';
 import type { EnvCounters } from '../env/real/real-env.ts';
@@ -11,12 +12,14 @@ type MonitoredTarget = Pick<Target, 'name' | 'isReady'>;
 
 export class NodeMonitor implements Monitored {
   readonly #target: MonitoredTarget;
+  readonly #dataDirectory: string | undefined;
   readonly #events = new Map<string, number>();
   #program: NodeProgram<unknown> | null = null;
   #counters: EnvCounters = { sent: 0, received: 0, dropped: 0 };
 
-  constructor(target: MonitoredTarget) {
+  constructor(target: MonitoredTarget, dataDirectory?: string) {
     this.#target = target;
+    this.#dataDirectory = dataDirectory;
   }
 
   watch(program: NodeProgram<unknown>, counters: EnvCounters): void {
@@ -43,6 +46,12 @@ export class NodeMonitor implements Monitored {
     return [
       counter('process_cpu_seconds_total', 'CPU time of the process', (user + system) / 1e6),
       gauge('process_resident_memory_bytes', 'resident memory of the process', process.memoryUsage.rss()),
+      gauge(
+        'process_start_time_seconds',
+        'Unix time of the start',
+        Math.round(performance.timeOrigin) / 1000,
+      ),
+      ...diskGauges(this.#dataDirectory),
       counter('faultline_messages_sent_total', 'messages to other nodes and clients', sent),
       counter('faultline_messages_received_total', 'messages from other nodes and clients', received),
       counter('faultline_messages_dropped_total', 'messages without a connection or queue space', dropped),
@@ -62,6 +71,20 @@ export class NodeMonitor implements Monitored {
     return Object.entries(this.#program?.status?.() ?? {})
       .filter(([, value]) => typeof value === 'number' || typeof value === 'boolean')
       .map(([name, value]) => gauge(snakeCase(`${target}_${name}`), `${name} of ${target}`, Number(value)));
+  }
+}
+
+function diskGauges(directory: string | undefined): Metric[] {
+  if (directory === undefined) return [];
+  try {
+    const { bavail, blocks, bsize } = statfsSync(directory);
+    return [
+      gauge('faultline_disk_size_bytes', "size of the data directory's file system", blocks * bsize),
+      gauge('faultline_disk_available_bytes', 'space that the node can still use there', bavail * bsize),
+    ];
+  } catch {
+    // A failed disk is when the other metrics are needed most.
+    return [];
   }
 }
 

@@ -55,7 +55,7 @@ export async function startNode(spec: HostSpec, onTurn?: () => void): Promise<Ru
   const factory = (spec.bugPath === undefined ? target : await loadModule<Bug<unknown>>(spec.bugPath))
     .program;
   const seed = spec.seed ?? drawSeed();
-  const monitor = new NodeMonitor(target);
+  const monitor = new NodeMonitor(target, spec.dataDirectory);
   const env = new RealEnv<unknown>({
     id: spec.id,
     nodes: spec.nodes,

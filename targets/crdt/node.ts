@@ -152,6 +152,7 @@ export class CrdtNode implements NodeProgram<Message> {
       objects: store.size,
       entries: store.entries,
       updates: seen[me]!,
+      appliedUpdates: seen.reduce((sum, count) => sum + count, 0),
       missingUpdates: this.#peers.missingUpdates,
       historyBytes: this.#broadcast.backlogBytes,
       tombstones: store.tombstones.size + early.size,

@@ -14,6 +14,7 @@ import type { Registry } from './api/registry.ts';
 import { ApiServer } from './api/server.ts';
 import { Candidate, PARTS, type Parts } from './controller/candidate.ts';
 import type { Operator } from './controller/operator.ts';
+import { databaseMetrics } from './database-metrics.ts';
 import { KIND } from './databases.ts';
 import { Failpoints } from './failpoints/failpoints.ts';
 import { faultyApi } from './failpoints/faulty-api.ts';
@@ -153,6 +154,11 @@ export class OperatorNode implements NodeProgram<Message> {
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
-    return { ...this.#server.status(), ...this.#kubelet.status(), isLeading: this.#candidate.isLeading };
+    return {
+      ...this.#server.status(),
+      ...this.#kubelet.status(),
+      ...databaseMetrics(this.registry.list([KIND.cluster, KIND.backup]), this.#env.now()),
+      isLeading: this.#candidate.isLeading,
+    };
   }
 }

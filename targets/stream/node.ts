@@ -100,9 +100,10 @@ export class StreamNode implements NodeProgram<Message> {
   }
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
-    const jobs = [...this.#runners].map(
-      ([number, { status }]) => [this.#jobs[number]!.name, status] as const,
-    );
+    const jobs = this.runners.flatMap(({ jobName, manager, status }) => [
+      [jobName, status] as const,
+      [`${jobName}LastCheckpoint`, manager?.status.checkpoint ?? 0] as const,
+    ]);
     return { ...this.#log.status(), ...Object.fromEntries(jobs) };
   }
 }

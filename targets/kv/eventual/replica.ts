@@ -282,6 +282,7 @@ export class Replica {
       deleted: tombstones.size,
       latest: this.core.latestSeq,
       epoch: this.core.ring.epoch,
+      laggingPeers: this.#streams.laggingPeers,
     };
   }
 }

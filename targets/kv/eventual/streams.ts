@@ -110,6 +110,16 @@ export class Streams {
     if (start === stream.start) stream.onAck(to);
   }
 
+  /** The number of members that this node's writes do not reach, or that await anti-entropy. */
+  get laggingPeers(): number {
+    const { core } = this;
+    if (core.ring.memberAt(core.self) === undefined) return 0;
+    return core.others.filter((peer) => {
+      const { isBroken, isInSync } = this.outbound[peer]!;
+      return core.ring.memberAt(peer) !== undefined && (isBroken || !isInSync || !core.isAlive(peer));
+    }).length;
+  }
+
   /** Retransmits overdue batches and sends heartbeats. */
   onTick(): void {
     for (const peer of this.core.others) {

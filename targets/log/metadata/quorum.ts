@@ -17,7 +17,7 @@ import { type Change, change, nodeOf, Rules } from './changes.ts';
 import { Controller } from './controller.ts';
 import { MetadataMachine } from './machine.ts';
 import type { MetadataMessage } from './messages.ts';
-import type { MetadataState } from './state.ts';
+import { type MetadataState, NO_LEADER } from './state.ts';
 
 const TICK_MS = 100;
 const INCARNATIONS = 0x1_0000_0000_0000;
@@ -210,7 +210,16 @@ export class MetadataQuorum implements GroupOwner {
 
   status(): Readonly<Record<string, string | number | boolean | null>> {
     const { term, leader, commitIndex } = this.#group.status();
-    return { term: term!, controller: leader!, commitIndex: commitIndex! };
+    const partitions = this.state.topics.flatMap((topic) => topic.partitions);
+    return {
+      term: term!,
+      controller: leader!,
+      commitIndex: commitIndex!,
+      offlinePartitions: partitions.filter((each) => each.leader === NO_LEADER).length,
+      underReplicatedPartitions: partitions.filter(({ isr, replicas }) => isr.length < replicas.length)
+        .length,
+      underMinIsrPartitions: partitions.filter(({ isr, minIsr }) => isr.length < minIsr).length,
+    };
   }
 }
 

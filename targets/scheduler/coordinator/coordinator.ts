@@ -274,7 +274,8 @@ export class Coordinator extends RaftServer {
   }
 
   override status(): ReturnType<RaftServer['status']> {
-    const { jobs, leases, workers } = this.machine.tables;
-    return { ...super.status(), jobs: jobs.size, leases: leases.size, workers: workers.size };
+    const { jobs, leases, tenants, workers } = this.machine.tables;
+    const readyJobs = [...tenants.values()].reduce((sum, { ready }) => sum + ready, 0);
+    return { ...super.status(), jobs: jobs.size, readyJobs, leases: leases.size, workers: workers.size };
   }
 }
