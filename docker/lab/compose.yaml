@@ -1,11 +1,13 @@
-# A complete lab: a control node, five plain SSH hosts, Prometheus and Grafana.
+# A complete lab: a control node, five plain SSH hosts, Prometheus, Grafana and Jaeger.
 #
 #   npm run build
 #   docker compose -f docker/lab/compose.yaml up --build --detach
 #   docker compose -f docker/lab/compose.yaml exec control faultline test raft --config lab.yaml --nemesis all
+#   docker compose -f docker/lab/compose.yaml exec control faultline export latest --endpoint http://jaeger:4318
 #
-# Grafana is at http://localhost:3000, without a login. Reports are in the "runs" directory next to this file.
-# Without registry access, docker/base-image.sh builds the base image; Prometheus and Grafana must be pulled.
+# Grafana is at http://localhost:3000 and Jaeger at http://localhost:16686, without a login. Reports are in the
+# "runs" directory next to this file. Without registry access, docker/base-image.sh builds the base image;
+# Prometheus, Grafana and Jaeger must be pulled.
 
 x-machine: &machine
   build:
@@ -75,6 +77,16 @@ services:
       - ./grafana/folder.yaml:/etc/grafana/provisioning/dashboards/faultline.yaml:ro
       - ./grafana/dashboard.json:/var/lib/grafana/dashboards/faultline.json:ro
     ports: ['127.0.0.1:3000:3000']
+
+  # Traces are held in memory, and the oldest are evicted.
+  jaeger:
+    image: jaegertracing/all-in-one:1.62.0
+    environment:
+      COLLECTOR_OTLP_HTTP_HOST_PORT: 0.0.0.0:4318
+      # A run arrives in one burst, and spans that overflow the queue are dropped without an error.
+      COLLECTOR_QUEUE_SIZE: '200000'
+      MEMORY_MAX_TRACES: '200000'
+    ports: ['127.0.0.1:16686:16686', '127.0.0.1:4318:4318']
 
 volumes:
   keys:

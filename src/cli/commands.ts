@@ -238,6 +238,7 @@ const exportHistory: CommandSpec = {
     'Export:': {
       format: { takes: 'NAME', doc: 'edn, jsonl or otlp (default: edn)' },
       out: { takes: 'FILE', doc: 'Where to write it (default: standard output)' },
+      endpoint: { takes: 'URL', doc: 'Send it as spans to this OTLP/HTTP receiver instead' },
       ...RUNS_OPTION,
     },
     'History file:': {
@@ -251,7 +252,7 @@ const exportHistory: CommandSpec = {
       for Knossos, Elle and the checkers of Jepsen
   faultline export history.log --format jsonl
       the log of another tool as JSON Lines
-  faultline export latest --format otlp --out spans.jsonl
+  faultline export latest --endpoint http://localhost:4318
       operations, faults and anomalies as spans, for Jaeger`,
   load: async () => (await import('./export.ts')).exportHistory,
 };

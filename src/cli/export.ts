@@ -14,12 +14,17 @@ import { historyFiles } from '../store/text-source.ts';
 import { displayPath, labelled, plural } from '../text/format.ts';
 import type { Command } from './command.ts';
 import { historyRequestOf } from './history-input.ts';
+import { sendTraces, tracesUrl } from './otlp-http.ts';
 import type { Terminal } from './terminal.ts';
 
 export const exportHistory: Command = async (options, { terminal }) => {
-  const format = exportFormatNamed(options.text('format') ?? 'edn');
+  const endpoint = options.text('endpoint');
+  const url = endpoint === undefined ? undefined : tracesUrl(endpoint);
+  const format = exportFormatNamed(options.text('format') ?? (url === undefined ? 'edn' : 'otlp'));
   const out = options.text('out');
-  if (out === undefined && options.flag('json')) {
+  if (url !== undefined && (out !== undefined || format !== 'otlp'))
+    throw new BadInputError('bad-option', '--endpoint sends OTLP, so it excludes --out and other formats');
+  if (out === undefined && url === undefined && options.flag('json')) {
     throw new BadInputError('missing-argument', '--json uses standard output, so --out FILE is required');
   }
   const request = historyRequestOf(options, { command: 'export', formatOption: 'from' });
@@ -29,9 +34,14 @@ export const exportHistory: Command = async (options, { terminal }) => {
   const notes = [...subject.notes, ...losses(subject, format)];
   for (const note of notes) terminal.note(note);
   const pieces = format === 'otlp' ? otlpLines(traced(subject)) : exportedText(history, format);
-  const lines = out === undefined ? await print(pieces, terminal) : write(pieces, out);
-  if (out !== undefined)
+  let lines: number;
+  if (url !== undefined) {
+    lines = await sendTraces(pieces, url);
+    terminal.out(labelled('exported', `${plural(lines, 'request')} to ${url.origin}${url.pathname}`));
+  } else if (out !== undefined) {
+    lines = write(pieces, out);
     terminal.out(labelled('exported', `${plural(lines, 'line')} to ${quoted(displayPath(out))}`));
+  } else lines = await print(pieces, terminal);
   return {
     exitCode: EXIT.valid,
     json: {
