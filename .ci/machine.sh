@@ -58,10 +58,24 @@ install_from_conda() {
   echo "!!! NO $1, and micromamba did not install it: $3 is NOT TESTED"
 }
 
+# conda-forge's Prometheus lacks promtool. Debian's is only unpacked: its server is linked dynamically, and must not
+# shadow the static one. Newer releases have a package for promtool alone.
+install_promtool() {
+  local prefix=$PWD/.cache/promtool
+  export PATH=$PATH:$prefix/bin
+  if command -v promtool >/dev/null; then return; fi
+  if can_install && mkdir -p "$prefix/bin" && (
+    cd "$prefix" && apt-get update && { apt-get download promtool || apt-get download prometheus; } &&
+      dpkg --extract ./*.deb unpacked && mv unpacked/usr/bin/promtool bin/ && rm -r ./*.deb unpacked
+  ) >/dev/null 2>&1; then return; fi
+  echo '!!! NO PROMTOOL: the unit tests of the alert rules are NOT TESTED'
+}
+
 install_nightly_programs() {
   if ! command -v javac >/dev/null && ! { can_install && install_packages default-jdk-headless; }; then
     echo '!!! NO JDK: the replay of the JVM is NOT TESTED'
   fi
+  install_promtool
   install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
   install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'

@@ -74,8 +74,17 @@ services:
   prometheus:
     <<: *service
     image: ${PROMETHEUS_IMAGE:-prom/prometheus:v2.55.1}
-    command: ['--config.file=/etc/prometheus/prometheus.yml', '--storage.tsdb.path=/prometheus']
-    volumes: ['./prometheus.yml:/etc/prometheus/prometheus.yml:ro', 'prometheus:/prometheus']
+    command:
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --storage.tsdb.path=/prometheus
+      # Prometheus serves the runbooks that its alerts link to.
+      - --web.user-assets=/etc/prometheus/runbooks
+      - --web.external-url=http://localhost:${PROMETHEUS_PORT:-9090}
+    volumes:
+      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ./alerts.yml:/etc/prometheus/alerts.yml:ro
+      - ./runbooks:/etc/prometheus/runbooks:ro
+      - prometheus:/prometheus
     ports: ['127.0.0.1:${PROMETHEUS_PORT:-9090}:9090']
 
   grafana:

@@ -1,5 +1,7 @@
 global:
   scrape_interval: 1s
+  evaluation_interval: 5s
+rule_files: [alerts.yml]
 scrape_configs:
   - job_name: nodes
     static_configs:

@@ -9,7 +9,7 @@ import { loadCluster, loadClusterStrictly, monitorAddress } from '../../src/host
 import { NodeMonitor } from '../../src/host/node-monitor.ts';
 import type { NodeProgram, Target } from '../../src/index.ts';
 import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
-import { DIRECTORY, queriesOf, sessionOf } from './sources.ts';
+import { alertMetrics, alertRules, DIRECTORY, queriesOf, ROOT, sessionOf } from './sources.ts';
 
 const catalog = new Catalog();
 const SYSTEMS = catalog.names('target');
@@ -25,6 +25,38 @@ function clusterText(system: string, settings = 'null'): string {
 it('every system has a dashboard', () => {
   const names = readdirSync(path.join(DIRECTORY, 'dashboards')).map((file) => path.parse(file).name);
   expect(names.toSorted()).toEqual([...SYSTEMS, 'nodes'].toSorted());
+});
+
+it('every alert has a runbook and a unit test', () => {
+  const alerts = alertRules().filter(({ alert }) => alert !== undefined);
+  const names = alerts.map(({ alert }) => alert).toSorted();
+  for (const { alert, annotations } of alerts)
+    expect(annotations!.runbook_url).toBe(`{{ $externalURL }}/user/${alert}.txt`);
+  expect(readdirSync(path.join(DIRECTORY, 'runbooks')).toSorted()).toEqual(
+    names.map((name) => `${name}.txt`),
+  );
+  const { tests } = parse(readFileSync(path.join(ROOT, 'test/cluster/alerts.promtool.yml'), 'utf8'));
+  expect(tests.map(({ name }) => name).toSorted()).toEqual(names);
+});
+
+it('every metric of an alert belongs to a system, whose test below looks for it', () => {
+  const prefixes = [...SYSTEMS, 'faultline', 'process'];
+  expect(alertMetrics()).toEqual(expect.arrayContaining(['kv_shards', 'stream_.+_last_checkpoint']));
+  expect(alertMetrics().filter((name) => !prefixes.includes(name.split('_')[0]!))).toEqual([]);
+});
+
+it('every event that an alert watches is logged after its disk fault', async () => {
+  const { plugin } = await catalog.target('raft');
+  // Segments are preallocated, so only a write that needs a new one finds the disk full.
+  const test = new TestCluster(plugin as Target, { workload: 'register', settings: { segmentBytes: 1000 } });
+  await test.advance(2000);
+  await test.cluster.faults.disk.fill!(['n2']);
+  await test.cluster.faults.disk.fail!(['n3'], { call: 'fsync', errorRatio: 1, aftermath: 'keep' });
+  test.cluster.client(0, 'n1').invoke({ f: 'write', key: 'k', value: 'x'.repeat(5000) }, () => {});
+  await test.advance(2000);
+  const events = alertRules().flatMap(({ expr }) => /event="(.*?)"/.exec(expr)?.[1] ?? []);
+  expect(events).not.toEqual([]);
+  for (const event of events) expect(test.logs).toContainEqual(expect.stringContaining(` ${event} `));
 });
 
 it('Prometheus scrapes every node, and no port is published beyond loopback', async () => {
@@ -60,20 +92,22 @@ it('a client ignores settings that it does not know', async () => {
 });
 
 describe.each(SYSTEMS)('%s', (system) => {
-  it('becomes ready, has the metrics of its dashboards, and serves the commands of its README', async () => {
+  it('becomes ready, serves the commands of its README, and exports the metrics that are queried', async () => {
     const target = (await catalog.target(system)).plugin as Target;
     const clients = target.operator === undefined ? target.clients : { ctl: target.operator };
-    const test = new TestCluster({ ...target, clients }, { workload: Object.keys(clients)[0]! });
+    const settings = system === 'raft' ? { backupIntervalMs: 3_600_000 } : {};
+    const test = new TestCluster({ ...target, clients }, { workload: Object.keys(clients)[0]!, settings });
     await test.advance(3000);
-    const metrics = test.cluster.nodes.flatMap((node) => {
-      const monitor = new NodeMonitor(target);
+    const monitors = test.cluster.nodes.map((node) => {
+      const monitor = new NodeMonitor(target, DIRECTORY);
       const program = test.cluster.world.machine(node).process!.handler as NodeProgram<unknown>;
       monitor.watch(program, { sent: 0, received: 0, dropped: 0 });
       expect(monitor.health().isReady).toBe(true);
-      return monitor.metrics().map(({ name }) => name);
+      return monitor;
     });
+    const exported = () => monitors.flatMap((monitor) => monitor.metrics().map(({ name }) => name));
     const prefixes = new RegExp(`\\b(?:${snakeCase(system)}|faultline|process)_\\w+`, 'g');
-    expect(metrics).toEqual(expect.arrayContaining(queriesOf(system).join(' ').match(prefixes)!));
+    expect(exported()).toEqual(expect.arrayContaining(queriesOf(system).join(' ').match(prefixes)!));
 
     const session = sessionOf(system);
     expect(session.length).toBeGreaterThan(2);
@@ -87,5 +121,10 @@ describe.each(SYSTEMS)('%s', (system) => {
       expect(type, `${command}: ${error}`).toBe('ok');
       expect(JSON.stringify(value), command).toMatch(output);
     }
+
+    for (const name of alertMetrics().filter((each) =>
+      [system, 'faultline', 'process'].includes(each.split('_')[0]!),
+    ))
+      expect(exported()).toContainEqual(expect.stringMatching(`^${name}$`));
   });
 });

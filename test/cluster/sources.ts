@@ -1,7 +1,8 @@
-/** The files that describe a stand-alone cluster: the READMEs' sessions and the dashboards. */
+/** The files that describe a stand-alone cluster: the READMEs' sessions, the dashboards and the alerts. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parse } from 'yaml';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const DIRECTORY = path.join(ROOT, 'docker/cluster');
@@ -45,4 +46,37 @@ export function queriesOf(system: string): string[] {
   return dashboardsOf(system).flatMap(({ panels }) =>
     panels.flatMap(({ targets }) => targets.map(({ expr }) => expr)),
   );
+}
+
+export interface Rule {
+  readonly alert?: string;
+  readonly record?: string;
+  readonly expr: string;
+  readonly annotations?: Readonly<Record<string, string>>;
+}
+
+export function alertRules(): Rule[] {
+  const { groups } = parse(readFileSync(path.join(DIRECTORY, 'alerts.yml'), 'utf8'));
+  return groups.flatMap(({ rules }: { rules: Rule[] }) => rules);
+}
+
+/** The metrics that the rules need from the nodes, as regular expressions. */
+export function alertMetrics(): string[] {
+  const rules = alertRules();
+  const names = rules.flatMap(({ expr }) => {
+    const patterns = [...expr.matchAll(/__name__=~"(.*?)"/g)].map(([, pattern]) => pattern!);
+    const bare = expr.replace(/\{.*?\}|".*?"|\b(by|on) \(.*?\)|\w+\(|\b\d\w*/g, ' ');
+    return [...patterns, ...(bare.match(/[\w:]+/g) ?? [])];
+  });
+  const others = [
+    'and',
+    'or',
+    'offset',
+    'group_left',
+    'max',
+    'sum',
+    'up',
+    ...rules.map(({ record }) => record),
+  ];
+  return [...new Set(names)].filter((name) => !others.includes(name));
 }
