@@ -1,0 +1,47 @@
+/** Records what a release stores for `node-data.mjs`: `node record-node-data.mjs BUILT_RELEASE COMMIT`. */
+import { existsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import { CASES } from './node-data.mjs';
+
+const [release, commit] = process.argv.slice(2);
+const at = (file) => pathToFileURL(path.resolve(release, 'dist/targets', file));
+const isFirst = existsSync(at('shared/testing/stage.js'));
+const { Stage, TestCluster = Stage } = await import(
+  at(`shared/testing/${isFirst ? 'stage' : 'test-cluster'}.js`)
+);
+
+const recorded = {};
+for (const { target: name, workload, settings, store } of CASES) {
+  const target = (await import(at(`${name}/index.js`))).default;
+  const disks = {};
+  const program = (env) => {
+    disks[env.id] = env.disk;
+    return target.program(env);
+  };
+  const sim = new TestCluster({ ...target, program }, { workload, settings });
+  const advance = (ms) => (isFirst ? sim.pass(ms) : sim.advance(ms));
+  await advance(3000);
+  const invoke = sim.client('n2');
+  for (const step of store)
+    if (typeof step === 'number') await advance(step);
+    else if ((await invoke(...step)).type !== 'ok') throw new Error(`${name} failed ${JSON.stringify(step)}`);
+  await advance(300);
+  const nodes = {};
+  for (const [id, disk] of Object.entries(disks)) {
+    nodes[id] = {};
+    disk.list((_, files) => {
+      for (const file of files)
+        disk.read(file, (_, bytes) => {
+          nodes[id][file] = Buffer.from(bytes).toString('base64');
+        });
+    });
+  }
+  await advance(100);
+  recorded[`${name} ${workload}`] = nodes;
+}
+writeFileSync(
+  new URL(`released/${commit}/node-data.json.gz`, import.meta.url),
+  gzipSync(JSON.stringify(recorded)),
+);
