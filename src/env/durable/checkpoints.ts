@@ -41,6 +41,8 @@ import type { DurableEnv } from './journal.ts';
 export interface CheckpointsOptions {
   /** The file name prefix. */
   readonly name: string;
+  /** Saves more slowly, with pauses and smaller syncs, to keep the tail latency of other work low. */
+  readonly isPaced?: boolean;
   /** Called on a disk error other than a full disk; the disk's content is then unknown. */
   onDiskError(operation: string, error: DiskError): void;
 }
@@ -146,7 +148,11 @@ export class Checkpoints {
         if (isKept) saved();
       });
     };
-    const writer = new CaptureWriter(this.#env, behind, { capture, done });
+    const writer = new CaptureWriter(this.#env, behind, {
+      capture,
+      done,
+      isPaced: this.#options.isPaced === true,
+    });
     writer.start();
   }
 

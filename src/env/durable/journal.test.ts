@@ -39,23 +39,28 @@ function live(machine: Machine, program: JournalProgram, steps: readonly Step[])
   expect(program.failures).toEqual([]);
 }
 
-it('retains durable records after a crash or power failure at any point, even during recovery', () => {
-  fc.assert(
-    fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {
-      const machine = new Machine(seed);
-      const truth = new ExpectedJournal();
-      for (const { isAfterKill, steps, callsUntilCrash } of lives) {
-        const env = machine.restart(isAfterKill);
-        machine.callsLeft = callsUntilCrash;
-        live(machine, new JournalProgram(machine, env, truth), steps);
-      }
-      const last = new JournalProgram(machine, machine.restart(), truth);
-      machine.settle();
-      expect(last.isReady).toBe(true);
-    }),
-    { numRuns: cases(300) },
-  );
-});
+const PREALLOCATED = { preallocateFromBytes: 0, segmentBytes: 1000 };
+
+it.each([{}, PREALLOCATED])(
+  'retains durable records after any crash, even during recovery, with %j',
+  (options) => {
+    fc.assert(
+      fc.property(fc.array(life, { minLength: 1, maxLength: 8 }), fc.nat(), (lives, seed) => {
+        const machine = new Machine(seed);
+        const truth = new ExpectedJournal();
+        for (const { isAfterKill, steps, callsUntilCrash } of lives) {
+          const env = machine.restart(isAfterKill);
+          machine.callsLeft = callsUntilCrash;
+          live(machine, new JournalProgram(machine, env, truth, options), steps);
+        }
+        const last = new JournalProgram(machine, machine.restart(), truth);
+        machine.settle();
+        expect(last.isReady).toBe(true);
+      }),
+      { numRuns: cases(300) },
+    );
+  },
+);
 
 /** A journal program on a machine, ready to write. */
 function scribeOn(machine: Machine, env = machine.boot()): JournalProgram {
@@ -63,6 +68,27 @@ function scribeOn(machine: Machine, env = machine.boot()): JournalProgram {
   machine.settle();
   return program;
 }
+
+it('grows a preallocated segment in steps, and leaves no zeros in a full one', () => {
+  const machine = new Machine(1);
+  const truth = new ExpectedJournal();
+  const program = new JournalProgram(machine, machine.boot(), truth, {
+    ...PREALLOCATED,
+    segmentBytes: 40_000,
+  });
+  machine.settle();
+  const sizes = new Set();
+  for (let i = 0; i < 60; i++) {
+    program.write('x'.repeat(1000));
+    program.journal.flush();
+    machine.settle();
+    sizes.add(machine.files().get('log-000001.open')?.length);
+  }
+  expect(sizes.size).toBeLessThan(8);
+  const recovered = new JournalProgram(machine, machine.restart(), truth);
+  machine.settle();
+  expect(recovered.journal.durable).toBe(60);
+});
 
 it('waits for disk space without losing records', () => {
   const machine = new Machine(1);

@@ -13,8 +13,7 @@
  *
  * Group commit: records accumulate while a sync is in flight, and are then written as one frame. A frame is
  * written only after the previous one is durable, so only the last can be torn. The files are segments, so
- * that old ones can be dropped. They are not preallocated: that would make a small sync a fifth faster, but
- * write everything twice.
+ * that old ones can be dropped.
  *
  * A torn tail is truncated, since it was never durable. Any other corrupt, missing or foreign data makes
  * recovery throw `CorruptFileError`. A full disk only delays writes.
@@ -38,6 +37,11 @@ export interface JournalOptions {
   readonly name: string;
   /** A segment is full at this many bytes. */
   readonly segmentBytes: number;
+  /**
+   * From this many `bytes` on, a small write extends its segment with zeros. The next writes then change no
+   * metadata, so their syncs are faster, but their bytes are written twice. By default, never.
+   */
+  readonly preallocateFromBytes?: number;
   readonly owner: JournalOwner;
 }
 
@@ -49,6 +53,7 @@ export class Journal {
   readonly #env: DurableEnv;
   readonly #owner: JournalOwner;
   readonly #segmentBytes: number;
+  readonly #preallocateFromBytes: number;
   readonly #files: SegmentFiles;
   readonly #persistence: Persistence;
   /** NODE/NAME. */
@@ -70,10 +75,11 @@ export class Journal {
   #isBusy = true;
   #isDropping = false;
 
-  constructor(env: DurableEnv, { name, segmentBytes, owner }: JournalOptions) {
+  constructor(env: DurableEnv, { name, segmentBytes, preallocateFromBytes, owner }: JournalOptions) {
     this.#env = env;
     this.#owner = owner;
     this.#segmentBytes = segmentBytes;
+    this.#preallocateFromBytes = preallocateFromBytes ?? Number.POSITIVE_INFINITY;
     this.#files = new SegmentFiles(env.disk, name);
     this.#journal = `${env.id}/${name}`;
     this.#persistence = new Persistence(env, {
@@ -195,9 +201,11 @@ export class Journal {
 
   #write(frame: Frame): void {
     this.#isBusy = true;
+    // The last frame of a full segment ends at or after this offset, so it leaves no zeros behind.
+    const zerosEnd = this.#sealedBytes >= this.#preallocateFromBytes ? this.#segmentBytes : 0;
     this.#persistence.persist(
       'write',
-      (answer) => this.#files.write(frame, answer),
+      (answer) => this.#files.write(frame, zerosEnd, answer),
       () => this.#written(frame),
     );
   }

@@ -49,6 +49,7 @@ export class Applier {
     this.#events = events;
     this.checkpoints = new Checkpoints(core.env, {
       name: 'snapshot',
+      isPaced: true,
       onDiskError: (operation, error) => core.onDiskError(operation, error),
     });
   }

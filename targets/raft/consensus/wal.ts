@@ -9,6 +9,8 @@ import { type Entry, writeEntry } from './entry.ts';
 const RECORD = { hardState: 0, entry: 1, reset: 2 } as const;
 /** The number of records between compaction points. */
 const MARK_RECORDS = 256;
+/** A group that is barely used has no queue of syncs to shorten. */
+const PREALLOCATE_FROM_BYTES = 1 << 20;
 
 export interface HardState {
   readonly term: number;
@@ -57,7 +59,12 @@ export class Wal {
 
   constructor(env: DurableEnv, { segmentBytes, owner }: { segmentBytes: number; owner: WalOwner }) {
     this.#owner = owner;
-    this.#journal = new Journal(env, { name: 'log', segmentBytes, owner: this.#journalOwner() });
+    this.#journal = new Journal(env, {
+      name: 'log',
+      segmentBytes,
+      preallocateFromBytes: PREALLOCATE_FROM_BYTES,
+      owner: this.#journalOwner(),
+    });
   }
 
   #journalOwner(): ConstructorParameters<typeof Journal>[1]['owner'] {

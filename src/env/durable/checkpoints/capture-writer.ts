@@ -17,7 +17,16 @@ const BATCH_PARTS = 16;
 const SLICE_MS = 0.3;
 const SLICE_RATIO = 0.25;
 const SYNC_BYTES = 4 << 20;
+/** A paced writer also pauses after a slice that ran out of time. Otherwise it would occupy a whole core. */
+const PACED_SYNC_BYTES = 512 << 10;
+const PAUSE_MS = 1;
 const NO_BYTES = new Uint8Array(0);
+
+export interface CaptureWriterOptions {
+  readonly capture: Capture;
+  readonly done: DiskDone;
+  readonly isPaced?: boolean;
+}
 
 export class CaptureWriter {
   readonly #env: DurableEnv;
@@ -26,12 +35,14 @@ export class CaptureWriter {
   readonly #capture: Capture;
   readonly #done: DiskDone;
   readonly #parts: PartWriter;
+  readonly #isPaced: boolean;
+  #isPauseDue = false;
   #pausedMs: number;
   #bytes: number;
   #unsyncedBytes = 0;
 
   /** Appends after the committed part of the file. `done` is called when all is durable, or on an error. */
-  constructor(env: DurableEnv, behind: PartsEnd, { capture, done }: { capture: Capture; done: DiskDone }) {
+  constructor(env: DurableEnv, behind: PartsEnd, { capture, done, isPaced = false }: CaptureWriterOptions) {
     this.#env = env;
     this.#disk = env.disk;
     this.#pausedMs = env.monotonic();
@@ -40,6 +51,7 @@ export class CaptureWriter {
     this.#parts = new PartWriter(behind.sum);
     this.#capture = capture;
     this.#done = done;
+    this.#isPaced = isPaced;
   }
 
   /** The end of what has been written. */
@@ -54,7 +66,10 @@ export class CaptureWriter {
 
   readonly #next = (error: DiskError | null): void => {
     if (error !== null) this.#finish(error);
-    else if (this.#unsyncedBytes >= SYNC_BYTES) {
+    else if (this.#isPauseDue) {
+      this.#isPauseDue = false;
+      this.#env.after(PAUSE_MS, () => this.#next(null));
+    } else if (this.#unsyncedBytes >= (this.#isPaced ? PACED_SYNC_BYTES : SYNC_BYTES)) {
       this.#unsyncedBytes = 0;
       this.#disk.sync(this.#file, this.#next);
     } else {
@@ -76,6 +91,7 @@ export class CaptureWriter {
       this.#pausedMs = this.#env.monotonic();
       if (this.#pausedMs > endMs) break;
     }
+    this.#isPauseDue = this.#isPaced && this.#pausedMs > endMs;
     return this.#parts.take();
   }
 

@@ -16,6 +16,12 @@ import type { Frame } from './frame.ts';
 
 type Suffix = '' | '.open' | '.new' | '.dropped';
 
+/**
+ * A small frame is padded to this size. More would hide where the last write is: corruption faults spare only
+ * this much of the end of a file.
+ */
+const PADDED_BYTES = 16 << 10;
+
 export class SegmentFiles {
   readonly #disk: Disk;
   readonly #name: string;
@@ -23,6 +29,8 @@ export class SegmentFiles {
   #dropped = 0;
   /** Cached: formatting the name again for each write is measurable in the simulator. */
   #open = { segment: 0, file: '' };
+  /** How far the open segment has been written, zeros included. */
+  #allocated = 0;
 
   constructor(disk: Disk, name: string) {
     this.#disk = disk;
@@ -57,21 +65,35 @@ export class SegmentFiles {
     return new CorruptFileError(`${this.file(segment)} is missing: its records were durable and are lost`);
   }
 
-  /** Makes a frame durable, at the end of its segment or as the start of a new one. */
-  write(frame: Frame, done: DiskDone): void {
+  /**
+   * Makes a frame durable, at the end of its segment or as the start of a new one. It may be followed by
+   * zeros up to `zerosEnd`, which recovery drops like a torn write.
+   */
+  write(frame: Frame, zerosEnd: number, done: DiskDone): void {
     const { segment, number, offset } = frame.address;
     if (number === 1) {
+      this.#allocated = 0;
       this.#create(frame, done);
       return;
     }
     if (this.#open.segment !== segment) this.#open = { segment, file: this.file(segment, '.open') };
     const { file } = this.#open;
     let failure: DiskError | null = null;
+    const bytes = this.#padded(frame, zerosEnd);
     // Not an append: a full disk may have accepted part of an earlier attempt.
-    this.#disk.write(file, offset, frame.bytes, (error) => {
+    this.#disk.write(file, offset, bytes, (error) => {
       failure = error;
+      if (error === null) this.#allocated = Math.max(this.#allocated, offset + bytes.length);
     });
     this.#disk.sync(file, (error) => done(failure ?? error));
+  }
+
+  #padded({ address, bytes, endOffset }: Frame, zerosEnd: number): Uint8Array {
+    const size = Math.min(PADDED_BYTES, zerosEnd - address.offset);
+    if (endOffset <= this.#allocated || 2 * bytes.length > size) return bytes;
+    const padded = new Uint8Array(size);
+    padded.set(bytes);
+    return padded;
   }
 
   /** The new segment must exist before the previous one is marked full; renames become durable in order. */

@@ -3,7 +3,7 @@ import { assert } from '../../../core/errors.ts';
 import type { Reader } from '../../wire/reader.ts';
 import type { Writer } from '../../wire/writer.ts';
 import type { JournalOwner } from '../journal/owner.ts';
-import { type DurableEnv, Journal } from '../journal.ts';
+import { type DurableEnv, Journal, type JournalOptions } from '../journal.ts';
 import type { Machine } from './machine.ts';
 
 const SEGMENT_BYTES = 300;
@@ -27,10 +27,15 @@ export class JournalProgram implements JournalOwner {
   isReady = false;
   readonly failures: string[] = [];
 
-  constructor(machine: Machine, env: DurableEnv, truth: ExpectedJournal) {
+  constructor(
+    machine: Machine,
+    env: DurableEnv,
+    truth: ExpectedJournal,
+    options: Partial<JournalOptions> = {},
+  ) {
     machine.onTurnEnd = () => this.journal.flush();
     this.#truth = truth;
-    this.journal = new Journal(env, { name: 'log', segmentBytes: SEGMENT_BYTES, owner: this });
+    this.journal = new Journal(env, { name: 'log', segmentBytes: SEGMENT_BYTES, owner: this, ...options });
     this.journal.recover(() => this.#begin());
   }
 
