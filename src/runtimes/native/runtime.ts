@@ -15,8 +15,8 @@ import { spawnTracee } from './tracer/bootstrap.ts';
 
 /** RDRAND and RDSEED cannot be trapped, so OpenSSL is told that the CPU lacks them. */
 const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const;
-/** Go hashes with AES if the CPU has it, and the order of its maps follows the hash. */
-const GO_SETTING = 'cpu.aes=off';
+/** The CPU's features would change the order of Go's maps, and what its library allocates. */
+const GO_SETTING = 'cpu.all=off';
 
 export class NativeRuntime implements Launcher {
   readonly nativeFiles: Set<string> = new Set();
