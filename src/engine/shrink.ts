@@ -86,7 +86,14 @@ export async function withShrunk<T>(
   try {
     const trial = await pool.begin(original);
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
-    const input = { reproduction: original, firstViolation: violation, ...plugins, onSmaller };
+    const areReplaysSlow = trial?.nativeFiles !== undefined;
+    const input = {
+      reproduction: original,
+      firstViolation: violation,
+      ...plugins,
+      areReplaysSlow,
+      onSmaller,
+    };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
       const part =

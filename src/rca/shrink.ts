@@ -31,6 +31,8 @@ export interface ShrinkInput {
   readonly simplifiers: readonly Simplifier[];
   /** The target defines its nodes, as with roles, so a scenario cannot have fewer. */
   readonly hasFixedNodes?: boolean;
+  /** Each replay starts native programs, and so takes about a second at least. */
+  readonly areReplaysSlow?: boolean;
   readonly trials: Pick<Trials, 'firstFailing' | 'isOver'>;
   /**
    * The run's first violated invariant or assertion. It is followed instead if the failure keeps needing many
@@ -175,9 +177,10 @@ class Shrinker {
     }
   }
 
-  /** Each long pause has dozens of candidates, so it gets them once. */
+  /** Each long pause has dozens of unlikely candidates, so it gets them once, and only if they are cheap. */
   async #shortenPauses(): Promise<void> {
     await this.#adoptAll(() => shorterTimes(this.best, 'same'));
+    if (this.#input.areReplaysSlow === true) return;
     const before = this.best;
     for (const index of before.plan.ops.keys()) await this.#adopt(phaseAligned(this.best, index));
     if (this.best !== before) await this.#adoptAll(() => shorterTimes(this.best, 'same'));
