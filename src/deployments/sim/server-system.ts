@@ -307,7 +307,7 @@ export class ServerSystem implements SimSystem {
         if (machine.process === null) {
           const reason =
             this.#world.exits.slice(exitCount).find((each) => each.node === id)?.reason ?? 'killed';
-          const hint = reason === 'exit code 0' ? '; a server must stay in the foreground' : '';
+          const hint = reason.startsWith('exit code 0;') ? '; a server must stay in the foreground' : '';
           const message = `node ${id} exited before it opened port ${port}: ${reason}${hint}`;
           throw new FaultlineError('node-died', message);
         }
