@@ -36,7 +36,7 @@ describe('a program that', () => {
       /n1 exited unexpectedly.*TypeError.*server\.mjs:1:23/,
     ],
     ['exits', "setTimeout(() => { console.error('bye'); process.exit(3); }, 1000);", 1, /exit code 3.*bye/],
-    ['ends at once, as a daemon does', '', 2, /exit code 0; .* must stay in the foreground/],
+    ['ends at once, as a daemon does', 'process.exit(0);', 2, /exit code 0; .* must stay in the foreground/],
     ['never listens', 'await new Promise(() => setInterval(() => {}, 1000));', 2, /did not open port 8080/],
     ['has a syntax error', 'const = 1;', 2, /SyntaxError.*server\.mjs:1:7/],
     ['imports a missing package', "import 'not-installed';", 2, /Cannot find package 'not-installed'/],
