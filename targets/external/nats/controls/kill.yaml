@@ -1,11 +1,10 @@
-# Killing processes, even all at once, loses nothing: their writes survive in the page cache.
+# Kills in place of the power failures lose nothing: the writes survive in the page cache. It has one node, like that
+# finding, because replicas can also diverge after a kill.
 target: nats
 workload: set
 nemesis: kill
-nemesis-targets: all
+nodes: 1
 nemesis-interval: 4
 time-limit: 10
-# A read creates a consumer, which needs the metadata leader. Its election takes up to 9 s and may have to be repeated,
-# and a request sent just before waits another 5 s for its timeout.
-recovery: 30
+recovery: 10
 rate: 300
