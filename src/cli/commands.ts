@@ -7,6 +7,7 @@ import {
   GENERAL_OPTIONS,
   MODULE_OPTION,
   RESULTS_OPTION,
+  RUN_DOC,
   RUNS_OPTION,
 } from './common-options.ts';
 import { HOST_OPTIONS } from './host-options.ts';
@@ -41,7 +42,6 @@ const READING_OPTIONS = {
 } as const satisfies OptionSpecs;
 
 const TARGET_DOC = 'Name of a system to test (faultline list), or the path of your own module';
-const RUN_DOC = 'Directory or name of a stored run, or "latest"';
 
 const test: CommandSpec = {
   name: 'test',
@@ -50,7 +50,7 @@ const test: CommandSpec = {
   summary: 'Run one scenario: load, faults, heal, verdict',
   common: ['nemesis', 'time-limit', 'workload', 'on', 'seed', 'set'],
   groups: {
-    'What:': TARGET_OPTIONS,
+    'Scenario:': TARGET_OPTIONS,
     'Load:': LOAD_OPTIONS,
     'Faults:': FAULT_OPTIONS,
     'Hosts (--on ssh):': HOST_OPTIONS,
@@ -117,7 +117,7 @@ const soak: CommandSpec = {
         doc: 'Continue after an invalid seed, to count the failures',
       },
     },
-    'What:': without(TARGET_OPTIONS, 'seed', 'branch'),
+    'Scenario:': without(TARGET_OPTIONS, 'seed', 'branch'),
     'Load (sampled if omitted):': LOAD_OPTIONS,
     'Faults (sampled if omitted):': FAULT_OPTIONS,
     'Hosts (--on ssh):': HOST_OPTIONS,
@@ -177,6 +177,7 @@ const check: CommandSpec = {
   },
   takesMany: true,
   summary: 'Check a stored run again, or a history from another tool',
+  common: ['checker', 'model', 'consistency-models', 'preview'],
   groups: {
     'Check:': {
       checker: {
@@ -367,27 +368,15 @@ const init: CommandSpec = {
   load: async () => (await import('./init.ts')).init,
 };
 
-export const COMMANDS: readonly CommandSpec[] = [
-  test,
-  soak,
-  suite,
-  merge,
-  maelstrom,
-  replay,
-  shrink,
-  explain,
-  debug,
-  keep,
-  bisect,
-  check,
-  exportHistory,
-  report,
-  serve,
-  init,
-  list,
-  doctor,
-  heal,
-];
+/** The commands under the headings of the overview, which leads with those that most users need. */
+export const COMMAND_GROUPS: Readonly<Record<string, readonly CommandSpec[]>> = {
+  'Common commands:': [test, soak, suite, explain, check, init],
+  'Debugging a failure:': [replay, shrink, debug, keep, bisect],
+  'Results:': [report, serve, exportHistory, merge],
+  'Other commands:': [maelstrom, list, doctor, heal],
+};
+
+export const COMMANDS: readonly CommandSpec[] = Object.values(COMMAND_GROUPS).flat();
 
 export const OVERVIEW = `Examples:
   faultline init                                  a starting point for testing your own system

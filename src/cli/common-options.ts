@@ -4,6 +4,8 @@ import type { OptionSpecs } from './option.ts';
 export const EXIT_CODES =
   'Exit codes: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, 255 faultline itself failed.';
 
+export const RUN_DOC = 'Directory or name of a stored run, or "latest"';
+
 /** Every command has these. */
 export const GENERAL_OPTIONS = {
   json: { doc: 'Print one JSON object on standard output, and nothing else there' },

@@ -1,6 +1,6 @@
 /** Lays out --help. It does not use the parser, so that help appears without loading one. */
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
-import { COMMANDS, OVERVIEW } from './commands.ts';
+import { COMMAND_GROUPS, COMMANDS, OVERVIEW } from './commands.ts';
 import type { OptionSpec } from './option.ts';
 
 const INDENT = 2;
@@ -9,14 +9,20 @@ const DOC_COLUMNS_MIN = 30;
 
 /** The page of all commands. */
 export function overview(columns: number): string {
-  const rows = COMMANDS.map((spec) => ({ left: [spec.name, ...takesOf(spec)].join(' '), doc: spec.summary }));
+  const rowOf = (spec: CommandSpec): Row => ({
+    left: [spec.name, ...takesOf(spec)].join(' '),
+    doc: spec.summary,
+  });
+  const leftColumns = widest(COMMANDS.map(rowOf));
   return [
     'faultline COMMAND [options]',
     '',
     'Chaos testing for distributed systems: inject faults, record histories, check and replay them.',
-    '',
-    'Commands:',
-    ...table(rows, columns),
+    ...Object.entries(COMMAND_GROUPS).flatMap(([heading, specs]) => [
+      '',
+      heading,
+      ...table(specs.map(rowOf), columns, leftColumns),
+    ]),
     '',
     OVERVIEW,
   ].join('\n');
@@ -82,7 +88,7 @@ function widest(rows: readonly Row[]): number {
 }
 
 /** Two columns; long text wraps within the second. */
-function table(rows: readonly Row[], columns: number, leftColumns = widest(rows)): string[] {
+function table(rows: readonly Row[], columns: number, leftColumns: number): string[] {
   const start = INDENT + leftColumns + GAP;
   const room = Math.max(DOC_COLUMNS_MIN, columns - start);
   return rows.flatMap(({ left, doc }) => {

@@ -1,9 +1,9 @@
 /** `shrink`, `explain`, `debug`, `keep` and `bisect` as --help shows them. */
 import type { CommandSpec } from './command.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUNS_OPTION } from './common-options.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUN_DOC, RUNS_OPTION } from './common-options.ts';
 import type { OptionSpecs } from './option.ts';
 
-const positionals = { run: 'Directory or name of a stored run, or "latest"' };
+const positionals = { run: RUN_DOC };
 
 const RERUN_OPTIONS = {
   anomaly: { takes: 'TYPE', doc: "Follow this one of the run's anomalies (default: the most severe)" },

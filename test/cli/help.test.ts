@@ -14,9 +14,15 @@ describe.concurrent('help', () => {
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
   });
 
+  it('leads with the common commands', async () => {
+    const { stdout } = await user.run('--help');
+    const first = stdout.split('\n\n').find((section) => section.includes('\n  '));
+    expect(first.match(/(?<=^ {2})\w+/gm).join(' ')).toBe('test soak suite explain check init');
+  });
+
   it('is printed as an error if there are no arguments', async () => {
     const { exitCode, stdout, stderr } = await user.run('');
-    expect(stderr).toMatch(/Commands:\n {2}test TARGET/);
+    expect(stderr).toMatch(/Common commands:\n {2}test TARGET/);
     expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
   });
 
@@ -35,6 +41,9 @@ describe.concurrent('help', () => {
   it.each([
     ['test', '--nemesis --time-limit --workload --on --seed --set'],
     ['soak', '--budget --seeds --nemesis --workload --on --set'],
+    ['suite', '--out --results --previous --jobs'],
+    ['check', '--checker --model --consistency-models --preview'],
+    ['maelstrom', '--bin --workload --node-count --time-limit --rate --nemesis'],
   ])('of %s leads with the common options, and repeats none', async (name, common) => {
     const { stdout } = await user.run(`${name} --help`);
     const listed = (text) => [...text.matchAll(/^ {2}(?:-\w, | {4})(--[\w-]+)/gm)].map(([, each]) => each);
