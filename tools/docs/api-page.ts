@@ -65,9 +65,27 @@ function summaryOf(doc: string): string {
   return doc.slice(0, ends.find((end) => end >= SUMMARY_LENGTH_MIN) ?? doc.length);
 }
 
-function line({ name, parameters, file, isType, doc }: Export): string {
-  const usage = parameters === undefined ? name : `${name}(${parameters.join(', ')})`;
+/** The name of the export whose options these are, if their comment says no more than that. */
+function optionsFor({ doc }: Export): string | undefined {
+  return /^Options of `(\w+)`\.$/.exec(doc)?.[1];
+}
+
+function line({ name, parameters, file, isType, doc }: Export, options: Export | undefined): string {
+  const typed = parameters?.map((each) =>
+    each.replace(/^options\??$/, options ? `$&: ${options.name}` : '$&'),
+  );
+  const usage = typed === undefined ? name : `${name}(${typed.join(', ')})`;
   return `- ${isType ? 'type ' : ''}[\`${usage}\`](../../${file}): ${summaryOf(doc)}`;
+}
+
+/** One line for each export. The type of a function's options is named in the line of that function. */
+function lines(list: readonly Export[]): string {
+  const optionsOf = ({ name, parameters }: Export) =>
+    parameters?.some((each) => /^options\??$/.test(each))
+      ? list.find((each) => optionsFor(each) === name)
+      : undefined;
+  const named = list.map(optionsOf);
+  return list.flatMap((each, i) => (named.includes(each) ? [] : line(each, named[i]))).join('\n');
 }
 
 /** What the entry point declares itself, in full; then one line for each name that it re-exports. */
@@ -86,7 +104,7 @@ export function section(read: ReadFile, all: readonly Export[]): string[] {
   ]);
   const indexed = TOPICS.flatMap(([topic]) => {
     const list = supported.filter((each) => !own.includes(each) && topicOf(each) === topic);
-    return list.length === 0 ? [] : [`### ${topic}`, list.map(line).join('\n')];
+    return list.length === 0 ? [] : [`### ${topic}`, lines(list)];
   });
   const deprecated = all.filter(isDeprecated).map(({ name }) => `\`${name}\``);
   const footer = [

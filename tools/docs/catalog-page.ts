@@ -2,44 +2,131 @@
 
 import { Catalog } from '../../src/catalog.ts';
 import type { Nemesis } from '../../src/core/faults/nemesis.ts';
+import { VICTIMS } from '../../src/core/faults/victims.ts';
 import { type Setting, type SettingValue, settingDefault } from '../../src/core/setting.ts';
 import type { CheckerPlugin } from '../../src/core/verdict/checker.ts';
 import type { Workload } from '../../src/core/workload.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import type { AnyTarget } from '../../src/target/server-target.ts';
 import type { Bug } from '../../src/target/target.ts';
+import { type Row, splitShared } from './shared-rows.ts';
 
 const HEAD = `# Catalog
 
-All that \`faultline list\` knows, generated from the plug-ins' own declarations by \`npm run docs\`.
-`;
+The bundled plug-ins, as \`faultline list\` shows them. \`npm run docs\` generates this page from their
+declarations.`;
+
+const TARGETS = `\`--set NAME=VALUE\` changes a setting. Otherwise a simulated run picks
+one of its sampled values, if it has any.
+\`faultline soak TARGET --bug NAME\` finds a planted bug. Its name links to its source, which describes
+the incident in full. A name in parentheses is a deprecated alias.`;
+
+const WORKLOADS = `A client implements the operations of a workload. Unless stated otherwise,
+the argument of an operation is null, and its result is the same as its argument.`;
+
+const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and its *options* from
+[\`--nemesis-option\`](fault-model.md#size-and-aim). Most take these *node selectors* as targets:`;
+
+const CHECKERS = 'Each checker is listed with the anomalies that it reports.';
+
+const DEPLOYMENTS = `The [fault model](fault-model.md#nemeses-by-deployment) has the nemeses that each supports, and
+\`faultline list deployments\` its capabilities.`;
+
+/** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
+const ORIGINS = ['raft', 'mariadb', 'rollout', 'watch', 'partition'];
+const SHARED_ROWS_MIN = 2;
+
+interface Plugin {
+  readonly name: string;
+  readonly summary: string;
+}
+
+/** How a kind of plug-in is shown: an introduction, the rows that it may share with others, and the rest. */
+interface Layout<T> {
+  intro?(plugin: T): string[];
+  rows(plugin: T): Row[];
+  format(rows: readonly Row[]): string;
+  readonly rowsAre: string;
+  rest?(plugin: T): string[];
+}
 
 export async function catalogPage(catalog = new Catalog()): Promise<string> {
-  const targets = catalog.names('target').map(async (name) => {
-    const found = await catalog.find('target', name);
-    const bugs = catalog.bugNames(found).map(async (bug) => (await catalog.findBug(found, bug)).plugin);
-    return targetPart(found.plugin, await Promise.all(bugs));
-  });
-  const servers = (await catalog.all('server')).map((server) => targetPart(server, []));
-  const sections = [
-    section('Targets', await Promise.all(targets)),
-    section('Servers of others', servers),
-    section('Workloads', (await catalog.all('workload')).map(workloadPart)),
-    section('Nemeses', (await catalog.all('nemesis')).map(nemesisPart)),
-    section('Checkers', (await catalog.all('checker')).map(checkerPart)),
-    section('Deployments', (await catalog.all('deployment')).map(deploymentPart)),
+  const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
+  const bugs = new Map<string, Bug[]>();
+  for (const found of targets) {
+    const all = catalog.bugNames(found).map(async (bug) => (await catalog.findBug(found, bug)).plugin);
+    bugs.set(found.plugin.name, await Promise.all(all));
+  }
+  const bundled = targets.map(({ plugin }) => plugin);
+  const headings: string[] = [];
+  const blocks = [
+    HEAD,
+    ...['## Targets', TARGETS, ...parts<AnyTarget>(bundled, targetLayout(bugs), headings)],
+    ...['## Third-party servers', ...parts<AnyTarget>(await catalog.all('server'), targetLayout(), headings)],
+    ...['## Workloads', WORKLOADS, ...parts(await catalog.all('workload'), WORKLOAD_LAYOUT, headings)],
+    ...['## Nemeses', NEMESES, list(named(VICTIMS))],
+    ...parts(await catalog.all('nemesis'), NEMESIS_LAYOUT, headings),
+    ...['## Checkers', CHECKERS, ...parts(await catalog.all('checker'), CHECKER_LAYOUT, headings)],
+    ...['## Deployments', DEPLOYMENTS, list((await catalog.all('deployment')).map(deploymentRow))],
   ];
-  return `${[HEAD, ...sections].join('\n').trimEnd()}\n`;
+  return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-const SETTING_COLUMNS = ['Setting', 'Meaning', 'Default', 'Values in the simulator'];
-
-function section(title: string, parts: readonly string[]): string {
-  return [`## ${title}\n`, ...parts].join('\n');
+/** `headings` has those of the page so far, and gets the new ones: the anchor of a repeated one is numbered. */
+function parts<T extends Plugin>(plugins: readonly T[], layout: Layout<T>, headings: string[]): string[] {
+  const link = (name: string) => {
+    const earlier = headings.filter((heading) => heading === name).length;
+    return `[${name}](#${name}${earlier === 0 ? '' : `-${earlier}`})`;
+  };
+  const isOrigin = ({ name }: T) => Number(ORIGINS.includes(name));
+  const ordered = plugins.toSorted((a, b) => isOrigin(b) - isOrigin(a));
+  const split = splitShared(
+    ordered.map((plugin) => [plugin.name, layout.rows(plugin)]),
+    SHARED_ROWS_MIN,
+  );
+  const blocks = plugins.flatMap((plugin) => {
+    const { rows, elsewhere } = split.get(plugin.name)!;
+    const [intro = '', ...more] = layout.intro?.(plugin) ?? [];
+    return [
+      `### ${plugin.name}`,
+      `${sentence(plugin.summary)} ${intro}`.trimEnd(),
+      ...more,
+      layout.format(rows),
+      ...[...elsewhere].map(
+        ([owner, names]) => `${layout.rowsAre} as in ${link(owner)}: ${names.join(', ')}.`,
+      ),
+      ...(layout.rest?.(plugin) ?? []),
+    ];
+  });
+  headings.push(...plugins.map(({ name }) => name));
+  return blocks;
 }
 
-function nameCell(name: string, { formerName }: { readonly formerName?: string }): string {
-  return code(name) + (formerName === undefined ? '' : ` (deprecated alias: ${code(formerName)})`);
+function targetLayout(bugs?: ReadonlyMap<string, readonly Bug[]>): Layout<AnyTarget> {
+  const settingsOf = ({ settings = {} }: AnyTarget, isRetired: boolean) =>
+    Object.entries(settings).filter(([, { retired = false }]) => retired === isRetired);
+  return {
+    intro: ({ clients, nodeCount }) => [
+      `Workloads: ${codes(Object.keys(clients))}. Nodes: ${nodeCount} by default.`,
+    ],
+    rows: (target) => settingsOf(target, false).map(([key, setting]) => settingRow(key, setting)),
+    format: (rows) => table(['Setting', 'Meaning', 'Default', 'Sampled'], rows),
+    rowsAre: 'Settings',
+    rest(target) {
+      const retired = settingsOf(target, true).map(([key]) => key);
+      const rows = (bugs?.get(target.name) ?? []).map((bug) => bugRow(target.name, bug));
+      return [
+        retired.length === 0 ? '' : `Retired settings, which have no effect: ${codes(retired)}.`,
+        table(['Bug', 'What is wrong', 'Caught by', 'Modelled on'], rows),
+      ];
+    },
+  };
+}
+
+function settingRow(key: string, setting: Setting): Row {
+  const value = String(settingDefault(key, setting));
+  const sampled = sampledCell(setting.sampled ?? []);
+  return [code(key) + aliasOf(setting), setting.doc, value, sampled === value ? '' : sampled];
 }
 
 function sampledCell(sampled: NonNullable<Setting['sampled']>): string {
@@ -50,56 +137,77 @@ function sampledCell(sampled: NonNullable<Setting['sampled']>): string {
     .join('; ');
 }
 
-function targetPart(target: AnyTarget, bugs: readonly Bug[]): string {
-  const { name, summary, clients, nodeCount, settings = {} } = target;
-  const served = Object.keys(clients).map(code).join(', ');
-  const rows = bugs.map((bug) => [nameCell(bug.name, bug), bug.summary, code(bug.caughtBy), bug.incident]);
-  const tuning = Object.entries(settings).map(([key, setting]) => {
-    const value = settingDefault(key, setting);
-    const { doc, sampled = [value] } = setting;
-    return [
-      nameCell(key, setting),
-      setting.retired ? `retired, without effect: ${doc}` : doc,
-      String(value),
-      sampledCell(sampled),
+function bugRow(target: string, bug: Bug): Row {
+  const name = `[${code(bug.name)}](../../targets/${target}/bugs/${bug.name}.ts)`;
+  return [name + aliasOf(bug), bug.summary, code(bug.caughtBy), citationOf(bug.incident)];
+}
+
+/** An incident is "SOURCE: what happened", and what happened largely repeats the bug's summary. */
+function citationOf(incident: string): string {
+  const match = /^(.*?\)): (?!http)/.exec(incident) ?? /^((?:[^"]|"[^"]*")*?): (?!http)/.exec(incident);
+  return match?.[1] ?? incident;
+}
+
+function aliasOf({ formerName }: { readonly formerName?: string }): string {
+  return formerName === undefined ? '' : ` (${code(formerName)})`;
+}
+
+const WORKLOAD_LAYOUT: Layout<Workload> = {
+  rows: ({ operations }) =>
+    operations.map(({ f, takes, gives, doc }) => {
+      const argument = takes === 'null' ? [] : [`*Argument:* ${takes}.`];
+      const result = gives === 'the same' || gives === takes ? [] : [`*Result:* ${gives}.`];
+      return [code(f), [doc, ...argument, ...result].join(' ')];
+    }),
+  format: list,
+  rowsAre: 'Operations',
+};
+
+const NEMESIS_LAYOUT: Layout<Nemesis> = {
+  intro({ needs, targets }) {
+    const common: Readonly<Record<string, string>> = VICTIMS;
+    const selectors = Object.keys(targets).filter((word) => targets[word] === common[word]);
+    const own = named(targets).filter(([word]) => !selectors.map(code).includes(word!));
+    const some = selectors.length === Object.keys(common).length ? '' : ` ${codes(selectors)}`;
+    const kinds = [
+      ...(selectors.length === 0 ? [] : [`the [node selectors](#nemeses)${some}`]),
+      ...(own.length === 0 ? [] : ['these:']),
     ];
-  });
-  return [
-    `### ${name}\n`,
-    `${sentence(summary)} Workloads: ${served}. Nodes: ${nodeCount} by default.`,
-    ...(tuning.length === 0 ? [] : [table(SETTING_COLUMNS, tuning)]),
-    table(['Bug', 'What is wrong', 'Caught by', 'The incident behind it'], rows),
-  ].join('\n');
+    return [
+      `Needs ${codes(needs)}. Its targets are ${kinds.join(', and ').replace(/[^:]$/, '$&.')}`,
+      list(own),
+    ];
+  },
+  rows: ({ parameters = {} }) =>
+    Object.entries(parameters).map(([key, { alias, unit, choices, doc }]) => [
+      codes([alias ?? [], key].flat()),
+      choices === undefined ? unit : codes(choices),
+      doc,
+    ]),
+  format: (rows) => table(['Option', 'Takes', 'Meaning'], rows),
+  rowsAre: 'Options',
+};
+
+const CHECKER_LAYOUT: Layout<CheckerPlugin> = {
+  rows: ({ anomalies }) => named(anomalies),
+  format: list,
+  rowsAre: 'Anomalies',
+};
+
+function deploymentRow({ name, summary }: Deployment): Row {
+  return [code(name), sentence(summary)];
 }
 
-function workloadPart({ name, summary, operations }: Workload): string {
-  const rows = operations.map(({ f, takes, gives, doc }) => [code(f), takes, gives, doc]);
-  return `### ${name}\n\n${sentence(summary)}\n${table(['Operation', 'Takes', 'Gives', 'Meaning'], rows)}`;
-}
-
-function nemesisPart({ name, summary, needs, targets, parameters = {} }: Nemesis): string {
-  const rows = Object.entries(targets).map(([word, meaning]) => [code(word), meaning]);
-  const head = `${sentence(summary)} Needs ${needs.map(code).join(', ')}.`;
-  const options = Object.entries(parameters).map(([key, { alias, unit, choices, doc }]) => [
-    [alias ?? [], key].flat().map(code).join(', '),
-    choices?.map(code).join(', ') ?? unit,
-    doc,
-  ]);
-  const tables = table(['Target word', 'Meaning'], rows) + table(['Option', 'Takes', 'Meaning'], options);
-  return `### ${name}\n\n${head}\n${tables}`;
-}
-
-function checkerPart({ name, summary, anomalies }: CheckerPlugin): string {
-  const rows = Object.entries(anomalies).map(([type, meaning]) => [code(type), meaning]);
-  return `### ${name}\n\n${sentence(summary)}\n${table(['Anomaly', 'Meaning'], rows)}`;
-}
-
-function deploymentPart({ name, summary, capabilities }: Deployment): string {
-  return `### ${name}\n\n${sentence(summary)} Can do ${capabilities.map(code).join(', ')}.\n`;
+function named(meanings: Readonly<Record<string, string>>): Row[] {
+  return Object.entries(meanings).map(([name, meaning]) => [code(name), meaning]);
 }
 
 function code(text: string): string {
   return `\`${text}\``;
+}
+
+function codes(texts: readonly string[]): string {
+  return texts.map(code).join(', ');
 }
 
 function sentence(text: string): string {
@@ -107,10 +215,16 @@ function sentence(text: string): string {
   return /[.!?]$/.test(upper) ? upper : `${upper}.`;
 }
 
-/** Preceded by a blank line; empty if there are no rows. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+function list(rows: readonly Row[]): string {
+  return rows.map(([name, meaning]) => `- ${name}: ${meaning}`).join('\n');
+}
+
+/** Without the columns that no row fills; empty if there are no rows. */
+function table(head: Row, rows: readonly Row[]): string {
   if (rows.length === 0) return '';
-  const line = (cells: readonly string[]) =>
-    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return ['', line(head), line(head.map(() => '---')), ...rows.map(line), ''].join('\n');
+  const line = (cells: Row) => {
+    const filled = cells.filter((_, column) => rows.some((row) => row[column] !== ''));
+    return `| ${filled.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  };
+  return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }

@@ -12,7 +12,7 @@ type Unit = 'bytes' | 'ms' | 's' | '';
 /** `constant` is `PATH_PREFIX NAME`; exactly one file under the prefix must define the name. */
 type Row = readonly [what: string, constant: string, unit: Unit, beyond: string];
 
-const REJECTED = 'rejected, exit code 254';
+const REJECTED = 'rejected';
 const UNKNOWN = 'the verdict is unknown';
 const INVALID = 'the run ends, and is invalid';
 const OMITTED = 'the rest is omitted';
@@ -131,8 +131,13 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   ],
   'Real deployments': [
     ['Start of a node of an `Env` program', 'src/deployments START_MS_MAX', 'ms', FAILS],
-    ['Start, and readiness, of a server by default', 'src/deployments/server DEFAULT_TIMEOUT_S', 's', FAILS],
-    ['Start of a Compose project by default', 'src/catalog/compose START_TIMEOUT_S', 's', FAILS],
+    [
+      'Start, and readiness, of a server by default',
+      'src/deployments/server DEFAULT_TIMEOUT_S',
+      's',
+      UNKNOWN,
+    ],
+
     ["Installation of a server's packages", 'src/deployments INSTALL_MS_MAX', 'ms', FAILS],
     ['Startup of a Compose project by default', 'src/catalog/compose START_TIMEOUT_S', 's', UNKNOWN],
     [
@@ -306,6 +311,7 @@ export function limitsPage(): string {
 
 The ranges of the options also apply to configuration files, suites and [stored scenarios](formats.md).
 The length of a history is limited only by memory: files are streamed, and the parsed history is held whole.
+Rejected input gives exit code 254.
 
 | What | Limit | Beyond the limit |
 | --- | --- | --- |
