@@ -44,8 +44,7 @@ describe.each(table)('target %s', (name, { plugin: target, nemeses, bugs }) => {
     expect(target.nodeCount).toBeGreaterThanOrEqual(1);
     const readme = fileURLToPath(new URL(`../../targets/${name}/README.md`, import.meta.url));
     expect(existsSync(readme), readme).toBe(true);
-    const text = readFileSync(readme, 'utf8');
-    for (const bug of bugs) expect(text, 'the README names each bug').toContain(bug.name);
+    expect(readFileSync(readme, 'utf8'), 'the README links to its bugs').toContain(`catalog.md#${name})`);
   });
 
   it('supports only workloads that exist', () => {

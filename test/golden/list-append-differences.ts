@@ -1,6 +1,6 @@
 /**
  * Where list-append differs from Elle 0.2.8 on the corpus, and why. `docs/reference/elle-differences.md`
- * works through the histories.
+ * summarizes the differences.
  */
 
 export interface Difference {

@@ -29,8 +29,8 @@ const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and i
 
 const CHECKERS = 'Each checker is listed with the anomalies that it reports.';
 
-const DEPLOYMENTS = `The [fault model](fault-model.md#nemeses-by-deployment) has the nemeses that each supports, and
-\`faultline list deployments\` its capabilities.`;
+const DEPLOYMENTS = `The [fault model](fault-model.md#nemeses-by-deployment) has the nemeses
+that each supports, and \`faultline list deployments\` its capabilities.`;
 
 /** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
 const ORIGINS = ['raft', 'mariadb', 'rollout', 'watch', 'partition'];
@@ -72,7 +72,7 @@ export async function catalogPage(catalog = new Catalog()): Promise<string> {
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
 
-/** `headings` has those of the page so far, and gets the new ones: the anchor of a repeated one is numbered. */
+/** Adds to `headings`, those of the page so far: the anchor of a repeated heading is numbered. */
 function parts<T extends Plugin>(plugins: readonly T[], layout: Layout<T>, headings: string[]): string[] {
   const link = (name: string) => {
     const earlier = headings.filter((heading) => heading === name).length;

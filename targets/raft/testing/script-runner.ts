@@ -1,7 +1,7 @@
 /**
  * Golden interaction scripts, modelled on the data-driven tests of etcd's raft. Each block has directives, a
  * line of dashes, and the expected output. `run` returns the script with the actual output, and the test
- * compares or rewrites the file.
+ * compares the file with it, or rewrites the file if `UPDATE_SCRIPTS=1` is set.
  *
  *   nodes 3 [snapshotEntries=5 …]       creates a cluster; with `down`, does not start it
  *   disk n1 term=3 [vote=n2] log=1,1,3  sets the node's disk contents before it starts
