@@ -49,7 +49,9 @@ export class ComposeBackend implements NodeBackend {
   readonly #jobs: readonly string[];
   readonly #upgrades: ServiceUpgrades;
   #isSetUp: boolean;
-  readonly #quiet = new QuietPeriods();
+  readonly #quiet = new QuietPeriods(() => {
+    for (const id of this.nodes.keys()) this.#events.onSpared(id);
+  });
   #net: AgentNetwork | undefined;
   readonly #serviceFaults: ServiceFaults;
   #started: Promise<void> | undefined;
@@ -241,7 +243,9 @@ export class ComposeBackend implements NodeBackend {
       clock: REAL_CLOCK,
       isAbandoned: () => this.#project.signal.aborted,
     });
-    if (problem === undefined) await node.start();
+    if (problem !== undefined) return;
+    await node.start();
+    this.#events.onSpared(node.id);
   }
 
   #start(): Promise<void> {

@@ -19,3 +19,12 @@ it('heals after the fault in flight, and admits none until the longest period is
   await vi.advanceTimersByTimeAsync(200);
   expect(await quiet.inject(async () => 1)).toBe(1);
 });
+
+it('reports each fault that it withholds', async () => {
+  const onWithheld = vi.fn();
+  const quiet = new QuietPeriods(onWithheld);
+  await quiet.inject(async () => 1);
+  await quiet.request(1000, async () => {});
+  await quiet.inject(async () => 1);
+  expect(onWithheld).toHaveBeenCalledOnce();
+});

@@ -32,10 +32,18 @@ export class QuietPeriods {
   #healing = 0;
   #lastHeal: Promise<unknown> = Promise.resolve();
   #endMs = 0;
+  readonly #onWithheld: () => void;
+
+  constructor(onWithheld: () => void = () => {}) {
+    this.#onWithheld = onWithheld;
+  }
 
   /** Resolves to null, without calling `act`, in a quiet period. */
   async inject<T>(act: () => Promise<T>): Promise<T | null> {
-    if (this.#healing > 0 || performance.now() < this.#endMs) return null;
+    if (this.#healing > 0 || performance.now() < this.#endMs) {
+      this.#onWithheld();
+      return null;
+    }
     this.hasInjected = true;
     const injection = act();
     this.#inFlight.add(injection);

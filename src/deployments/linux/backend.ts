@@ -47,6 +47,8 @@ export interface BackendEvents {
   onUnaskedExit(node: NodeId, reason: string, isClean?: boolean): void;
   /** A node exited, and the backend's own supervisor restarts it. */
   onRestart(node: NodeId, reason: string): void;
+  /** The backend has withheld or ended the faults of a node, as its system asked. */
+  onSpared(node: NodeId): void;
   /** The backend itself failed, and the run cannot continue. */
   onFailure(error: unknown): void;
 }

@@ -243,6 +243,9 @@ class RunState {
         this.supervisor?.onRestart(id, reason);
         this.#onRestart(id, reason);
       },
+      onSpared: (id) => {
+        if (!this.isClosing) this.supervisor?.onSpared(id);
+      },
       onFailure: (error) => this.time.fail(error),
     };
   }

@@ -89,3 +89,28 @@ it('waits once for a new version that does not open its port', async () => {
 it('does not blame a new version while another node is starting', async () => {
   expect((await upgrade({ restartsDb: true })).failedDeploy).toBeUndefined();
 });
+
+it('starts a node after one that runs although a fault was to kill it', async () => {
+  const states = { db: 'down', api: 'down' };
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }, { id: 'api' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    lifeCycleOf: ({ id }) => ({ readyTimeoutS: 10, restart: 'no', after: id === 'api' ? ['db'] : [] }),
+    driverOf: ({ id }) => ({
+      state: () => states[id],
+      start: async () => void Object.assign(states, { [id]: 'up' }),
+      lastLines: () => [],
+    }),
+    defer: (fn) => fn(),
+  });
+  const settled = async (promise) => (await Promise.all([promise, vi.runAllTimersAsync()]))[0];
+  await settled(supervisor.startAll());
+  supervisor.onFault();
+  states.api = 'down';
+  for (const id of ['db', 'api']) supervisor.onKill(id);
+  for (const id of ['db', 'api']) supervisor.onSpared(id);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect(states.api).toBe('down');
+  supervisor.start(['api']);
+  expect((await settled(supervisor.health())).map(({ problem }) => problem)).toEqual([undefined, undefined]);
+});

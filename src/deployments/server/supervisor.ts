@@ -133,6 +133,12 @@ export class Supervisor {
     if (!this.hasExited(id)) this.#node(id).enter('down');
   }
 
+  /** The deployment has withheld or ended a fault, so the node may run although no heal has started it. */
+  onSpared(id: NodeId): void {
+    const { phase, driver } = this.#node(id);
+    if ((phase === 'down' || phase === 'exited') && driver.state() === 'up') this.start([id]);
+  }
+
   /** The node has exited by itself. Returns whether its policy restarts it. */
   onExit(id: NodeId, reason: string, isFailure: boolean): boolean {
     return this.#nodes.get(id)?.onExit(reason, isFailure) ?? false;
