@@ -50,8 +50,6 @@ export class SimServer {
   /** Set while it has been asked to stop. */
   #onStopped: ((exit: ProgramExit) => void) | undefined;
   #isPrepared = false;
-  /** Of its latest start. */
-  isNative = false;
   #lastLines: string[] = [];
 
   /** `commandOf` may return another command after a stop. */
@@ -67,6 +65,10 @@ export class SimServer {
     return this.#server?.exports;
   }
 
+  get isNative(): boolean {
+    return this.#isNative(this.#command.run);
+  }
+
   get #command(): ServerCommand {
     return this.#commandOf();
   }
@@ -79,8 +81,7 @@ export class SimServer {
 
   boot(): void {
     this.#onStopped = undefined;
-    const isNative = this.#isNative(this.#command.run);
-    this.isNative = isNative;
+    const { isNative } = this;
     const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
     this.#machine.storage!.isJournaled = disk === 'ext4' || (isNative && this.#host.forcesExt4 === true);
     if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);

@@ -52,7 +52,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('the trace hash'), () => {
     expect(withMask('-AVX2,-SSE4_2')).toEqual({ ...withMask(''), exit: { code: 0, signal: null } });
   });
 
-  it('does not depend on CPU features, which Go is told not to use', () => {
+  it('does not depend on CPU features, which are switched off for Go', () => {
     const { stdout } = run(['printenv', 'GODEBUG'], { GODEBUG: 'gctrace=1' });
     expect(stdout).toBe('cpu.all=off,gctrace=1\n');
   });

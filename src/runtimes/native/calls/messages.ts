@@ -97,8 +97,8 @@ function receiveMessage(
         control.address,
         Buffer.concat([longs(used), ints(LEVEL.SOCKET, SCM_RIGHTS, ...fds)]),
       );
-    const told = (length > count ? MSG.TRUNC : 0) | lost | (flags & MSG.CMSG_CLOEXEC);
-    onEnd?.(Math.min(aligned(used), control.length), told);
+    const resultFlags = (length > count ? MSG.TRUNC : 0) | lost | (flags & MSG.CMSG_CLOEXEC);
+    onEnd?.(Math.min(aligned(used), control.length), resultFlags);
     return (flags & MSG.TRUNC) === 0 ? count : length;
   };
   const isStream = socket.type === SOCKET_TYPE.STREAM;

@@ -4,12 +4,13 @@ import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
 import { longs } from '../abi/words.ts';
 import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
-import { always, Blocked, type Handler, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
+import { always, Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
 
 const SENDFILE_BYTES_MAX = 65_536;
 const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 16 } as const;
+const RWF_ALL = Object.values(RWF).reduce((all, each) => all | each, 0);
 
 export interface StreamCall {
   readonly stream: Stream;
@@ -126,52 +127,51 @@ function streamOf({ process }: Thread, fd: number, position: number | null): Str
   return position === null ? description : fail('ESPIPE');
 }
 
-function read(thread: Thread, fd: number, spans: readonly Span[], position: number | null): Result | Blocked {
+/** Where and how a call transfers. */
+interface Placement {
+  /** Null for the description's own. */
+  readonly position: number | null;
+  /** Of `RWF`. */
+  readonly flags: number;
+}
+
+const IN_PLACE: Placement = { position: null, flags: 0 };
+
+/** For `preadv2` and `pwritev2`. */
+function placementOf(position: number, flags: number): Placement {
+  if ((flags & ~RWF_ALL) !== 0) fail('ENOTSUP');
+  return { position: position === -1 ? null : position, flags };
+}
+
+/** The `MSG` flags for a stream. A file is always in the page cache. */
+function waitingOf(flags: number): number {
+  return (flags & RWF.NOWAIT) === 0 ? 0 : MSG.DONTWAIT;
+}
+
+function read(thread: Thread, fd: number, spans: readonly Span[], placement: Placement): Result | Blocked {
+  const { position, flags } = placement;
   const stream = streamOf(thread, fd, position);
-  if (stream !== undefined) return receive(thread, stream, spans);
+  if (stream !== undefined) return receive(thread, stream, spans, { flags: waitingOf(flags) });
   const bytes = thread.process.files.read(fd | 0, lengthOf(spans), position);
   thread.memory.scatter(spans, bytes);
   return bytes.length;
 }
 
-function write(
-  thread: Thread,
-  fd: number,
-  spans: readonly Span[],
-  position: number | null,
-): Result | Blocked {
+function write(thread: Thread, fd: number, spans: readonly Span[], placement: Placement): Result | Blocked {
+  const { files } = thread.process;
+  const { flags } = placement;
+  let { position } = placement;
   const stream = streamOf(thread, fd, position);
   lengthOf(spans);
   const bytes = thread.memory.gather(spans);
-  return stream === undefined
-    ? thread.process.files.write(fd | 0, bytes, position)
-    : send(thread, stream, bytes);
+  if (stream !== undefined) return send(thread, stream, bytes, waitingOf(flags));
+  if ((flags & RWF.APPEND) !== 0) {
+    const file = files.fileOf(fd);
+    if (position === null) file.position = files.stat(file).size;
+    else position = files.stat(file).size;
+  }
+  return files.write(fd | 0, bytes, position, (flags & (RWF.DSYNC | RWF.SYNC)) !== 0);
 }
-
-/** The `MSG` flags for those of `preadv2` and `pwritev2`. A file is always in the page cache. */
-function waitingOf(flags: number): number {
-  if ((flags & ~Object.values(RWF).reduce((all, each) => all | each, 0)) !== 0) fail('ENOTSUP');
-  return (flags & RWF.NOWAIT) === 0 ? 0 : MSG.DONTWAIT;
-}
-
-const writeWithFlags: Handler = (thread, fd, address, count, position, _, flags) => {
-  const { files } = thread.process;
-  const [spans, at] = [thread.memory.spans(address, count | 0), position === -1 ? null : position];
-  const waiting = waitingOf(flags);
-  const stream = streamOf(thread, fd, at);
-  lengthOf(spans);
-  const bytes = thread.memory.gather(spans);
-  if (stream !== undefined) return send(thread, stream, bytes, waiting);
-  const file = files.fileOf(fd);
-  const endAt = (flags & RWF.APPEND) === 0 ? null : files.stat(file).size;
-  if (at === null && endAt !== null) file.position = endAt;
-  return files.write(
-    fd | 0,
-    bytes,
-    at === null ? null : (endAt ?? at),
-    (flags & (RWF.DSYNC | RWF.SYNC)) !== 0,
-  );
-};
 
 function sendFile(
   thread: Thread,
@@ -198,26 +198,23 @@ function sendFile(
 }
 
 export const TRANSFER_CALLS: Handlers = {
-  read: (thread, fd, address, length) => read(thread, fd, [{ address, length }], null),
-  pread64: (thread, fd, address, length, position) => read(thread, fd, [{ address, length }], position),
-  readv: (thread, fd, spans, count) => read(thread, fd, thread.memory.spans(spans, count | 0), null),
+  read: (thread, fd, address, length) => read(thread, fd, [{ address, length }], IN_PLACE),
+  pread64: (thread, fd, address, length, position) =>
+    read(thread, fd, [{ address, length }], { position, flags: 0 }),
+  readv: (thread, fd, spans, count) => read(thread, fd, thread.memory.spans(spans, count | 0), IN_PLACE),
   preadv: (thread, fd, spans, count, position) =>
-    read(thread, fd, thread.memory.spans(spans, count | 0), position),
-  write: (thread, fd, address, length) => write(thread, fd, [{ address, length }], null),
-  pwrite64: (thread, fd, address, length, position) => write(thread, fd, [{ address, length }], position),
-  writev: (thread, fd, spans, count) => write(thread, fd, thread.memory.spans(spans, count | 0), null),
+    read(thread, fd, thread.memory.spans(spans, count | 0), { position, flags: 0 }),
+  preadv2: (thread, fd, spans, count, position, _, flags) =>
+    read(thread, fd, thread.memory.spans(spans, count | 0), placementOf(position, flags)),
+  write: (thread, fd, address, length) => write(thread, fd, [{ address, length }], IN_PLACE),
+  pwrite64: (thread, fd, address, length, position) =>
+    write(thread, fd, [{ address, length }], { position, flags: 0 }),
+  writev: (thread, fd, spans, count) => write(thread, fd, thread.memory.spans(spans, count | 0), IN_PLACE),
   pwritev: (thread, fd, spans, count, position) =>
-    write(thread, fd, thread.memory.spans(spans, count | 0), position),
+    write(thread, fd, thread.memory.spans(spans, count | 0), { position, flags: 0 }),
+  pwritev2: (thread, fd, spans, count, position, _, flags) =>
+    write(thread, fd, thread.memory.spans(spans, count | 0), placementOf(position, flags)),
   sendfile: sendFile,
-  preadv2(thread, fd, address, count, position, _, flags) {
-    const [spans, at] = [thread.memory.spans(address, count | 0), position === -1 ? null : position];
-    const waiting = waitingOf(flags);
-    const stream = streamOf(thread, fd, at);
-    return stream === undefined
-      ? read(thread, fd, spans, at)
-      : receive(thread, stream, spans, { flags: waiting });
-  },
-  pwritev2: writeWithFlags,
   // Callers fall back to the calls above.
   ...always(new Errno('EINVAL'), 'splice'),
 };
