@@ -23,12 +23,17 @@ const diskFull: Nemesis = {
   faults: [PAIR],
   nodesMayExit: true,
   targets: VICTIMS,
-  generator: (options) => injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS }),
+  generator(options) {
+    // A program that writes little, or into preallocated files, may never need a new block.
+    const copyOnWrite = options.isMakeUp && options.capabilities?.includes('disk.error');
+    const how = () => (copyOnWrite ? { copyOnWrite } : {});
+    return injectAndHeal({ ...PAIR, ...options, briefMs: BRIEF_MS, how });
+  },
   finalGenerator: () => healAll(PAIR.end),
   invoke(op, cluster) {
-    const { nodes } = op.value as { nodes: readonly NodeId[] };
+    const { nodes, copyOnWrite = false } = op.value as { nodes: readonly NodeId[]; copyOnWrite?: boolean };
     const disk = cluster.faults.disk!;
-    if (op.f === PAIR.begin) return disk.fill!(nodes);
+    if (op.f === PAIR.begin) return disk.fill!(nodes, { copyOnWrite });
     return whenDone(disk.free!(nodes), (freed) => restartExited(nodes, cluster, freed));
   },
 };

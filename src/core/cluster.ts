@@ -233,6 +233,11 @@ export interface Repair extends Effect {
   readonly nodes: readonly NodeId[];
 }
 
+export interface FillOptions {
+  /** Overwrites fail too, as on btrfs or ZFS. Needs `disk.error`. */
+  readonly copyOnWrite?: boolean;
+}
+
 /** Disk faults. Each is a separate capability. */
 export interface DiskFaults {
   /**
@@ -245,11 +250,11 @@ export interface DiskFaults {
   corrupt?(nodes: readonly NodeId[], damage: DiskDamage): MaybePromise<Effect>;
   /** Restores corrupted bytes that the node has not overwritten since. The node may be up. Counts 0. */
   repair?(nodes: readonly NodeId[]): MaybePromise<Repair>;
-  /** Fills the disks. Counts the nodes on which a write is proven to fail. */
-  fill?(nodes: readonly NodeId[]): MaybePromise<Effect>;
+  /** Fills the disks. Counts the nodes on which a write is proven to fail, unless `free` can count. */
+  fill?(nodes: readonly NodeId[], options?: FillOptions): MaybePromise<Effect>;
   /** Heals `fill`. Counts the failed writes, if the deployment can observe them. */
   free?(nodes: readonly NodeId[]): MaybePromise<Effect>;
-  /** Stalls every sync for up to `stallMs`. Counts the nodes that are proven to be slower. */
+  /** Stalls every sync for up to `stallMs`. Counts the nodes proven slower, unless `unslow` can count. */
   slow?(nodes: readonly NodeId[], stallMs: number): MaybePromise<Effect>;
   /** Heals `slow`. Counts the stalled syncs, if the deployment can observe them. */
   unslow?(nodes: readonly NodeId[]): MaybePromise<Effect>;

@@ -84,7 +84,8 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,
-    makeUpFault: (nemesis, nowNs) => makeUpFault(scenario, nemesis, optionsOf(nemesis), nowNs),
+    makeUpFault: (nemesis, nowNs) =>
+      makeUpFault(scenario, nemesis, { ...optionsOf(nemesis), isMakeUp: true }, nowNs),
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
   const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);

@@ -1,12 +1,9 @@
 /** Tracks, while a run is in progress, which nemeses have not yet injected a fault with a proven effect. */
-import type { Capability } from '../core/cluster.ts';
 import { type FaultRecord, faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { History } from '../core/history/history.ts';
 import type { Op } from '../core/history/op.ts';
-
-/** Such a fault counts the nodes that it has put into a state, however briefly, and leaves nothing behind. */
-const PASSING: readonly Capability[] = ['clock.skew', 'process.pause', 'disk.full', 'disk.slow'];
+import { isPassing } from './adaptive/kinds.ts';
 
 /** Immutable, like the generators that hold it. Uses `faultsOf`, so it asks no less than the verdict does. */
 export class UnprovenNemeses {
@@ -44,8 +41,8 @@ export class UnprovenNemeses {
     return new UnprovenNemeses(next, this.#lengthMsMin);
   }
 
-  #proves({ effectCount, atMs, untilMs }: FaultRecord, { needs }: Nemesis): boolean {
-    const isBrief = PASSING.includes(needs[0]!) && (untilMs ?? atMs) - atMs < this.#lengthMsMin;
+  #proves({ effectCount, atMs, untilMs }: FaultRecord, nemesis: Nemesis): boolean {
+    const isBrief = isPassing(nemesis) && (untilMs ?? atMs) - atMs < this.#lengthMsMin;
     return effectCount > 0 && !isBrief;
   }
 }

@@ -62,6 +62,8 @@ export class Storage {
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
+  /** A full disk has no room for overwrites either, as with btrfs or ZFS. */
+  isCopyOnWrite = false;
   /** The calls that fail with `EIO`. */
   errors: DiskErrors | null = null;
   /** Where the node will crash. Its `occurrence` is 0 while it counts down `callsLater`. */
@@ -72,10 +74,17 @@ export class Storage {
   refusedWrites = 0;
   stalledSyncs = 0;
   failedCalls = 0;
+  /** Queries of the free space that found none. */
+  fullReports = 0;
+  /** When a full or a slow disk could last have had an effect. */
+  writtenNs = -Infinity;
+  syncedNs = -Infinity;
   /** The total over all crashes. */
   lostBytes = 0;
+  readonly #nowNs: () => number;
 
-  constructor() {
+  constructor(nowNs: () => number = () => 0) {
+    this.#nowNs = nowNs;
     this.root.links = 1;
   }
 
@@ -122,9 +131,17 @@ export class Storage {
     return this.#files().reduce((sum, [, inode]) => sum + inode.evict(), 0);
   }
 
+  /** For `statfs`. */
+  reportsFull(): boolean {
+    if (this.isFull) this.fullReports++;
+    return this.isFull;
+  }
+
   /** How far the file can grow with a write that ends at `end`. */
   roomFor(inode: Inode, end: number): number {
-    const room = this.isFull ? Math.ceil(inode.size / BLOCK_BYTES) * BLOCK_BYTES : end;
+    this.writtenNs = this.#nowNs();
+    if (!this.isFull) return end;
+    const room = this.isCopyOnWrite ? 0 : Math.ceil(inode.size / BLOCK_BYTES) * BLOCK_BYTES;
     if (room >= end) return end;
     this.refusedWrites++;
     return room;
@@ -135,12 +152,13 @@ export class Storage {
    */
   roomWhileFilling(inode: Inode, end: number, random: Random): number {
     const room = this.roomFor(inode, end);
-    if (room === end || this.refusedWrites > 1) return room;
+    if (room === end || this.refusedWrites > 1 || this.isCopyOnWrite) return room;
     return room + BLOCK_BYTES * random.int(Math.ceil((end - room) / BLOCK_BYTES));
   }
 
   /** Samples the duration of a sync. */
   syncNs(random: Random, { syncBaseMs, syncMeanMs, tailRatio, tailMs }: Conditions): number {
+    this.syncedNs = this.#nowNs();
     const tail = tailRatio > 0 && random.chance(tailRatio) ? random.exponential(tailMs) : 0;
     return Math.ceil((syncBaseMs + random.exponential(syncMeanMs) + tail + this.#stallMs(random)) * 1e6);
   }

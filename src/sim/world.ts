@@ -121,7 +121,7 @@ export class SimWorld {
     this.#onSend = options.onSend;
     this.#onTurn = options.onTurn;
     this.#onNodeEvent = options.onNodeEvent;
-    for (const node of options.nodes) this.addMachine(node, node, new Storage());
+    for (const node of options.nodes) this.addMachine(node, node, new Storage(() => this.nowNs));
   }
 
   /** The node or client whose event is being handled. */

@@ -62,3 +62,46 @@ it('a power failure during a synchronous fsync loses the reply that follows it',
   );
   expect(new Set(outcomes)).toEqual(new Set(['info']));
 });
+
+/** Appends to an audit file at each change, and ignores a full disk. */
+const audited = (bytes: number, flush: boolean) =>
+  tutorial.inMemory().replace(
+    'const registers = new Map();',
+    `import fs from 'node:fs';
+    fs.writeFileSync('audit', 'started', { flush: true });
+    const registers = new Map();
+    registers.set = (key, value) => {
+      try {
+        if (${bytes} > 0) fs.appendFileSync('audit', 'x'.repeat(${bytes}), { flush: ${flush} });
+      } catch {}
+      Map.prototype.set.call(registers, key, value);
+    };`,
+  );
+
+it.each([
+  ['disk-full', 'writes that fit in the last block', audited(1, false), 0, /copy on write.*refused [1-9]/],
+  ['disk-full', 'writes that it refuses', audited(5000, false), 0, /writes refused [1-9]/],
+  ['disk-full', 'no writes after its start', audited(0, false), 0, /took effect/],
+  ['disk-slow', 'syncs that it stalls', audited(1, true), 0, /syncs stalled [1-9]/],
+  ['disk-slow', 'no syncs after its start', audited(1, false), 0, /took effect/],
+])('%s on a program with %s', async (nemesis, _, program, exitCode, text) => {
+  const user = new InProcessUser({ 'server.mjs': program, 'my-server.ts': tutorial.target() });
+  const options = `--on sim --no-report -t 3 --recovery 2 --rate 20 --seed 1 --nemesis ${nemesis}`;
+  expect(await user.run(`test ./my-server.ts ${options}`)).toMatchObject({
+    exitCode,
+    stdout: expect.stringMatching(text),
+  });
+});
+
+it('a scheduled disk-full that refuses no write proves nothing', async () => {
+  const user = new InProcessUser({
+    'server.mjs': audited(1, false),
+    'my-server.ts': tutorial.target(),
+    'faults.yaml': '- { at: 1, fault: disk-full, on: [n1], for: 1 }',
+  });
+  const options = '--on sim --no-report -t 3 --recovery 2 --rate 20 --seed 1 --schedule faults.yaml';
+  expect(await user.run(`test ./my-server.ts ${options}`)).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringContaining('none is proven to have taken effect'),
+  });
+});

@@ -30,6 +30,8 @@ export interface NemesisOptions {
   readonly lateDuplicatesMs?: number;
   /** The nodes that clients connect to. Default: all. */
   readonly clientNodes?: readonly NodeId[];
+  /** Its faults have had no proven effect so far, so it should choose one that is sure to have some. */
+  readonly isMakeUp?: boolean;
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */

@@ -1,5 +1,6 @@
 /**
- * Faults of the simulated disks. The evidence counts the writes and syncs that a full or slow disk affected.
+ * Faults of the simulated disks. A full or slow disk is proven by the calls that it affected, unless the
+ * system's load needs no such calls: then nothing is left to test.
  * A power failure stops all of its nodes between the same two events.
  */
 import type {
@@ -9,12 +10,16 @@ import type {
   DiskErrors,
   DiskFaults,
   Effect,
+  FillOptions,
   Repair,
 } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { Storage } from '../../sim/storage.ts';
 import type { SimWorld } from '../../sim/world.ts';
+
+/** A system that has not written, or synced, for this long does not need to for its load. */
+const UNUSED_NS = 5e9;
 
 /** The process control that disk faults need. */
 export interface NodeSwitch {
@@ -29,6 +34,7 @@ export class SimDiskFaults implements Required<DiskFaults> {
   readonly #world: SimWorld;
   readonly #switch: NodeSwitch;
   readonly #random: Random;
+  #loadStartNs: number | undefined;
 
   constructor(world: SimWorld, nodes: NodeSwitch) {
     this.#world = world;
@@ -38,6 +44,16 @@ export class SimDiskFaults implements Required<DiskFaults> {
 
   #disk(node: NodeId): Storage {
     return this.#world.machine(node).storage!;
+  }
+
+  /** What nodes write when they first start says nothing about their use of the disks under load. */
+  onOperation(): void {
+    this.#loadStartNs ??= this.#world.nowNs;
+  }
+
+  #isUnused(last: 'writtenNs' | 'syncedNs'): boolean {
+    const sinceNs = Math.max(this.#loadStartNs ?? 0, this.#world.nowNs - UNUSED_NS);
+    return this.#world.nodes.every((node) => this.#disk(node)[last] <= sinceNs);
   }
 
   corrupt(nodes: readonly NodeId[], damage: DiskDamage): Effect {
@@ -59,34 +75,44 @@ export class SimDiskFaults implements Required<DiskFaults> {
     };
   }
 
-  fill(nodes: readonly NodeId[]): Effect {
-    for (const node of nodes) this.#disk(node).isFull = true;
-    return { count: nodes.length, evidence: { full: nodes } };
+  fill(nodes: readonly NodeId[], { copyOnWrite = false }: FillOptions = {}): Effect {
+    for (const disk of nodes.map((node) => this.#disk(node))) {
+      disk.isFull = true;
+      disk.isCopyOnWrite = copyOnWrite;
+    }
+    return { count: 0, evidence: { full: nodes, ...(copyOnWrite && { copyOnWrite: nodes }) } };
   }
 
   free(nodes: readonly NodeId[]): Effect {
+    const isUnused = this.#isUnused('writtenNs');
     let writesRefused = 0;
+    let count = 0;
     for (const disk of nodes.map((node) => this.#disk(node))) {
       writesRefused += disk.refusedWrites;
+      count += disk.refusedWrites + disk.fullReports + Number(isUnused && disk.isFull);
       disk.refusedWrites = 0;
+      disk.fullReports = 0;
       disk.isFull = false;
     }
-    return { count: writesRefused, evidence: { writesRefused } };
+    return { count, evidence: { writesRefused } };
   }
 
   slow(nodes: readonly NodeId[], stallMs: number): Effect {
     for (const node of nodes) this.#disk(node).stallMs = stallMs;
-    return { count: nodes.length, evidence: { slow: nodes } };
+    return { count: 0, evidence: { slow: nodes } };
   }
 
   unslow(nodes: readonly NodeId[]): Effect {
+    const isUnused = this.#isUnused('syncedNs');
     let syncsStalled = 0;
+    let count = 0;
     for (const disk of nodes.map((node) => this.#disk(node))) {
       syncsStalled += disk.stalledSyncs;
+      count += disk.stalledSyncs + Number(isUnused && disk.stallMs > 0);
       disk.stalledSyncs = 0;
       disk.stallMs = 0;
     }
-    return { count: syncsStalled, evidence: { syncsStalled } };
+    return { count, evidence: { syncsStalled } };
   }
 
   fail(nodes: readonly NodeId[], errors: DiskErrors): Effect {

@@ -11,5 +11,7 @@ export const isCrash = needsOneOf('process.kill', 'disk.power-failure');
 export const isCrashPoint = needsOneOf('disk.crash-point');
 /** A brief one holds a few messages back, and releases them after later ones. */
 export const isDelay = needsOneOf('net.shape');
+/** It may count the nodes that it has put into a state, however briefly, and leaves nothing behind. */
+export const isPassing = needsOneOf('clock.skew', 'process.pause', 'disk.full', 'disk.slow');
 /** It leaves the system running and widens its races, so it shows most beside an outage. */
 export const isDistortion = needsOneOf('clock.skew', 'net.shape', 'disk.slow');

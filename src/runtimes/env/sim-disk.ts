@@ -172,7 +172,7 @@ export class SimDisk implements Disk {
       if (done !== undefined) this.#complete(this.#laneOf(inode), QUICK_NS, () => done('EIO'));
       return;
     }
-    const end = this.#storage.roomFor(inode, offset + bytes.length);
+    const end = bytes.length === 0 ? offset : this.#storage.roomFor(inode, offset + bytes.length);
     const isWhole = end === offset + bytes.length;
     inode.write(offset, isWhole ? bytes : bytes.subarray(0, Math.max(0, end - offset)), isWhole);
     if (done !== undefined)

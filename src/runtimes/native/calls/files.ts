@@ -113,7 +113,7 @@ export const FILE_CALLS: Handlers = {
     thread.memory.write(result, statBytes(statOfDescription(thread, thread.process.descriptors.get(fd)))),
   fstatfs({ process, memory }, fd, result) {
     const file = process.descriptors.get(fd);
-    memory.write(result, statfsBytes(file instanceof OpenFile && file.volume.storage.isFull));
+    memory.write(result, statfsBytes(file instanceof OpenFile && file.volume.storage.reportsFull()));
   },
   lseek: (thread, fd, offset, whence) => seek(thread, fd, offset, whence | 0),
   getdents64: (thread, fd, result, room) => list(thread, fd, result, room >>> 0),

@@ -158,7 +158,7 @@ export const PATH_CALLS: Handlers = {
   lstat: (thread, name, result) => stat(thread, CWD, name, result, AT.SYMLINK_NOFOLLOW),
   statfs(thread, name, result) {
     const { volume } = thread.process.files.find(pathAt(thread, CWD, name), true);
-    thread.memory.write(result, statfsBytes(volume.storage.isFull));
+    thread.memory.write(result, statfsBytes(volume.storage.reportsFull()));
   },
   faccessat: (thread, directory, name, mode) => access(thread, directory, name, mode),
   faccessat2: access,

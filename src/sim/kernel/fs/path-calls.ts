@@ -39,7 +39,7 @@ export class PathCalls {
 
   /** Whether the disk that holds the path is full. */
   isFull(path: string): boolean | Errno {
-    return this.#vfs.query(() => this.#vfs.find(path, true).volume.storage.isFull);
+    return this.#vfs.query(() => this.#vfs.find(path, true).volume.storage.reportsFull());
   }
 
   realpath(path: string): string | Errno {
