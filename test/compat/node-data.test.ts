@@ -4,29 +4,55 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
-import { CASES } from './node-data.mjs';
+import { CounterClient } from '../../targets/stream/clients/counter.ts';
+import { counter } from '../../targets/stream/jobs/counter.ts';
+import { copyOf } from '../../targets/stream/jobs/jobs.ts';
+import { CASES, idOf, UNCHANGED } from './node-data.mjs';
+
+const RUNS = CASES.flatMap(({ openWith = [{}], ...each }) =>
+  openWith.map((overrides) => {
+    const title = [each.target, 'under', each.workload, ...Object.entries(overrides).flat()].join(' ');
+    return [title, { ...each, settings: { ...each.settings, ...overrides } }];
+  }),
+);
 
 describe.each(['83dc679', '3f510be7'])('the data of %s', (commit) => {
   const packed = readFileSync(new URL(`released/${commit}/node-data.json.gz`, import.meta.url));
   const recorded = JSON.parse(gunzipSync(packed).toString());
 
-  it.each(CASES)(
-    'opens whole in $target under $workload',
-    async ({ target: name, workload, settings, check }) => {
-      const { plugin: target } = await new Catalog().target(name);
-      const program = (env) => {
-        for (const [file, content] of Object.entries(recorded[`${name} ${workload}`][env.id]))
-          env.disk.write(file, 0, new Uint8Array(Buffer.from(content, 'base64')));
-        return target.program(env);
-      };
-      const sim = new TestCluster({ ...target, program }, { workload, settings, seed: 2 });
-      await sim.advance(4000);
-      // The first client's name would continue the session of the client that wrote the data.
-      sim.client('n1');
-      const invoke = sim.client('n2');
-      for (const [f, key, value, result] of check)
-        expect(await invoke(f, key, value)).toMatchObject({ type: 'ok', value: result });
-      expect(sim.logs.filter((line) => /damaged|failed|"tornBytes":[1-9]/.test(line))).toEqual([]);
-    },
-  );
+  it.each(RUNS)('opens whole in %s', async (_, { target: name, workload, settings, check }) => {
+    const { plugin: target } = await new Catalog().target(name);
+    const program = (env) => {
+      for (const [file, content] of Object.entries(recorded[`${name} ${workload}`][env.id]))
+        env.disk.write(file, 0, new Uint8Array(Buffer.from(content, 'base64')));
+      return target.program(env);
+    };
+    const factories = {
+      ...target.clients,
+      operator: target.operator,
+      'copy of counter': (env, node) => new CounterClient(env, node, copyOf(counter)),
+    };
+    let client = workload;
+    const clients = { [workload]: (env, node) => factories[client](env, node) };
+    const sim = new TestCluster({ ...target, program, clients }, { workload, settings, seed: 2 });
+    await sim.advance(4000);
+    // The first clients' names would continue the sessions of the clients that wrote the data.
+    for (let i = 0; i < 3; i++) sim.client('n1');
+    let invoke = sim.client('n2');
+    for (const step of check)
+      if (typeof step === 'number') await sim.advance(step);
+      else if (typeof step === 'string') {
+        client = step;
+        invoke = sim.client('n2');
+      } else {
+        const [id, result] = [idOf(name, step), step[3]];
+        const { type, value } = await invoke(...step);
+        expect(type, id).toBe('ok');
+        if (result instanceof Set) expect(value.toSorted(), id).toEqual([...result].sort());
+        else if (result === UNCHANGED) expect({ value }, id).toMatchObject({ value: recorded.responses[id] });
+        else if (result !== undefined) expect({ value }, id).toMatchObject({ value: result });
+      }
+    expect(sim.logs.filter((line) => /damaged|failed|"tornBytes":[1-9]/.test(line))).toEqual([]);
+    expect(sim.cluster.exits).toEqual([]);
+  });
 });

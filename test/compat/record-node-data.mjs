@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { CASES } from './node-data.mjs';
+import { CASES, idOf, UNCHANGED } from './node-data.mjs';
 
 const [release, commit] = process.argv.slice(2);
 const at = (file) => pathToFileURL(path.resolve(release, 'dist/targets', file));
@@ -12,21 +12,33 @@ const { Stage, TestCluster = Stage } = await import(
   at(`shared/testing/${isFirst ? 'stage' : 'test-cluster'}.js`)
 );
 
-const recorded = {};
-for (const { target: name, workload, settings, store } of CASES) {
+const recorded = { responses: {} };
+for (const { target: name, workload, settings, store, check } of CASES) {
   const target = (await import(at(`${name}/index.js`))).default;
   const disks = {};
   const program = (env) => {
     disks[env.id] = env.disk;
     return target.program(env);
   };
-  const sim = new TestCluster({ ...target, program }, { workload, settings });
+  const factories = { ...target.clients, operator: target.operator };
+  let client = workload;
+  const clients = { [workload]: (env, node) => factories[client](env, node) };
+  const sim = new TestCluster({ ...target, program, clients }, { workload, settings });
   const advance = (ms) => (isFirst ? sim.pass(ms) : sim.advance(ms));
   await advance(3000);
-  const invoke = sim.client('n2');
+  const repeated = check.filter((step) => step[3] === UNCHANGED).map((step) => idOf(name, step));
+  let invoke = sim.client('n2');
   for (const step of store)
     if (typeof step === 'number') await advance(step);
-    else if ((await invoke(...step)).type !== 'ok') throw new Error(`${name} failed ${JSON.stringify(step)}`);
+    else if (typeof step === 'string') {
+      client = step;
+      invoke = sim.client('n2');
+    } else {
+      const { type, value } = await invoke(...step);
+      const id = idOf(name, step);
+      if (type !== 'ok') throw new Error(`${id} has failed`);
+      if (repeated.includes(id)) recorded.responses[id] = value;
+    }
   await advance(300);
   const nodes = {};
   for (const [id, disk] of Object.entries(disks)) {
