@@ -158,6 +158,7 @@ export { LENGTH_INT, LENGTH_NULL, type PackedTxns, TxnPacker } from './core/hist
 export type { Hosts } from './core/hosts.ts';
 export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
+export { MinHeap } from './core/min-heap.ts';
 export { unknownName } from './core/nearest.ts';
 export type { NodeId } from './core/node.ts';
 export { restartExited, startEnded, unexcused } from './core/node-exits.ts';

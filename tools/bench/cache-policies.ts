@@ -3,6 +3,7 @@
  * entry whose next use is farthest away ("A study of replacement algorithms for a virtual-storage computer",
  * 1966). That policy is optimal here because all values have the same size.
  */
+import { MinHeap } from '../../src/index.ts';
 import { MemoryTier } from '../../targets/cache/tiers/memory.ts';
 import { policyOf } from '../../targets/cache/tiers/policies.ts';
 import { NONE } from '../../targets/cache/tiers/slot-lists.ts';
@@ -54,7 +55,7 @@ function hitsOf(policy: string, requests: Uint32Array, entries: number): number 
 function optimum(requests: Uint32Array, entries: number): number {
   const next = nextUses(requests);
   /** The cached keys as a max-heap, by the index of their next use. */
-  const heap: number[] = [];
+  const heap = new MinHeap<number>((a, b) => a > b);
   const isThere = new Uint8Array(requests.length + 1);
   let [size, hits] = [0, 0];
   for (let at = 0; at < requests.length; at++) {
@@ -65,10 +66,10 @@ function optimum(requests: Uint32Array, entries: number): number {
     }
     if (next[at] === requests.length) continue;
     isThere[next[at]!] = 1;
-    push(heap, next[at]!);
+    heap.push(next[at]!);
     if (++size <= entries) continue;
     // Entries for keys that were requested again are stale. They precede `at`, so they never reach the top.
-    isThere[pop(heap)] = 0;
+    isThere[heap.pop()] = 0;
     size--;
   }
   return hits / requests.length;
@@ -83,31 +84,6 @@ function nextUses(requests: Uint32Array): Uint32Array {
     seen.set(requests[at]!, at);
   }
   return next;
-}
-
-function push(heap: number[], value: number): void {
-  let at = heap.length;
-  heap.push(value);
-  for (let above = (at - 1) >> 1; at > 0 && heap[above]! < value; at = above, above = (at - 1) >> 1)
-    heap[at] = heap[above]!;
-  heap[at] = value;
-}
-
-function pop(heap: number[]): number {
-  const top = heap[0]!;
-  const last = heap.pop()!;
-  if (heap.length === 0) return top;
-  let at = 0;
-  for (;;) {
-    let below = 2 * at + 1;
-    if (below >= heap.length) break;
-    if (below + 1 < heap.length && heap[below + 1]! > heap[below]!) below++;
-    if (heap[below]! <= last) break;
-    heap[at] = heap[below]!;
-    at = below;
-  }
-  heap[at] = last;
-  return top;
 }
 
 function row(what: string, requests: Uint32Array, entries: number): Row {

@@ -7,7 +7,7 @@
  *
  * An indeterminate increment has no deadline and is applied last.
  */
-import { assert } from '../../../src/index.ts';
+import { assert, MinHeap } from '../../../src/index.ts';
 import { type Decision, illegal, LEGAL } from './decision.ts';
 import { isIdle, type Timeline } from './timeline.ts';
 
@@ -38,7 +38,7 @@ class Sweep {
   readonly #timeline: Timeline;
   readonly #totals: Float64Array;
   readonly #events: Int32Array;
-  readonly #uncounted: EarliestFirst;
+  readonly #uncounted: MinHeap<number>;
   readonly #isCounted: Uint8Array;
   #count = 0;
 
@@ -46,7 +46,8 @@ class Sweep {
     this.#timeline = timeline;
     this.#totals = totals;
     this.#events = timeline.events;
-    this.#uncounted = new EarliestFirst(timeline.returns);
+    const { returns } = timeline;
+    this.#uncounted = new MinHeap((a, b) => returns[a]! < returns[b]!);
     this.#isCounted = new Uint8Array(timeline.calls.length);
   }
 
@@ -64,10 +65,10 @@ class Sweep {
   }
 
   #passIncrement(position: number, event: number): void {
-    if (event >= 0) this.#uncounted.add(position);
+    if (event >= 0) this.#uncounted.push(position);
     else if (this.#isCounted[position] === 0) {
       // Every increment that returned earlier is already counted, so this one is first in the queue.
-      const first = this.#uncounted.take();
+      const first = this.#uncounted.pop();
       assert(first === position, 'increments are counted when they return');
       this.#isCounted[position] = 1;
       this.#count++;
@@ -78,7 +79,7 @@ class Sweep {
   #countUpTo(total: number): boolean {
     while (this.#count < total) {
       if (this.#uncounted.size === 0) return false;
-      this.#isCounted[this.#uncounted.take()] = 1;
+      this.#isCounted[this.#uncounted.pop()] = 1;
       this.#count++;
     }
     // The counter never takes a value between two consecutive totals.
@@ -114,53 +115,5 @@ class Sweep {
     }
     assert(best !== undefined, 'something has counted too many');
     return illegal([read, best.seenBy, ...since.slice(0, best.needed)], true);
-  }
-}
-
-/** Binary min-heap of calls, ordered by return. */
-class EarliestFirst {
-  readonly #returns: Int32Array;
-  readonly #heap: number[] = [];
-
-  constructor(returns: Int32Array) {
-    this.#returns = returns;
-  }
-
-  get size(): number {
-    return this.#heap.length;
-  }
-
-  add(position: number): void {
-    const heap = this.#heap;
-    let at = heap.push(position) - 1;
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      if (!this.#isBefore(position, heap[parent]!)) break;
-      heap[at] = heap[parent]!;
-      at = parent;
-    }
-    heap[at] = position;
-  }
-
-  #isBefore(a: number, b: number): boolean {
-    return this.#returns[a]! < this.#returns[b]!;
-  }
-
-  take(): number {
-    const heap = this.#heap;
-    const first = heap[0]!;
-    const last = heap.pop()!;
-    if (heap.length === 0) return first;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && this.#isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!this.#isBefore(heap[child]!, last)) break;
-      heap[at] = heap[child]!;
-      at = child;
-    }
-    heap[at] = last;
-    return first;
   }
 }

@@ -3,6 +3,7 @@
  * Node's timers round to milliseconds, may fire early and are not ordered among each other. A cancelled timer
  * stays in the heap until it is due or such timers outnumber the live ones.
  */
+import { MinHeap } from '../../core/min-heap.ts';
 import type { Timer } from '../env.ts';
 
 /** The longest delay that Node's timers accept; a longer one takes several steps. */
@@ -37,7 +38,7 @@ function before(a: Entry, b: Entry): boolean {
 type Run = (fn: () => void, afterMs: number) => void;
 
 export class TimerQueue {
-  #heap: Entry[] = [];
+  readonly #heap = new MinHeap(before);
   #cancelled = 0;
   #created = 0;
   #armedMs = Number.POSITIVE_INFINITY;
@@ -51,28 +52,27 @@ export class TimerQueue {
 
   after(ms: number, fn: () => void): Timer {
     const entry = new Entry(ms, this.#created++, fn, this);
-    this.#push(entry);
+    this.#heap.push(entry);
     if (entry.dueMs < this.#armedMs) this.#arm();
     return entry;
   }
 
   /** Nothing runs after this. */
   clear(): void {
-    this.#heap = [];
+    this.#heap.refill([]);
     this.#disarm();
     this.#armedMs = Number.POSITIVE_INFINITY;
   }
 
   noteCancelled(): void {
-    if (++this.#cancelled < 1000 || this.#cancelled * 2 < this.#heap.length) return;
-    const kept = this.#heap.filter((entry) => entry.fn !== null).sort((a, b) => (before(a, b) ? -1 : 1));
-    this.#heap = kept;
+    if (++this.#cancelled < 1000 || this.#cancelled * 2 < this.#heap.size) return;
+    this.#heap.refill(this.#heap.takeAll().filter((entry) => entry.fn !== null));
     this.#cancelled = 0;
   }
 
   #arm(): void {
     this.#disarm();
-    const first = this.#heap[0];
+    const first = this.#heap.first;
     this.#armedMs = first?.dueMs ?? Number.POSITIVE_INFINITY;
     if (first === undefined || first.dueMs === Number.POSITIVE_INFINITY) return;
     const delayMs = Math.ceil(first.dueMs - performance.now());
@@ -92,8 +92,8 @@ export class TimerQueue {
   readonly #fire = (): void => {
     const nowMs = performance.now();
     this.#armedMs = Number.NEGATIVE_INFINITY;
-    while (this.#heap.length > 0 && this.#heap[0]!.dueMs <= nowMs) {
-      const entry = this.#pop();
+    while (this.#heap.size > 0 && this.#heap.first!.dueMs <= nowMs) {
+      const entry = this.#heap.pop();
       const fn = this.#take(entry);
       if (fn !== null) this.#run(fn, entry.afterMs);
     }
@@ -106,35 +106,5 @@ export class TimerQueue {
     if (fn === null) this.#cancelled--;
     entry.fn = null;
     return fn;
-  }
-
-  #push(entry: Entry): void {
-    const heap = this.#heap;
-    let at = heap.length;
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      if (!before(entry, heap[parent]!)) break;
-      heap[at] = heap[parent]!;
-      at = parent;
-    }
-    heap[at] = entry;
-  }
-
-  #pop(): Entry {
-    const heap = this.#heap;
-    const top = heap[0]!;
-    const last = heap.pop()!;
-    if (heap.length === 0) return top;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && before(heap[child + 1]!, heap[child]!)) child++;
-      if (!before(heap[child]!, last)) break;
-      heap[at] = heap[child]!;
-      at = child;
-    }
-    heap[at] = last;
-    return top;
   }
 }

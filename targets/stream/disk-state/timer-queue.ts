@@ -2,8 +2,7 @@
  * The timers of one stage, ordered by time and key. They are in a heap, which spills to a scratch store when
  * it is too large. This is only an index: timers are part of their key's state, and each attempt rebuilds it.
  */
-import { type DurableEnv, LsmStore, textOfUtf8, utf8Of } from '../../../src/index.ts';
-import { MinHeap } from '../runtime/min-heap.ts';
+import { type DurableEnv, LsmStore, MinHeap } from '../../../src/index.ts';
 
 export interface TimerQueueOptions {
   readonly name: string;
@@ -68,9 +67,7 @@ export class TimerQueue {
   /** Moves the heap to disk if it is too large. Not while `load` is in flight. */
   trim(): void {
     if (this.#heapBytes <= this.#heapBytesMax) return;
-    for (const raw of this.#heap.takeAll()) {
-      // A lone surrogate would come back from a file as another character, and out of order.
-      const id = /[\ud800-\udfff]/.test(raw) ? textOfUtf8(utf8Of(raw)) : raw;
+    for (const id of this.#heap.takeAll()) {
       if (this.#spilledFrom === null || id < this.#spilledFrom) this.#spilledFrom = id;
       this.store.put(id, NO_BYTES);
     }

@@ -1,5 +1,5 @@
 /** Event-time timers, grouped by time because many windows end together. */
-import { MinHeap } from './min-heap.ts';
+import { MinHeap } from '../../../src/index.ts';
 
 export class Timers {
   readonly #keys = new Map<number, Set<string>>();
