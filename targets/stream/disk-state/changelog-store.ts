@@ -5,7 +5,7 @@
  */
 import { type DurableEnv, LsmStore, type LsmStoreOptions } from '../../../src/index.ts';
 import { type BrokerClient, Consumer, type Isolation, type LogRecord } from '../../log/system.ts';
-import { textOf } from '../runtime/topics.ts';
+import { textOf, UNKNOWN_COUNT } from '../runtime/topics.ts';
 
 export interface CatchUp {
   readonly link: BrokerClient;
@@ -22,6 +22,8 @@ export class ChangelogStore {
   #phase: 'opening' | 'open' | 'discarded' = 'opening';
   /** Only the latest attempt waits. */
   #onOpen = (): void => {};
+  /** The difference that the last `checkCount` has found, if any. */
+  #mismatch = '';
 
   /** `onDamage` is not called for what is found while opening, because the store then simply starts empty. */
   constructor(env: DurableEnv, options: LsmStoreOptions) {
@@ -54,6 +56,22 @@ export class ChangelogStore {
     this.#env.log({ name: 'state-discarded', store: this.#options.name, why });
     this.#store.close();
     this.#phase = 'discarded';
+  }
+
+  /**
+   * Discards a resumed store whose number of keys is not the recorded one, and returns why. If a full replay
+   * shows the same difference, the record is stale instead, and stays so until the next checkpoint.
+   */
+  checkCount(found: number, recorded: unknown, isResumed: boolean): string | null {
+    const previous = this.#mismatch;
+    this.#mismatch = '';
+    if (recorded === undefined || recorded === found) return null;
+    const expected = recorded === UNKNOWN_COUNT ? 'been written by the memory backend' : recorded;
+    const why = `a local store has ${found} keys, but its changelog has ${expected}`;
+    const isSuspect = isResumed && why !== previous;
+    this.#mismatch = why;
+    if (isSuspect) this.discard(why);
+    return isSuspect ? why : null;
   }
 
   #whenOpen(done: () => void): void {

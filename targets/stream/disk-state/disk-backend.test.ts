@@ -14,15 +14,16 @@ afterEach(() => vi.restoreAllMocks());
 
 const KEYS = Array.from({ length: 300 }, (_, i) => `key ${i}`.padEnd(140, '.'));
 
-/** "all" stands for every key. An amount of 0 deletes the key. */
+const ALIASES = { all: KEYS, truncated: ['a😀'.slice(0, 2)] };
+
+/** An amount of 0 deletes the key. */
 const job = {
   name: 'wide',
   output: 'latest',
   sources: [
     {
       ...counter.sources[0],
-      read: ([name, value, timeMs]) =>
-        (name === 'all' ? KEYS : [name]).map((key) => ({ key, value, timeMs })),
+      read: ([name, value, timeMs]) => (ALIASES[name] ?? [name]).map((key) => ({ key, value, timeMs })),
     },
   ],
   stages: [
@@ -55,6 +56,7 @@ function start(stateBackend = 'disk') {
   return {
     ...{ chosen, invoke, operator, second, storage },
     tables: () => storage.list().filter((file) => /^state-\d+-\d+$/.test(file)),
+    advance: (ms) => test.advance(ms),
     logged: (name) => test.logs.filter((line) => line.includes(name)),
     async restart(meanwhile = () => {}) {
       await test.advance(300);
@@ -117,23 +119,59 @@ it.each([
   ]);
 });
 
+/** As if the broker had purged them. */
+function hideTombstones() {
+  const rebuilt = new Set();
+  const { apply } = ChangelogStore.prototype;
+  return vi.spyOn(ChangelogStore.prototype, 'apply').mockImplementation(function (records, ...rest) {
+    // A replay from the start would not see the deleted values either.
+    const isResumed = this.store.position.length > 0 && !rebuilt.has(this.store);
+    if (!isResumed) rebuilt.add(this.store);
+    apply.call(this, isResumed ? records.filter(({ value }) => value !== null) : records, ...rest);
+  });
+}
+
 it('rebuilds a store that has missed a tombstone', async () => {
   const { invoke, logged, restart, sums } = start();
   await sums();
-  const { apply } = ChangelogStore.prototype;
-  const spy = vi.spyOn(ChangelogStore.prototype, 'apply').mockImplementation(function (records, ...rest) {
-    apply.call(
-      this,
-      records.filter(({ value }) => value !== null),
-      ...rest,
-    );
-  });
+  await restart();
+  const spy = hideTombstones();
   await invoke('add', 'all', 0);
   // Flushes both groups, so that the tombstones are not replayed.
   for (const key of KEYS.slice(0, 12)) await invoke('add', `${key} again`.repeat(4), 1);
   await restart(() => spy.mockRestore());
   expect(await sums()).toEqual([1, 1, 1, 1]);
   expect(logged('but its changelog has')).not.toEqual([]);
+});
+
+it('does not resurrect the keys that the memory backend has deleted', async () => {
+  const { chosen, invoke, restart, sums } = start();
+  await sums();
+  await restart(() => Object.assign(chosen, { stateBackend: 'memory' }));
+  await invoke('add', 'all', 0);
+  hideTombstones();
+  await restart(() => Object.assign(chosen, { stateBackend: 'disk' }));
+  expect(await sums()).toEqual([1, 1, 1, 1]);
+});
+
+it('starts after the memory backend has added keys to every group', async () => {
+  const { advance, chosen, invoke, logged, restart, sums } = start();
+  await sums();
+  await restart(() => Object.assign(chosen, { stateBackend: 'memory' }));
+  for (const key of KEYS.slice(0, 6)) await invoke('add', `${key} again`, 1);
+  await restart(() => Object.assign(chosen, { stateBackend: 'disk' }));
+  await advance(6000);
+  expect(logged('attempt-ended')).toHaveLength(1);
+  expect(await sums()).toEqual([2, 2, 2, 2]);
+});
+
+it.each(['disk', 'memory'])('retains a key that ends in half a surrogate pair: %s', async (backend) => {
+  const { invoke, restart, sums } = start(backend);
+  for (const interrupt of [sums, restart, sums]) {
+    await invoke('add', 'truncated', 1);
+    await interrupt();
+  }
+  expect(await invoke('read', 'a\ufffd')).toMatchObject({ value: 3 });
 });
 
 it('shares its changelog and savepoints with the memory backend', async () => {

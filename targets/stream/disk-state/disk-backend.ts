@@ -34,7 +34,7 @@ export type PageWriter = (keys: readonly KeyChange[], next: () => void) => void;
 
 interface Group {
   readonly changelog: ChangelogStore;
-  /** The number of its keys in all stages, and what the changelog has been told. */
+  /** The number of its keys in all stages, and the last number written to the changelog. */
   count: number;
   writtenCount: number | null;
 }
@@ -137,18 +137,27 @@ export class DiskBackend {
     const { link, partitions, stores } = this.#options;
     const own = groups.map((group) => partitions.state[group]!);
     const changelogs = stores.assign(own, (why) => this.#fail(why));
+    // It fails the attempt only at the end, so that one restart rebuilds all such groups.
+    let mismatch: string | null = null;
     const restoreGroup = (number: number, i: number) => (next: () => void) => {
       const group: Group = { changelog: changelogs[i]!, count: 0, writtenCount: null };
       const partition = from[number]!;
       this.#groups.set(number, group);
       group.changelog.catchUp({ link, partition, isolation, proceeds: () => this.#proceeds() }, (offset) => {
         stores.env.log({ name: 'state-replayed', partition, from: offset });
-        this.#index(group, offset > 0, next);
+        this.#index(group, offset > 0, (why) => {
+          mismatch ??= why;
+          next();
+        });
       });
     };
     const openTimers = this.#timers.map((timers) => (next: () => void) => timers.store.create(next));
     together(openTimers, () =>
       together(groups.map(restoreGroup), () => {
+        if (mismatch !== null) {
+          this.#fail(mismatch);
+          return;
+        }
         this.#sizeCaches();
         done();
         for (const inbox of this.#inboxes) inbox.resume();
@@ -165,7 +174,7 @@ export class DiskBackend {
    * Reads a group once, to index its timers, to reject unreadable state early, and to count its keys. A
    * broker cannot always tell that a resumed reader has missed a purged tombstone, but the count shows it.
    */
-  #index(group: Group, isResumed: boolean, done: () => void): void {
+  #index(group: Group, isResumed: boolean, done: (mismatch: string | null) => void): void {
     let expected: unknown;
     const visit = (name: string, value: Uint8Array): boolean => {
       if (name === KEY_COUNT) expected = readValue(new Reader(value));
@@ -179,14 +188,9 @@ export class DiskBackend {
         next,
       );
     };
-    this.#scan(group, { visit, pace }, () => {
-      if (!isResumed || expected === undefined || expected === group.count) done();
-      else {
-        const why = `a local store has ${group.count} keys, but its changelog has ${expected}`;
-        group.changelog.discard(why);
-        this.#fail(why);
-      }
-    });
+    this.#scan(group, { visit, pace }, () =>
+      done(group.changelog.checkCount(group.count, expected, isResumed)),
+    );
   }
 
   #restoreKey(group: Group, stage: number, key: string, value: Uint8Array): void {

@@ -19,6 +19,8 @@ export const WATERMARK = '\u0000watermark';
 
 /** The disk backend records how many keys a key group has. No job has this stage, so others skip it. */
 export const KEY_COUNT = '-1/keys';
+/** Replaces the count when the memory backend takes over, because that does not maintain it. */
+export const UNKNOWN_COUNT = -1;
 
 export function stateTopic(job: string): string {
   return `${job}-state`;
@@ -86,6 +88,13 @@ export function contentOf({ value }: Pick<LogRecord, 'value'>, reader?: Reader):
 
 export function textOf(bytes: Uint8Array | null): string {
   return bytes === null ? '' : textOfUtf8(bytes);
+}
+
+const SURROGATE = /[\ud800-\udfff]/;
+
+/** UTF-8 turns a lone surrogate into U+FFFD, so such a key would not find its stored state. */
+export function withStorableKey(event: StreamEvent): StreamEvent {
+  return SURROGATE.test(event.key) ? { ...event, key: textOfUtf8(utf8Of(event.key)) } : event;
 }
 
 /** Encodes one key's state as a tuple, without field names. */

@@ -20,7 +20,16 @@ import { OutputChannel } from './output-channel.ts';
 import { restoreState } from './restore.ts';
 import { SourcePart } from './source-part.ts';
 import { StagePart } from './stage-part.ts';
-import { outputValue, readStateValue, stateTopic, stateValue, WATERMARK } from './topics.ts';
+import {
+  KEY_COUNT,
+  outputValue,
+  readStateValue,
+  stateTopic,
+  stateValue,
+  UNKNOWN_COUNT,
+  WATERMARK,
+  withStorableKey,
+} from './topics.ts';
 import { TransactionWriter } from './transaction-writer.ts';
 
 export interface WorkerOptions extends Assignment {
@@ -177,6 +186,9 @@ export class Worker {
         if (key !== WATERMARK) this.#restore(keys, key, readStateValue(stored));
         else this.#restoreWatermark(stage, Number(stored));
       },
+      onKeyCount: (partition, count) => {
+        if (count !== UNKNOWN_COUNT) this.#writes.add(partition, KEY_COUNT, UNKNOWN_COUNT);
+      },
       done,
     });
   }
@@ -219,7 +231,8 @@ export class Worker {
 
   // ---- events -----------------------------------------------------------------------------------
 
-  #emit(stage: number, event: StreamEvent, hint?: OutputHint): void {
+  #emit(stage: number, emitted: StreamEvent, hint?: OutputHint): void {
+    const event = withStorableKey(emitted);
     const next = this.#stages[stage];
     if (next === undefined) {
       this.#output.add(event, hint);
