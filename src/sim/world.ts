@@ -87,6 +87,8 @@ export class SimWorld {
   eventCount = 0;
   /** Grows while an event makes progress outside this thread, so that it is not taken for a hang. */
   progressCount = 0;
+  /** The system calls of native programs. */
+  callCount = 0;
   /** Until the first fault, or the first message that a counterfactual drops or delays. */
   isFaultFree = true;
   #queue = new EventQueue();

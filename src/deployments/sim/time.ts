@@ -9,6 +9,8 @@ import type { SimWorld } from '../../sim/world.ts';
 import { Watchdog } from './watchdog.ts';
 
 const EVENTS_PER_SLICE = 20_000;
+/** An event of a native program may have many system calls, each of which costs this many events. */
+const EVENTS_PER_CALL = 10;
 
 /** Changes the real process for the duration of a slice. */
 export interface SliceGuard {
@@ -23,6 +25,8 @@ export class SimTime implements Time {
   readonly #guard: SliceGuard;
   readonly #held = new Set<Promise<unknown>>();
   #steps = 0;
+  /** `#work` at which the event loop next gets a turn. */
+  #yieldAt = EVENTS_PER_SLICE;
   #isUnwatched = false;
 
   constructor(world: SimWorld, guard: SliceGuard) {
@@ -78,17 +82,27 @@ export class SimTime implements Time {
   async #loop(done: () => boolean, watchdog: Watchdog): Promise<void> {
     while (!done()) {
       await watchdog.run(() => this.#slice(() => watchdog.isTooSlow || done()));
-      if (this.#held.size > 0) await Promise.allSettled([...this.#held]);
-      else await new Promise((resolve) => setImmediate(resolve));
+      const isHeld = this.#held.size > 0;
+      if (isHeld) await Promise.allSettled([...this.#held]);
+      // Slices that end in promises follow each other without a turn of the event loop.
+      if (!isHeld || this.#work >= this.#yieldAt) {
+        await new Promise((resolve) => setImmediate(resolve));
+        this.#yieldAt = this.#work + EVENTS_PER_SLICE;
+      }
       watchdog.release();
     }
+  }
+
+  /** Not wall time, so that a replay has the same slices. */
+  get #work(): number {
+    return this.#world.eventCount + this.#world.callCount * EVENTS_PER_CALL;
   }
 
   #slice(done: () => boolean): void {
     const world = this.#world;
     this.#guard.arm();
     try {
-      for (let i = 0; i < EVENTS_PER_SLICE && !done() && this.#held.size === 0; i++) {
+      while (this.#work < this.#yieldAt && !done() && this.#held.size === 0) {
         this.#steps++;
         if (!world.step())
           throw new FaultlineError('stuck', 'nothing is left to happen and the run is not over');

@@ -19,7 +19,6 @@ function limitOf(variable: keyof typeof DEFAULTS): number {
 
 export class GuestLimits {
   readonly #world: SimWorld;
-  #callCount = 0;
   /** The CPU time of the thread at the first tick since it was resumed. */
   #fromS: number | null = null;
 
@@ -29,7 +28,7 @@ export class GuestLimits {
 
   onResume(thread: Thread): void {
     this.#fromS = null;
-    if (++this.#callCount % CALLS_PER_MEMORY_CHECK === 0) this.#checkedCpuS(thread);
+    if (++this.#world.callCount % CALLS_PER_MEMORY_CHECK === 0) this.#checkedCpuS(thread);
   }
 
   /** The thread is still running. CPU time counts, so that the load of the host does not. */
