@@ -39,6 +39,16 @@ describe(title, options, () => {
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining("add runtime: 'native'")]);
   });
 
+  it('with a client that needs HTTP/2 is rejected, which names client programs', async () => {
+    const client = "async () => (await import('node:http2')).connect('http://n1')";
+    user.write(
+      'h2.ts',
+      `import s from './my-server.ts'; export default { ...s, clients: { register: ${client} } };`,
+    );
+    const { exitCode, stderr } = await user.run(TEST.replace('service.ts', 'h2.ts'));
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('make the client a program')]);
+  });
+
   it.each([FEATURES.join('+'), ...(EXHAUSTIVE ? FEATURES : [])])(
     'with %s runs natively, and replays',
     async (features) => {

@@ -2,10 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
+import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { cellsOf } from '../../src/cli/suite/cells.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
+import { COMMAND } from '../cli/user.ts';
 import { MAELSTROM, needing, Project } from './project.ts';
 
 const { title, ...options } = needing('programs on standard streams', ['/usr/bin/python3']);
@@ -55,10 +57,21 @@ describe(title, options, () => {
   it.each([
     [['no-such-client'], 'there is no program "no-such-client"'],
     [['false'], 'the client "false" has ended (exit code 1)'],
+    [['/usr/bin/python3', '-c', 'import absent'], "ModuleNotFoundError: No module named 'absent'"],
+    [['sh', '-c', `read node; echo '{"type":"ok"}'; cat >/dev/null`], 'does it flush its output'],
   ])('the client %j gives its reason, and no verdict', async (command, message) => {
     const { error, valid, reasons } = await user.testClient({ command });
     expect(error?.message ?? reasons.join()).toContain(message);
     expect(valid ?? 'unknown').toBe('unknown');
+  });
+
+  it('one SIGINT stops a run gracefully', async () => {
+    const words = `${MAELSTROM.replace('limit 2', 'limit 100000')} -w unique-ids --bin ids`;
+    const running = execa(process.execPath, [COMMAND, ...words.split(' ')], { cwd: user.dir, reject: false });
+    // The line of progress needs a turn of the event loop too.
+    await new Promise((resolve) => running.stderr.on('data', (text) => /^sim /m.test(text) && resolve(0)));
+    running.kill('SIGINT');
+    expect(await running).toMatchObject({ exitCode: 2, stdout: expect.stringContaining('interrupted') });
   });
 
   it('a suite uses the simulator for them only if it says so', async () => {

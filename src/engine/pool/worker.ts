@@ -3,6 +3,9 @@ import { type SerializedError, serializeError } from './serialized-error.ts';
 
 const HEARTBEAT_MS = 5000;
 
+/** A message fails if the pool's process is gone, and `disconnect` then ends this one. */
+const ignoreError = (): void => {};
+
 export type PoolMessage<Job> = { readonly kind: 'job'; readonly job: Job } | { readonly kind: 'cancel' };
 
 export type WorkerMessage<Result> =
@@ -19,7 +22,7 @@ export function serveJobs<Job, Result>(
   handle: (job: Job, cancelled: AbortSignal) => Promise<Result>,
   { heartbeat = false } = {},
 ): void {
-  const send = (message: WorkerMessage<Result>) => void process.send?.(message);
+  const send = (message: WorkerMessage<Result>) => void process.send?.(message, ignoreError);
   let current = new AbortController();
   const start = async (job: Job) => {
     current = new AbortController();

@@ -16,9 +16,11 @@ import { type Overlay, SharedObjects } from './shared-objects.ts';
 import { notSimulated, prepareStackTrace } from './stack-trace.ts';
 import { isMachineInUtc, TimeZone } from './time-zone.ts';
 
+const CLIENT_ADVICE = "make the client a program with runtime: 'native' (docs/reference/line-protocol.md)";
+
 /** A program, as far as its turns are concerned. */
 export interface Tenant {
-  readonly spec: { readonly isServer?: boolean };
+  readonly spec: { readonly isServer?: boolean; readonly isEmbedded?: boolean };
   readonly globals: Record<PropertyKey, unknown>;
   readonly overlay: Overlay;
   /** Whether it has code that can assign to the real global object. */
@@ -145,8 +147,9 @@ export class Turns {
 
   /** Ends the run with this error after the current turn. */
   abort(error: FaultlineError, culprit: Tenant | null = this.current): void {
-    if (culprit?.spec.isServer === true && error.message.endsWith('--on local'))
-      error.message += `, or ${NATIVE_ADVICE}`;
+    const { isServer, isEmbedded } = culprit?.spec ?? {};
+    if ((isServer || isEmbedded) && error.message.endsWith('--on local'))
+      error.message += `, or ${isServer ? NATIVE_ADVICE : CLIENT_ADVICE}`;
     this.#error ??= error;
   }
 

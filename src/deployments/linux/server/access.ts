@@ -110,6 +110,8 @@ export class ServerAccess {
   /** Client errors and the nodes' last log lines, to explain a run in which nothing succeeded. */
   lastWords(): readonly string[] {
     const errors = [...this.#clientErrors].map((each) => `client error on ${each}`);
+    if (errors.length === 0 && this.#programs?.hasReplied === false)
+      errors.push('no client program has replied to an operation; does it flush its output after each line?');
     return [...errors, ...this.lastLines(this.#options.nodes)];
   }
 

@@ -17,6 +17,8 @@ export interface ClientProgramsOptions {
 }
 
 export class ClientPrograms {
+  /** Whether any of them has replied to an operation. */
+  hasReplied = false;
   readonly #options: ClientProgramsOptions;
   readonly #waiting = new Map<NodeId, LineClient[]>();
 
@@ -53,6 +55,9 @@ export class ClientPrograms {
     const { command, launch = realClientLauncher(command), nodes, onLog } = this.#options;
     const node = nodes.find((each) => each.id === id);
     assert(node !== undefined, `there is no node ${id}`);
-    return new LineClient({ command, launch, node, onLog: (text) => onLog(id, text) });
+    const onReply = (): void => {
+      this.hasReplied = true;
+    };
+    return new LineClient({ command, launch, node, onLog: (text) => onLog(id, text), onReply });
   }
 }

@@ -7,6 +7,7 @@ import type { AsyncClient } from '../../../core/client.ts';
 import type { Completion, CompletionType, Invocation } from '../../../core/history/op.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
+import { EXIT_LINES, exitReason } from '../../server/exit-reason.ts';
 import type { ClientLauncher, ClientProcess } from './client-process.ts';
 
 const TYPES: readonly CompletionType[] = ['ok', 'fail', 'info'];
@@ -22,6 +23,8 @@ export interface LineClientOptions {
   readonly node: ServerNode;
   /** Receives each line of its standard error. */
   readonly onLog: (text: string) => void;
+  /** It has replied to an operation. */
+  readonly onReply: () => void;
 }
 
 export class LineClient implements AsyncClient {
@@ -29,13 +32,19 @@ export class LineClient implements AsyncClient {
   readonly ready: Promise<unknown>;
   readonly #child: ClientProcess;
   readonly #name: string;
+  readonly #onReply: () => void;
+  #lastLines: readonly string[] = [];
   #waiting: Waiting | null = null;
   #end: Error | null = null;
 
-  constructor({ command, launch, node, onLog }: LineClientOptions) {
+  constructor({ command, launch, node, onLog, onReply }: LineClientOptions) {
+    this.#onReply = onReply;
     this.#name = command.join(' ');
     const answers = new LineSplitter((line) => this.#onLine(line));
-    const log = new LineSplitter(onLog);
+    const log = new LineSplitter((line) => {
+      this.#lastLines = [...this.#lastLines, line].slice(-EXIT_LINES);
+      onLog(line);
+    });
     this.#child = launch({
       onStdout: (text) => answers.push(text),
       onStderr: (text) => log.push(text),
@@ -47,7 +56,10 @@ export class LineClient implements AsyncClient {
   }
 
   invoke({ f, key, value }: Invocation): Promise<Completion> {
-    return this.#ask({ f, key: key ?? null, value: value ?? null });
+    const reply = this.#ask({ f, key: key ?? null, value: value ?? null });
+    // The caller sees the error.
+    reply.then(this.#onReply, () => {});
+    return reply;
   }
 
   close(): void {
@@ -84,7 +96,8 @@ export class LineClient implements AsyncClient {
   }
 
   #ended(how: string): void {
-    this.#end ??= new Error(`the client "${this.#name}" has ended (${how})`);
+    const why = this.#lastLines.length === 0 ? ` (${how})` : `: ${exitReason(how, this.#lastLines)}`;
+    this.#end ??= new Error(`the client "${this.#name}" has ended${why}`);
     this.#waiting?.reject(this.#end);
     this.#waiting = null;
   }
