@@ -97,6 +97,7 @@ const TRAITS: Readonly<Record<TargetKind, Traits>> = {
     mustRespond: false,
     hasOwnPace: true,
     hasCodeCoverage: true,
+    optInFaults: [...ENV.optInFaults, ...SERVER.optInFaults],
   },
 };
 

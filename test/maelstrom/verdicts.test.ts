@@ -67,6 +67,31 @@ describe('a Maelstrom node', { timeout: 120_000 }, () => {
   const PARTITIONS = '--node-count 3 --time-limit 8 --nemesis partition';
 
   it.each([
+    [4, 0, /Everything looks good/],
+    [10, 2, /\? stats: all \d+ operations since .* timed out/],
+    [25, 1, /unavailable: all \d+ operations since .* timed out/],
+  ])('that stops responding in a run of %i s exits with %i', async (seconds, exitCode, text) => {
+    const stops = 'let left = 20; on.generate = () => left-- > 0 && { id: left };';
+    expect(await test(`unique-ids --time-limit ${seconds} --concurrency 3`, stops)).toMatchObject({
+      exitCode,
+      stdout: expect.stringMatching(text),
+    });
+  });
+
+  it('may exit on a full disk, and only then', async () => {
+    const logs = (fail) => `import fs from 'node:fs';
+      on.echo = ({ echo }) => { fs.appendFileSync('log', 'x'.repeat(5000)); ${fail}; return { echo }; };`;
+    expect(await test('echo --nemesis disk-full', logs(''))).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(/writes refused [1-9]/),
+    });
+    expect(await test('echo --nemesis disk-full', logs('process.exit(3)'))).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining('exited with code 3'),
+    });
+  });
+
+  it.each([
     ['broadcast', SET, /lost-element/],
     ['g-counter', COUNTER, /wrong-sum/],
   ])('of %s that never retries fails under partitions', async (workload, code, anomaly) => {

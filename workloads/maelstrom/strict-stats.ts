@@ -4,19 +4,22 @@
  */
 import { stats } from '../../checkers/stats.ts';
 import { type Anomaly, type Checker, type History, isRejection } from '../../src/index.ts';
+import { finalSilence } from './silence.ts';
 
 /** A correct node rejects many a cas. */
 const FAILURES_MIN = { rejected: 20, other: 3 } as const;
 const OPS_SHOWN = 3;
 
-export function strictStats(): Checker {
+/** With `isLossy`, timeouts are no sign that the nodes have stopped. */
+export function strictStats({ isLossy }: { readonly isLossy: boolean }): Checker {
   const plain = stats();
   return {
     name: plain.name,
     check(history, context) {
       const result = plain.check(history, context);
       const anomalies = result.valid === true ? [] : history.fs.flatMap((f) => neverSucceeded(history, f));
-      return anomalies.length === 0 ? result : { ...result, valid: false, anomalies };
+      if (anomalies.length > 0) return { ...result, valid: false, anomalies };
+      return result.valid !== true || isLossy ? result : { ...result, ...finalSilence(history, context) };
     },
   };
 }

@@ -37,7 +37,7 @@ import { transactions } from './transactions.ts';
 
 const READ = (): Invocation => ({ f: 'read', value: null });
 
-/** Liveness is not checked unless the user asks for `availability`. */
+/** Only total silence is a failure of liveness, unless the user asks for `availability`. */
 function commonCheckers({ settings = {}, timeLimitS }: WorkloadOptions, hasFinalPhase: boolean): Checker[] {
   const limit = (name: string) => Number(settings[name]) || undefined;
   const limits = {
@@ -47,7 +47,8 @@ function commonCheckers({ settings = {}, timeLimitS }: WorkloadOptions, hasFinal
   };
   const hasLimits = Object.values(limits).some((each) => each !== undefined);
   const period = hasFinalPhase ? {} : { timeLimitS };
-  return [...(hasLimits ? [thresholds({ ...limits, ...period })] : []), strictStats(), unhandledExceptions()];
+  const stats = strictStats({ isLossy: Number(settings.loss) > 0 });
+  return [...(hasLimits ? [thresholds({ ...limits, ...period })] : []), stats, unhandledExceptions()];
 }
 
 function workload(definition: WorkloadDefinition): Workload {

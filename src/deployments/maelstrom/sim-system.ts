@@ -22,6 +22,7 @@ import type { SimWorld } from '../../sim/world.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import { exitReason } from '../server/exit-reason.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
 import { ENVIRONMENT } from '../sim/server.ts';
 import { type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
@@ -80,6 +81,9 @@ export class MaelstromSystem implements SimSystem {
       onViolation: (type, what) => {
         // What a killed program prints before its stack has unwound never happened.
         if (!process.alive) return;
+        // The world ends a process whose event throws, and the heal restarts it.
+        if (type === 'node-exit' && this.#mayExit(machine))
+          throw new Error(exitReason(what, this.#session.logOf(node).takeTail()));
         const failure = this.#session.failureOf(node, type, what);
         // The throw ends a loop that floods; the abort ends the run even if the program catches it.
         this.#runtime.turns.abort(failure);
@@ -88,6 +92,11 @@ export class MaelstromSystem implements SimSystem {
     };
     const bridge = this.#attach(process, (env) => this.#target.program({ ...env, host } as BridgeEnv));
     this.#world.begin(process, () => bridge.onStart());
+  }
+
+  /** It may stop rather than go on with a faulty disk. */
+  #mayExit({ storage }: Machine): boolean {
+    return storage!.isFull || storage!.errors !== null || this.#spec.needs.includes('disk.corrupt');
   }
 
   roleOf(): string {
