@@ -27,6 +27,7 @@ const MANY_KEYS = 1_000_000;
 const BUDGET_MB = Number(process.env.BENCH_BUDGET_MB ?? 32);
 const VALUE_BYTES = 1000;
 const CHANGED_KEYS = 999;
+const IDLE = { intervalMs: 3000, cpuMsMax: 200, intervalsMax: 200 };
 
 /** From stored messages to output batches. Returns a function that processes message `number`. */
 function pipeline(): (number: number) => void {
@@ -169,6 +170,16 @@ async function backends(): Promise<Row[]> {
   return rows;
 }
 
+/** Waits out the compactions that a bulk load leaves behind, which are not the next checkpoint's cost. */
+async function untilIdle(nodeCpuMs: () => number): Promise<void> {
+  for (let i = 0; i < IDLE.intervalsMax; i++) {
+    const startCpuMs = nodeCpuMs();
+    await new Promise((resolve) => setTimeout(resolve, IDLE.intervalMs));
+    if (nodeCpuMs() - startCpuMs <= IDLE.cpuMsMax) return;
+  }
+  throw new Error('the node has not become idle after the load');
+}
+
 /** Grows the state to ten times the budget. At each size, some checkpoints change the same number of keys. */
 async function largeState(): Promise<Row[]> {
   const took = new Map<number, number>();
@@ -180,6 +191,7 @@ async function largeState(): Promise<Row[]> {
   });
   const write = (count: number, keyOf: (number: number) => number) =>
     send(count, (number) => [`key ${keyOf(number)}`, `${number} `.padEnd(VALUE_BYTES, 'x'), 0]);
+  const nodeCpuMs = () => cpuMsOf([nodes.of('n1').pid!]);
   const rows: Row[] = [];
   let keys = 0;
   try {
@@ -187,7 +199,8 @@ async function largeState(): Promise<Row[]> {
       const [first, stateMb] = [keys, times * BUDGET_MB];
       keys = (stateMb * 1e6) / VALUE_BYTES;
       await write(keys - first, (number) => first + number);
-      const [numbers, startCpuMs] = [[] as number[], cpuMsOf([nodes.of('n1').pid!])];
+      await untilIdle(nodeCpuMs);
+      const [numbers, startCpuMs] = [[] as number[], nodeCpuMs()];
       for (let i = 0; i < 5; i++)
         numbers.push(
           (await write(CHANGED_KEYS, (n) => i + Math.floor((n * keys) / CHANGED_KEYS))).checkpoint,
@@ -195,7 +208,7 @@ async function largeState(): Promise<Row[]> {
       const figures = {
         peakMemoryMb: nodes.peakMemoryMb('n1'),
         checkpointMs: median(numbers.flatMap((number) => took.get(number) ?? [])),
-        nodeCpuMs: (cpuMsOf([nodes.of('n1').pid!]) - startCpuMs) / numbers.length,
+        nodeCpuMs: (nodeCpuMs() - startCpuMs) / numbers.length,
       };
       rows.push({
         what: `${stateMb} MB of state on disk, of which ${CHANGED_KEYS} keys change`,
