@@ -203,6 +203,10 @@ export class LogNode implements NodeProgram<Message> {
     this.#coordinators.tick();
   };
 
+  get diskId(): number {
+    return this.#quorum.diskId;
+  }
+
   /** True if this broker's metadata has the topic. */
   hasTopic(name: string): boolean {
     return this.#quorum.state.topics.some((topic) => topic.name === name);

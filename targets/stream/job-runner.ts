@@ -30,6 +30,8 @@ export const JOB_PARTS: JobParts = {
 export interface JobRunnerOptions {
   readonly env: Env<never>;
   readonly link: BrokerClient;
+  /** The id of this node's data directory. */
+  readonly diskId: number;
   readonly job: Job;
   readonly topics: NewTopic;
   readonly keyGroups: number;
@@ -58,11 +60,11 @@ export class JobRunner {
 
   constructor(options: JobRunnerOptions) {
     this.#options = options;
-    const { env, job, link, topics } = options;
+    const { diskId, env, job, link, topics } = options;
     this.#incarnation = 1 + env.random.int(INCARNATIONS);
     this.#member = new GroupMember(link, { group: `managers of ${job.name}`, topics });
     const { stateBackend, stateMemoryBytes } = settingsOf(env);
-    this.#stores = stateBackend === 'disk' ? new LocalStores(env, stateMemoryBytes) : undefined;
+    this.#stores = stateBackend === 'disk' ? new LocalStores(env, stateMemoryBytes, diskId) : undefined;
   }
 
   get #self(): number {

@@ -66,6 +66,7 @@ export class StreamNode implements NodeProgram<Message> {
     const options: JobRunnerOptions = {
       env: env as unknown as Env<never>,
       link: this.#log.link,
+      diskId: this.#log.broker.diskId,
       job: this.#jobs[job]!,
       topics: { partitions: 1, replicationFactor: Number(env.settings.replicas), cleanup: 'delete' },
       keyGroups,

@@ -84,6 +84,11 @@ export class MetadataQuorum implements GroupOwner {
     return known?.incarnation === this.#incarnation ? known.registration : 0;
   }
 
+  /** The random id of this data directory; 0 until it is read, which precedes any metadata. */
+  get diskId(): number {
+    return this.#disk;
+  }
+
   get group(): RaftGroup {
     return this.#group;
   }

@@ -15,9 +15,14 @@ export interface CatchUp {
   proceeds(): boolean;
 }
 
+export interface ChangelogStoreOptions extends LsmStoreOptions {
+  /** Stored with the offset, because another cluster has the same partition numbers and offsets. */
+  readonly diskId: number;
+}
+
 export class ChangelogStore {
   readonly #env: DurableEnv;
-  readonly #options: LsmStoreOptions;
+  readonly #options: ChangelogStoreOptions;
   #store!: LsmStore;
   #phase: 'opening' | 'open' | 'discarded' = 'opening';
   /** Only the latest attempt waits. */
@@ -26,7 +31,7 @@ export class ChangelogStore {
   #mismatch = '';
 
   /** `onDamage` is not called for what is found while opening, because the store then simply starts empty. */
-  constructor(env: DurableEnv, options: LsmStoreOptions) {
+  constructor(env: DurableEnv, options: ChangelogStoreOptions) {
     this.#env = env;
     this.#options = options;
     this.#start('open');
@@ -102,12 +107,14 @@ export class ChangelogStore {
         }),
       );
     const begin = (): void => {
-      const [stored = partition, offset = 0] = this.#store.position;
-      if (stored === partition) {
+      const { position } = this.#store;
+      const [stored, offset = 0, diskId] = position;
+      const isOwn = diskId === this.#options.diskId;
+      if (position.length === 0 || (isOwn && stored === partition)) {
         from = offset;
         poll(offset);
       } else {
-        this.discard('it holds another topic');
+        this.discard(isOwn ? 'it holds another topic' : 'it belongs to another data directory');
         whenOpen(begin);
       }
     };
@@ -117,6 +124,6 @@ export class ChangelogStore {
   /** Adds committed records. `next` is the offset after them. */
   apply(records: readonly LogRecord[], partition: number, next: number): void {
     for (const { key, value } of records) this.#store.put(textOf(key), value);
-    this.#store.commit([partition, next]);
+    this.#store.commit([partition, next, this.#options.diskId]);
   }
 }

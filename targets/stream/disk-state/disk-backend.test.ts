@@ -37,7 +37,7 @@ const job = {
 };
 const copy = { ...job, name: 'copy', from: { job: 'wide', name: 'saved' }, isOnDemand: true };
 
-function start(stateBackend = 'disk') {
+function start(stateBackend = 'disk', seed = 1) {
   const chosen = { stateBackend };
   const programs = [
     (env, node) => new CounterClient(env, node, job),
@@ -50,7 +50,7 @@ function start(stateBackend = 'disk') {
     clients: { test: (env, node) => programs.shift()(env, node) },
   };
   const settings = { keyGroups: 2, checkpointMs: 50, stateMemoryBytes: 4000 };
-  const test = new TestCluster(target, { nodes: 1, workload: 'test', settings });
+  const test = new TestCluster(target, { nodes: 1, workload: 'test', settings, seed });
   const [invoke, operator, second] = [0, 1, 2].map(() => test.client('n1'));
   const { storage } = test.cluster.world.machine('n1');
   return {
@@ -117,6 +117,21 @@ it.each([
   expect(logged('attempt-ended')).toEqual([
     expect.stringMatching(/state-\d+-\d+ (is damaged|cannot be read)/),
   ]);
+});
+
+it('rejects the files of another cluster that has the same keys and offsets', async () => {
+  const [other, own] = [start('disk', 2), start()];
+  await other.invoke('add', 'all', 50);
+  await other.restart();
+  await own.sums();
+  const filesOf = ({ storage }) => storage.list().filter((file) => file.startsWith('state-'));
+  await own.restart(() => {
+    for (const file of filesOf(own)) own.storage.remove(file);
+    for (const file of filesOf(other))
+      own.storage.fileOrNew(file).write(0, other.storage.file(file).content());
+  });
+  expect(await own.sums()).toEqual([2, 2, 2, 2]);
+  expect(own.logged('another data directory')).toHaveLength(2);
 });
 
 /** As if the broker had purged them. */

@@ -8,13 +8,15 @@ export const SHARES = { cache: 5 / 8, writeBuffers: 1 / 4, timers: 1 / 8 } as co
 export class LocalStores {
   readonly env: DurableEnv;
   readonly memoryBytes: number;
+  readonly #diskId: number;
   /** By the partition of the job's own changelog, which is unique in the cluster. */
   readonly #stores = new Map<number, ChangelogStore>();
   #onDamage = (_why: string): void => {};
 
-  constructor(env: DurableEnv, memoryBytes: number) {
+  constructor(env: DurableEnv, memoryBytes: number, diskId: number) {
     this.env = env;
     this.memoryBytes = memoryBytes;
+    this.#diskId = diskId;
   }
 
   /** Gives an attempt its stores, and closes the others. Their files stay, in case their groups return. */
@@ -31,6 +33,7 @@ export class LocalStores {
   #open(partition: number): ChangelogStore {
     const store = new ChangelogStore(this.env, {
       name: `state-${partition}`,
+      diskId: this.#diskId,
       bufferBytes: () => (this.memoryBytes * SHARES.writeBuffers) / this.#stores.size,
       onDamage: (why) => this.#onDamage(why),
     });
