@@ -118,6 +118,7 @@ export class LimiterNode implements NodeProgram<Message> {
   readonly #tick = (): void => {
     this.#env.after(TICK_MS, this.#tick);
     this.#gate.tick();
+    this.#gate.probeIfIdle();
     this.#host.tick();
     this.#queries.tick();
     this.#meter.tick();

@@ -82,6 +82,7 @@ export class Gate {
   #toSend: number[] = [];
   #coordinator: NodeId = '';
   readonly #breaker: CircuitBreaker;
+  #nextProbeMs = 0;
 
   constructor(env: GateEnv, config: GateConfig, overrides: Partial<GateParts> = {}) {
     this.#env = env;
@@ -207,6 +208,15 @@ export class Gate {
     this.#toSend = this.#toSend.filter((id) => this.#pending.get(id) !== undefined);
   }
 
+  /** Requests are the breaker's probes. Without any, an empty one shows whether the isolation has ended. */
+  probeIfIdle(): void {
+    const nowMs = this.#env.monotonic();
+    const isIdle = this.#breaker.isFailing && !this.#breaker.isOpen && this.#pending.size === 0;
+    if (!isIdle || this.#coordinator === '' || nowMs < this.#nextProbeMs) return;
+    this.#nextProbeMs = nowMs + COORDINATOR_TIMEOUT_MS;
+    this.#env.send(this.#coordinator, { kind: 'decide', items: [] });
+  }
+
   #report(): void {
     const report = this.tokens.report(this.#env.monotonic());
     if (report !== null && this.#coordinator !== '')
@@ -217,12 +227,14 @@ export class Gate {
     if (message.kind === 'raft') this.#ledger.onMessage(from, message.message);
     else if (message.kind === 'not-leader') this.follow(message.leader);
     else if (message.kind === 'grant') this.tokens.onGrant(message.grant, this.#env.monotonic());
-    else if (message.kind === 'decided') for (const decision of message.items) this.#onDecided(decision);
+    else if (message.kind === 'decided') {
+      this.#breaker.onSuccess();
+      for (const decision of message.items) this.#onDecided(decision);
+    }
   }
 
   #onDecided(decision: Decision): void {
     const pending = this.#pending.get(decision.id);
-    this.#breaker.onSuccess();
     if (pending === undefined) return;
     this.#pending.delete(decision.id);
     pending.done({ id: pending.request.id, outcome: decision.outcome, retryMs: decision.retryMs });
