@@ -10,17 +10,12 @@ import {
 } from '../shared/commands.ts';
 import { memorySink } from './backup/backup-client.ts';
 import { extentOf } from './backup/backup-file.ts';
-import { BackupOpener, type OpenedBackup, Operator } from './backup/operator.ts';
-import type { RestorePoint } from './backup/recovery.ts';
+import { BackupOpener, inBackup, type OpenedBackup, Operator } from './backup/operator.ts';
+import { parseRestoreArguments, type RestoreArguments } from './backup/restore-arguments.ts';
 import { ArchiveClient } from './backup/scheduled/archive-client.ts';
 import { keyValueClient } from './clients/key-value.ts';
 import { MembershipClient } from './clients/membership.ts';
 import type { Message } from './messages.ts';
-
-/** The optional last argument of `restore`. */
-interface RestoreOptions extends RestorePoint {
-  readonly force?: boolean;
-}
 
 export const commands: ClientFactory<Message> = (env, node) => {
   const store = keyValueClient(env, node);
@@ -29,7 +24,7 @@ export const commands: ClientFactory<Message> = (env, node) => {
   const archive = new ArchiveClient(env);
   const onKey =
     (f: string) =>
-    ([key = '', value]: readonly unknown[], done: Done) =>
+    ([key, value]: readonly unknown[], done: Done) =>
       store.invoke({ f, key: textArgument('KEY', key), value: jsonArgument('VALUE', value) }, done);
   return commandClient(env, {
     clients: [
@@ -45,56 +40,64 @@ export const commands: ClientFactory<Message> = (env, node) => {
       'get KEY': onKey('get'),
       'put KEY VALUE': onKey('put'),
       'delete KEY': onKey('delete'),
-      'list [PREFIX]': onKey('list'),
-      'backups [NODE]': ([owner = node], done) =>
-        archive.list(choiceArgument('node', owner, env.nodes), (value) => done({ type: 'ok', value })),
+      'list [PREFIX] [AFTER]': ([prefix = '', after], done) => {
+        const key = textArgument('PREFIX', prefix);
+        const value = after === undefined ? undefined : textArgument('AFTER', after);
+        if (value?.startsWith(key) === false)
+          throw new BadInputError('bad-argument', 'AFTER must be a key that starts with PREFIX');
+        store.invoke({ f: 'list', key, value }, done);
+      },
       ...membershipCommands(env.nodes, members),
     },
     longRunning: {
-      'backup [@EARLIER]': (args, done) => {
-        const [earlier] = filesIn(args);
+      'backup [@EARLIER]': ([earlier], done) => {
+        if (earlier !== undefined && !(earlier instanceof Uint8Array))
+          throw new BadInputError('bad-argument', 'an earlier backup must be a file: backup @EARLIER > FILE');
         const sink = memorySink((pieces) => done({ type: 'ok', value: concat(pieces) }));
         operator.backUp(sink, earlier === undefined ? undefined : extentOf(earlier));
       },
-      'restore @FILE|NAME …': (args, done) => restore(env, { operator, archive }, args, done),
+      'backups [NODE]': ([owner = node], done) =>
+        archive.list(choiceArgument('node', owner, env.nodes), (value) => done({ type: 'ok', value })),
+      'restore @FILE|NAME …': (args, done) => {
+        const parsed = parseRestoreArguments('restore', args);
+        open(env, archive, parsed, (backup) =>
+          operator.restore(backup, parsed, (error) => {
+            if (error !== null) throw error;
+            done({ type: 'ok', value: backup.extent });
+          }),
+        );
+      },
+      'verify @FILE|NAME …': (args, done) =>
+        open(env, archive, parseRestoreArguments('verify', args), ({ extent, store: { revision } }) =>
+          done({ type: 'ok', value: { ...extent, revision } }),
+        ),
     },
   });
 };
 
-function filesIn(args: readonly unknown[]): Uint8Array[] {
-  return args.filter((arg) => arg instanceof Uint8Array);
-}
-
-function restore(
+/** Rebuilds the store in the client's memory. */
+function open(
   env: Env<Message>,
-  { operator, archive }: { operator: Operator; archive: ArchiveClient },
-  args: readonly unknown[],
-  done: Done,
+  archive: ArchiveClient,
+  { source, until }: RestoreArguments,
+  done: (backup: OpenedBackup) => void,
 ): void {
-  const [first] = args;
-  const isScheduled = typeof first === 'string';
-  const sources: readonly unknown[] = isScheduled ? [first] : filesIn(args);
-  if (sources.length === 0) throw new BadInputError('bad-argument', 'restore needs a backup: restore @FILE');
-  const options = restoreOptions(args.filter((arg, at) => (isScheduled ? at > 0 : !sources.includes(arg))));
-  const opener = new BackupOpener(env.settings, options);
-  const replace = (backup: OpenedBackup) =>
-    operator.restore(backup, { force: options.force ?? false }, (error) => {
-      if (error !== null) throw error;
-      done({ type: 'ok', value: backup.extent });
-    });
-  const open = (bytes: Uint8Array) => {
-    opener.push(bytes);
-    return opener.end();
+  const opener = new BackupOpener(env.settings, until);
+  const finish = (backup: OpenedBackup) => {
+    opener.finish();
+    done(backup);
   };
-  if (isScheduled) archive.open(first, opener, replace);
-  else replace(filesIn(args).map(open).at(-1)!);
-}
-
-/** A second name must not be ignored: the restore would go back further than intended. */
-function restoreOptions([options = null, ...more]: readonly unknown[]): RestoreOptions {
-  if (more.length === 0 && typeof options === 'object' && !(options instanceof Uint8Array))
-    return options ?? {};
-  throw new BadInputError('bad-argument', 'restore takes files or one name, and then options as JSON');
+  if (typeof source === 'string') {
+    archive.open(source, opener, finish);
+    return;
+  }
+  const opened = source.map((bytes, at) =>
+    inBackup(`file ${at + 1} of ${source.length}`, () => {
+      opener.push(bytes);
+      return opener.end();
+    }),
+  );
+  finish(opened.at(-1)!);
 }
 
 function concat(pieces: readonly Uint8Array[]): Uint8Array {

@@ -10,7 +10,8 @@ export class RaftNode extends StoreServer {
 
   constructor(env: Env<Message>, Schedule = BackupSchedule) {
     super(env);
-    this.#schedule = backupPlanOf(env.settings).intervalMs > 0 ? new Schedule(env, this.store) : null;
+    const isScheduled = backupPlanOf(env.settings).intervalMs > 0;
+    this.#schedule = isScheduled ? new Schedule(env, this.store, this.inventory) : null;
   }
 
   override onStart(): void {

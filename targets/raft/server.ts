@@ -7,7 +7,8 @@ import { readChange, writeMembersSince, writeOutcome } from './admin.ts';
 import { BackupServer } from './backup/backup-server.ts';
 import { readCopyRequest } from './backup/copy-messages.ts';
 import { Replaceable } from './backup/replaceable.ts';
-import { serveArchive } from './backup/scheduled/archive-messages.ts';
+import { ArchiveServer } from './backup/scheduled/archive-messages.ts';
+import { Inventory } from './backup/scheduled/inventory.ts';
 import type { RaftConfig } from './consensus/config.ts';
 import type { GroupOptions, GroupOwner } from './consensus/core.ts';
 import { RaftGroup } from './consensus/group.ts';
@@ -42,6 +43,9 @@ export interface ServerOptions extends Pick<GroupOptions, 'bootstrapVoters' | 'i
 
 export class RaftServer implements NodeProgram<Message>, GroupOwner {
   readonly group: RaftGroup;
+  /** The scheduled backups on this node's disk. */
+  protected readonly inventory: Inventory;
+  readonly #archive: ArchiveServer;
   readonly #env: Env<Message>;
   readonly #machine: SessionMachine;
   readonly #config: RaftConfig;
@@ -55,6 +59,8 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
     this.#machine = parts.machine(new Replaceable(state), sessionsMaxOf(env.settings));
     this.group = parts.group(env, { ...members, machine: this.#machine, config, owner: this });
     this.#backups = new BackupServer(env, this.group);
+    this.inventory = new Inventory(env);
+    this.#archive = new ArchiveServer(env.disk, this.inventory);
   }
 
   onStart(): void {
@@ -142,7 +148,7 @@ export class RaftServer implements NodeProgram<Message>, GroupOwner {
   }
 
   #onArchive(from: NodeId, request: Request): void {
-    serveArchive(this.#env.disk, request.body, (body) => this.#reply(from, request, { status: 'ok', body }));
+    this.#archive.serve(request.body, (body) => this.#reply(from, request, { status: 'ok', body }));
   }
 
   #onWatch(from: NodeId, request: Request): void {

@@ -60,5 +60,5 @@ it('restores a backup into a running cluster, and takes one of it', { timeout: 6
 
   const refused = await operate('restore', `@${file}`);
   expect(refused.exitCode).toBe(1);
-  expect(refused.trouble).toMatch(/^the backup belongs to group \w+, not to group \w+$/);
+  expect(refused.trouble).toMatch(/^the backup belongs to group \w+, not to group \w+; .*"force"/);
 });

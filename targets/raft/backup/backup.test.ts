@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BadInputError, PartWriter, Writer } from '../../../src/index.ts';
 import { allOf, SimGroup } from '../testing/sim-group.ts';
-import type { Extent } from './backup-file.ts';
+import { BackupReader, BackupWriter, type Extent } from './backup-file.ts';
 import { BackupOpener, type OpenedBackup } from './operator.ts';
 import type { RestorePoint } from './recovery.ts';
 
@@ -99,6 +99,30 @@ describe('a backup', () => {
     expect(opened([full, later]).extent.index).toBe(later.index);
   });
 
+  it('restores to a time before any number of later backups', async () => {
+    const group = new SimGroup(3);
+    const backups: Taken[] = [];
+    const states = [];
+    for (let day = 0; day < 4; day++) {
+      await fill(group, 100 * day, 3);
+      backups.push(await backUp(group, backups.at(-1)));
+      states.push(await group.all());
+    }
+    expect(backups.map(({ timeMs }) => allOf(opened(backups, { timeMs }).store))).toEqual(states);
+    const [monday, tuesday, wednesday, thursday] = backups;
+    // The missing backup may have been taken before that time.
+    expect(() => opened([monday, tuesday, thursday], { timeMs: wednesday.timeMs })).toThrow('are missing');
+
+    // Its node's clock is behind, but it builds on a backup that is skipped.
+    const pieces = [];
+    const writer = new BackupWriter({ ...thursday, timeMs: 0 }, (bytes) => pieces.push(bytes.slice()));
+    const onCommand = (applied) => writer.commands([applied]);
+    new BackupReader({ onExtent() {}, onState() {}, onCommand }).push(thursday.bytes);
+    writer.end();
+    const skewed = [monday, tuesday, wednesday, { bytes: Buffer.concat(pieces) }];
+    expect(allOf(opened(skewed, { timeMs: tuesday.timeMs }).store)).toEqual(states[1]);
+  });
+
   it('is restored even if any one node is killed during the restore', async () => {
     const group = new SimGroup(4, SMALL);
     const { process } = group.cluster.faults;
@@ -151,7 +175,7 @@ describe('a backup', () => {
     expect(errors).toMatchInlineSnapshot(`
       {
         "another file": "backup-damaged: not a raft backup, or its header is corrupt",
-        "another group": "backup-unrelated: the backup belongs to group A, not to group B",
+        "another group": "backup-unrelated: the backup belongs to group A, not to group B; to overwrite it, add '{"force": true}'",
         "cut": "backup-incomplete: the backup is truncated or corrupt after byte 897",
         "empty": "backup-damaged: not a raft backup, or its header is corrupt",
         "flipped": "backup-damaged: the backup is corrupt after byte 403",

@@ -1,5 +1,5 @@
 /** The high-level backup API of the store: take a backup, open it, and restore a group from it. */
-import type { BadInputError, Env, NodeId, Settings } from '../../../src/index.ts';
+import { BadInputError, type Env, type NodeId, type Settings } from '../../../src/index.ts';
 import { Caller } from '../caller.ts';
 import type { Message, Reply } from '../messages.ts';
 import { PARTS } from '../server.ts';
@@ -43,6 +43,20 @@ export class BackupOpener {
   /** Call at the end of each backup. */
   end(): OpenedBackup {
     return { extent: this.#recovery.end(), store: this.#store };
+  }
+
+  /** Call after the last backup, if there is a restore point. */
+  finish(): void {
+    this.#recovery.finish();
+  }
+}
+
+/** Runs a step of opening one of several backups, and names that backup in its error. */
+export function inBackup<T>(name: string, step: () => T): T {
+  try {
+    return step();
+  } catch (error) {
+    throw error instanceof BadInputError ? new BadInputError(error.code, `${name}: ${error.message}`) : error;
   }
 }
 

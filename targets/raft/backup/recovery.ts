@@ -10,16 +10,20 @@ import { BackupReader, type BackupVisitor, type Extent, unrelated } from './back
 /** Where recovery stops. Defaults to the end of the last backup. */
 export interface RestorePoint {
   /** The last log index to apply. */
-  readonly index?: number;
+  readonly index?: number | undefined;
   /** Backups taken after this time, in Unix milliseconds, are skipped. */
-  readonly timeMs?: number;
+  readonly timeMs?: number | undefined;
 }
 
 export class Recovery implements BackupVisitor {
   readonly #machine: StateMachine;
-  readonly #until: Required<RestorePoint>;
+  readonly #until: { readonly index: number; readonly timeMs: number };
   #reader = new BackupReader(this);
+  /** The last backup that was not skipped. */
   #reached: Extent | null = null;
+  /** The last index of all backups so far, and of those that were not skipped. */
+  #covered = 0;
+  #usable = 0;
   /** The last index that the state machine reflects. */
   #index = 0;
   /** Commands after this index are skipped. */
@@ -43,12 +47,24 @@ export class Recovery implements BackupVisitor {
     return { ...this.#reached!, index: this.#index };
   }
 
+  /** Call after the last backup. Throws `BadInputError` if they end before the requested index. */
+  finish(): void {
+    const { index } = this.#until;
+    if (index !== Infinity && index > this.#covered)
+      throw gap(`the backups end at log entry ${this.#covered}, before index ${index}`);
+  }
+
   onExtent(extent: Extent): void {
     const isLate = extent.timeMs > this.#until.timeMs;
     if (this.#reached === null) this.#onFullBackup(extent, isLate);
     else this.#onIncrementalBackup(extent, this.#reached);
-    this.#end = isLate ? 0 : Math.min(extent.index, this.#until.index);
-    if (!isLate) this.#reached = extent;
+    this.#covered = Math.max(this.#covered, extent.index);
+    // Clocks differ between nodes, so a backup that builds on a late one may not look late itself.
+    const isSkipped = isLate || extent.since > this.#usable;
+    this.#end = isSkipped ? 0 : Math.min(extent.index, this.#until.index);
+    if (isSkipped) return;
+    this.#reached = extent;
+    this.#usable = Math.max(this.#usable, extent.index);
   }
 
   #onFullBackup({ since, stateIndex }: Extent, isLate: boolean): void {
@@ -62,8 +78,8 @@ export class Recovery implements BackupVisitor {
   #onIncrementalBackup({ group, since }: Extent, before: Extent): void {
     if (before.group !== group) throw unrelated(group, before.group);
     if (since === 0) throw gap('only the first backup can be a full backup');
-    if (since > before.index)
-      throw gap(`log entries ${before.index + 1} to ${since} are missing from the backups`);
+    if (since > this.#covered)
+      throw gap(`log entries ${this.#covered + 1} to ${since} are missing from the backups`);
   }
 
   onState(part: Uint8Array): void {

@@ -26,7 +26,8 @@ export function restore(
   done: (error: BadInputError | null) => void,
 ): void {
   if (identity.isUsed && identity.group !== group && !force) {
-    done(unrelated(group, identity.group));
+    const { code, message } = unrelated(group, identity.group);
+    done(new BadInputError(code, `${message}; to overwrite it, add '{"force": true}'`));
     return;
   }
   const interrupted = () =>

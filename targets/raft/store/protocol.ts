@@ -9,6 +9,8 @@ export interface KeyRange {
   readonly from?: string;
   readonly to?: string;
   readonly prefix?: string;
+  /** With `prefix`: continues after this key, which must have the prefix. */
+  readonly after?: string | undefined;
 }
 
 /**

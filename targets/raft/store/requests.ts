@@ -134,9 +134,9 @@ function writeSized(value: unknown, to: Writer): void {
 }
 
 /** Writes the inclusive start and the exclusive end. An empty end means no upper bound. */
-function writeRange({ from = '', to: end, prefix }: KeyRange, to: Writer): void {
+function writeRange({ from = '', to: end, prefix, after }: KeyRange, to: Writer): void {
   if (prefix === undefined) to.string(from).string(end ?? '');
-  else to.string(prefix).bytes(prefixEnd(utf8.encode(prefix)));
+  else to.string(after === undefined ? prefix : `${after}\0`).bytes(prefixEnd(utf8.encode(prefix)));
 }
 
 /** The exclusive end of a prefix range. UTF-8 has no 0xff byte, so the increment cannot overflow. */

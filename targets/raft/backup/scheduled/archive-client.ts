@@ -3,11 +3,12 @@ import { BadInputError, type Env, type NodeId, scopedEnv, type Timer } from '../
 import { choiceArgument } from '../../../shared/commands.ts';
 import { Caller } from '../../caller.ts';
 import type { Message } from '../../messages.ts';
-import type { BackupOpener, OpenedBackup } from '../operator.ts';
+import { type BackupOpener, inBackup, type OpenedBackup } from '../operator.ts';
 import { filesUpTo, isBackupFile } from './archive.ts';
-import { chainsIn, readArchiveResponse, writeArchiveRequest } from './archive-messages.ts';
+import { chainsIn, readArchiveResponse, SCRUBBING, writeArchiveRequest } from './archive-messages.ts';
 
 const TIMEOUT_MS = 10_000;
+const POLL_MS = 20;
 
 export interface ListedBackup {
   readonly name: string;
@@ -16,6 +17,8 @@ export interface ListedBackup {
   readonly group?: string;
   readonly index?: number;
   readonly timeMs?: number;
+  /** Why a damaged backup cannot be restored. */
+  readonly reason?: string;
 }
 
 /** Its callbacks throw `BadInputError` if the node or the backup is unavailable. */
@@ -29,16 +32,21 @@ export class ArchiveClient {
     this.#env = env;
   }
 
-  /** Oldest first. */
+  /** Oldest first. The node checks every file before it responds. */
   list(node: NodeId, done: (backups: ListedBackup[]) => void): void {
     this.#request({ node, file: '', offset: 0 }, (content) => {
       const stored = chainsIn(content).flatMap(({ backups }) => backups);
       done(
-        stored.map(({ file, bytes, extent }) => {
-          const name = `${node}/${file}`;
-          if (extent === null) return { name, kind: 'damaged', bytes };
-          const { since, group, index, timeMs } = extent;
-          return { name, kind: since === 0 ? 'full' : 'incremental', bytes, group, index, timeMs };
+        stored.map(({ file, bytes, extent, damage }) => {
+          const kind = damage !== null ? 'damaged' : extent?.since === 0 ? 'full' : 'incremental';
+          const covers = extent && { group: extent.group, index: extent.index, timeMs: extent.timeMs };
+          return {
+            name: `${node}/${file}`,
+            kind,
+            bytes,
+            ...covers,
+            ...(damage && { reason: damage.reason }),
+          };
         }),
       );
     });
@@ -55,12 +63,13 @@ export class ArchiveClient {
     const files = filesUpTo(last);
     const read = (at: number, offset: number): void =>
       this.#request({ node, file: files[at]!, offset }, (piece) => {
+        const current = `${node}/${files[at]}`;
         if (piece.length > 0) {
-          opener.push(piece);
+          inBackup(current, () => opener.push(piece));
           read(at, offset + piece.length);
           return;
         }
-        const opened = opener.end();
+        const opened = inBackup(current, () => opener.end());
         if (at + 1 < files.length) read(at + 1, 0);
         else done(opened);
       });
@@ -82,6 +91,8 @@ export class ArchiveClient {
       this.close();
       const { error, content } = readArchiveResponse(response!);
       if (error === '') done(content);
+      else if (error === SCRUBBING)
+        this.#timer = env.after(POLL_MS, () => this.#request({ node, file, offset: 1 }, done));
       else if (error === 'ENOENT') throw new BadInputError('backup-unavailable', `${node} has no ${file}`);
       else throw new BadInputError('backup-unavailable', `${node} cannot read its backups (${error})`);
     });

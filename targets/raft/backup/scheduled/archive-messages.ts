@@ -1,10 +1,14 @@
 /** The `archive` request, which lists a node's scheduled backups or reads a part of one, and its server. */
 import { type Disk, MalformedError, Reader, Writer } from '../../../../src/index.ts';
-import { type Chain, isBackupFile, scan } from './archive.ts';
+import { type Chain, isBackupFile } from './archive.ts';
+import type { Inventory } from './inventory.ts';
 
 const PIECE_BYTES = 256 << 10;
 
-/** An empty file name requests the list. */
+/** The error in response to a request for the list, until the scrub has ended. */
+export const SCRUBBING = 'scrubbing';
+
+/** An empty file name requests the list: offset 0 starts a scrub, and any other polls for its result. */
 export function writeArchiveRequest(file: string, offset: number): Uint8Array {
   return new Writer(64).string(file).varint(offset).bytesCopy();
 }
@@ -19,14 +23,41 @@ export function chainsIn(content: Uint8Array): Chain[] {
   return JSON.parse(new Reader(content).string());
 }
 
-export function serveArchive(disk: Disk, request: Uint8Array, respond: (body: Uint8Array) => void): void {
-  const start = (error: string | null) => new Writer().string(error ?? '');
-  const { file, offset } = readRequest(request);
-  if (file === '')
-    scan(disk, (error, chains) => respond(start(error).string(JSON.stringify(chains)).bytesView()));
-  else if (file === null || !isBackupFile(file)) respond(start('ENOENT').bytesView());
-  else
-    disk.readPart(file, offset, PIECE_BYTES, (error, piece) => respond(start(error).raw(piece).bytesView()));
+export class ArchiveServer {
+  readonly #disk: Disk;
+  readonly #inventory: Inventory;
+  /** The scrubs that clients await, and the response from the last one. */
+  #scrubs = 0;
+  #list: Uint8Array | null = null;
+
+  constructor(disk: Disk, inventory: Inventory) {
+    this.#disk = disk;
+    this.#inventory = inventory;
+  }
+
+  serve(request: Uint8Array, respond: (body: Uint8Array) => void): void {
+    const { file, offset } = readRequest(request);
+    if (file === '') {
+      if (offset === 0 || (this.#list === null && this.#scrubs === 0)) this.#scrub();
+      respond(this.#scrubs > 0 ? start(SCRUBBING).bytesView() : this.#list!);
+    } else if (file === null || !isBackupFile(file)) respond(start('ENOENT').bytesView());
+    else
+      this.#disk.readPart(file, offset, PIECE_BYTES, (error, piece) =>
+        respond(start(error).raw(piece).bytesView()),
+      );
+  }
+
+  #scrub(): void {
+    this.#scrubs++;
+    this.#inventory.scrub((error) => {
+      this.#scrubs--;
+      this.#list = start(error).string(JSON.stringify(this.#inventory.chains)).bytesView();
+    });
+  }
+}
+
+function start(error: string | null): Writer {
+  return new Writer().string(error ?? '');
 }
 
 function readRequest(request: Uint8Array): { file: string | null; offset: number } {

@@ -6,26 +6,32 @@
  *     backup-000003-000001   the first incremental backup after it
  *     backup.new             being written or verified
  */
-import { BadInputError, type Disk, type DiskError, inOrder, numberedFile } from '../../../../src/index.ts';
-import { BackupReader, type Extent } from '../backup-file.ts';
+import { numberedFile } from '../../../../src/index.ts';
+import type { Extent } from '../backup-file.ts';
 
 export const STAGED_FILE = 'backup.new';
 const FILE = /^backup-(\d{6,15})(?:-(\d{6}))?$/;
 /** A file name has room for this many incremental backups. */
 export const INCREMENTALS_MAX = 999_999;
-const HEADER_BYTES = 512;
 
-export interface StoredBackup {
+export interface Damage {
+  readonly reason: string;
+  /** False if a later attempt may succeed, as after a read error. */
+  readonly isPermanent: boolean;
+}
+
+export interface StoredFile {
   readonly file: string;
   readonly bytes: number;
   /** Null if the header is corrupt. */
   readonly extent: Extent | null;
+  readonly damage: Damage | null;
 }
 
 export interface Chain {
   readonly number: number;
-  /** Oldest first. */
-  readonly backups: StoredBackup[];
+  /** Oldest first. A backup that builds on a damaged or missing one is damaged too. */
+  readonly backups: StoredFile[];
 }
 
 /** Position 0 is the full backup. */
@@ -44,46 +50,45 @@ export function filesUpTo(file: string): string[] {
   return Array.from({ length: Number(position) + 1 }, (_, at) => fileOf(Number(chain), at));
 }
 
-/** No file or header is missing. Only a restore shows whether the rest is intact. */
-export function isComplete({ number, backups }: Chain): boolean {
-  return backups.every(({ file, extent }, at) => extent !== null && file === fileOf(number, at));
+export function isIntact({ backups }: Chain): boolean {
+  return backups.every(({ damage }) => damage === null);
 }
 
-/** Reads the directory and the headers. The chains are oldest first. */
-export function scan(disk: Disk, done: (error: DiskError | null, chains: readonly Chain[]) => void): void {
-  disk.list((listError, names) => {
-    const chains = new Map<number, Chain>();
-    const add = (file: string, next: (error: DiskError | null) => void) =>
-      disk.size(file, (sizeError, bytes) =>
-        disk.readPart(file, 0, HEADER_BYTES, (readError, start) => {
-          const error = sizeError ?? readError;
-          const number = Number(FILE.exec(file)![1]);
-          if (error === null) {
-            if (!chains.has(number)) chains.set(number, { number, backups: [] });
-            chains.get(number)!.backups.push({ file, bytes, extent: extentAt(start) });
-          }
-          next(error === 'ENOENT' ? null : error);
-        }),
-      );
-    inOrder(
-      names.filter(isBackupFile).map((file) => (next) => add(file, next)),
-      (error) =>
-        done(
-          listError ?? error,
-          [...chains.values()].sort((a, b) => a.number - b.number),
-        ),
-    );
-  });
-}
-
-function extentAt(start: Uint8Array): Extent | null {
-  const found: Extent[] = [];
-  try {
-    new BackupReader({ onExtent: (extent) => void found.push(extent), onState() {}, onCommand() {} }).push(
-      start,
-    );
-  } catch (error) {
-    if (!(error instanceof BadInputError)) throw error;
+/** Groups files, sorted by name, into chains, oldest first. */
+export function chainsOf(files: readonly StoredFile[]): Chain[] {
+  const chains = new Map<number, Chain>();
+  for (const stored of files) {
+    const number = Number(FILE.exec(stored.file)![1]);
+    const chain = chains.get(number) ?? { number, backups: [] };
+    chains.set(number, chain);
+    chain.backups.push({ ...stored, damage: stored.damage ?? linkDamage(chain, stored) });
   }
-  return found[0] ?? null;
+  return [...chains.values()].sort((a, b) => a.number - b.number);
+}
+
+/** Why an intact file cannot be restored as the next of the chain. */
+function linkDamage({ number, backups }: Chain, { file, extent }: StoredFile): Damage | null {
+  const broken = backups.find(({ damage }) => damage !== null);
+  if (broken !== undefined)
+    return { ...broken.damage!, reason: `it builds on ${broken.file}, which is damaged` };
+  const expected = fileOf(number, backups.length);
+  if (file !== expected) return { reason: `it builds on ${expected}, which is missing`, isPermanent: true };
+  const { group, since } = extent!;
+  const before = backups.at(-1)?.extent ?? { group, index: 0 };
+  if (group === before.group && since === before.index) return null;
+  return { reason: 'it belongs to another chain', isPermanent: true };
+}
+
+/**
+ * The chains that retention deletes. Only intact ones count as retained, so damage never displaces a good
+ * backup. The newest of those that are damaged but may still restore in part are kept beside them.
+ */
+export function expiredChains(chains: readonly Chain[], retained: number): Chain[] {
+  const newestFirst = chains.toReversed();
+  const intact = newestFirst.filter(isIntact).slice(0, retained);
+  const oldest = intact.length < retained ? 0 : (intact.at(-1)?.number ?? Number.POSITIVE_INFINITY);
+  const partial = newestFirst
+    .filter((chain) => chain.number > oldest && !isIntact(chain) && !chain.backups[0]!.damage?.isPermanent)
+    .slice(0, retained);
+  return chains.filter((chain) => !intact.includes(chain) && !partial.includes(chain));
 }

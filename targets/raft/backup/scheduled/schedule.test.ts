@@ -25,7 +25,12 @@ async function clusterOf(settings = {}) {
     for (let i = 0; i < 200 && count('backup-taken') < goal; i++) await sim.advance(50);
     await sim.advance(50);
   };
-  return { sim, ctl, names, count, untilTaken, disks, faults: sim.cluster.faults };
+  const corrupt = (file) =>
+    disks.n1.size(file, (_, bytes) => {
+      disks.n1.write(file, bytes - 3, Uint8Array.of(255, 255));
+      disks.n1.sync(file, () => {});
+    });
+  return { sim, ctl, names, count, corrupt, untilTaken, disks, faults: sim.cluster.faults };
 }
 
 it('takes full and incremental backups, retains the newest chains, and restores any of them', async () => {
@@ -63,11 +68,106 @@ it('keeps the last good backup through an outage, and its age through a restart'
 
 it('replaces a chain that no longer restores, and does not count it as retained', async () => {
   const { ctl, names, count, untilTaken, disks } = await clusterOf({ backupsRetained: 2 });
+  // The damage must be beyond the header, which is read before each attempt.
+  await ctl('put', 'key', 'x'.repeat(1000));
   await untilTaken(4);
   const { bytes } = (await ctl('backups')).at(-1);
   disks.n1.write('backup-000002', bytes - 3, Uint8Array.of(255, 255));
   await untilTaken();
   expect([await names(), count('does not restore')]).toEqual([['1', '1-1', '1-2', '3'], 1]);
+});
+
+it('does not count a backup that was damaged while the node was down, and replaces it at once', async () => {
+  const { sim, names, count, corrupt, untilTaken, faults } = await clusterOf({ backupIntervalMs: 3_600_000 });
+  await untilTaken();
+  await sim.advance(2000);
+  corrupt('backup-000001');
+  await sim.advance(100);
+  await faults.process.kill(NODES);
+  await faults.process.start(['n1']);
+  await sim.advance(1000);
+  expect([sim.status('n1').backupsDamaged, count('backup-damaged')]).toEqual([1, 1]);
+  expect(sim.status('n1').backupAgeSeconds).toBeLessThanOrEqual(1);
+  await faults.process.start(['n2', 'n3']);
+  await untilTaken();
+  expect([await names(), sim.status('n1').backupsDamaged]).toEqual([['2'], 0]);
+});
+
+it('replaces a last backup that it finds damaged long before the next is due', async () => {
+  const { sim, ctl, names, corrupt, untilTaken } = await clusterOf({ backupIntervalMs: 3_600_000 });
+  await untilTaken();
+  corrupt('backup-000001');
+  await sim.advance(100);
+  expect(await ctl('backups')).toMatchObject([{ kind: 'damaged' }]);
+  await sim.advance(31_000);
+  expect(await names()).toEqual(['2']);
+});
+
+it('does not delete an older good chain for one that was damaged after its last use', async () => {
+  const { names, corrupt, untilTaken } = await clusterOf({ backupsRetained: 2, backupIncrementals: 0 });
+  await untilTaken(2);
+  corrupt('backup-000002');
+  await untilTaken();
+  expect(await names()).toEqual(['1', '3']);
+});
+
+it('keeps the good part of a chain until it expires, and dates its last good backup by it', async () => {
+  const { sim, ctl, names, corrupt, untilTaken } = await clusterOf({ backupsRetained: 2 });
+  await untilTaken(6);
+  corrupt('backup-000002-000001');
+  await sim.advance(100);
+  expect((await ctl('backups')).slice(3)).toMatchObject([
+    { kind: 'full' },
+    { kind: 'damaged', reason: expect.stringContaining('corrupt') },
+    { kind: 'damaged', reason: 'it builds on backup-000002-000001, which is damaged' },
+  ]);
+  expect(sim.status('n1').backupAgeSeconds).toBeGreaterThan(2);
+  await untilTaken();
+  expect(await names()).toEqual(['1', '1-1', '1-2', '2', '2-1', '2-2', '3']);
+  await untilTaken(3);
+  expect(await names()).toEqual(['3', '3-1', '3-2', '4']);
+});
+
+it.each([
+  ['missing', (disk) => disk.remove('backup-000001'), 'it builds on backup-000001, which is missing'],
+  ['empty', (disk) => disk.truncate('backup-000001', 0), 'not a raft backup'],
+  ['zeroed', (disk) => disk.write('backup-000001', 0, new Uint8Array(4096)), 'not a raft backup'],
+  ['truncated', (disk) => disk.truncate('backup-000001', 70), 'truncated'],
+  ['incremental', (disk) => disk.rename('backup-000001-000001', 'backup-000001'), 'another chain'],
+])('lists a chain as damaged if its full backup is %s', async (_, damage, reason) => {
+  const { ctl, untilTaken, disks } = await clusterOf();
+  await untilTaken(2);
+  damage(disks.n1);
+  const listed = await ctl('backups');
+  expect(new Set(listed.map(({ kind }) => kind))).toEqual(new Set(['damaged']));
+  expect(listed[0].reason).toContain(reason);
+});
+
+it('keeps taking backups, and deletes none, if one cannot be read', async () => {
+  const { names, untilTaken, disks } = await clusterOf({ backupIncrementals: 0 });
+  await untilTaken();
+  const readPart = disks.n1.readPart.bind(disks.n1);
+  disks.n1.readPart = (file, offset, length, done) =>
+    readPart(file, offset, length, (...result) =>
+      file === 'backup-000001' ? done('EIO', new Uint8Array(0)) : done(...result),
+    );
+  await untilTaken();
+  expect(await names()).toEqual(['1', '2']);
+});
+
+it('verifies a backup without changing the store', async () => {
+  const { sim, ctl, corrupt, untilTaken } = await clusterOf();
+  await untilTaken(2);
+  await ctl('put', 'key', 'live');
+  const file = await ctl('backup');
+  await ctl('put', 'key', 'later');
+  const { index } = (await ctl('backups'))[1];
+  expect(await ctl('verify', 'n1/backup-000001-000001')).toMatchObject({ index });
+  expect((await ctl('verify', file)).revision).toBe(1);
+  expect(await ctl('get', 'key')).toBe('later');
+  corrupt('backup-000001');
+  await sim.advance(100);
+  await expect(ctl('verify', 'n1/backup-000001-000001')).rejects.toThrow(/^n1\/backup-000001: .*corrupt/);
 });
 
 it('takes a full backup if the log has been compacted', async () => {

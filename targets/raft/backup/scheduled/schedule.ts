@@ -1,18 +1,22 @@
 /**
  * Scheduled backups. Every node keeps its own chains, so they need no coordination and outlive the disks of
- * the other nodes. Old chains are deleted only after a newer backup has been verified.
+ * the other nodes. Old chains are deleted only after a newer backup has been verified, and a scrub has
+ * shown which of the others are still intact.
  */
-import { type Env, type NodeId, scopedEnv, unreachable } from '../../../../src/index.ts';
+import { type Env, type NodeId, scopedEnv, type Timer, unreachable } from '../../../../src/index.ts';
 import type { Message, Reply } from '../../messages.ts';
 import { type BackupPlan, backupPlanOf } from '../../settings.ts';
 import type { Store } from '../../store/store.ts';
 import { BackupClient } from '../backup-client.ts';
-import { type Chain, fileOf, INCREMENTALS_MAX, isComplete, scan } from './archive.ts';
+import { type Chain, expiredChains, fileOf, INCREMENTALS_MAX, isIntact, type StoredFile } from './archive.ts';
 import { Attempt, type Failure } from './attempt.ts';
+import type { Inventory } from './inventory.ts';
 
 /** Bounds of the delay before a retry, and of an attempt's idle timeout. Between them it is the interval. */
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 30_000;
+/** Damage is found this soon even if backups are rare, or fail. */
+const SCRUB_INTERVAL_MS = 3_600_000;
 const SESSIONS = 0x1_0000_0000_0000;
 
 export class BackupSchedule {
@@ -23,15 +27,18 @@ export class BackupSchedule {
   readonly #store: Store;
   readonly #client: BackupClient;
   readonly #retryMs: number;
-  /** As of the last scan; null before the first. */
-  #chains: readonly Chain[] | null = null;
-  /** The numbers of the chains that have failed to restore. */
-  readonly #damaged = new Set<number>();
+  readonly #inventory: Inventory;
+  /** Between attempts: the timer of the next one, and the backup that makes it unnecessary until then. */
+  #rest: { readonly timer: Timer; readonly dueMs: number; readonly file: string | undefined } | null = null;
+  /** The first scrub has ended, or failed. */
+  #hasStarted = false;
 
-  constructor(env: Env<Message>, store: Store) {
+  constructor(env: Env<Message>, store: Store, inventory: Inventory) {
     this.plan = backupPlanOf(env.settings);
     this.#env = env;
     this.#store = store;
+    this.#inventory = inventory;
+    inventory.onUpdate = () => this.#onUpdate();
     // The group remembers sessions from before a restart. Replies go to the name before the first dot.
     const id = `${env.id}.backup-${env.random.int(SESSIONS).toString(36)}`;
     const own = scopedEnv(env, { files: '', wrap: (message: Message) => message });
@@ -43,53 +50,77 @@ export class BackupSchedule {
   start(): void {
     const { id, nodes } = this.#env;
     const offsetMs = (this.#retryMs * nodes.indexOf(id)) / nodes.length;
-    this.#scan(() => {
-      const dueMs = this.#good.length === 0 ? 0 : this.plan.intervalMs - this.#ageMs();
-      this.#env.after(Math.max(dueMs, offsetMs), this.#run);
+    this.#read('scrub', () => {
+      const isCurrent = this.#lastGood !== undefined && this.#lastGood === this.#backups.at(-1);
+      const delayMs = isCurrent ? this.plan.intervalMs - this.#ageMs() : 0;
+      this.#restFor(Math.max(delayMs, offsetMs), this.#lastGood?.file);
     });
+    this.#scrubLater();
+  }
+
+  #scrubLater(): void {
+    this.#env.after(SCRUB_INTERVAL_MS, () => this.#inventory.scrub(() => this.#scrubLater()));
   }
 
   onReply(from: NodeId, reply: Reply): void {
     this.#client.onReply(from, reply);
   }
 
-  #scan(next: () => void): void {
-    scan(this.#env.disk, (error, chains) => {
-      if (error === null) {
-        this.#chains = chains;
-        next();
-        return;
-      }
-      this.#chains ??= [];
-      this.#onFailed({ reason: `the backups cannot be listed (${error})` });
+  #read(how: 'scan' | 'scrub', next: () => void): void {
+    this.#inventory[how]((error) => {
+      this.#hasStarted = true;
+      if (error === null) next();
+      else this.#onFailed({ reason: `the backups cannot be listed (${error})` });
     });
   }
 
-  /** The chains that are not known to be damaged, oldest first. */
-  get #good(): Chain[] {
-    return this.#chains!.filter((chain) => isComplete(chain) && !this.#damaged.has(chain.number));
+  get #chains(): readonly Chain[] {
+    return this.#inventory.chains ?? [];
   }
 
-  readonly #run = (): void =>
-    this.#scan(() => {
-      const last = this.#good.at(-1);
+  get #backups(): StoredFile[] {
+    return this.#chains.flatMap(({ backups }) => backups);
+  }
+
+  get #lastGood(): StoredFile | undefined {
+    return this.#backups.findLast(({ damage }) => damage === null);
+  }
+
+  #restFor(delayMs: number, file: string | undefined): void {
+    this.#rest?.timer.cancel();
+    this.#rest = { timer: this.#env.after(delayMs, this.#run), dueMs: this.#env.monotonic() + delayMs, file };
+    this.#onUpdate();
+  }
+
+  /** A lost last backup is replaced soon, but not in a tight loop if the disk keeps losing it. */
+  #onUpdate(): void {
+    const rest = this.#rest;
+    if (rest?.file === undefined || rest.file === this.#lastGood?.file) return;
+    this.#restFor(Math.max(0, Math.min(this.#retryMs, rest.dueMs - this.#env.monotonic())), undefined);
+  }
+
+  readonly #run = (): void => {
+    this.#rest = null;
+    this.#read('scan', () => {
+      const last = this.#chains.at(-1);
       const incrementals = Math.min(this.plan.incrementals, INCREMENTALS_MAX);
-      const isExtended = last !== undefined && last.backups.length <= incrementals;
-      this.#attempt(isExtended && last === this.#chains!.at(-1) ? last : null);
+      const isExtended = last !== undefined && isIntact(last) && last.backups.length <= incrementals;
+      this.#attempt(isExtended ? last : null);
     });
+  };
 
   /** Extends the chain, or starts a new one. */
   #attempt(chain: Chain | null): void {
     const startMs = this.#env.monotonic();
-    const number = chain?.number ?? (this.#chains!.at(-1)?.number ?? 0) + 1;
+    const number = chain?.number ?? (this.#chains.at(-1)?.number ?? 0) + 1;
     const file = fileOf(number, chain?.backups.length ?? 0);
     const done = (failure: Failure | null) => {
-      if (failure === null) this.#onVerified({ file, number, startMs });
+      if (failure === null) this.#onVerified(file, startMs);
       else if (chain === null || failure.chain === undefined) this.#onFailed(failure);
       else {
-        if (failure.chain === 'damaged') this.#damaged.add(number);
         this.#env.log({ name: 'backup-chain-ended', file, reason: failure.reason });
-        this.#attempt(null);
+        if (failure.chain === 'damaged') this.#read('scrub', () => this.#attempt(null));
+        else this.#attempt(null);
       }
     };
     new Attempt(this.#env, {
@@ -102,13 +133,12 @@ export class BackupSchedule {
     }).start();
   }
 
-  #onVerified({ file, number, startMs }: { file: string; number: number; startMs: number }): void {
+  #onVerified(file: string, startMs: number): void {
     this.failures = 0;
-    this.#damaged.delete(number);
     this.#env.log({ name: 'backup-taken', file });
-    this.#scan(() => {
-      if (this.#good.at(-1)?.number === number) this.prune(this.plan.retained);
-      this.#env.after(Math.max(0, startMs + this.plan.intervalMs - this.#env.monotonic()), this.#run);
+    this.#read('scrub', () => {
+      if (this.#lastGood?.file === file) this.prune(this.plan.retained);
+      this.#restFor(Math.max(0, startMs + this.plan.intervalMs - this.#env.monotonic()), file);
     });
   }
 
@@ -127,16 +157,16 @@ export class BackupSchedule {
    * of the empty store must not displace them.
    */
   protected prune(retained: number): void {
-    const last = this.#good.at(-1);
+    const last = this.#chains.findLast(isIntact);
     if (last === undefined) return;
     const { disk } = this.#env;
     const { group } = last.backups[0]!.extent!;
     const isOwn = ({ backups }: Chain) => backups.some(({ extent }) => extent?.group === group);
-    const kept = this.#good.filter(isOwn).reverse().slice(0, retained);
-    const expired = this.#chains!.filter((chain) => isOwn(chain) && !kept.includes(chain));
+    const expired = expiredChains(this.#chains.filter(isOwn), retained);
     if (expired.length === 0) return;
     // Newest file first, so that a crash leaves a shorter chain instead of a broken one.
     for (const { backups } of expired) for (const { file } of backups.toReversed()) disk.remove(file);
+    this.#inventory.scan(() => {});
     disk.list((error, files) => {
       const lost = last.backups.find(({ file }) => !files.includes(file));
       if (error === null && lost !== undefined) unreachable('the last good backup is deleted', lost);
@@ -145,16 +175,17 @@ export class BackupSchedule {
 
   /** Without a backup, the time since the node started. */
   #ageMs(): number {
-    const extent = this.#good.at(-1)?.backups.at(-1)?.extent;
+    const extent = this.#lastGood?.extent;
     return extent ? Math.max(0, this.#env.now() - extent.timeMs) : this.#env.monotonic();
   }
 
   get status(): Readonly<Record<string, number>> {
-    if (this.#chains === null) return {};
+    if (!this.#hasStarted) return {};
     return {
       backupAgeSeconds: Math.round(this.#ageMs()) / 1000,
       backupIntervalSeconds: this.plan.intervalMs / 1000,
       backupFailures: this.failures,
+      backupsDamaged: this.#backups.filter(({ damage }) => damage !== null).length,
     };
   }
 }
