@@ -1,6 +1,6 @@
 /** The command-line client. */
-import { BadInputError, type ClientFactory } from '../../src/index.ts';
-import { commandClient, type Done, jsonArgument, numberArgument, textArgument } from '../shared/commands.ts';
+import type { ClientFactory } from '../../src/index.ts';
+import { commandClient, type Done, integerArgument, jsonArgument, textArgument } from '../shared/commands.ts';
 import { CacheClient, changeOf, getOf, type Write } from './client.ts';
 import { completionOf, toBytes } from './clients/register.ts';
 import type { Message } from './messages.ts';
@@ -17,9 +17,7 @@ export const commands: ClientFactory<Message> = (env) => {
     clients: [client],
     commands: {
       'get KEY [STALE_MS]': ([key, bound = 0], done) => {
-        const staleMs = numberArgument('STALE_MS', bound);
-        if (!Number.isSafeInteger(staleMs) || staleMs < 0)
-          throw new BadInputError('bad-argument', `STALE_MS must be a non-negative integer, not ${staleMs}`);
+        const staleMs = integerArgument('STALE_MS', bound, 0);
         client.send(getOf(textArgument('KEY', key), staleMs), (outcome) => done(completionOf(outcome, true)));
       },
       'put KEY VALUE': ([key, value], done) =>

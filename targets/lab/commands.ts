@@ -1,7 +1,7 @@
 /** The command-line client. */
 import type { Report } from '../../checkers/testimony/index.ts';
 import type { ClientFactory } from '../../src/index.ts';
-import { choiceArgument, commandClient, numberArgument } from '../shared/commands.ts';
+import { choiceArgument, commandClient, integerArgument } from '../shared/commands.ts';
 import { LabClient } from './client.ts';
 import type { Message } from './messages.ts';
 
@@ -12,7 +12,7 @@ export const commands: ClientFactory<Message> = (env, home) => {
     commands: {
       'run SEED [SYSTEM]': ([seed, system = 'correct'], done) => {
         const lies = choiceArgument('system', system, ['correct', 'stale']) === 'stale';
-        client.invoke({ f: 'run', value: { seed: numberArgument('SEED', seed), lies } }, (completion) => {
+        client.invoke({ f: 'run', value: { seed: integerArgument('SEED', seed), lies } }, (completion) => {
           if (completion.type !== 'ok') return done(completion);
           const { node, number, verdict } = completion.value as Report;
           done({ type: 'ok', value: { node, number, verdict } });
@@ -21,7 +21,7 @@ export const commands: ClientFactory<Message> = (env, home) => {
       'report NODE NUMBER': ([node, number], done) => {
         const id = {
           node: choiceArgument('node', node, env.nodes),
-          number: numberArgument('NUMBER', number),
+          number: integerArgument('NUMBER', number, 0),
         };
         client.invoke({ f: 'report', value: id }, done);
       },

@@ -50,7 +50,8 @@ export function commandClient<M>(env: Env<M>, options: CommandOptions<M>): Clien
   };
 }
 
-function usageOf(usages: readonly string[], name: string, count: number): string {
+/** The usage of the command. Throws `BadInputError` if it is unknown or its argument count is wrong. */
+export function usageOf(usages: readonly string[], name: string, count: number): string {
   const names = usages.map((usage) => usage.split(' ')[0]!);
   const usage = usages[names.indexOf(name)];
   if (usage === undefined) throw new BadInputError('unknown-name', unknownName('command', name, names));
@@ -86,6 +87,13 @@ export function numberArgument(name: string, arg: unknown): number {
   const text = textArgument(name, arg);
   if (text.trim() !== '' && Number.isFinite(Number(text))) return Number(text);
   throw new BadInputError('bad-argument', `${name} must be a number, not ${JSON.stringify(text)}`);
+}
+
+export function integerArgument(name: string, arg: unknown, min = Number.NEGATIVE_INFINITY): number {
+  const value = numberArgument(name, arg);
+  if (Number.isSafeInteger(value) && value >= min) return value;
+  const expected = Number.isFinite(min) ? `an integer from ${min}` : 'an integer';
+  throw new BadInputError('bad-argument', `${name} must be ${expected}, not ${textArgument(name, arg)}`);
 }
 
 export function choiceArgument<T extends string>(name: string, arg: unknown, choices: readonly T[]): T {

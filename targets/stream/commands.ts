@@ -19,7 +19,8 @@ export const commands: ClientFactory<Message> = (env, node) => {
       'sum KEY': ([key], done) => counter.invoke({ f: 'read', key: textArgument('KEY', key) }, done),
     },
     longRunning: {
-      'savepoint JOB NAME': (value, done) => operator.invoke({ f: 'savepoint', value }, done),
+      'savepoint JOB NAME': ([job, name], done) =>
+        operator.invoke({ f: 'savepoint', value: [job, textArgument('NAME', name)] }, done),
     },
   });
 };

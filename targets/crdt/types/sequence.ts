@@ -11,7 +11,7 @@ import type { Slots } from './slots.ts';
 function indexOf({ f, at }: Update, length: number): number {
   if (at === '') return length;
   const index = Number(at);
-  if (!Number.isInteger(index) || index < 0)
+  if (at.trim() === '' || !Number.isInteger(index) || index < 0)
     throw new BadUpdateError(`${f} takes a non-negative index or none, not "${at}"`);
   return Math.min(index, length);
 }

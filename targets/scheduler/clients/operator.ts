@@ -11,6 +11,7 @@ import {
   type Invocation,
   type NodeId,
 } from '../../../src/index.ts';
+import { textArgument, usageOf } from '../../shared/commands.ts';
 import { Timers } from '../../shared/timers.ts';
 import { parseJob, parseSchedule, parseTenant } from '../client/parse-specs.ts';
 import { type Rejections, RpcClient } from '../client/rpc-client.ts';
@@ -21,7 +22,10 @@ import type { Query } from '../rules/queries.ts';
 type Done = (completion: Completion) => void;
 
 const POLL_MS = 200;
-const OPERATIONS = 'submit, cancel, retry, plan, unplan, tenant, drain, resume, job, runs, shares and ledger';
+const USAGES: readonly string[] = [
+  ...['submit JOB', 'cancel ID', 'retry ID', 'plan SCHEDULE', 'unplan ID', 'tenant TENANT'],
+  ...['drain NODE', 'resume NODE', 'job ID', 'runs ID', 'shares', 'ledger'],
+];
 
 export class OperatorClient implements ClientProgram<Message> {
   readonly #env: Env<Message>;
@@ -35,7 +39,11 @@ export class OperatorClient implements ClientProgram<Message> {
   }
 
   invoke({ f, value }: Invocation, done: Done): void {
-    const [arg] = value as readonly unknown[];
+    const args = value as readonly unknown[];
+    const [arg] = args;
+    // Programs pass null to the commands that take no argument.
+    const isPlaceholder = args.length === 1 && (f === 'shares' || f === 'ledger') && (arg ?? null) === null;
+    usageOf(USAGES, f, isPlaceholder ? 0 : args.length);
     const query = this.#queryOf(f, arg);
     if (query !== undefined) this.#rpc.query(query, (result) => done({ type: 'ok', value: result }));
     else {
@@ -45,8 +53,8 @@ export class OperatorClient implements ClientProgram<Message> {
   }
 
   #queryOf(f: string, arg: unknown): Query | undefined {
-    if (f === 'job') return { kind: 'job', job: String(arg) };
-    if (f === 'runs') return { kind: 'runs', schedule: String(arg) };
+    if (f === 'job') return { kind: 'job', job: textArgument('ID', arg) };
+    if (f === 'runs') return { kind: 'runs', schedule: textArgument('ID', arg) };
     return f === 'shares' || f === 'ledger' ? { kind: f } : undefined;
   }
 
@@ -60,20 +68,17 @@ export class OperatorClient implements ClientProgram<Message> {
         return { kind: 'tenant', tenant: parseTenant(arg) };
       case 'cancel':
       case 'retry':
-        return { kind: f, job: String(arg) };
+        return { kind: f, job: textArgument('ID', arg) };
       case 'unplan':
-        return { kind: 'unplan', schedule: String(arg) };
-      case 'drain':
-      case 'resume':
-        return { kind: 'drain', node: this.#numberOf(arg), isDraining: f === 'drain' };
+        return { kind: 'unplan', schedule: textArgument('ID', arg) };
       default:
-        throw new BadInputError('unknown-name', `unknown command "${f}"; the commands are ${OPERATIONS}`);
+        return { kind: 'drain', node: this.#numberOf(arg), isDraining: f === 'drain' };
     }
   }
 
   #numberOf(arg: unknown): number {
     const { nodes } = this.#env;
-    const number = 1 + nodes.indexOf(String(arg));
+    const number = 1 + nodes.indexOf(textArgument('NODE', arg));
     if (number > 0) return number;
     throw new BadInputError(
       'unknown-name',
