@@ -200,6 +200,27 @@ it('opens its breaker while the store is silent, serves what it has, and flushes
   expect(sim.status('n1').keys).toBe(60);
 });
 
+it('rejects a write-behind to a key that it does not own once its breaker is open', async () => {
+  const settings = { writes: 'behind', leaseMs: 10_000 };
+  const sim = new TestCluster(cache, { nodes: 2, workload: 'register', settings });
+  await sim.advance(200);
+  const invoke = sim.client('n2');
+  const write = async (key) => {
+    const startNs = sim.cluster.time.nowNs();
+    const { type } = await invoke('write', key, 1);
+    return { type, virtualMs: (sim.cluster.time.nowNs() - startNs) / 1e6 };
+  };
+  await write('owned');
+  sim.cluster.faults.net.cut([{ from: 'n2', to: 'n1' }]);
+  const [waiting, late, owned] = [await write('waiting'), await write('late'), await write('owned')];
+  expect([waiting.type, late.type, owned.type]).toEqual(['fail', 'fail', 'ok']);
+  expect(waiting.virtualMs).toBeLessThan(1000);
+  expect(late.virtualMs).toBeLessThan(250);
+  sim.cluster.faults.net.heal();
+  await sim.advance(1000);
+  expect(await invoke('read', 'waiting', null)).toMatchObject({ type: 'ok', value: null });
+});
+
 it('keeps its breaker closed while a read waits for a key whose owner is down', async () => {
   const sim = await clusterOf({ writes: 'behind', flushMs: 60_000, leaseMs: 10_000 });
   const invoke = sim.client('n2');

@@ -51,7 +51,11 @@ export class Stores {
 
   /** A new request has a chance: the cache holds a lease, and the breaker is not open. */
   isAvailable(store: number): boolean {
-    return this.isLeased(store) && !this.#links[store]!.breaker.isOpen;
+    return this.isLeased(store) && !this.isBreakerOpen(store);
+  }
+
+  isBreakerOpen(store: number): boolean {
+    return this.#links[store]!.breaker.isOpen;
   }
 
   /** That of the worst link. */

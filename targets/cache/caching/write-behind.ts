@@ -42,7 +42,7 @@ interface OwnKey {
   flushedMs: number;
 }
 
-/** A request waiting for ownership of a key. `reject` is called on timeout. */
+/** A request waiting for ownership of a key. `reject` is called on timeout, or if the breaker is open. */
 interface KeyWaiter {
   readonly sinceMs: number;
   readonly use: (own: OwnKey) => void;
@@ -187,14 +187,14 @@ export class WriteBehind {
   }
 
   #acquire(key: string, waiter: Omit<KeyWaiter, 'sinceMs'>): void {
+    const store = this.#stores.storeOf(key);
+    if (this.#stores.isBreakerOpen(store)) {
+      waiter.reject();
+      return;
+    }
     let request = this.#acquiring.get(key);
     if (request === undefined) {
-      request = {
-        store: this.#stores.storeOf(key),
-        id: this.#stores.nextRequestId(),
-        requestedMs: 0,
-        waiters: [],
-      };
+      request = { store, id: this.#stores.nextRequestId(), requestedMs: 0, waiters: [] };
       this.#acquiring.set(key, request);
       this.#requestOwnership(key, request);
     }
@@ -284,7 +284,8 @@ export class WriteBehind {
   }
 
   #checkRequest(key: string, request: OwnershipRequest, nowMs: number): void {
-    const isLate = ({ sinceMs }: KeyWaiter) => nowMs - sinceMs > this.#timeoutMs;
+    const isOpen = this.#stores.isBreakerOpen(request.store);
+    const isLate = ({ sinceMs }: KeyWaiter) => isOpen || nowMs - sinceMs > this.#timeoutMs;
     for (const { reject } of request.waiters.filter(isLate)) reject();
     request.waiters = request.waiters.filter((waiter) => !isLate(waiter));
     if (request.waiters.length === 0) this.#acquiring.delete(key);
