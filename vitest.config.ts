@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { workerExecArgv } from './src/engine/pool/v8-flags.ts';
 import { compiledProduct } from './test/setup/compiled-product.ts';
+import { ShardSequencer } from './test/setup/shards.ts';
 import SkipReporter from './test/setup/skip-reporter.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
@@ -53,6 +54,7 @@ export default defineConfig({
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],
     reporters: ['default', new SkipReporter()],
+    sequence: { sequencer: ShardSequencer },
     maxWorkers: '100%',
   },
 });

@@ -1,0 +1,42 @@
+/**
+ * Divides `npm run test:all` for `--shard`. vitest would deal out files by the hashes of their names, but a
+ * few files take most of the time. See docs/reference/tests.md.
+ */
+import path from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** A file belongs to the first pattern that matches it. Within a shard, files start in this order. */
+export const SHARDS: readonly (readonly RegExp[])[] = [
+  [/^test\/contract\/bugs\./, /^test\/e2e\/true-witnesses\./],
+  [/^test\/contract\//, /^test\/e2e\/(determinism|cut-runs|liveness|make-up-faults|search)\./],
+  [/^examples\/npm\//, /^test\/node-simulation\//],
+  [/^test\/e2e\/simulated-findings\./, /^test\/(conformance\/native|native-simulation)\//],
+  [/^test\/e2e\/findings\./, /^test\/(cluster|kubernetes)\//],
+  [/^test\/(compose|deployments)\//],
+  [/^test\/(cli|suites)\//],
+  [/^test\/(e2e|package|compat)\//],
+  [/./],
+];
+
+function placeOf(file: string): { readonly shard: number; readonly rank: number } {
+  const index = SHARDS.findIndex((patterns) => patterns.some((pattern) => pattern.test(file)));
+  return { shard: index + 1, rank: SHARDS[index]!.findIndex((pattern) => pattern.test(file)) };
+}
+
+export class ShardSequencer extends BaseSequencer {
+  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { index, count } = this.ctx.config.shard!;
+    if (count !== SHARDS.length) throw new Error(`the tests have ${SHARDS.length} shards, not ${count}`);
+    return files.filter((file) => this.#placeOf(file).shard === index);
+  }
+
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const sorted = await super.sort(files);
+    if (this.ctx.config.shard === undefined) return sorted;
+    return sorted.sort((a, b) => this.#placeOf(a).rank - this.#placeOf(b).rank);
+  }
+
+  #placeOf({ moduleId }: TestSpecification) {
+    return placeOf(path.relative(this.ctx.config.root, moduleId).replaceAll(path.sep, '/'));
+  }
+}
