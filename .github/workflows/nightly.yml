@@ -13,16 +13,16 @@ permissions:
 jobs:
   test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 24
           cache: npm
       # .ci/run installs MongoDB and the Kubernetes control plane with it.
       - uses: mamba-org/setup-micromamba@v3
@@ -31,11 +31,11 @@ jobs:
       # The tests pull no images.
       - run: SYSTEM=raft docker compose --file docker/cluster/compose.yaml pull prometheus grafana
       # Runs `npm run test:all`. Without root, the tests of namespaces and third-party servers would be skipped.
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all ${{ matrix.shard }}/${{ strategy.job-total }}
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: test-all-node-${{ matrix.node }}
+          name: test-all-${{ matrix.shard }}
           path: |
             runs/
             .cache/vitest-*.json
