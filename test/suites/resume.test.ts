@@ -69,6 +69,17 @@ describe('--resume', () => {
     expect((await project.define({}, TEST).suite({ out: 'o', resume: true })).outcome.valid).toBe(true);
   });
 
+  it('continues a suite of another version only if it predates fingerprints', async () => {
+    const project = new Project().define({}, TEST);
+    await project.suite({ out: 'o' });
+    rmSync(project.path('o/outcome.json'));
+    const old = project.read('o/suite.json').replace(/"faultline": "[^"]+"/, '"faultline": "0.1.0"');
+    project.write('o/suite.json', old);
+    await expect(project.suite({ out: 'o', resume: true })).rejects.toThrow(/version of faultline is 0.1.0/);
+    project.write('o/suite.json', old.replace('"fingerprint"', '"other"'));
+    expect((await project.suite({ out: 'o', resume: true })).outcome.valid).toBe(true);
+  });
+
   it('continues an interrupted suite of the same night only', async () => {
     const project = new Project().define({}, TEST);
     const stop = new AbortController();

@@ -44,8 +44,10 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
   if (partOf(store.head) !== partOf(head)) return `it is ${partOf(store.head)}, not ${partOf(head)}`;
   if (store.head.lacksShards)
     return 'it is the merge of incomplete shards, which you can resume and merge again';
+  // Version 0.1.0 stored no fingerprint. Its interrupted suites stay resumable, like all its stored data.
+  const { faultline } = (store.head.fingerprint === undefined ? store.head : head).provenance;
   return (
-    differenceOf(head, store.head) ??
+    differenceOf({ ...head, provenance: { ...head.provenance, faultline } }, store.head) ??
     store.damage() ??
     foreignResult(store, cells) ??
     unverifiable(store, cells)
