@@ -11,17 +11,20 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    # .ci/run takes about 40 minutes on two cores.
+    timeout-minutes: 75
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      # No workflow sets FAULTLINE_CORPORA: its third-party histories are not in the repository, so the
+      # comparisons with them in test/golden are skipped.
       - run: bash .ci/run
       - uses: actions/upload-artifact@v7
         if: failure()
