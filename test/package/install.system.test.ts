@@ -1,6 +1,7 @@
 /**
  * The package as a user gets it: packed, installed into an empty project outside the checkout, and run there.
- * Dependencies come from npm's cache, or else from the configured registry.
+ * Dependencies come from npm's cache, or else from the configured registry. A release passes its tarball in
+ * `FAULTLINE_TARBALL`.
  */
 import {
   cpSync,
@@ -35,7 +36,14 @@ const packed = new Set<string>();
 beforeAll(async () => {
   const { stdout } = await execa(
     'npm',
-    ['pack', '--json', '--ignore-scripts', '--pack-destination', project],
+    [
+      'pack',
+      process.env.FAULTLINE_TARBALL ?? '.',
+      '--json',
+      '--ignore-scripts',
+      '--pack-destination',
+      project,
+    ],
     { cwd: ROOT },
   );
   const [tarball] = Object.values<{ filename: string; files: { path: string }[] }>(JSON.parse(stdout));
@@ -68,9 +76,19 @@ it('has every entry point', () => {
   expect(entries.filter((file) => !packed.has(file))).toEqual([]);
 });
 
+it('reports its version, and has the changelog', async () => {
+  const { stdout } = await inProject('npx', ['--no-install', 'faultline', '--version']);
+  expect(stdout).toBe(manifest.version);
+  expect(packed).toContain('CHANGELOG.md');
+});
+
 it.runIf(CAN_TRACE)(withTracer('has the compiled tracer, which runs a native program'), async () => {
-  for (const file of ['tracer.node', 'vdso.so'])
-    expect(packed).toContain(`dist/src/runtimes/native/tracer/${file}`);
+  for (const file of ['tracer.node', 'vdso.so']) {
+    const binary = `dist/src/runtimes/native/tracer/${file}`;
+    expect(packed).toContain(binary);
+    // Otherwise it would need the C library of the machine that built it, or a newer one.
+    expect(read(binary).match(/GLIBC_[\d.]+|libc\.[\w.-]+/g)).toBeNull();
+  }
   const env = { DOCKER_HOST: `unix://${project}/no-engine.sock` };
   const { stdout } = await inProject('npx', ['--no-install', 'faultline', 'doctor', '--json'], { env });
   expect(JSON.parse(stdout).runtimes).toMatchObject([{ reason: null }, { name: 'native', reason: null }]);
