@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { SentMessage } from '../../src/core/sent-message.ts';
 import type { Op } from '../../src/index.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
+import { register } from '../cli/faulty-register.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, planOfRun, resolveScenario, run, swarm } from '../contract/compiled.ts';
 
@@ -259,14 +260,15 @@ it('a soak of limiter lets an acquire wait for longer than the lease of a slot',
 // The cluster is down for most of the run, and each later cancel finds its job finished.
 it('a seed records that its only gap is a function that was served but always rejected', async () => {
   const { runSeed } = await import('../../src/engine/seeds/seed.ts');
-  const scenario = await resolveScenario({
-    ...{ target: 'scheduler', workload: 'jobs', nodes: 5, concurrency: '15', rate: 10, timeLimitS: 30 },
-    nemeses: ['disk-full', 'kill', 'partition', 'pause', 'power'],
-    nemesisTargets: ['bridge', 'follower', 'followers', 'leader', 'majorities-ring', 'majority', 'minority'],
-    ...{ nemesisIntervalS: 0.25, triggers: ['any'], seed: 196 },
-  });
+  const rejecting = register()
+    .replace(' && value[0] !== old', '')
+    .replace('precondition-failed', 'txn-conflict')
+    .replace("writeFileSync('started', '');", '');
+  const user = new InProcessUser({ 't.mjs': rejecting });
+  const target = `${user.dir}/t.mjs`;
+  const scenario = await resolveScenario({ target, rate: 20, timeLimitS: 3, seed: 1 });
   expect(await runSeed({ scenario }, { catalog: new Catalog() })).toMatchObject({
     isOnlyRejected: true,
-    reasons: [expect.stringMatching(/^stats: cancel never succeeded/)],
+    reasons: [expect.stringMatching(/^stats: cas never succeeded/)],
   });
 });
