@@ -8,9 +8,10 @@ import type { Time } from '../../core/time.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { Watchdog } from './watchdog.ts';
 
-const EVENTS_PER_SLICE = 20_000;
+/** Even before V8 has compiled the code, a slice must not look like a stall, in which a signal kills. */
+const EVENTS_PER_SLICE = 2500;
 /** An event of a native program may have many system calls, each of which costs this many events. */
-const EVENTS_PER_CALL = 10;
+const EVENTS_PER_CALL = 2;
 
 /** Changes the real process for the duration of a slice. */
 export interface SliceGuard {
