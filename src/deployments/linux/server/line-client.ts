@@ -33,7 +33,7 @@ export class LineClient implements AsyncClient {
   readonly #child: ClientProcess;
   readonly #name: string;
   readonly #onReply: () => void;
-  #lastLines: readonly string[] = [];
+  readonly #lastLines: string[] = [];
   #waiting: Waiting | null = null;
   #end: Error | null = null;
 
@@ -42,7 +42,7 @@ export class LineClient implements AsyncClient {
     this.#name = command.join(' ');
     const answers = new LineSplitter((line) => this.#onLine(line));
     const log = new LineSplitter((line) => {
-      this.#lastLines = [...this.#lastLines, line].slice(-EXIT_LINES);
+      if (this.#lastLines.push(line) > EXIT_LINES) this.#lastLines.shift();
       onLog(line);
     });
     this.#child = launch({
