@@ -15,8 +15,11 @@ export function openLcov(file: string, { target, on, hasCodeCoverage }: SoakSubj
       'bad-option',
       `--lcov needs a Node server or a Maelstrom node with --on sim, not ${target} on ${on}`,
     );
+  const found = existsSync(file) ? statSync(file) : undefined;
+  if (found?.isDirectory())
+    throw new BadInputError('bad-option', `--lcov needs a file, but ${file} is a directory`);
   // Opening a pipe blocks until there is a reader.
-  if (!existsSync(file) || statSync(file).isFile() || statSync(file).isDirectory()) writeLcov(file, []);
+  if (found === undefined || found.isFile()) writeLcov(file, []);
 }
 
 export function writeLcov(file: string, files: readonly CoveredFile[]): void {

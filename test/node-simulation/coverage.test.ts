@@ -122,7 +122,7 @@ describe('a soak', () => {
 
   it.each([
     [`${SOAK} --lcov notes.txt`, 'notes.txt was not written: it exists, and is not an lcov file'],
-    [`${SOAK} --lcov node_modules`, 'node_modules'],
+    [`${SOAK} --lcov node_modules`, 'node_modules is a directory'],
     ['soak raft --lcov lcov.info', '--lcov needs a Node server or a Maelstrom node with --on sim, not raft'],
   ])('rejects %s before the first seed', async (words, message) => {
     const user = userOf('server.cjs');
