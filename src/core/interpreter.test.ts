@@ -140,6 +140,15 @@ describe('a generator', () => {
     await expect(new Stage().run([asking(sound), asking(sound)])).rejects.toThrow(/thread 0 is busy/);
   });
 
+  it('may sleep for no time, which takes no wake', async () => {
+    const sound = { type: 'invoke', thread: 0, timeNs: 0, f: 'read' };
+    const [plain, sleeping] = [new Stage(), new Stage()];
+    await plain.run(asking(sound));
+    await sleeping.run([asking({ ...sound, type: 'sleep', value: 0 }), asking(sound)]);
+    expect(sleeping.events).toEqual(plain.events);
+    expect(sleeping.time.wakes).toEqual(plain.time.wakes);
+  });
+
   it('may not return a wake time that has passed', async () => {
     const stuck: Generator = { op: (context) => context.timeNs, update: () => stuck };
     await expect(new Stage().run(stuck)).rejects.toThrow('it is 0 ns already');

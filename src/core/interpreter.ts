@@ -269,8 +269,10 @@ export class Interpreter {
 
   #begin(op: PlannedOp): void {
     const { thread } = op;
-    this.#state.free.remove(thread);
     this.#state.opCount++;
+    // Its end would be a second wake at this instant, which the replay of a plan does not have.
+    if (op.type === 'sleep' && op.value === 0) return;
+    this.#state.free.remove(thread);
     if (op.type === 'sleep') {
       this.#sleepers.add(thread, this.#state.timeNs + (op.value as number));
       return;
