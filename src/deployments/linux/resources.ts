@@ -12,7 +12,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { tableOf } from './network/placements.ts';
 import { compiledPath } from './paths.ts';
-import { killIfAlive, refOf } from './proc.ts';
+import { isAlive, killIfAlive, type ProcessRef, refOf } from './proc.ts';
 import { hasProc, pidsWithVariable } from './ps.ts';
 
 export type Resource =
@@ -38,6 +38,9 @@ interface Kind<R extends Resource> {
 }
 
 const TIMEOUT_MS = 20_000;
+/** A killed process that is stuck in the kernel may never exit. */
+const EXIT_WAIT_MS = 3000;
+const EXIT_POLL_MS = 5;
 const IPTABLES = ['iptables', '-w', '10'] as const;
 const DOCKER_REMOVAL_PATH = compiledPath(
   fileURLToPath(new URL('../docker/removal-process.ts', import.meta.url)),
@@ -144,16 +147,23 @@ function removeChain(chain: string): string[] {
 
 /** Repeats until a scan finds nothing new, because a process may fork between the scan and the signal. */
 function killMarked(marker: string): string[] {
-  const killed = new Set<number>();
+  const killed = new Map<number, ProcessRef>();
   for (;;) {
-    const fresh = markedPids(marker).filter((pid) => !killed.has(pid));
-    const hit = fresh.filter((pid) => {
-      const ref = refOf(pid);
-      return ref !== null && killIfAlive(ref);
-    });
-    if (hit.length === 0) return [...killed].map((pid) => `killed process ${pid}`);
-    for (const pid of hit) killed.add(pid);
+    const hit = markedPids(marker)
+      .flatMap((pid) => (killed.has(pid) ? [] : (refOf(pid) ?? [])))
+      .filter((ref) => killIfAlive(ref));
+    if (hit.length === 0) break;
+    for (const ref of hit) killed.set(ref.pid, ref);
   }
+  waitForExits([...killed.values()]);
+  return [...killed.keys()].map((pid) => `killed process ${pid}`);
+}
+
+/** Until it has exited, a killed process keeps its ports and files. */
+function waitForExits(refs: readonly ProcessRef[]): void {
+  const deadlineMs = performance.now() + EXIT_WAIT_MS;
+  while (refs.some((ref) => isAlive(ref)) && performance.now() < deadlineMs)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, EXIT_POLL_MS);
 }
 
 /** The live processes whose environment holds the marker. */
