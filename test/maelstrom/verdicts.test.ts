@@ -78,6 +78,19 @@ describe('a Maelstrom node', { timeout: 120_000 }, () => {
     });
   });
 
+  it.each([
+    ['never', '', 0, /Everything looks good/],
+    ['only at the start', 'setTimeout(greet, 100);', 2, /"partition" injected faults, but none is proven/],
+    ['only after the faults', 'setTimeout(greet, 12_000);', 2, /but no "partition" fault met one/],
+    ['all the time', 'setInterval(greet, 100);', 0, /messages stopped [1-9]/],
+  ])('that talks to its peers %s is tested by a partition, or not', async (_, start, exitCode, text) => {
+    const code = `${ECHO} on.hello = () => {}; const greet = () => tell({ type: 'hello' }); ${start}`;
+    expect(await test(`echo ${PARTITIONS}`, code)).toMatchObject({
+      exitCode,
+      stdout: expect.stringMatching(text),
+    });
+  });
+
   it('may exit on a full disk, and only then', async () => {
     const logs = (fail) => `import fs from 'node:fs';
       on.echo = ({ echo }) => { fs.appendFileSync('log', 'x'.repeat(5000)); ${fail}; return { echo }; };`;

@@ -92,7 +92,7 @@ export class LocalMaelstromCluster implements Cluster {
     this.#session = session;
     this.#router = router;
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
-    this.checkers = [traffic];
+    this.checkers = [session.checker];
     this.faults = { net: network, process: new NodeProcessFaults((id) => this.#node(id)) };
     this.view = {
       get nodes() {

@@ -3,6 +3,8 @@
  */
 import type { NodeId } from '../../core/node.ts';
 import { NodeFailure } from '../../core/node-failure.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { Network } from '../../runtimes/maelstrom/network.ts';
 import type { ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
 import { NodeLog } from '../../runtimes/maelstrom/node-log.ts';
@@ -15,6 +17,7 @@ const RECORDED_BODY_CHARS = 200;
 export class Session {
   readonly network: Network;
   readonly traffic: Traffic;
+  readonly checker: Checker;
   readonly #spec: ClusterSpec;
   readonly #nowNs: () => number;
   readonly #logs: ReadonlyMap<NodeId, NodeLog>;
@@ -25,6 +28,10 @@ export class Session {
     this.#nowNs = nowNs;
     this.network = new Network(nodes, settings);
     this.traffic = new Traffic(Number(settings['max-msgs-per-op']), this.#record.bind(this));
+    this.checker = {
+      name: this.traffic.name,
+      check: (history) => this.#ifTested(this.traffic.check(history)),
+    };
     const logOf = (node: NodeId) =>
       new NodeLog((text) => onLog({ node, timeNs: nowNs(), text }), nodes.length);
     this.#logs = new Map(nodes.map((node) => [node, logOf(node)]));
@@ -45,6 +52,13 @@ export class Session {
       atNs: this.#nowNs(),
       detail: { node, atMs: this.#nowNs() / 1e6 },
     });
+  }
+
+  #ifTested(result: CheckResult): CheckResult {
+    const [nemesis] = this.network.untested;
+    if (nemesis === undefined || result.valid !== true) return result;
+    const summary = `the nodes sent each other messages, but no "${nemesis}" fault met one; use a longer --time-limit`;
+    return { ...result, valid: 'unknown', summary, stats: { ...result.stats, isUntested: true } };
   }
 
   #record(event: 'send' | 'recv', at: NodeId, message: Message): void {

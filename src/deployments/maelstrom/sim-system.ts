@@ -57,7 +57,7 @@ export class MaelstromSystem implements SimSystem {
     this.#session = new Session(spec, () => world.nowNs);
     this.guard = this.#runtime.turns;
     this.faults = { net: this.#session.network };
-    this.checkers = [this.#session.traffic];
+    this.checkers = [this.#session.checker];
     for (const node of spec.nodes) this.#machines.set(node, world.machine(node));
   }
 

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { KeyedRandom } from '../../core/random.ts';
 import type { Settings } from '../../core/setting.ts';
+import { UnorderedLink } from '../../deployments/maelstrom/unordered-link.ts';
+import { LOST } from '../../sim/network.ts';
+import { NO_OVERRIDE } from '../../sim/overrides.ts';
 import { DROPPED, Network } from './network.ts';
 import { maelstromNodes } from './settings.ts';
 import { DEFAULT_SETTINGS } from './testing/stub-env.ts';
@@ -47,6 +50,15 @@ describe('the network', () => {
     expect(new Set(delays({ from: 'n1', to: 'n0' }))).toEqual(new Set([0]));
     expect(network.heal().count).toBe(COUNT);
     expect(new Set(delays())).toEqual(new Set([0]));
+  });
+
+  it('delivers a message that a counterfactual forces through a partition', () => {
+    const { network } = open({});
+    const world = { noise: () => new KeyedRandom(1, 'test'), conditions: {} };
+    const link = new UnorderedLink({ id: 'n0' }, { id: 'n1' }, world, network);
+    network.cut([LINK]);
+    expect(link.arrivalNs(0, 100)).toBe(LOST);
+    expect(link.arrivalNs(0, 100, { ...NO_OVERRIDE, isForced: true })).toBeGreaterThan(0);
   });
 
   it('queues and then drops messages on a rate-limited link', () => {

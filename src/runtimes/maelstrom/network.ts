@@ -9,6 +9,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { Settings } from '../../core/setting.ts';
 import { isClient } from '../../target/maelstrom/message.ts';
+import { FaultProof } from './fault-proof.ts';
 
 export const DROPPED = -1;
 /** A message that would queue longer on a rate-limited link is dropped. */
@@ -19,7 +20,7 @@ export interface Transmission extends Link {
   readonly bytes: number;
   readonly nowMs: number;
   /** A counterfactual exempts it from faults. */
-  readonly isSpared?: boolean;
+  readonly isForced?: boolean;
 }
 
 interface Shaping {
@@ -32,15 +33,13 @@ function keyOf({ from, to }: Link): string {
   return `${from}>${to}`;
 }
 
-/**
- * This model is the network, so a fault is in effect once it is set, and counts its links. Nodes that need no
- * communication, such as id generators, have then passed the test.
- */
 export class Network implements NetFaults {
   readonly #nodes: ReadonlySet<NodeId>;
   readonly #settings: Settings;
   readonly #cut = new Set<string>();
   readonly #shaped = new Map<string, Shaping>();
+  readonly #proofs = { partition: new FaultProof(), packet: new FaultProof() };
+  #isSilent = true;
   #stopped = 0;
   #counts = { ...NOTHING_SHAPED };
 
@@ -53,7 +52,9 @@ export class Network implements NetFaults {
   delayMs(transmission: Transmission, random: Random): number {
     if (isClient(transmission.from) || isClient(transmission.to)) return 0;
     const latencyMs = this.#latencyMs(random);
-    if (transmission.isSpared === true || !this.#isBetweenNodes(transmission)) return latencyMs;
+    if (!this.#isBetweenNodes(transmission)) return latencyMs;
+    this.#isSilent = false;
+    if (transmission.isForced === true) return latencyMs;
     if (this.#cut.size > 0 && this.#cut.has(keyOf(transmission))) {
       this.#stopped++;
       return DROPPED;
@@ -77,14 +78,17 @@ export class Network implements NetFaults {
 
   cut(links: readonly Link[]): Effect {
     for (const link of links) this.#cut.add(keyOf(link));
-    return { count: links.length, evidence: { links: links.length } };
+    return this.#proofs.partition.begin(links.length);
   }
 
   heal(): Effect {
-    const count = this.#stopped;
+    const messagesStopped = this.#stopped;
     this.#cut.clear();
     this.#stopped = 0;
-    return { count, evidence: { messagesStopped: count } };
+    return {
+      count: this.#proofs.partition.end(messagesStopped, this.#isSilent),
+      evidence: { messagesStopped },
+    };
   }
 
   /** @deprecated Use `heal`. */
@@ -94,14 +98,21 @@ export class Network implements NetFaults {
 
   shape(links: readonly Link[], shape: LinkShape): Effect {
     for (const link of links) this.#shaped.set(keyOf(link), { shape, freeAtMs: 0 });
-    return { count: links.length, evidence: { links: links.length } };
+    return this.#proofs.packet.begin(links.length);
   }
 
   unshape(): Effect {
     const counts = this.#counts;
     this.#shaped.clear();
     this.#counts = { ...NOTHING_SHAPED };
-    return { count: counts.delayed + counts.lost + counts.doubled, evidence: counts };
+    const affected = counts.delayed + counts.lost + counts.doubled;
+    return { count: this.#proofs.packet.end(affected, this.#isSilent), evidence: counts };
+  }
+
+  /** The nemeses that were credited for silent nodes, which later did send each other messages. */
+  get untested(): readonly string[] {
+    if (this.#isSilent) return [];
+    return Object.entries(this.#proofs).flatMap(([name, proof]) => (proof.restsOnSilence ? [name] : []));
   }
 
   #latencyMs(random: Random): number {
