@@ -8,7 +8,8 @@ function terminal(given: { tty?: boolean; json?: boolean; env?: Record<string, s
     Object.assign(stream, { isTTY: given.tty === true, columns: given.columns ?? 80 }),
   ) as unknown as [NodeJS.WriteStream, NodeJS.WriteStream];
   const shown = new Terminal({ json: given.json === true, stdout, stderr, env: given.env ?? {} });
-  const text = (stream: NodeJS.WriteStream) => String((stream as unknown as PassThrough).read() ?? '');
+  // Since Node 26, `read()` without a size returns one chunk.
+  const text = (stream) => String(stream.read(stream.readableLength) ?? '');
   return { shown, stdout, out: () => text(stdout), err: () => text(stderr) };
 }
 

@@ -1,18 +1,38 @@
 /** Instruments the modules of targets as they are loaded, by Node or by the simulator's own loader. */
 import { existsSync, readFileSync } from 'node:fs';
-import { type LoadHook, SourceMap } from 'node:module';
+import Module, { type LoadFnOutput, type LoadHook, type LoadHookContext, SourceMap } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { instrumented, type Locate } from '../../rca/instrument/instrument.ts';
 
 const PACKAGE = fileURLToPath(new URL('../../..', import.meta.url));
 
-export const load: LoadHook = async (url, context, nextLoad) => {
-  const loaded = await nextLoad(url, context);
+/** The first version of Node that deprecates `module.register`. */
+const SYNC_HOOKS_FROM = 26;
+
+type SyncLoad = (url: string, context: LoadHookContext) => LoadFnOutput;
+
+interface SyncHooks {
+  registerHooks(hooks: {
+    load(url: string, context: LoadHookContext, nextLoad: SyncLoad): LoadFnOutput;
+  }): void;
+}
+
+export function instrumentTargets(): void {
+  if (Number.parseInt(process.versions.node, 10) < SYNC_HOOKS_FROM) Module.register(import.meta.url);
+  else
+    (Module as unknown as SyncHooks).registerHooks({
+      load: (url, context, nextLoad) => rewritten(url, nextLoad(url, context)),
+    });
+}
+
+export const load: LoadHook = async (url, context, nextLoad) => rewritten(url, await nextLoad(url, context));
+
+function rewritten(url: string, loaded: LoadFnOutput): LoadFnOutput {
   if (!isOfTarget(url) || loaded.format !== 'module') return loaded;
   const code = String(loaded.source);
   return { ...loaded, source: instrumented(code, locator(code, fileURLToPath(url))) };
-};
+}
 
 /** A module of a simulated Node program. Installed packages are left alone. */
 export function instrumentedProgram(code: string, file: string, sourceMap: string | null): string {

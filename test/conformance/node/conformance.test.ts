@@ -23,6 +23,8 @@ describe('a program observes the same on real Node and in the simulator:', () =>
     const simulated = await inSimulator(DIRECTORY + name, args);
     expect(simulated.stdout, simulated.stderr).toBe(real.stdout);
     expect(simulated.status, simulated.stderr).toBe(real.status);
-    expect(await inSimulator(DIRECTORY + name, args)).toEqual(simulated);
+    // Node reports each of its own deprecations once per process.
+    const stderr = simulated.stderr.replace(/^.*Passing a CryptoKey to node:crypto .*\n/m, '');
+    expect(await inSimulator(DIRECTORY + name, args)).toEqual({ ...simulated, stderr });
   });
 });

@@ -4,7 +4,7 @@ import type { ProgramHost } from '../program-host.ts';
 import { seededSign, seededSigner } from './signatures.ts';
 import { type Bytes, subtleCrypto, viewOf } from './subtle-crypto.ts';
 import { withCallback } from './thread-pool.ts';
-import { overriding, rejecting, rejectingEach } from './unsupported.ts';
+import { overriding, rejecting, rejectingPresent } from './unsupported.ts';
 
 type AnyFunction = (...args: never[]) => unknown;
 
@@ -59,11 +59,7 @@ function simulatedCrypto(host: ProgramHost): object {
     return seededSigner(host, hash, options);
   }
   return overriding(crypto, {
-    ...rejectingEach(
-      host,
-      'crypto.',
-      RANDOMIZED.filter((name) => name in crypto),
-    ),
+    ...rejectingPresent(host, 'crypto', crypto, RANDOMIZED),
     // Its static `convertKey` only computes.
     ECDH: Object.assign(rejecting(host, 'crypto.ECDH'), { convertKey: crypto.ECDH.convertKey }),
     ...Object.fromEntries(

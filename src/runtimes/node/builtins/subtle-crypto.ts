@@ -54,7 +54,7 @@ function computedHere(method: string, [algorithm, ...rest]: readonly unknown[]):
   if (name !== 'HMAC' || !types.isCryptoKey(key) || key.algorithm.name !== name) return undefined;
   const hash = hashName((key.algorithm as Parameters).hash!);
   if (!key.usages.includes(method as 'sign') || !/^SHA\d+$/.test(hash)) return undefined;
-  const mac = crypto.createHmac(hash, crypto.KeyObject.from(key)).update(data).digest();
+  const mac = crypto.createHmac(hash, keyObjectOf(key)).update(data).digest();
   return method === 'sign' ? bufferOf(mac) : mac.equals(first);
 }
 
@@ -70,7 +70,7 @@ function seededResults(host: ProgramHost, real: typeof callSubtle) {
   const oaep = (algorithm: Algorithm, key: Key, data: Bytes): ArrayBufferLike => {
     const label = viewOf(parametersOf(algorithm).label ?? new ArrayBuffer(0));
     const hash = hashName((key.algorithm as Parameters).hash!);
-    return bufferOf(seededOaep(entropy, hash, viewOf(data), label, crypto.KeyObject.from(key)));
+    return bufferOf(seededOaep(entropy, hash, viewOf(data), label, keyObjectOf(key)));
   };
   return {
     sign(signature: unknown, algorithm: Algorithm, key: Key, data: Bytes): unknown {
@@ -97,11 +97,11 @@ function seededResults(host: ProgramHost, real: typeof callSubtle) {
     },
     generateKey(generated: Key | KeyPair): unknown {
       if (!('privateKey' in generated)) {
-        const k = randomLike(crypto.KeyObject.from(generated).export()).toString('base64url');
+        const k = randomLike(keyObjectOf(generated).export()).toString('base64url');
         return imported({ kty: 'oct', k }, generated);
       }
       const { publicKey, privateKey } = generated;
-      const object = crypto.KeyObject.from(privateKey);
+      const object = keyObjectOf(privateKey);
       let jwk: crypto.JsonWebKey;
       if (object.asymmetricKeyType === 'ec') {
         const point = Object.entries(randomPoint(entropy, object.asymmetricKeyDetails!.namedCurve!));
@@ -146,4 +146,15 @@ export function subtleCrypto(host: ProgramHost): object {
     importKey: subtle.importKey.bind(subtle),
   };
   return completed(host, 'crypto.subtle', simulated, () => subtle);
+}
+
+/** Node 26 warns about this for a key that is not extractable, and the program would get the blame. */
+function keyObjectOf(key: crypto.webcrypto.CryptoKey): crypto.KeyObject {
+  const { noDeprecation } = process;
+  Reflect.set(process, 'noDeprecation', true);
+  try {
+    return crypto.KeyObject.from(key);
+  } finally {
+    Reflect.set(process, 'noDeprecation', noDeprecation);
+  }
 }

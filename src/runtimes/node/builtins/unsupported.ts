@@ -31,6 +31,20 @@ export function rejectingEach(
   return Object.fromEntries(names.map((name) => [name, rejecting(host, prefix + name)]));
 }
 
+/** Like `rejectingEach`, for those of the names that this version of Node has. */
+export function rejectingPresent(
+  host: NodeHost,
+  name: string,
+  real: object,
+  names: readonly string[],
+): Record<string, unknown> {
+  return rejectingEach(
+    host,
+    `${name}.`,
+    names.filter((each) => each in real),
+  );
+}
+
 /** The functions of the module are rejected, and its constants kept. */
 export function unsupportedModule(host: NodeHost, name: string): object {
   const listed = NEVER_LOADED[name];

@@ -8,7 +8,7 @@ import util from 'node:util';
 import { hookOf } from '../launch/node-command.ts';
 import type { Hooks } from '../loader/hook-chain.ts';
 import type { ProgramHost } from '../program-host.ts';
-import { overriding, rejecting, unsupportedModule } from './unsupported.ts';
+import { overriding, rejecting, rejectingPresent, unsupportedModule } from './unsupported.ts';
 import { compressionStreams } from './zlib.ts';
 
 interface RegisterOptions {
@@ -36,6 +36,8 @@ function simulatedUtil(host: ProgramHost): object {
   const own = () => host.builtin<NodeJS.Process>('process');
   const warned = new Set<unknown>();
   return overriding(util, {
+    // They use the real timers and signals.
+    ...rejectingPresent(host, 'util', util, ['debounce', 'throttle', 'setTraceSigInt']),
     parseArgs: (config: object = {}) =>
       util.parseArgs({ args: host.builtin<NodeJS.Process>('process').argv.slice(2), ...config }),
     debuglog(section: string) {

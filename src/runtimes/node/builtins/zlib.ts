@@ -3,7 +3,7 @@ import { Duplex, type Transform, type TransformCallback } from 'node:stream';
 import zlib from 'node:zlib';
 import type { NodeHost } from '../host.ts';
 import { afterJob, withCallback } from './thread-pool.ts';
-import { overriding } from './unsupported.ts';
+import { overriding, rejecting, rejectingPresent } from './unsupported.ts';
 
 /** The undocumented but long-stable parts of a zlib stream. */
 interface ZlibStream extends Transform {
@@ -13,13 +13,21 @@ interface ZlibStream extends Transform {
   _processChunk(chunk: Buffer, flushFlag: number): Buffer;
 }
 
+/** They use the real disk, clock and thread pool. */
+const ARCHIVES = ['ZipEntry', 'ZipFile', 'ZipBuffer', 'createZipArchive', 'createZipArchiveSync', 'zipFiles'];
+
 function simulatedZlib(host: NodeHost): object {
   const real = zlib as unknown as Record<string, unknown>;
-  const overrides: Record<string, unknown> = {};
+  const overrides: Record<string, unknown> = rejectingPresent(host, 'zlib', zlib, ARCHIVES);
   for (const name of Object.keys(zlib)) {
+    if (ARCHIVES.includes(name)) continue;
     if (name.endsWith('Sync')) overrides[name.slice(0, -4)] = withCallback(host, real[name] as () => unknown);
     if (!name.startsWith('create')) continue;
-    const Real = real[name.slice('create'.length)] as new (options: unknown) => ZlibStream;
+    const Real = real[name.slice('create'.length)] as (new (options: unknown) => ZlibStream) | undefined;
+    if (Real === undefined) {
+      overrides[name] = rejecting(host, `zlib.${name}`);
+      continue;
+    }
     // biome-ignore lint/complexity/useArrowFunction: it must be usable with `new`.
     const create = function (options: unknown): ZlibStream {
       const stream = new Real(options);

@@ -57,7 +57,9 @@ async function main() {
     setTimeout(() => request.pipe(response), 5);
   });
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { Agent, setGlobalDispatcher } = require('undici');
+  const { Agent, fetch: ownFetch, setGlobalDispatcher } = require('undici');
+  // From undici 8, Node's own fetch rejects the dispatcher of an older package.
+  const fetch = Number.parseInt(process.versions.undici, 10) < 8 ? globalThis.fetch : ownFetch;
   const dispatcher = new Agent({ connections: 1 });
   const echo = async (body, options) =>
     (await fetch(`http://127.0.0.1:${server.address().port}/x`, { method: 'POST', body, ...options })).text();
