@@ -111,6 +111,15 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   return userErrors.watch(() => runAssembled(request, parts, userErrors));
 }
 
+/** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */
+function testedNemeses(nemeses: Parts['nemeses'], { scenario, plan }: RunRequest): Parts['nemeses'] {
+  if (plan === undefined || scenario.file === undefined) return nemeses;
+  const used = new Set(plan.ops.map(({ f }) => f));
+  return nemeses.filter(
+    ({ faults }) => faults.some(({ begin }) => used.has(begin)) || !faults.some(({ end }) => used.has(end)),
+  );
+}
+
 async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserErrors): Promise<RunOutcome> {
   const history = new History();
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
@@ -137,7 +146,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     historyLines: history.length,
     logLines: logs.length === 0 ? 0 : logLines,
     isExternal: traitsOf(parts.target.plugin).isExternal,
-    nemeses: parts.nemeses.map(({ name }) => name),
+    nemeses: testedNemeses(parts.nemeses, request).map(({ name }) => name),
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
     ...(lastWords.length > 0 && { lastWords }),

@@ -200,11 +200,14 @@ async function withAllNodes(run: Reproduction, catalog: Catalog): Promise<Reprod
   return { ...run, scenario: { ...scenario, nodes: nodeNames.length, nodeNames } };
 }
 
-/** Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved. */
+/**
+ * Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved.
+ * A heal needs its nemesis too, and may outlast its faults if the budget has ended the search.
+ */
 export function withUsedNemeses(smallest: Reproduction, all: readonly Nemesis[]): Reproduction {
   const used = new Set(smallest.plan.ops.map(({ f }) => f));
   const nemeses = all
-    .filter(({ faults }) => faults.some(({ begin }) => used.has(begin)))
+    .filter(({ faults }) => faults.some(({ begin, end }) => used.has(begin) || used.has(end)))
     .map(({ name }) => name);
   return { ...smallest, scenario: { ...smallest.scenario, nemeses, nemesisTargets: [] } };
 }
