@@ -85,6 +85,15 @@ it('the console gives the commands that explain and keep a failure', () => {
   expect(text).toMatch(/faultline explain out\/runs\/a\n.*faultline keep out\/runs\/a\/shrunk.json\n/);
 });
 
+it('the console lists only the first of many unknown cells', () => {
+  const outcome = after(['a1', fails()]);
+  const unknown = { ...outcome.cells[0], valid: 'unknown', failure: null, reason: 'interrupted' };
+  const cells = Array.from({ length: 25 }, (_, i) => ({ ...unknown, id: `cell ${i}` }));
+  const lines = suiteLines({ outcome: { ...outcome, cells }, dir: 'out', page: null }, new Painter(false));
+  expect(lines.filter((line) => line.endsWith(': interrupted'))).toHaveLength(10);
+  expect(lines).toContainEqual(expect.stringContaining('and 15 more unknown cells'));
+});
+
 it('blames the budget for a cell without seeds, unless the suite was stopped', () => {
   const head = {
     name: 'nightly',

@@ -17,6 +17,8 @@ import { titleOf } from './markdown.ts';
 import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
 
 const ERRORS_MAX = 5;
+/** An interrupt leaves every cell unknown, which must not bury the failures. */
+const UNKNOWN_CELLS_MAX = 10;
 const UNDECIDED = 'not known to be fixed';
 
 interface StoredSuite {
@@ -28,6 +30,8 @@ interface StoredSuite {
 export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter): string[] {
   const { valid, cells, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
   const ownRuns = cellsWithOwnRun(outcome);
+  const unknown = ownRuns.filter((cell) => cell.valid === 'unknown');
+  const unlisted = unknown.length - UNKNOWN_CELLS_MAX;
   const cellLines = (cell: CellOutcome) => [
     `  ${mark(cell.valid, paint)} ${cell.id}${cell.isNew ? ' (new)' : ''}: ${cell.reason}`,
     ...(cell.reproduce ? [labelled('    reproduce', cell.reproduce)] : []),
@@ -49,7 +53,10 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     ...errors.slice(0, ERRORS_MAX).map(({ where, sentence }) => `  could not be run: ${where}: ${sentence}`),
     ...(errors.length > ERRORS_MAX ? [`  … and ${plural(errors.length - ERRORS_MAX, 'more run')}`] : []),
     ...changes.map((change) => `  metric changed: ${changeText(change)}`),
-    ...ownRuns.filter((cell) => cell.valid === 'unknown').flatMap(cellLines),
+    ...unknown.slice(0, UNKNOWN_CELLS_MAX).flatMap(cellLines),
+    ...(unlisted > 0
+      ? [`  … and ${plural(unlisted, 'more unknown cell')}; the page and --json have all`]
+      : []),
     '',
     ...matrixLines(cells, paint),
     ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
