@@ -17,7 +17,7 @@ function next({ random }: Context): Invocation {
   return random.chance(SCAN_RATIO) ? SCAN : { f: 'increment', value: random.int(ROWS) };
 }
 
-const migration: Workload = operated({
+const migration: Workload = operated('increment', {
   name: 'migration',
   summary: 'each schema migration is applied once, without disturbing readers or writers',
   operations: [

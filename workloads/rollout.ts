@@ -7,7 +7,7 @@ import type { Workload } from '../src/index.ts';
 import effects from './effects.ts';
 import { operated } from './shared/operated.ts';
 
-const rollout: Workload = operated({
+const rollout: Workload = operated('submit', {
   ...effects,
   name: 'rollout',
   summary: 'a database converges to its declared state despite faults, and loses no data',

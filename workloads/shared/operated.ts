@@ -22,6 +22,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../../src/index.ts';
+import { unlessWrittenAfterBackup } from './final-backup.ts';
 import { standardCheckers } from './standard-checkers.ts';
 
 /** Mean time between two declarations. */
@@ -199,9 +200,9 @@ const OPERATIONS: Workload['operations'] = [
 
 /**
  * Runs the workload on a database that is changed meanwhile, and rebuilt from a backup before the final
- * reads.
+ * reads. `write` is its function that changes the data.
  */
-export function operated(inner: Workload): Workload {
+export function operated(write: string, inner: Workload): Workload {
   return {
     ...inner,
     operations: [...OPERATIONS, ...inner.operations],
@@ -219,7 +220,7 @@ export function operated(inner: Workload): Workload {
       ops.every(({ f, value }) => f !== 'declare' || (value as { size: number }).size <= nodeCount),
     checkers: (options) => [
       rollout({ convergenceMs: 1000 * ((options.recoveryS ?? RECOVERY_S) + CONVERGENCE_S) }),
-      ...inner.checkers(options),
+      ...inner.checkers(options).map((checker) => unlessWrittenAfterBackup(checker, write)),
       ...standardCheckers(options, { createdBy: 'declare' }),
     ],
   };
