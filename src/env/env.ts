@@ -63,7 +63,8 @@ export interface NodeProgram<M> {
   onMessage(from: NodeId, message: M): void;
   /**
    * Called after a batch of inputs (messages, timers, disk completions): the place to send and sync once for
-   * all of them. A busy node batches much, and an idle one adds no delay.
+   * all of them. A busy node batches much, and an idle one adds no delay. The simulator calls it after every
+   * input, so only a real deployment tests what happens between two inputs of one batch.
    */
   onTurnEnd?(): void;
   /**

@@ -23,9 +23,10 @@ export class StoreServer extends RaftServer {
     const store = new Store(storeConfigOf(env.settings));
     super(env, { ...options, state: store });
     this.store = store;
-    this.#lessor = new Lessor(env, store.leases, (lease) =>
-      this.propose(transaction({ do: [{ f: 'revoke', lease }] })),
-    );
+    this.#lessor = new Lessor(env, store.leases, (lease) => {
+      // The lessor learns of a lost leadership only at the end of the turn.
+      if (this.group.isLeader) this.propose(transaction({ do: [{ f: 'revoke', lease }] }));
+    });
     this.#watchers = new Watchers(store, env, {
       hasLeader: () => this.group.leaderId !== '',
       isLoading: () => this.group.isLoadingSnapshot,

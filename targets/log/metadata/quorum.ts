@@ -160,12 +160,19 @@ export class MetadataQuorum implements GroupOwner {
 
   readonly #tick = (): void => {
     this.#env.after(TICK_MS, this.#tick);
+    // The election may have been won earlier in this turn.
+    this.#followLeadership();
     const alive = { kind: 'alive', incarnation: this.#incarnation, disk: this.#disk } as const;
     if (this.#group.isLeader) {
       this.#onHeartbeat(this.brokerId, alive);
       for (const proposal of this.#controller.due(this.state)) this.#propose(proposal);
     } else if (this.#group.leaderId !== '') this.#env.send(this.#group.leaderId, alive);
   };
+
+  #followLeadership(): void {
+    if (this.#group.isLeader && !this.#isLeading) this.#controller.onElected();
+    this.#isLeading = this.#group.isLeader;
+  }
 
   #onHeartbeat(node: number, alive: { incarnation: number; disk: number }): void {
     const proposal = this.#controller.onHeartbeat(this.state, { node, ...alive });
@@ -181,8 +188,7 @@ export class MetadataQuorum implements GroupOwner {
 
   /** Call at the end of each turn. */
   endTurn(): void {
-    if (this.#group.isLeader && !this.#isLeading) this.#controller.onElected();
-    this.#isLeading = this.#group.isLeader;
+    this.#followLeadership();
     this.#completeSync();
     if (this.#waiting.length > 0 && this.#inFlight.length === 0) this.#requestReadIndex();
     this.#group.flush();

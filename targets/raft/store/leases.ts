@@ -15,6 +15,8 @@ import type { Versions } from './versions.ts';
 export interface LeaseClock {
   /** The lease's TTL starts again. */
   onRenewed(lease: number, ttlMs: number): void;
+  /** The state is about to be replaced, with whatever leases the new one has. */
+  onCleared(): void;
 }
 
 export class Leases {

@@ -42,6 +42,11 @@ export class Lessor implements LeaseClock {
     }
   }
 
+  /** After a restore, the leader starts every TTL at the end of the turn, as a new leader does. */
+  onCleared(): void {
+    this.onTurnEnd(false);
+  }
+
   onRenewed(lease: number, ttlMs: number): void {
     if (!this.#isLeading) return;
     const fullMs = ttlMs * (1 + CLOCK_DRIFT_RATIO);

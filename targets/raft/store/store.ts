@@ -163,6 +163,7 @@ export class Store implements StateMachine {
   clear(): void {
     this.#versions.clear();
     this.#captures.clear();
+    this.leases.clock?.onCleared();
   }
 
   restore(part: Uint8Array): void {
