@@ -58,6 +58,20 @@ async function errorOf(attempt: () => unknown): Promise<string> {
 }
 
 describe('a backup', () => {
+  it('restores leases, which then expire without a change of leader', async () => {
+    const old = new SimGroup(1, SMALL);
+    await old.write({ f: 'grant', ttlMs: 5000 }, { f: 'put', key: 'held', value: 1, lease: 'granted' });
+    const fresh = new SimGroup(2, SMALL);
+    await restore(fresh, opened([await backUp(old)]));
+    const allAfter = async (ms) => {
+      const { time } = fresh.cluster;
+      await fresh.until((done) => time.wakeAt(time.nowNs() + ms * 1e6, done));
+      return fresh.all();
+    };
+    expect(await allAfter(4000)).toEqual({ held: 1 });
+    expect(await allAfter(2000)).toEqual({});
+  });
+
   it('restores into a new group, which continues from there', async () => {
     const old = new SimGroup(1, SMALL);
     await fill(old, 0);

@@ -7,7 +7,7 @@ import { RaftNode } from '../../node.ts';
 const NODES = ['n1', 'n2', 'n3'];
 
 /** Backups are taken once a second, from about 0.5 s. */
-async function clusterOf(settings = {}) {
+async function clusterOf(settings = {}, nodes = NODES.length) {
   const disks = {};
   const program = (env) => {
     disks[env.id] = env.disk;
@@ -15,7 +15,7 @@ async function clusterOf(settings = {}) {
   };
   const sim = new TestCluster(
     { ...raft, program, clients: { ctl: raft.operator } },
-    { workload: 'ctl', settings: { backupIntervalMs: 1000, backupIncrementals: 2, ...settings } },
+    { nodes, workload: 'ctl', settings: { backupIntervalMs: 1000, backupIncrementals: 2, ...settings } },
   );
   const ctl = async (f, ...args) => (await sim.client('n1')(f, '', args)).value;
   const names = async () => (await ctl('backups')).map(({ name }) => name.replace(/n1\/backup-|00000/g, ''));
@@ -211,4 +211,16 @@ it.each([
   const { ctl, faults } = await clusterOf({ backupIntervalMs: 0 });
   await faults.process.kill(['n3']);
   await expect(ctl(...args)).rejects.toThrow(message);
+});
+
+it('finds a damaged backup within an hour, while no backup is due', async () => {
+  const { sim, ctl, corrupt, untilTaken } = await clusterOf({ backupIntervalMs: 86_400_000 }, 1);
+  await untilTaken();
+  await ctl('put', 'key', 1);
+  corrupt('backup-000001');
+  const reports = () => sim.logs.filter((line) => line.includes('backup-damaged'));
+  await sim.advance(3_500_000);
+  expect(reports()).toEqual([]);
+  await sim.advance(100_000);
+  expect(reports()).toEqual([expect.stringContaining('backup-000001')]);
 });
