@@ -14,6 +14,8 @@ export class Follower {
   protected readonly replica: ReplicaContext;
   readonly #epoch: number;
   #stream = 0;
+  /** The registration under which the stream was requested. */
+  #registration = 0;
   #lastContactMs = 0;
   /** The durable end offset last reported to the leader. */
   #reportedEnd = 0;
@@ -38,6 +40,7 @@ export class Follower {
     const synced = this.durableEnd;
     this.#reportedEnd = synced;
     const registration = this.replica.ownRegistration();
+    this.#registration = registration;
     send(state.leader, { kind: 'follow', ...this.#streamFields, registration, end, lastEpoch, synced });
   }
 
@@ -111,8 +114,13 @@ export class Follower {
     send(state.leader, { kind: 'append-ack', ...this.#streamFields, synced });
   }
 
-  /** Requests a new stream if the leader has gone silent. */
+  /**
+   * Requests a new stream if the leader has gone silent, or if this broker has had to register again after a
+   * late heartbeat of its previous process. The controller rejects any ISR with an outdated registration.
+   */
   tick(): void {
-    if (this.replica.env.monotonic() - this.#lastContactMs > STREAM_TIMEOUT_MS) this.follow();
+    const { env, ownRegistration } = this.replica;
+    const isSilent = env.monotonic() - this.#lastContactMs > STREAM_TIMEOUT_MS;
+    if (isSilent || ownRegistration() !== this.#registration) this.follow();
   }
 }

@@ -69,3 +69,13 @@ it('a follower gives up committed records that its leader has lost, but only wit
   expect([log.end, replica.committed]).toEqual([30, 30]);
   expect(() => new Follower(replicaOf().replica).onDiverged(diverged)).toThrow('40 was committed');
 });
+
+it('a follower tells its leader when its broker has registered again', () => {
+  const { replica, sent } = replicaOf();
+  const follower = new Follower(replica);
+  follower.tick();
+  replica.ownRegistration = () => 3;
+  follower.tick();
+  follower.tick();
+  expect(sent).toMatchObject([1, 3].map((registration) => ({ kind: 'follow', registration })));
+});
