@@ -16,6 +16,8 @@ regressions:
   - faultline test scheduler --workload jobs --nemesis pause --nemesis-targets minority --nemesis-interval 0.7 --nodes 3 --concurrency 3 --rate 100 --time-limit 10 --op-timeout 3 --seed 813
   - faultline test scheduler --workload schedules --nemesis clock,crash-point,disk-slow,kill,partition,power --nemesis-targets bump,follower,majorities-ring,minority,one,primaries --nemesis-interval 2 --nodes 5 --concurrency 5 --rate 30 --time-limit 10 --op-timeout 1 --seed 1575
   - faultline test cache --workload register --nemesis crash-point,disk-corrupt,kill,packet,power --nemesis-targets delay,follower,followers,leader,majority,rename --nemesis-interval 3 --nodes 5 --concurrency 10 --rate 100 --time-limit 20 --op-timeout 1 --seed 1855
+  - faultline test stream --workload effects --nemesis packet,partition --nemesis-interval 1 --pace adaptive --trigger any --nodes 5 --concurrency 60 --rate 30 --time-limit 30 --recovery-rate 10 --op-timeout 3 --seed 922501306
+  - faultline test stream --workload effects --nemesis clock --nemesis-targets drift,majority --nemesis-interval 3 --trigger any --nodes 5 --concurrency 15 --rate 30 --time-limit 20 --recovery-rate 25 --op-timeout 3 --seed 981566298 --branch 4.131:981566300
 tests:
   - targets: all
     nemeses: [none, net, process, clock, disk, drawn]

@@ -143,6 +143,7 @@ export class JobRunner {
       case 'deployed':
       case 'written':
       case 'progress':
+      case 'full':
       case 'failed':
         this.#manager?.onMessage(node, message);
         return;

@@ -71,7 +71,9 @@ export type StreamMessage =
   /** A worker is still restoring or writing its state, so the manager extends its timeout. */
   | { readonly kind: 'progress'; readonly attempt: number }
   /** A worker asks the others to pause or resume their sources. */
-  | { readonly kind: 'backpressure'; readonly attempt: number; readonly isOn: boolean };
+  | { readonly kind: 'backpressure'; readonly attempt: number; readonly isOn: boolean }
+  /** A worker's changes since this checkpoint fill its cache, so the manager starts the next one early. */
+  | { readonly kind: 'full'; readonly attempt: number; readonly checkpoint: number };
 
 export type Message =
   | { readonly kind: 'log'; readonly message: LogMessage }
@@ -95,6 +97,7 @@ const streamMessage: Codec<StreamMessage> = union<StreamMessage>({
   committed: record({ attempt: uint, checkpoint: uint, incarnation: uint }),
   progress: record({ attempt: uint }),
   backpressure: record({ attempt: uint, isOn: flag }),
+  full: record({ attempt: uint, checkpoint: uint }),
 });
 
 export const protocol: Codec<Message> = union<Message>({

@@ -20,6 +20,9 @@ import type { Message } from './messages.ts';
 
 const POLL_MS = 100;
 
+/** Not an error, because a caller that has lost the response repeats the command. */
+const NAME_IN_USE = { warning: 'nothing was saved: this is the earlier savepoint of that name' } as const;
+
 export class Operator implements ClientProgram<Message> {
   readonly #env: Env<Message>;
   readonly #link: BrokerClient;
@@ -55,10 +58,10 @@ export class Operator implements ClientProgram<Message> {
       throw new BadInputError('bad-argument', `unknown job "${job}"; the jobs are ${names.join(', ')}`);
     if (name === undefined || name === '')
       throw new BadInputError('bad-argument', 'a savepoint needs a name: "savepoint JOB NAME"');
-    this.#await(job, String(name), done);
+    this.#await(job, String(name), NAME_IN_USE, done);
   }
 
-  #await(job: string, name: string, done: Done): void {
+  #await(job: string, name: string, remark: Partial<typeof NAME_IN_USE>, done: Done): void {
     const topics = {
       partitions: 1,
       replicationFactor: Number(this.#env.settings.replicas),
@@ -66,11 +69,11 @@ export class Operator implements ClientProgram<Message> {
     } as const;
     findSavepoint({ link: this.#link, topics }, { job, name }, (found) => {
       if (found !== null) {
-        done({ type: 'ok', value: found });
+        done({ type: 'ok', value: { ...found, ...remark } });
         return;
       }
       for (const node of this.#env.nodes) this.#env.send(node, { kind: 'savepoint', job, name });
-      this.#timers.after(POLL_MS, () => this.#await(job, name, done));
+      this.#timers.after(POLL_MS, () => this.#await(job, name, {}, done));
     });
   }
 }

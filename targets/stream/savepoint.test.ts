@@ -41,7 +41,11 @@ it.each(['memory', 'disk'])(
     expect(saved).toMatchObject({ type: 'ok', value: { version: 2 } });
     await first('add', 'a', 1);
     const secondTime = await invoke('savepoint', '', ['counter', 'monday']);
-    expect(secondTime, 'an existing savepoint is not overwritten').toEqual(saved);
+    expect(secondTime, 'an existing savepoint is not overwritten').toEqual({
+      type: 'ok',
+      value: { ...saved.value, warning: expect.stringContaining('nothing was saved') },
+    });
+    expect(saved.value).not.toHaveProperty('warning');
     // Both jobs read the same topic.
     await second('add', 'a', 100);
     await second('add', 'b', 100);

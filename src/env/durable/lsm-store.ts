@@ -48,6 +48,7 @@ export class LsmStore {
   #tables: readonly Table[] = [];
   #flushedPosition: readonly number[] = [];
   #lastNumber = 0;
+  #isFlushDue = false;
   #isCompacting = false;
   #isClosed = false;
   /** The changes that wait for a manifest. The first is being written. */
@@ -193,6 +194,12 @@ export class LsmStore {
     this.#flush();
   }
 
+  /** Makes the last commit durable in the background, without waiting for the buffer to fill. */
+  flush(): void {
+    this.#isFlushDue = true;
+    this.#flush();
+  }
+
   /** The disk is behind. Further writes are accepted, but exceed `bufferBytes`. */
   get isFull(): boolean {
     return this.#isMemtableFull || this.#tables.length >= TABLES_MAX;
@@ -212,7 +219,8 @@ export class LsmStore {
   // ---- background work --------------------------------------------------------------------------
 
   #flush(): void {
-    if (this.#flushing !== null || !this.#isMemtableFull) return;
+    if (this.#flushing !== null || !(this.#isFlushDue || this.#isMemtableFull)) return;
+    this.#isFlushDue = false;
     const { position } = this;
     const memtable = this.#memtable;
     this.#flushing = memtable;

@@ -9,6 +9,7 @@ import { BrokerClient, Consumer, type LogMessage, type Position, Producer } from
 import type { Job } from '../api/job.ts';
 import { openTopics } from '../job-topics.ts';
 import type { Message } from '../messages.ts';
+import { together } from '../runtime/together.ts';
 import {
   type CheckpointRecord,
   type JobPartitions,
@@ -35,8 +36,8 @@ export abstract class JobClient implements ClientProgram<Message> {
   /** The position in the checkpoint topic, and the last checkpoint read. */
   #next = 0;
   #last: CheckpointRecord = { checkpoint: 0, sources: [], version: 1 };
-  /** The positions in the output topic. */
-  #ends: readonly Position[] = [];
+  /** The offsets in the output topic, by partition. */
+  readonly #ends = new Map<number, number>();
 
   constructor(env: Env<Message>, node: NodeId, job: Job) {
     this.env = env;
@@ -150,23 +151,26 @@ export abstract class JobClient implements ClientProgram<Message> {
           this.#readCheckpoints(this.#consumer, partitions, upToDate);
           return;
         }
-        if (this.#ends.length === 0)
-          this.#ends = partitions.output.map((partition) => ({ partition, offset: 0 }));
-        this.#readOutput([], (events) => done(events, this.#last.checkpoint));
+        const events: OutputEvent[] = [];
+        together(
+          partitions.output.map((partition) => (read) => this.#readOutput(partition, events, read)),
+          () => done(events, this.#last.checkpoint),
+        );
       };
       upToDate(false);
     });
   }
 
-  #readOutput(before: readonly OutputEvent[], done: (events: readonly OutputEvent[]) => void): void {
-    this.#consumer.poll(this.#ends, (polled) => {
-      if (polled.length === 0) {
-        done(before);
+  /** Partitions are read independently: at the end of one, each fetch waits for the open checkpoint. */
+  #readOutput(partition: number, events: OutputEvent[], done: () => void): void {
+    this.#consumer.poll([{ partition, offset: this.#ends.get(partition) ?? 0 }], ([polled]) => {
+      if (polled === undefined) {
+        done();
         return;
       }
-      const nextOf = new Map(polled.map(({ next, partition }) => [partition, next]));
-      this.#ends = this.#ends.map((at) => ({ ...at, offset: nextOf.get(at.partition) ?? at.offset }));
-      this.#readOutput([...before, ...polled.flatMap(({ records }) => records.map(readOutput))], done);
+      this.#ends.set(partition, polled.next);
+      for (const record of polled.records) events.push(readOutput(record));
+      this.#readOutput(partition, events, done);
     });
   }
 }

@@ -1,7 +1,7 @@
 /**
  * The keyed state of one stage, as a cache over the local stores. Operators are synchronous, so a key must be
  * resident before its operator runs (`stage-inbox.ts`). The stores hold only committed state, so a changed
- * key is pinned until its checkpoint commits.
+ * key is pinned until its checkpoint commits, or until it is spilled.
  */
 import { assert } from '../../../src/index.ts';
 import { type KeyChange, type Keys, NO_TIMERS, type StoredKey } from '../runtime/keyed-state.ts';
@@ -42,6 +42,11 @@ const ENTRY_BYTES = 160;
 
 /** The number of keys that are read from disk together. */
 const LOAD_KEYS_MAX = 128;
+
+/** Room for the events that are in flight when the sources pause, so that they rarely need a spill. */
+const OVERDRAFT_BYTES_MAX = 16 << 20;
+/** A few large, hot keys must not be spilled after each of their events. */
+const SPILL_KEYS_MIN = 8;
 
 export class CachedState implements Keys {
   readonly #options: CachedStateOptions;
@@ -143,9 +148,20 @@ export class CachedState implements Keys {
     return this.#hand.next().value!;
   }
 
-  /** Only a commit can make room. */
+  get needsCommit(): boolean {
+    return this.#pinnedBytes > this.#options.bytesMax();
+  }
+
+  /** The sources must pause until a commit or a compaction makes room. */
   get isFull(): boolean {
-    return this.#pinnedBytes > this.#options.bytesMax() || this.#timers.store.isFull;
+    return this.needsCommit || this.#timers.store.isFull;
+  }
+
+  /** The stage itself must pause, because one watermark or its queue can change any number of keys. */
+  get isOverfull(): boolean {
+    if (this.#changed.length < SPILL_KEYS_MIN) return false;
+    const bytesMax = this.#options.bytesMax();
+    return this.#pinnedBytes > bytesMax + Math.min(bytesMax, OVERDRAFT_BYTES_MAX);
   }
 
   // ---- accounting -------------------------------------------------------------------------------
@@ -205,9 +221,11 @@ export class CachedState implements Keys {
     this.#timers.add(timeMs, key);
   }
 
-  /** Stops at the first due timer that takes a read. */
+  /** Stops at the first due timer that takes a read, or once it is overfull. */
   fire(watermarkMs: number, onTimer: (key: string, timeMs: number) => void): void {
-    for (let due = this.#timers.take(watermarkMs); due !== undefined; due = this.#timers.take(watermarkMs)) {
+    while (!this.isOverfull) {
+      const due = this.#timers.take(watermarkMs);
+      if (due === undefined) return;
       const { key, timeMs } = due;
       if (!this.tryLoad(key)) {
         this.#timers.add(timeMs, key);

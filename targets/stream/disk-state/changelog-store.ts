@@ -1,7 +1,7 @@
 /**
  * The local store of one key group: a materialized view of its changelog partition, with the offset that it
  * has reached. It holds only committed records, so it needs no rollback and outlives attempts. Whatever it
- * lacks is replayed.
+ * lacks is replayed. The exception is a spill, which marks the store as unusable until it is confirmed.
  */
 import { type DurableEnv, LsmStore, type LsmStoreOptions } from '../../../src/index.ts';
 import { type BrokerClient, Consumer, type Isolation, type LogRecord } from '../../log/system.ts';
@@ -19,6 +19,9 @@ export interface ChangelogStoreOptions extends LsmStoreOptions {
   /** Stored with the offset, because another cluster has the same partition numbers and offsets. */
   readonly diskId: number;
 }
+
+/** Follows the partition, the offset and the disk id in the position of a store. */
+const UNCONFIRMED = 1;
 
 export class ChangelogStore {
   readonly #env: DurableEnv;
@@ -108,22 +111,43 @@ export class ChangelogStore {
       );
     const begin = (): void => {
       const { position } = this.#store;
-      const [stored, offset = 0, diskId] = position;
-      const isOwn = diskId === this.#options.diskId;
-      if (position.length === 0 || (isOwn && stored === partition)) {
-        from = offset;
-        poll(offset);
+      const why = position.length === 0 ? null : this.#unfitnessFor(partition);
+      if (why === null) {
+        from = position[1] ?? 0;
+        poll(from);
       } else {
-        this.discard(isOwn ? 'it holds another topic' : 'it belongs to another data directory');
+        this.discard(why);
         whenOpen(begin);
       }
     };
     whenOpen(begin);
   }
 
+  #unfitnessFor(partition: number): string | null {
+    const [stored, , diskId, mark] = this.#store.position;
+    if (diskId !== this.#options.diskId) return 'it belongs to another data directory';
+    if (stored !== partition) return 'it holds another topic';
+    return mark === UNCONFIRMED ? 'it holds a part of a checkpoint that may not have committed' : null;
+  }
+
   /** Adds committed records. `next` is the offset after them. */
   apply(records: readonly LogRecord[], partition: number, next: number): void {
+    this.#add(records, [partition, next, this.#options.diskId]);
+  }
+
+  /** Adds records of an open transaction. Call `confirm` once it has committed. */
+  spill(records: readonly LogRecord[], partition: number, next: number): void {
+    this.#add(records, [partition, next, this.#options.diskId, UNCONFIRMED]);
+  }
+
+  /** Flushes, or the files of an idle job would keep the mark. */
+  confirm(): void {
+    this.#add([], this.#store.position.slice(0, 3));
+    this.#store.flush();
+  }
+
+  #add(records: readonly LogRecord[], position: readonly number[]): void {
     for (const { key, value } of records) this.#store.put(textOf(key), value);
-    this.#store.commit([partition, next, this.#options.diskId]);
+    this.#store.commit(position);
   }
 }

@@ -102,7 +102,7 @@ it.each([
   ['damaged', (storage, file) => storage.file(file).write(20, Uint8Array.of(1, 2, 3))],
   ['lost', (storage, file) => storage.remove(file)],
 ])('rebuilds only the key group of a %s file, at a restart or while it runs', async (_, damage) => {
-  const { logged, restart, storage, sums, tables } = start();
+  const { advance, logged, restart, storage, sums, tables } = start();
   await sums();
   await restart(() => damage(storage, tables()[0]));
   expect(await sums()).toEqual([2, 2, 2, 2]);
@@ -111,6 +111,8 @@ it.each([
   expect(logged('attempt-ended')).toEqual([]);
   await restart();
   await sums();
+  // A compaction in progress would make the file obsolete.
+  await advance(300);
   damage(storage, tables()[0]);
   await sums();
   expect(await sums()).toEqual([5, 5, 5, 5]);

@@ -8,12 +8,14 @@ import type { StreamMessage } from '../messages.ts';
 import type { Assignment } from '../runtime/assignment.ts';
 import { type KeyChange, migrated, StateVersionError, type StoredKey } from '../runtime/keyed-state.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
+import { together } from '../runtime/together.ts';
 import { KEY_COUNT, readStateKey, readStateValue, WATERMARK } from '../runtime/topics.ts';
 import type { TransactionWriter, WrittenBatch } from '../runtime/transaction-writer.ts';
 import { Backpressure } from './backpressure.ts';
 import { CachedState } from './cached-state.ts';
 import type { ChangelogStore } from './changelog-store.ts';
 import { type LocalStores, SHARES } from './local-stores.ts';
+import { QueueLimit } from './queue-limit.ts';
 import { StageInbox, type StageInboxOwner } from './stage-inbox.ts';
 import { TimerQueue } from './timer-queue.ts';
 
@@ -37,6 +39,8 @@ interface Group {
   /** The number of its keys in all stages, and the last number written to the changelog. */
   count: number;
   writtenCount: number | null;
+  /** The uncommitted checkpoint that its store holds a part of. */
+  spilledIn: number | null;
 }
 
 /** What a scan of a group does with each record, and between its steps. */
@@ -56,6 +60,7 @@ export class DiskBackend {
   readonly #options: DiskBackendOptions;
   readonly #timers: readonly TimerQueue[];
   readonly #inboxes: StageInbox[] = [];
+  readonly #queueLimit = new QueueLimit();
   readonly #groups = new Map<number, Group>();
   /** The changelog batches that wait for their commit, in order. */
   readonly #uncommitted: { readonly checkpoint: number; readonly written: WrittenBatch }[] = [];
@@ -65,6 +70,8 @@ export class DiskBackend {
   #stageCacheBytes = 0;
   #steps = 0;
   #reportedSteps = 0;
+  /** The last commit, until the next is requested. The manager repeats it, which renews a lost request. */
+  #committed: number | null = null;
   #failure: string | null = null;
   #isStopped = false;
 
@@ -140,7 +147,7 @@ export class DiskBackend {
     // It fails the attempt only at the end, so that one restart rebuilds all such groups.
     let mismatch: string | null = null;
     const restoreGroup = (number: number, i: number) => (next: () => void) => {
-      const group: Group = { changelog: changelogs[i]!, count: 0, writtenCount: null };
+      const group: Group = { changelog: changelogs[i]!, count: 0, writtenCount: null, spilledIn: null };
       const partition = from[number]!;
       this.#groups.set(number, group);
       group.changelog.catchUp({ link, partition, isolation, proceeds: () => this.#proceeds() }, (offset) => {
@@ -286,15 +293,40 @@ export class DiskBackend {
     return this.#groups.get(this.#options.partitions.state.indexOf(partition));
   }
 
+  /** Stores what the open checkpoint has written, which must be all changes of the stage, and unpins them. */
+  spill(stage: number, checkpoint: number, done: () => void): void {
+    for (const { written } of this.#uncommitted.splice(0)) {
+      const group = this.#groupAt(written.partition)!;
+      group.changelog.spill(recordsOf(written.batch), written.partition, written.next);
+      group.spilledIn = checkpoint;
+    }
+    this.keys[stage]!.onCommitted(checkpoint);
+    this.#queueLimit.onSpilled();
+    this.#sizeCaches();
+    this.#options.stores.env.log({ name: 'state-spilled', checkpoint, stage });
+    together(
+      [...this.#groups.values()].map(({ changelog: { store } }) => store.awaitRoom.bind(store)),
+      done,
+    );
+  }
+
   /** Covers the earlier checkpoints too. */
   onCommitted(checkpoint: number): void {
     if (this.#isStopped) return;
+    this.#committed = checkpoint;
+    this.#queueLimit.onCommitted(checkpoint);
     while (this.#uncommitted[0] !== undefined && this.#uncommitted[0].checkpoint <= checkpoint) {
       const { partition, batch, next } = this.#uncommitted.shift()!.written;
       this.#groupAt(partition)!.changelog.apply(recordsOf(batch), partition, next);
     }
+    for (const group of this.#groups.values())
+      if (group.spilledIn !== null && group.spilledIn <= checkpoint) {
+        group.changelog.confirm();
+        group.spilledIn = null;
+      }
     for (const keys of this.keys) keys.onCommitted(checkpoint);
     this.#sizeCaches();
+    for (const inbox of this.#inboxes) inbox.retry();
   }
 
   // ---- turns and ticks --------------------------------------------------------------------------
@@ -306,12 +338,23 @@ export class DiskBackend {
 
   get #isOverBudget(): boolean {
     for (const { changelog } of this.#groups.values()) if (changelog.store.isFull) return true;
-    return this.keys.some(({ isFull }) => isFull) || this.#inboxes.some(({ isFull }) => isFull);
+    if (this.#inboxes.some(({ length }) => this.#queueLimit.isExceededBy(length))) return true;
+    return this.keys.some(({ isFull }) => isFull);
   }
 
   endTurn(): void {
     for (const inbox of this.#inboxes) inbox.endTurn();
     this.backpressure.update(this.#isOverBudget);
+    this.#requestCheckpoint();
+  }
+
+  /** Waiting for the regular one would limit the job to one cache of changes per interval. */
+  #requestCheckpoint(): void {
+    if (this.#committed === null || !this.keys.some(({ needsCommit }) => needsCommit)) return;
+    const { attempt, notifyManager } = this.#options;
+    const checkpoint = this.#committed;
+    this.#committed = null;
+    notifyManager({ kind: 'full', attempt, checkpoint });
   }
 
   /** Repeats a failure, and reports progress: restoring or copying a large state outlasts a timeout. */
@@ -337,10 +380,4 @@ export class DiskBackend {
     for (const { store } of this.#timers) store.close();
     for (const scan of this.#pausedScans) scan.close();
   }
-}
-
-function together(tasks: readonly ((done: () => void) => void)[], done: () => void): void {
-  let left = tasks.length;
-  if (left === 0) done();
-  for (const task of tasks) task(() => --left === 0 && done());
 }

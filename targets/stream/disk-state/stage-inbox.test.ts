@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { KeyedRandom } from '../../../src/core/random.ts';
 import { Machine } from '../../../src/env/durable/testing/machine.ts';
 import { StagePart } from '../runtime/stage-part.ts';
@@ -24,16 +24,17 @@ const operator = {
 function stage(keys?, onBarrier = (_checkpoint, _changes, _resume) => {}) {
   const seen = [];
   const part = new StagePart(operator, { onEmit: (event) => seen.push(event) }, keys);
+  const spilled = [];
   const input = {
     onEvent: (event) => part.onEvent(event),
     onWatermark: (timeMs) => part.onWatermark(timeMs),
     onBarrier(checkpoint, resume) {
       const changes = [...part.keys.takeChanges(checkpoint)];
-      seen.push(changes);
+      seen.push(new Map([...spilled.splice(0), ...changes].map(({ key, stored }) => [key, stored])));
       onBarrier(checkpoint, changes, resume);
     },
   };
-  return { seen, part, input };
+  return { seen, spilled, part, input };
 }
 
 it.each([1, 2, 3, 4])(
@@ -50,14 +51,22 @@ it.each([1, 2, 3, 4])(
       read: (key, done) => env.after(random.unit(), () => done(committed.get(key) ?? null)),
     });
     const memory = stage();
-    const disk = stage(keys, (checkpoint, changes, resume) => {
+    const store = (checkpoint, changes, done) =>
       env.after(2, () => {
         for (const { key, stored } of changes) committed.set(key, stored);
         keys.onCommitted(checkpoint);
+        done();
       });
+    const disk = stage(keys, (checkpoint, changes, resume) => {
+      store(checkpoint, changes, () => inbox.retry());
       resume();
     });
-    const inbox = new StageInbox(disk.part, keys, disk.input);
+    const onOverfull = vi.fn((checkpoint, resume) => {
+      const changes = [...keys.takeChanges(checkpoint)];
+      disk.spilled.push(...changes);
+      store(checkpoint, changes, resume);
+    });
+    const inbox = new StageInbox(disk.part, keys, { ...disk.input, onOverfull });
     timers.store.create(inbox.resume);
     machine.onTurnEnd = () => inbox.endTurn();
     const send = (method, value) => [memory.input, inbox].map((input) => input[method](value));
@@ -72,6 +81,7 @@ it.each([1, 2, 3, 4])(
     send('onBarrier', 2000);
     machine.settle();
     expect(disk.seen).toEqual(memory.seen);
+    expect(onOverfull).toHaveBeenCalled();
     expect(machine.events.map(({ name }) => name)).toContain('tables-compacted');
     expect(KEYS.filter((key) => keys.isResident(key)).length).toBeLessThan(10);
   },

@@ -1,6 +1,6 @@
 /**
  * Sits between a stage's gate and its operator, and holds inputs back, in order, until the state that they
- * need is in memory. It reads ahead, so that one wait serves many events.
+ * need is in memory and there is room to change it. It reads ahead, so that one wait serves many events.
  */
 import type { StreamEvent } from '../api/job.ts';
 import type { GateOwner } from '../runtime/gate.ts';
@@ -11,10 +11,11 @@ import type { CachedState } from './cached-state.ts';
 export interface StageInboxOwner extends Omit<GateOwner, 'onBarrier'> {
   /** Later inputs wait until `resume` is called. */
   onBarrier(checkpoint: number, resume: () => void): void;
+  /** The changed keys must leave memory. The checkpoint's barrier is queued, so its transaction is open. */
+  onOverfull(checkpoint: number, resume: () => void): void;
 }
 
 const READ_AHEAD_ITEMS = 1024;
-const ITEMS_MAX = 4096;
 
 export class StageInbox implements GateOwner {
   /** Counts the reads that have brought a waiting barrier closer. */
@@ -24,9 +25,12 @@ export class StageInbox implements GateOwner {
   readonly #owner: StageInboxOwner;
   #items: Item[] = [];
   #next = 0;
-  #barriers = 0;
+  /** The checkpoints of the queued barriers. */
+  readonly #barriers: number[] = [];
   /** At first, for the state to be restored. */
   #isWaiting = true;
+  /** It waits for a commit, or for a barrier that allows a spill. */
+  #needsRoom = false;
   #isDraining = false;
   /** The next item is a watermark that has fired only some of its timers. */
   #isFiring = false;
@@ -38,12 +42,12 @@ export class StageInbox implements GateOwner {
     this.#owner = owner;
   }
 
-  get isFull(): boolean {
-    return this.#items.length - this.#next > ITEMS_MAX;
+  get length(): number {
+    return this.#items.length - this.#next;
   }
 
   onEvent(event: StreamEvent): void {
-    const isNext = !this.#isWaiting && this.#items.length === 0;
+    const isNext = !this.#isWaiting && this.#items.length === 0 && !this.#keys.isOverfull;
     if (isNext && (this.#keys.isResident(event.key) || this.#tryLoad(event.key))) this.#owner.onEvent(event);
     else this.#enqueue({ kind: 'event', event });
   }
@@ -58,8 +62,16 @@ export class StageInbox implements GateOwner {
   }
 
   onBarrier(checkpoint: number): void {
-    this.#barriers++;
+    this.#barriers.push(checkpoint);
     this.#enqueue({ kind: 'barrier', checkpoint });
+    this.retry();
+  }
+
+  /** Call after a commit. */
+  retry(): void {
+    if (!this.#needsRoom) return;
+    this.#needsRoom = false;
+    this.resume();
   }
 
   #enqueue(item: Item): void {
@@ -70,7 +82,7 @@ export class StageInbox implements GateOwner {
 
   readonly resume = (): void => {
     if (this.#isStopped) return;
-    if (this.#barriers > 0) this.progress++;
+    if (this.#barriers.length > 0) this.progress++;
     this.#isWaiting = false;
     this.#drain();
   };
@@ -89,13 +101,17 @@ export class StageInbox implements GateOwner {
 
   /** Returns false if the item is to be tried again after a wait. */
   #process(item: Item): boolean {
-    if (item.kind === 'watermark') return this.#fire(item.timeMs);
     if (item.kind === 'barrier') {
-      this.#barriers--;
+      this.#barriers.shift();
       this.#isWaiting = true;
       this.#owner.onBarrier(item.checkpoint, this.resume);
       return true;
     }
+    if (this.#keys.isOverfull) {
+      this.#makeRoom();
+      return false;
+    }
+    if (item.kind === 'watermark') return this.#fire(item.timeMs);
     if (this.#keys.tryLoad(item.event.key)) {
       this.#owner.onEvent(item.event);
       return true;
@@ -103,6 +119,13 @@ export class StageInbox implements GateOwner {
     this.#trimAndWait();
     this.#keys.load(this.#keysAhead(), this.resume);
     return false;
+  }
+
+  #makeRoom(): void {
+    const [checkpoint] = this.#barriers;
+    this.#trimAndWait();
+    if (checkpoint === undefined) this.#needsRoom = true;
+    else this.#owner.onOverfull(checkpoint, this.resume);
   }
 
   #fire(timeMs: number): boolean {

@@ -35,7 +35,7 @@ function deploying() {
   const reply = (from: number, kind: string, more = {}) =>
     manager.onMessage(from, { kind, attempt: 1, checkpoint: 1, sources: [], why: '', ...more });
   expect(tick()).toEqual(['deploy 1', 'deploy 2']);
-  return { manager, alive, tick, reply };
+  return { manager, alive, env, tick, reply };
 }
 
 it('repeats a request until each worker has replied to it, and ignores other replies', () => {
@@ -69,4 +69,18 @@ it.each([
   event(job);
   job.tick();
   expect(job.manager.status).toMatchObject({ attempt: 2, workers: job.alive.size });
+});
+
+it.each([
+  [999, 'it has ended'],
+  [1000, 'it has ended; the checkpoint took longer than transactionMs'],
+])('names transactionMs if a checkpoint has outlasted it: %i ms', (afterMs, why) => {
+  const { env, reply, tick } = deploying();
+  env.settings.transactionMs = 1000;
+  const log = vi.spyOn(env, 'log');
+  for (const worker of [1, 2]) reply(worker, 'deployed');
+  tick(200);
+  tick(afterMs);
+  reply(1, 'failed', { why: 'it has ended' });
+  expect(log).toHaveBeenCalledWith(expect.objectContaining({ name: 'attempt-ended', why }));
 });

@@ -92,10 +92,16 @@ export class Manager {
       name: 'attempt-ended',
       attempt: this.#attempt,
       phase: this.#phase,
-      why,
+      why: this.#isOverdue ? `${why}; the checkpoint took longer than transactionMs` : why,
       waitsFor,
     });
     this.#startAttempt();
+  }
+
+  /** The log does not say why it has aborted a transaction. */
+  get #isOverdue(): boolean {
+    if (this.#phase !== 'writing' && this.#phase !== 'ending') return false;
+    return this.#nowMs - this.#checkpointSinceMs >= Number(this.#options.link.env.settings.transactionMs);
   }
 
   #load(): void {
@@ -216,11 +222,15 @@ export class Manager {
   #resume(): void {
     this.#enter('running');
     const { checkpointMs, link } = this.#options;
-    const attempt = this.#attempt;
-    link.env.after(checkpointMs, () => {
-      if (this.#phase === 'running' && this.#attempt === attempt) this.#write();
-    });
+    const current = { attempt: this.#attempt, checkpoint: this.#last.checkpoint };
+    link.env.after(checkpointMs, () => this.#writeAfter(current));
     this.#run();
+  }
+
+  /** Starts the checkpoint after this one, unless it has started already. */
+  #writeAfter({ attempt, checkpoint }: { readonly attempt: number; readonly checkpoint: number }): void {
+    if (this.#phase === 'running' && attempt === this.#attempt && checkpoint === this.#last.checkpoint)
+      this.#write();
   }
 
   // ---- checkpoints ------------------------------------------------------------------------------
@@ -262,6 +272,7 @@ export class Manager {
       if (this.#phase !== 'ending' && this.#phase !== 'claiming') this.#restart(message.why);
     } else if (message.kind === 'deployed' && this.#phase === 'deploying') this.#onDeployed(from, message);
     else if (message.kind === 'written' && this.#phase === 'writing') this.#onWritten(from, message);
+    else if (message.kind === 'full') this.#writeAfter(message);
     else if (message.kind === 'progress' && message.attempt === this.#attempt && !this.#replies.has(from))
       this.#sinceMs = this.#nowMs;
   }

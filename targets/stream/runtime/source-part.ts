@@ -11,13 +11,15 @@ export interface SourcePartOwner {
   readonly link: BrokerClient;
   /** The size of a fetch; defaults to the consumer's. */
   readonly fetchBytes?: number | undefined;
+  /** How many records of a fetch are passed on between two calls of `isFull`; defaults to all. */
+  readonly stepRecords?: number | undefined;
   sourceOf(partition: number): Source;
   /** Announces the records whose events follow. */
   onPolled(polled: Polled): void;
   onEvent(event: StreamEvent): void;
   /** The watermark of this worker's partitions has advanced. */
   onWatermark(timeMs: number): void;
-  /** Backpressure. The owner calls `resume` when there is capacity again. */
+  /** Backpressure. The owner calls `passHeld` and `resume` when there is capacity again. */
   isFull(): boolean;
 }
 
@@ -26,6 +28,8 @@ export class SourcePart {
   readonly #consumer: Consumer;
   readonly #reader = new Reader(new Uint8Array(0));
   #offsets: SourceOffset[];
+  /** The steps of the last fetch that backpressure has held back, the next one last. */
+  #held: Polled[] = [];
   #isPolling = false;
   #watermarkMs = Number.NEGATIVE_INFINITY;
 
@@ -46,13 +50,24 @@ export class SourcePart {
     this.resume();
   }
 
-  /** Polls again, unless a poll is in flight or there is backpressure. */
+  /** Passes on the rest of the last fetch, until there is backpressure. */
+  passHeld(): void {
+    if (this.#held.length === 0) return;
+    while (this.#held.length > 0 && !this.#owner.isFull()) this.#onPolled(this.#held.pop()!);
+    this.#emitWatermark();
+  }
+
+  /** Polls again, unless the last poll is unfinished or there is backpressure. */
   resume(): void {
-    if (this.#isPolling || this.#offsets.length === 0 || this.#owner.isFull()) return;
+    if (this.#isPolling || this.#held.length > 0 || this.#offsets.length === 0 || this.#owner.isFull())
+      return;
     this.#isPolling = true;
     this.#consumer.poll(this.#offsets, (polled) => {
       this.#isPolling = false;
-      for (const each of polled) this.#onPolled(each);
+      const { stepRecords } = this.#owner;
+      if (stepRecords === undefined) for (const each of polled) this.#onPolled(each);
+      else this.#held = polled.flatMap((each) => stepsOf(each, stepRecords)).reverse();
+      this.passHeld();
       this.#emitWatermark();
       this.resume();
     });
@@ -83,4 +98,13 @@ export class SourcePart {
     this.#watermarkMs = lowest;
     this.#owner.onWatermark(lowest);
   }
+}
+
+/** At least one step, since a fetch without records can still advance the offset. */
+function stepsOf({ partition, records, next }: Polled, size: number): Polled[] {
+  return Array.from({ length: Math.max(1, Math.ceil(records.length / size)) }, (_, i) => ({
+    partition,
+    records: records.slice(i * size, (i + 1) * size),
+    next: records[(i + 1) * size]?.offset ?? next,
+  }));
 }

@@ -43,8 +43,9 @@ export interface WorkerOptions extends Assignment {
   notifyManager(message: StreamMessage): void;
 }
 
-/** With the disk backend: the size of a fetch, and how much of a full copy is buffered. */
+/** With the disk backend: the size of a fetch and of its steps, and how much of a full copy is buffered. */
 const FETCH_BYTES = 128 << 10;
+const STEP_RECORDS = 16;
 const COPY_BYTES = 1 << 20;
 
 interface Stage {
@@ -97,6 +98,7 @@ export class Worker {
       {
         link: options.link,
         fetchBytes: stores && FETCH_BYTES,
+        stepRecords: stores && STEP_RECORDS,
         sourceOf,
         onPolled: (polled) => this.#observer?.onPolled(polled),
         onEvent: (event) => this.#emit(0, event),
@@ -144,6 +146,7 @@ export class Worker {
     const inbox = this.#disk?.newInbox(part, {
       ...input,
       onBarrier: (checkpoint, resume) => this.#onBarrier(stage, checkpoint, resume),
+      onOverfull: (checkpoint, resume) => this.#spill(stage, checkpoint, resume),
     });
     const gate = this.newGate(placement.workers, inbox ?? input);
     const others = placement.workers.filter((worker) => worker !== self);
@@ -310,6 +313,14 @@ export class Worker {
     });
   }
 
+  /** Writes a part of a checkpoint that does not fit in memory. Its barrier is waiting at this stage. */
+  #spill(stage: number, checkpoint: number, done: () => void): void {
+    const { keys } = this.#stages[stage]!.part;
+    this.#writeState(stage, keys.takeChanges(checkpoint), this.options.partitions.state);
+    this.writeOutput(this.#output.take(), checkpoint);
+    this.#send(this.#writes, 'changes', () => this.#disk!.spill(stage, checkpoint, done));
+  }
+
   /** Writes all keys of a stage where this checkpoint needs them. From disk, they are sent piece by piece. */
   #writeCopies(stage: number, done: () => void): void {
     const { savepointPartitions } = this.#checkpoint!;
@@ -339,7 +350,7 @@ export class Worker {
     const onWritten = (isWritten: boolean): void => {
       if (this.#isStopped) return;
       if (isWritten) done();
-      else this.#fail('its producer has a successor');
+      else this.#fail('its transaction has ended');
     };
     writes.write(this.options.link, producer, onWritten, (batch) => disk?.onWritten(number, batch));
   }
@@ -432,6 +443,7 @@ export class Worker {
 
   endTurn(): void {
     if (this.#isStopped) return;
+    this.#source.passHeld();
     for (const { channels } of this.#stages) for (const channel of channels.values()) channel.flush();
     this.#encodeAhead();
     this.#disk?.endTurn();
