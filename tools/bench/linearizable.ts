@@ -17,6 +17,7 @@ import type { History } from '../../src/core/history/history.ts';
 import type { Verdict } from '../../src/core/verdict/verdict.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
+import { type Parts, rowsOf, selected } from './shared/parts.ts';
 import { type RegisterLoad, registerHistory } from './shared/register-history.ts';
 import { answer, type Figures, measureInSubprocess, peakMb } from './shared/subprocess.ts';
 
@@ -210,22 +211,26 @@ function longRows(what: string, register: RegisterLoad): Row[] {
   );
 }
 
+const PARTS: Parts = {
+  recorded: recordedRows,
+  synthetic: () => [
+    row('24 registers', { kind: 'synthetic' }),
+    row('24 registers that lie once', { kind: 'synthetic', liesAtRatio: 0.7 }),
+  ],
+  growth: () => [10_000, 100_000, 1_000_000].flatMap((ops) => longRows('a register', { ...defaults, ops })),
+  values: () => [
+    ...longRows('distinct writes', { ...defaults, values: 0 }),
+    ...longRows('1000 values, a lie near the end', { ...defaults, values: 1000, liesAtRatio: 0.99 }),
+  ],
+};
+
 const linearizableBench: Bench = {
   about:
     'From a history to its verdict, CPU medians: by the engine alone (engineMs; coldMs is the first time), by the ' +
     'checker with its fast procedures and its evidence (checkMs), and by plain Wing and Gong (peerMs). ' +
     'open: histories that the checker cannot answer within its budget; peerOpen: those that are beyond its peer, ' +
     'which count with what it spent on them. slowestMs: the slowest history of the row, by the engine.',
-  async measure() {
-    return [
-      ...recordedRows(),
-      row('24 registers', { kind: 'synthetic' }),
-      row('24 registers that lie once', { kind: 'synthetic', liesAtRatio: 0.7 }),
-      ...[10_000, 100_000, 1_000_000].flatMap((ops) => longRows('a register', { ...defaults, ops })),
-      ...longRows('distinct writes', { ...defaults, values: 0 }),
-      ...longRows('1000 values, a lie near the end', { ...defaults, values: 1000, liesAtRatio: 0.99 }),
-    ];
-  },
+  measure: () => rowsOf(selected(PARTS)),
 };
 
 export default linearizableBench;

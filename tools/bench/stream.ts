@@ -12,7 +12,7 @@ import { contentOf, outputValue, recordOf, stateValue } from '../../targets/stre
 import { TransactionWriter } from '../../targets/stream/runtime/transaction-writer.ts';
 import { type Bench, cpuMs, median, type Row } from './main.ts';
 import { amountOf, countingJob, runningJob } from './shared/job-load.ts';
-import { latestValue } from './shared/latest-value.ts';
+import { latestValue, TIMER_MS } from './shared/latest-value.ts';
 import { steady } from './shared/open-loop.ts';
 import { cpuMsOf } from './shared/process-cpu.ts';
 import { measureParts } from './shared/system-bench.ts';
@@ -215,7 +215,10 @@ async function largeState(): Promise<Row[]> {
         figures,
       });
     }
-    return rows;
+    const startMs = performance.now();
+    await send(CHANGED_KEYS, () => ['clock', '', TIMER_MS]);
+    const figures = { peakMemoryMb: nodes.peakMemoryMb('n1'), tookMs: performance.now() - startMs };
+    return [...rows, { what: `one watermark fires the timers of all ${keys} keys`, figures }];
   } finally {
     await nodes.close();
   }

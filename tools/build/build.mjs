@@ -59,12 +59,12 @@ function compiler() {
 }
 
 /**
- * Transpiles `tools/` alone, into `dist/` because the tools import the product by relative paths. `npm run
- * typecheck` checks their types.
+ * Transpiles `tools/` and the test helpers that benchmarks use, into `dist/` because the tools import the
+ * product by relative paths. `npm run typecheck` checks their types.
  */
 function buildTools() {
   fs.rmSync(path.join(ROOT, TOOLS_OUTPUT), { recursive: true, force: true });
-  const argv = [compiler(), '-p', 'tools', '--noCheck', '--noResolve'];
+  const argv = [compiler(), '-p', 'tools/tsconfig.emit.json', '--noCheck', '--noResolve'];
   return spawnSync(process.execPath, argv, { cwd: ROOT, stdio: 'inherit' }).status === 0;
 }
 
@@ -89,7 +89,9 @@ function sourceDigest(root) {
 }
 
 function outputDigest(root) {
-  const files = filesIn(root, 'dist').filter((file) => !file.startsWith(TOOLS_OUTPUT));
+  const files = filesIn(root, 'dist').filter(
+    (file) => !file.startsWith(TOOLS_OUTPUT) && !NOT_COMPILED.test(file),
+  );
   return digest(files, (file) => {
     const { size, mtimeMs } = fs.statSync(path.join(root, file));
     return `${size} ${mtimeMs}`;

@@ -1,46 +1,30 @@
 /**
- * What the benchmarks of the bundled systems share. They consist of named parts, of which `BENCH_PARTS=a,b`
- * selects some. Machines differ, so `redis-benchmark` runs before and after them as a yardstick, and every
- * rate is also given as a ratio to it.
+ * What the benchmarks of the bundled systems share. Machines differ, so `redis-benchmark` runs before and
+ * after their parts as a yardstick, and every rate is also given as a ratio to it.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Row } from '../main.ts';
 import { connected } from './connected.ts';
 import { freePorts } from './free-ports.ts';
+import { type Parts, rowsOf, selected } from './parts.ts';
 import { isInstalled, REDIS } from './text-peer.ts';
-
-export type Parts = Readonly<Record<string, () => Promise<readonly Row[]>>>;
 
 const YARDSTICK = { command: 'redis-benchmark', options: ['-t', 'get', '-P', '100', '-d', '100'] };
 const YARDSTICK_READS = 2_000_000;
 const RATES = ['opsPerS', 'messagesPerS', 'eventsPerS'];
 
 export async function measureParts(parts: Parts): Promise<Row[]> {
-  const names = selected(Object.keys(parts));
+  const chosen = selected(parts);
   const hasYardstick = isInstalled(REDIS) && isInstalled(YARDSTICK);
   if (!hasYardstick) console.error('no yardstick, because Redis is not installed: apt-get install redis');
   const before = hasYardstick ? await yardstick() : null;
-  const rows: Row[] = [];
-  for (const name of names) {
-    const found = await parts[name]!();
-    // A long benchmark that is interrupted still shows what it has measured.
-    for (const row of found) console.error(JSON.stringify(row));
-    rows.push(...found);
-  }
+  const rows = await rowsOf(chosen);
   if (before === null) return rows;
   const after = await yardstick();
   const opsPerS = (before + after) / 2;
   const what = `yardstick: ${YARDSTICK.command} ${YARDSTICK.options.join(' ')}`;
   return [...rows.map((row) => withRatio(row, opsPerS)), { what, figures: { opsPerS, before, after } }];
-}
-
-function selected(all: readonly string[]): readonly string[] {
-  const names = process.env.BENCH_PARTS?.split(',') ?? all;
-  const unknown = names.find((name) => !all.includes(name));
-  if (unknown !== undefined)
-    throw new Error(`BENCH_PARTS: no part "${unknown}"; the parts are ${all.join(', ')}`);
-  return names;
 }
 
 function withRatio({ what, figures }: Row, yardstickPerS: number): Row {
