@@ -8,13 +8,19 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** A file belongs to the first pattern that matches it. Within a shard, files start in this order. */
 export const SHARDS: readonly (readonly RegExp[])[] = [
   [/^test\/contract\/bugs\./, /^test\/e2e\/true-witnesses\./],
-  [/^test\/contract\//, /^test\/e2e\/(determinism|cut-runs|liveness|make-up-faults|search)\./],
-  [/^examples\/npm\//, /^test\/node-simulation\//],
+  [
+    /^test\/e2e\/(make-up-faults|determinism)\./,
+    /^test\/contract\//,
+    /^test\/e2e\/(cut-runs|liveness|search)\./,
+  ],
+  [/^examples\/npm\//, /^test\/node-simulation\/libraries\./],
   [/^test\/e2e\/simulated-findings\./, /^test\/(conformance\/native|native-simulation)\//],
   [/^test\/e2e\/findings\./, /^test\/(cluster|kubernetes)\//],
   [/^test\/(compose|deployments)\//],
   [/^test\/(cli|suites)\//],
   [/^test\/(e2e|package|compat)\//],
+  [/^test\/node-simulation\//, /^test\/conformance\/node\//],
+  [/^(src|checkers|reports)\//],
   [/./],
 ];
 
