@@ -141,7 +141,6 @@ function changedSet(set: SetState, fresh: number, random: Random): Updated {
 }
 
 const UPDATE_RESULT = '{replica}: the name of the replica that applied it';
-const LOCAL = 'Takes effect at the responding replica, and is acknowledged once it is durable there.';
 
 const crdtWorkload: Workload = {
   name: 'crdt',
@@ -151,19 +150,21 @@ const crdtWorkload: Workload = {
       f: 'increment',
       takes: 'a positive integer; the key starts with g-counter- or pn-counter-',
       gives: UPDATE_RESULT,
-      doc: `Adds to the counter, which starts at 0. ${LOCAL}`,
+      doc:
+        'Adds to the counter, which starts at 0. Like every update, it takes effect at the responding ' +
+        'replica, and is acknowledged once it is durable there.',
     },
     {
       f: 'decrement',
       takes: 'a positive integer; the key starts with pn-counter-',
       gives: UPDATE_RESULT,
-      doc: `Subtracts from the counter, which may become negative. ${LOCAL}`,
+      doc: 'Subtracts from the counter, which may become negative.',
     },
     {
       f: 'add',
       takes: 'an integer element; the key starts with g-set- or or-set-',
       gives: UPDATE_RESULT,
-      doc: `Adds the element, which may already be present. ${LOCAL}`,
+      doc: 'Adds the element, which may already be present.',
     },
     {
       f: 'remove',
@@ -171,7 +172,7 @@ const crdtWorkload: Workload = {
       gives: UPDATE_RESULT,
       doc:
         'Removes the adds of the element that the replica has observed; a concurrent add wins. Removing ' +
-        `an absent element succeeds. ${LOCAL}`,
+        'an absent element succeeds.',
     },
     {
       f: 'write',
@@ -180,7 +181,7 @@ const crdtWorkload: Workload = {
       doc:
         'Replaces the value that the replica has. In a last-writer-wins register, all replicas pick the ' +
         'same one of two concurrent writes, regardless of clocks. A multi-value register keeps ' +
-        `concurrent values as siblings. Each value is written only once. ${LOCAL}`,
+        'concurrent values as siblings. Each value is written only once.',
     },
     {
       f: 'read',

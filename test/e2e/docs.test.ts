@@ -13,27 +13,40 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const project = Project.read(ROOT);
 
 /** The commands in the code blocks of all pages, as argv. */
-const commands = project.all
+const shown = project.all
   .filter((source) => source.path.endsWith('.md'))
   .flatMap(({ path: page, text }) =>
     [...text.matchAll(/^(?:.*&& )?npx --no-install faultline (.+)$/gm)].map(
-      // A page may tell the reader to copy project files into a directory.
-      ([, words]) =>
-        [
-          page,
-          words!
-            .replace('./mine/', 'test/fixtures/http-kv/')
-            .replace('./postgres-service/', 'examples/postgres-service/')
-            .replaceAll('./chaos/', 'examples/starter/'),
-        ] as const,
+      ([, words]) => [page, words!] as const,
     ),
   );
+
+/** A page may tell the reader to copy project files into a directory. */
+const commands = shown.map(
+  ([page, words]) =>
+    [
+      page,
+      words
+        .replace('node_modules/faultline/', '')
+        .replace('./mine/', 'test/fixtures/http-kv/')
+        .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
+        .replace('./my-target.ts', 'test/fixtures/my-target.ts')
+        .replace('maelstrom:nodes/', 'maelstrom:examples/maelstrom/')
+        .replaceAll('./chaos/', 'examples/starter/'),
+    ] as const,
+);
 
 describe('the commands of the pages', () => {
   it('are there', () => expect(commands.length).toBeGreaterThan(10));
 
+  it('use no path of a clone, except for the npm findings, whose packages only a clone has', () => {
+    const ofClone = / (\.\/)?(examples\/(?!npm\/)|targets\/|suites\/|docker\/)/;
+    expect(shown.filter(([, words]) => ofClone.test(words))).toEqual([]);
+  });
+
   it.each(commands)('%s: faultline %s', async (page, words) => {
-    const { spec, options } = await parse(words.split(' '));
+    // A soak replaces "all" with a workload for each seed.
+    const { spec, options } = await parse(words.replace(/^(soak .*) --workload all/, '$1').split(' '));
     if (spec.name !== 'test' && spec.name !== 'soak') return;
     if (page === 'docs/guides/compose.md') {
       // Resolving these needs Docker Compose; test/compose/stacks.system.test.ts does it.

@@ -56,6 +56,12 @@ const TOPICS: readonly (readonly [string, RegExp])[] = [
   ['Other', /./],
 ];
 
+/** Topics whose functions another page describes, so that their signatures suffice here. */
+const DESCRIBED_IN: Readonly<Record<string, string>> = {
+  Checkers: 'The [catalog](catalog.md#checkers) says what each checks and reports.',
+  Assertions: '[Assertions](assertions.md) describes these functions.',
+};
+
 /** A first sentence shorter than this says too little alone. */
 const SUMMARY_LENGTH_MIN = 20;
 
@@ -70,25 +76,36 @@ function optionsFor({ doc }: Export): string | undefined {
   return /^Options of `(\w+)`\.$/.exec(doc)?.[1];
 }
 
-function line({ name, parameters, file, isType, doc }: Export, options: Export | undefined): string {
+function linkTo({ name, parameters, file }: Export, options?: Export): string {
   const typed = parameters?.map((each) =>
     each.replace(/^options\??$/, options ? `$&: ${options.name}` : '$&'),
   );
   const usage = typed === undefined ? name : `${name}(${typed.join(', ')})`;
-  return `- ${isType ? 'type ' : ''}[\`${usage}\`](../../${file}): ${summaryOf(doc)}`;
+  return `[\`${usage}\`](../../${file})`;
 }
 
-/** One line for each export. The type of a function's options is named in the line of that function. */
-function lines(list: readonly Export[]): string {
+/**
+ * A line for each value, and then the names of the types, which an editor describes where they are used.
+ * The type of a function's options is named in the line of that function.
+ */
+function blocksOf(topic: string, list: readonly Export[]): string[] {
   const optionsOf = ({ name, parameters }: Export) =>
     parameters?.some((each) => /^options\??$/.test(each))
       ? list.find((each) => optionsFor(each) === name)
       : undefined;
   const named = list.map(optionsOf);
-  return list.flatMap((each, i) => (named.includes(each) ? [] : line(each, named[i]))).join('\n');
+  const values = list.filter(({ isType }) => !isType);
+  const types = list.filter((each) => each.isType && !named.includes(each));
+  const elsewhere = DESCRIBED_IN[topic];
+  const summary = ({ doc }: Export) => (elsewhere === undefined ? `: ${summaryOf(doc)}` : '');
+  return [
+    elsewhere ?? '',
+    values.map((each) => `- ${linkTo(each, optionsOf(each))}${summary(each)}`).join('\n'),
+    types.length === 0 ? '' : `Types: ${types.map((each) => linkTo(each)).join(',\n')}.`,
+  ].filter((block) => block !== '');
 }
 
-/** What the entry point declares itself, in full; then one line for each name that it re-exports. */
+/** What the entry point declares itself, in full; then an index of the names that it re-exports. */
 export function section(read: ReadFile, all: readonly Export[]): string[] {
   const supported = all
     .filter((each) => !isDeprecated(each))
@@ -104,7 +121,7 @@ export function section(read: ReadFile, all: readonly Export[]): string[] {
   ]);
   const indexed = TOPICS.flatMap(([topic]) => {
     const list = supported.filter((each) => !own.includes(each) && topicOf(each) === topic);
-    return list.length === 0 ? [] : [`### ${topic}`, lines(list)];
+    return list.length === 0 ? [] : [`### ${topic}`, ...blocksOf(topic, list)];
   });
   const deprecated = all.filter(isDeprecated).map(({ name }) => `\`${name}\``);
   const footer = [

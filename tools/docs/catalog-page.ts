@@ -3,10 +3,9 @@
 import { Catalog } from '../../src/catalog.ts';
 import type { Nemesis } from '../../src/core/faults/nemesis.ts';
 import { VICTIMS } from '../../src/core/faults/victims.ts';
-import { type Setting, type SettingValue, settingDefault } from '../../src/core/setting.ts';
+import { type Setting, settingDefault } from '../../src/core/setting.ts';
 import type { CheckerPlugin } from '../../src/core/verdict/checker.ts';
 import type { Workload } from '../../src/core/workload.ts';
-import type { Deployment } from '../../src/deployments/deployment.ts';
 import type { AnyTarget } from '../../src/target/server-target.ts';
 import type { Bug } from '../../src/target/target.ts';
 import { type Row, splitShared } from './shared-rows.ts';
@@ -17,9 +16,11 @@ The bundled plug-ins, as \`faultline list\` shows them. \`npm run docs\` generat
 declarations.`;
 
 const TARGETS = `\`--set NAME=VALUE\` changes a setting. Otherwise a simulated run picks
-one of its sampled values, if it has any.
-\`faultline soak TARGET --bug NAME\` finds a planted bug. Its name links to its source, which describes
-the incident in full. A name in parentheses is a deprecated alias.`;
+one of its sampled values, if it has any; \`faultline list targets --json\` has those.
+Of a setting's choices, the first is the default.
+\`faultline soak TARGET --bug NAME\` finds a planted bug. Its name links to its source, which names
+the checker that catches it and the real incident that it is modelled on.
+A name in parentheses is a deprecated alias.`;
 
 const WORKLOADS = `A client implements the operations of a workload. Unless stated otherwise,
 the argument of an operation is null, and its result is the same as its argument.`;
@@ -27,10 +28,9 @@ the argument of an operation is null, and its result is the same as its argument
 const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and its *options* from
 [\`--nemesis-option\`](fault-model.md#size-and-aim). Most take these *node selectors* as targets:`;
 
-const CHECKERS = 'Each checker is listed with the anomalies that it reports.';
-
-const DEPLOYMENTS = `The [fault model](fault-model.md#nemeses-by-deployment) has the nemeses
-that each supports, and \`faultline list deployments\` its capabilities.`;
+const CHECKERS = `Each checker is listed with the anomalies that it reports. A cycle that involves
+process order or real-time order has the suffix \`-process\` or \`-realtime\`.`;
+const ORDER_SUFFIX = /-(process|realtime)$/;
 
 /** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
 const ORIGINS = ['raft', 'mariadb', 'rollout', 'watch', 'partition'];
@@ -67,7 +67,6 @@ export async function catalogPage(catalog = new Catalog()): Promise<string> {
     ...['## Nemeses', NEMESES, list(named(VICTIMS))],
     ...parts(await catalog.all('nemesis'), NEMESIS_LAYOUT, headings),
     ...['## Checkers', CHECKERS, ...parts(await catalog.all('checker'), CHECKER_LAYOUT, headings)],
-    ...['## Deployments', DEPLOYMENTS, list((await catalog.all('deployment')).map(deploymentRow))],
   ];
   return `${blocks.filter((block) => block !== '').join('\n\n')}\n`;
 }
@@ -110,42 +109,27 @@ function targetLayout(bugs?: ReadonlyMap<string, readonly Bug[]>): Layout<AnyTar
       `Workloads: ${codes(Object.keys(clients))}. Nodes: ${nodeCount} by default.`,
     ],
     rows: (target) => settingsOf(target, false).map(([key, setting]) => settingRow(key, setting)),
-    format: (rows) => table(['Setting', 'Meaning', 'Default', 'Sampled'], rows),
+    format: (rows) => table(['Setting', 'Meaning', 'Default or choices'], rows),
     rowsAre: 'Settings',
     rest(target) {
       const retired = settingsOf(target, true).map(([key]) => key);
       const rows = (bugs?.get(target.name) ?? []).map((bug) => bugRow(target.name, bug));
       return [
         retired.length === 0 ? '' : `Retired settings, which have no effect: ${codes(retired)}.`,
-        table(['Bug', 'What is wrong', 'Caught by', 'Modelled on'], rows),
+        table(['Bug', 'What is wrong'], rows),
       ];
     },
   };
 }
 
 function settingRow(key: string, setting: Setting): Row {
-  const value = String(settingDefault(key, setting));
-  const sampled = sampledCell(setting.sampled ?? []);
-  return [code(key) + aliasOf(setting), setting.doc, value, sampled === value ? '' : sampled];
-}
-
-function sampledCell(sampled: NonNullable<Setting['sampled']>): string {
-  const distinct = (values: readonly SettingValue[]): string => [...new Set(values)].join(', ');
-  if (Array.isArray(sampled)) return distinct(sampled);
-  return Object.entries(sampled)
-    .map(([workload, values]) => `${code(workload)}: ${distinct(values)}`)
-    .join('; ');
+  const values = new Set([settingDefault(key, setting), ...(setting.choices ?? [])]);
+  return [code(key) + aliasOf(setting), setting.doc, [...values].join(', ')];
 }
 
 function bugRow(target: string, bug: Bug): Row {
   const name = `[${code(bug.name)}](../../targets/${target}/bugs/${bug.name}.ts)`;
-  return [name + aliasOf(bug), bug.summary, code(bug.caughtBy), citationOf(bug.incident)];
-}
-
-/** An incident is "SOURCE: what happened", and what happened largely repeats the bug's summary. */
-function citationOf(incident: string): string {
-  const match = /^(.*?\)): (?!http)/.exec(incident) ?? /^((?:[^"]|"[^"]*")*?): (?!http)/.exec(incident);
-  return match?.[1] ?? incident;
+  return [name + aliasOf(bug), bug.summary];
 }
 
 function aliasOf({ formerName }: { readonly formerName?: string }): string {
@@ -164,7 +148,7 @@ const WORKLOAD_LAYOUT: Layout<Workload> = {
 };
 
 const NEMESIS_LAYOUT: Layout<Nemesis> = {
-  intro({ needs, targets }) {
+  intro({ targets }) {
     const common: Readonly<Record<string, string>> = VICTIMS;
     const selectors = Object.keys(targets).filter((word) => targets[word] === common[word]);
     const own = named(targets).filter(([word]) => !selectors.map(code).includes(word!));
@@ -173,10 +157,7 @@ const NEMESIS_LAYOUT: Layout<Nemesis> = {
       ...(selectors.length === 0 ? [] : [`the [node selectors](#nemeses)${some}`]),
       ...(own.length === 0 ? [] : ['these:']),
     ];
-    return [
-      `Needs ${codes(needs)}. Its targets are ${kinds.join(', and ').replace(/[^:]$/, '$&.')}`,
-      list(own),
-    ];
+    return [`Its targets are ${kinds.join(', and ').replace(/[^:]$/, '$&.')}`, list(own)];
   },
   rows: ({ parameters = {} }) =>
     Object.entries(parameters).map(([key, { alias, unit, choices, doc }]) => [
@@ -189,13 +170,18 @@ const NEMESIS_LAYOUT: Layout<Nemesis> = {
 };
 
 const CHECKER_LAYOUT: Layout<CheckerPlugin> = {
-  rows: ({ anomalies }) => named(anomalies),
+  rows: ({ anomalies }) => anomalyRows(anomalies),
   format: list,
   rowsAre: 'Anomalies',
 };
 
-function deploymentRow({ name, summary }: Deployment): Row {
-  return [code(name), sentence(summary)];
+/** A cycle shares its row with its variants. */
+function anomalyRows(anomalies: Readonly<Record<string, string>>): Row[] {
+  const names = Object.keys(anomalies);
+  const baseOf = (name: string) => names.find((each) => each === name.replace(ORDER_SUFFIX, '')) ?? name;
+  return names
+    .filter((name) => baseOf(name) === name)
+    .map((base) => [codes(names.filter((name) => baseOf(name) === base)), anomalies[base]!]);
 }
 
 function named(meanings: Readonly<Record<string, string>>): Row[] {

@@ -1,4 +1,12 @@
-/** The invariants of Raft for the coordinators, and those of leases and accounting. README.md lists them. */
+/**
+ * The invariants of Raft for the coordinators, and these:
+ *
+ * - `worker-lease-exclusion`: a worker is removed only after its lease has expired on its own clock.
+ * - `workers-in-step`: eventually every worker takes jobs, and holds exactly the leases that it was given.
+ * - `accounting`: at the end, the counters of each tenant and worker match its jobs and leases.
+ * - `scheduling-rules`: every command and query has the same result as in a naive reference model.
+ * - `drained`: eventually no long poll is left, and no report of a released lease.
+ */
 
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { RaftInvariants } from '../../raft/index.ts';

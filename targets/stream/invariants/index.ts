@@ -1,4 +1,15 @@
-/** The invariants of the embedded log, and those of the jobs. README.md lists them. */
+/**
+ * The invariants of the embedded log, and these:
+ *
+ * - `job-results`: each stage emits what a naive reference model does, and each checkpoint outputs that.
+ * - `consistent-cut`: every event reaches the next stage once, between the same two barriers. Offsets and
+ *   watermarks match the records read.
+ * - `checkpoint-round-trip`: an attempt starts with the state, timers, watermarks and offsets of the last
+ *   checkpoint.
+ * - `savepoints`: a savepoint is committed and never overwritten, and a job that starts from it has all keys.
+ * - `delivery`: a sink gets exactly the committed output of each partition, in order.
+ * - `job-rebalanced`: eventually each job has one manager, and as many nodes as it has key groups for.
+ */
 
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { logInvariants } from '../../log/index.ts';
