@@ -26,6 +26,7 @@ function tier({ exclude = [], ...options }: Options): TestProjectInlineConfigura
       // These catch hangs and do not measure speed: machines differ threefold.
       testTimeout: 180_000,
       hookTimeout: 180_000,
+      expect: { poll: { timeout: 60_000 } },
       ...options,
     },
   };

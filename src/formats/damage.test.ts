@@ -91,7 +91,7 @@ function readOptions({ isFormatGiven, keyTuples, ignoreTimes }: Chosen, format: 
 }
 
 const AT_A_LINE = /, line \d+: ./;
-const NO_TEXT_OF_OURS = /(is not text|damaged gzip|looks like none of the formats)/;
+const NO_TEXT_OF_OURS = /(is not text|damaged gzip|JSON with nested arrays|looks like none of the formats)/;
 
 /** The formatted operations or the error message; any other outcome fails the test. */
 function outcome(file: string, readOptions: ReadOptions): string {

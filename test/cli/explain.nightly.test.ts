@@ -28,8 +28,9 @@ describe('the counterfactuals of a stale read', () => {
   let explained: Explained;
 
   beforeAll(async () => {
-    // Every seed violates an invariant; in this one a client also reads a stale value.
-    await user.runJson('soak raft --bug stale-read --search random --first-seed 9 --no-report');
+    // In this seed a client reads a stale value, and only with some latencies.
+    const faults = '--nemesis partition --nemesis-targets leader --nemesis-interval 1';
+    await user.runJson(`test raft --bug stale-read ${faults} -t 20 --seed 1 --no-report`);
     run = `runs/${user.runs()[0]}`;
     explained = (await user.runJson(`explain ${run} ${NO_HURRY}`)) as unknown as Explained;
   }, TIMEOUT_MS);

@@ -2,10 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { stateOf } from '../../src/deployments/linux/proc.ts';
 import { sample } from '../tiers.ts';
 import { faultline, LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
 import { FORGETFUL } from './modules.ts';
 import { COMMAND, User } from './user.ts';
+
+const BLOCK = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);';
 
 describe.concurrent('the watchdog', () => {
   it('reports the seed, the stack and the command of a hang', async () => {
@@ -26,7 +29,7 @@ describe.concurrent('the watchdog', () => {
       [
         ['an endless chain of microtasks', '(async () => { for (;;) await null; })();'],
         ['a loop after an await', '(async () => { await null; for (;;); })();'],
-        ['a blocking wait', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'],
+        ['a blocking wait', BLOCK],
       ],
       2,
     ),
@@ -57,12 +60,13 @@ describe.concurrent('the watchdog', () => {
     expect(stdout, stderr).toMatch(/^hang: the target hung .*t\.mjs/);
   });
 
-  it('does not let the budget of a suite drop a seed that hangs', async () => {
+  it('does not let the budget of a suite drop a seed that hangs', { timeout: 300_000 }, async () => {
+    // The seed must start within the budget and hang beyond it. A blocking wait costs no CPU time.
     const user = new User({
-      't.mjs': register(SPIN),
-      's.yaml': 'budget: 16\nshrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 2 }]',
+      't.mjs': register(BLOCK),
+      's.yaml': 'budget: 32\nshrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 2 }]',
     });
-    const { stdout, exitCode } = await faultline(user, 'suite s.yaml -j 1', { FAULTLINE_HANG_TIMEOUT: '16' });
+    const { stdout, exitCode } = await faultline(user, 'suite s.yaml -j 1', { FAULTLINE_HANG_TIMEOUT: '32' });
     expect(stdout).toMatch(/hang finds hang/);
     expect(exitCode).toBe(1);
   });
@@ -70,7 +74,8 @@ describe.concurrent('the watchdog', () => {
   it('does not mistake a suspended process for a hang', async () => {
     const user = new User({ 't.mjs': register("process.kill(process.pid, 'SIGSTOP');") });
     const running = faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
-    await started(user).then(() => sleep(3500));
+    await expect.poll(() => stateOf(running.pid), { timeout: 120_000, interval: 200 }).toBe('T');
+    await sleep(3500);
     running.kill('SIGCONT');
     expect((await running).stdout).toMatch(/^VALID/);
   });

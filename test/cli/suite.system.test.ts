@@ -47,9 +47,9 @@ async function hasResults(user: User, dir: string): Promise<void> {
 
 describe.concurrent('a suite', TIMEOUT, () => {
   it('says how to shrink the failure of a real run', async () => {
-    const suite = FORGETFUL_ONLY.replace('seeds: 2', 'seeds: 1, on: local');
+    const suite = FORGETFUL_ONLY.replace('seeds: 2, time-limit: 1', 'seeds: 1, on: local, time-limit: 6');
     const user = new User({ 'forgetful.ts': FORGETFUL, 'suite.yaml': suite });
-    const { failures } = await outcomeOf(user, 'suite suite.yaml');
+    const { failures } = await outcomeOf(user, 'suite suite.yaml --night one');
     expect(failures).toMatchObject([{ shrunk: null, note: expect.stringContaining('"faultline explain"') }]);
   });
 

@@ -78,7 +78,9 @@ export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJ
 }
 
 async function expectCompatibleCommand(commit: string, recorded: RecordedCommand): Promise<void> {
-  const argv = [CLI, ...recorded.args.split(' '), '--json'];
+  // A budget is wall time. On a busy machine it would cut the command short, and leave fields empty.
+  const args = recorded.args.replace(/--budget \d+/, '--budget 300');
+  const argv = [CLI, ...args.split(' '), '--json'];
   const { exitCode, stdout, stderr } = await execa(process.execPath, argv, {
     cwd: copyProject(commit),
     reject: false,

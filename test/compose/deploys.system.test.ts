@@ -5,7 +5,7 @@ import { CAN_RUN, historyText, IDLE, leftovers, RUN_MS_MAX, start, title } from 
 
 /** Each start prints what all earlier ones have written to the volume. */
 const SCRIPT = `echo $$VERSION >> /state/log; echo saw $$(cat /state/log);
-trap 'echo INT >> /state/log; exit 7' INT; while :; do sleep 0.1; done`;
+trap 'echo INT >> /state/log; exit 7' INT; touch /dev/shm/up; while :; do sleep 0.1; done`;
 const volumes = ['state:/state'];
 const SERVICES = {
   migrate: {
@@ -19,6 +19,8 @@ const SERVICES = {
     command: ['bash', '-c', SCRIPT],
     environment: { VERSION: 1 },
     volumes,
+    // As process 1, it ignores the signal until it has set the trap. A restart removes the file.
+    healthcheck: { test: 'test -e /dev/shm/up', interval: '1s', start_period: '60s' },
     stop_signal: 'SIGINT',
     restart: 'always',
     depends_on: { migrate: { condition: 'service_completed_successfully' } },

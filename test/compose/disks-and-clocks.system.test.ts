@@ -22,6 +22,7 @@ const OBSERVER = `
   setInterval(() => {
     if (skewMs() - firstSkewMs > 3e6) log('a wrong time');
     try { fs.appendFileSync('/second/log', 'x'.repeat(2000)); } catch (error) { log(error.code); }
+    fs.writeFileSync('/dev/shm/up', '');
   }, 50);`;
 const observer = (volume: string) => ({
   image: IDLE.image,
@@ -29,6 +30,8 @@ const observer = (volume: string) => ({
   command: [OBSERVER],
   working_dir: '/data',
   volumes: [`${volume}:/data`, '/second'],
+  // A run waits for this at its start and its end, however long Node takes to start. A restart removes it.
+  healthcheck: { test: 'test -e /dev/shm/up', interval: '1s', start_period: '60s' },
 });
 const TEST = 'test compose.yaml --recovery 1 --no-report';
 
@@ -48,9 +51,10 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
   it('reads a wrong time, finds its disk full and slow, and loses what it has not synced', async () => {
     const { user, stderr } = await tested(
       { services: { db: observer('data'), api: IDLE }, volumes: { data: null } },
+      // A slow injection shortens its fault, so those that the service must notice are long.
       `
-      - { at: 2, fault: clock, on: [db], for: 1, offset: 3600s }
-      - { at: 3, fault: disk-full, on: [db], for: 1.5 }
+      - { at: 0.2, fault: clock, on: [db], for: 4.5, offset: 3600s }
+      - { at: 0.4, fault: disk-full, on: [db], for: 4.5 }
       - { at: 5, fault: power, on: [db], for: 0.1 }
       - { at: 9, fault: disk-slow, on: [db], for: 0.5, stall: 300ms }`,
       12,

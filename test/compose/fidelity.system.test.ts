@@ -23,7 +23,8 @@ async function expectValid(user: User, words: string) {
 
 describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () => {
   it('keeps its override file, names, addresses, hooks, limits, secrets and unstarted builds', async () => {
-    const subnet = `198.19.${process.pid % 250}`;
+    // Outside the range from which other runs draw their subnets.
+    const subnet = `10.199.${process.pid % 250}`;
     const state = 'state:/state';
     const services = {
       base: { image: 'faultline-test-base', build: '.', deploy: { replicas: 0 } },
@@ -151,25 +152,27 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     const server = {
       ...IDLE,
       command: ['node', '-e', 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)'],
+      // The driver would take a server that is still starting for one that a fault has hit.
+      healthcheck: { test: 'bash -c ": </dev/tcp/127.0.0.1/7000"', interval: '1s', start_period: '60s' },
     };
     const user = new User({
       'compose.yaml': JSON.stringify({
         services: { a: server, b: server, tester: { ...IDLE, volumes: [TEST] } },
       }),
       'faults.yaml': [
-        '- { at: 0, fault: partition, on: [a], for: 12 }',
-        '- { at: 0, fault: kill, on: [b], for: 12 }',
-        '- { at: 11, fault: pause, on: [a], for: 0.1 }',
+        '- { at: 0, fault: partition, on: [a], for: 16 }',
+        '- { at: 0, fault: kill, on: [b], for: 16 }',
+        '- { at: 15, fault: pause, on: [a], for: 0.1 }',
       ].join('\n'),
     });
     const driver = [
-      'reach() { timeout 1 bash -c ": </dev/tcp/$1/7000"; }',
-      'while reach a; do :; done; while reach b; do :; done; ! reach a || exit 1',
-      '"$ANTITHESIS_STOP_FAULTS" 60 && reach a || exit 1',
-      'until reach b; do sleep 0.1; done',
+      'reach() { timeout $2 bash -c ": </dev/tcp/$1/7000"; }',
+      'while reach a 1; do :; done; while reach b 10; do :; done; ! reach a 1 || exit 1',
+      '"$ANTITHESIS_STOP_FAULTS" 60 && reach a 10 || exit 1',
+      'until reach b 1; do sleep 0.1; done',
     ];
     writeCommand(user, 'singleton_driver_quiet', driver.join('\n'));
-    await start(user, 'test . --schedule faults.yaml -t 13 --recovery 0 --no-report');
+    await start(user, 'test . --schedule faults.yaml -t 16 --recovery 0 --no-report');
     const read = (file: string) => user.read('runs', user.runs()[0], file);
     const ops = read('history.jsonl')
       .trim()

@@ -16,8 +16,8 @@ describe.runIf(CAN_RUN)(title('limits'), { timeout: RUN_MS_MAX }, () => {
     const user = new User({
       'compose.yaml': JSON.stringify({ services: { plain: BUSY, limited: { ...BUSY, ...OWN } } }),
       'faults.yaml': `
-        - { at: 0.5, fault: cpu, on: [plain], for: 1.5, cpus: 0.02 }
-        - { at: 2, fault: cpu, on: [limited], for: 1.5, cpus: 0.02 }
+        - { at: 0.2, fault: cpu, on: [plain], for: 3.5, cpus: 0.02 }
+        - { at: 0.4, fault: cpu, on: [limited], for: 3.5, cpus: 0.02 }
         - { at: 4, fault: memory, on: [plain, limited], for: 8, limit: 8MiB }`,
     });
     const { exitCode, stdout, stderr } = await start(user, `${TEST} -t 12`);

@@ -74,16 +74,17 @@ describe.runIf(CAN_RUN)(title('the commands of the guide'), () => {
 describe.runIf(CAN_RUN)(title('images without a shell'), { timeout: RUN_MS_MAX }, () => {
   it('get every kind of fault, run test commands and report assertions', async () => {
     const user = new User({
+      // Faults wait for the first_ command, but their heals do not move. Those that need traffic end late.
       'faults.yaml': [
-        '- { at: 0.5, fault: partition, on: [hub], for: 1 }',
+        '- { at: 0.5, fault: packet, on: [all, duplicate], for: 6 }',
         '- { at: 0.5, fault: pause, on: [leaf-2], for: 1 }',
-        '- { at: 2, fault: packet, on: [all, duplicate], for: 1 }',
-        '- { at: 3.5, fault: kill, on: [hub, leaf-1], for: 0.5 }',
+        '- { at: 6, fault: partition, on: [hub], for: 4 }',
+        '- { at: 7, fault: kill, on: [hub, leaf-1], for: 0.5 }',
       ].join('\n'),
     });
     const { valid, reasons, results, faults, scenario, log } = await test(
       user,
-      `${SHELL_LESS} --schedule faults.yaml -t 5 --recovery 0`,
+      `${SHELL_LESS} --schedule faults.yaml -t 10 --recovery 0`,
     );
     expect(reasons).toEqual([]);
     expect(valid).toBe(true);

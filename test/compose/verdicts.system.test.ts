@@ -127,7 +127,12 @@ describe.runIf(CAN_RUN)(title('test commands'), { timeout: RUN_MS_MAX }, () => {
 
 describe.runIf(CAN_RUN)(title('a suite of a Compose file'), { timeout: RUN_MS_MAX }, () => {
   it('runs on compose, draws faults, and gives each seed fresh files', async () => {
-    const tester = { ...IDLE, volumes: ['./test:/opt/antithesis/test/v1/main:ro', './data:/data'] };
+    const tester = {
+      ...IDLE,
+      // A network fault needs traffic to take effect, and may be over before the engine has started a driver.
+      command: ['bash', '-c', 'while sleep 0.05; do echo > /dev/udp/db/1; done'],
+      volumes: ['./test:/opt/antithesis/test/v1/main:ro', './data:/data'],
+    };
     const test = {
       targets: './compose.yaml',
       seeds: 2,

@@ -10,11 +10,14 @@ const { available, reason } = await netns.available();
 
 /** The errors in the last report of each node. */
 async function observe(deployment: string, mode: string, faults: readonly string[]) {
-  const schedule = faults.map((fault, i) => `- { at: ${0.5 + i * 0.6}, for: 0.5, fault: ${fault} }`);
+  // Open connections are hit at once, but a request or a lookup must be made while the fault lasts.
+  const forS = mode === 'connections' ? 0.5 : 2.5;
+  const schedule = faults.map((fault, i) => `- { at: ${0.25 + i * 2.75}, for: ${forS}, fault: ${fault} }`);
   const user = new User({ 'faults.yaml': schedule.join('\n') });
   // TCP backs off while a node restarts, and its peer finds out only with the next retransmission.
-  const recoveryS = faults[0].startsWith('power') ? 8 : 1;
-  const load = `-t 3 --recovery ${recoveryS} --rate 20 --concurrency 4 --op-timeout 1 --seed 1 --no-report`;
+  const recoveryS = faults[0].startsWith('power') ? 8 : 3;
+  const time = `-t ${3 * faults.length} --recovery ${recoveryS}`;
+  const load = `${time} --rate 20 --concurrency 4 --op-timeout 1 --seed 1 --no-report`;
   const result = await user.runJson(
     `test ${TARGET} --on ${deployment} --set mode=${mode} --schedule faults.yaml ${load}`,
   );

@@ -49,7 +49,7 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
       'at: 1, fault: partition, on: [n1], for: 2',
       'at: 2, fault: kill, on: [n2], for: 1',
     );
-    const run = await laptop.pass(`test raft --on docker --nodes 3 --rate 200 -t 4 --recovery 4 ${faults}`);
+    const run = await laptop.pass(`test raft --on docker --nodes 3 --rate 200 -t 8 --recovery 4 ${faults}`);
     expect(run.output).toContain(TUNNEL);
     expect(effective(run)).toEqual(['kill', 'partition']);
     expect(run.read('logs', 'n2.log')).not.toBe('');
@@ -88,7 +88,7 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
         laptop.user.read('server.mjs').replace('new Map()', 'durable()') + DURABLE,
       );
       const faults = schedule(laptop, 'at: 1, fault: kill, on: [n1], for: 1');
-      const run = await laptop.pass(`test ${file} --on docker --rate 50 -t 3 --recovery 1 ${faults}`);
+      const run = await laptop.pass(`test ${file} --on docker --rate 50 -t 3 --recovery 4 ${faults}`);
       expect(run.output).toContain(TUNNEL);
       const refused = run.history.findLastIndex(
         ({ type, error }) => type === 'fail' && error === 'connection-refused',
@@ -167,7 +167,8 @@ describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), (
       'at: 0.5, fault: pause, on: [n1], for: 1',
       'at: 1, fault: kill, on: [n2], for: 0.5',
     );
-    const run = await laptop.pass(`test raft --on local --nodes 3 --rate 100 -t 2 --recovery 4 ${faults}`);
+    // No fault comes unless a leader is elected within the time limit.
+    const run = await laptop.pass(`test raft --on local --nodes 3 --rate 100 -t 6 --recovery 4 ${faults}`);
     expect(effective(run)).toEqual(['kill', 'pause']);
   });
 

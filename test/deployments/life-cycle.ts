@@ -7,6 +7,9 @@ import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 
 const FIXTURE = path.join(import.meta.dirname, '../fixtures/life-cycle/target.mjs');
 
+/** A real process may be descheduled for seconds. */
+const startTimeoutS = (on) => (on === 'sim' ? 0.8 : 4);
+
 export const fault = (name, on, atS, forS) => ({ fault: name, on, atS, forS, settings: {}, line: 1 });
 
 /** Runs the fixture with further fields for its front end. Also returns the cluster's exits and health. */
@@ -18,7 +21,8 @@ export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, f
   writeFileSync(target, `${source} export default lifeCycle(${JSON.stringify(front)});`);
   const catalog = new Catalog();
   const schedule = faults.length === 0 ? {} : { schedule: { file: 'faults.yaml', faults } };
-  const input = { target, on, seed: 1, rate: 10, timeLimitS: 3, recoveryS: 2, settings: { mode } };
+  const settings = { mode, startTimeoutMs: startTimeoutS(on) * 1000 };
+  const input = { target, on, seed: 1, rate: 10, timeLimitS: 3, recoveryS: 2, settings };
   const scenario = await resolveScenario({ ...input, ...schedule, ...more }, catalog);
   const { plugin } = await catalog.find('deployment', on);
   const { start } = plugin;
@@ -70,8 +74,10 @@ export function lifeCycleTests(on: string) {
   });
 
   it.each(['kill', 'pause'])('a restart waits for a dependency under a %s', async (name) => {
-    const faults = [fault(name, ['back'], 0.3, 2.5), fault('kill', ['front'], 0.5, 0.2)];
-    const { valid, reasons, exits } = await runLifeCycle({ on, faults });
+    // A front end that starts early exits at once after a kill, and times out during a pause.
+    const forS = name === 'pause' ? startTimeoutS(on) + 1.7 : 2.5;
+    const faults = [fault(name, ['back'], 0.3, forS), fault('kill', ['front'], 0.5, 0.2)];
+    const { valid, reasons, exits } = await runLifeCycle({ on, faults, timeLimitS: forS + 0.5 });
     expect(exits).toEqual([]);
     expect(valid, reasons.join()).toBe(true);
   });
@@ -79,6 +85,8 @@ export function lifeCycleTests(on: string) {
   it('a policy restarts a node that fails fast during the first start', async () => {
     const { counts, exits, problems } = await runLifeCycle({
       on,
+      // Otherwise the front end would fail only if it were the faster one to start.
+      mode: 'rejects-once',
       front: { after: [], restart: 'on-failure' },
       timeLimitS: 1,
     });

@@ -141,6 +141,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       const busy = await probes.open('n1', 'n2');
       await faults.net.shape(N1_TO_N2, { delayMs: 100, bytesPerSecond: 100_000 });
       const transfer = busy.echoMs(50_000_000);
+      await expect.poll(busy.bytesArrived).toBeGreaterThan(1000);
       expect((await faults.connections.reset(N1_TO_N2)).count).toBe(1);
       expect(await transfer).toBe('ECONNRESET');
       expect(await eventsOf(busy.ofAcceptor)).toEqual(['ECONNRESET']);
@@ -195,11 +196,12 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
     );
 
     test.runIf(needs.includes('net.dns'))('the lookups of one node fail', async () => {
-      const resolve = (node: string) => probes.ask(node, 'resolve', probes.hosts.n3);
+      const resolve = (node, timeoutMs = 30_000) => probes.ask(node, 'resolve', probes.hosts.n3, timeoutMs);
       const codes = { servfail: 'ESERVFAIL', nxdomain: 'ENOTFOUND', timeout: 'ETIMEOUT' };
       for (const [failure, code] of Object.entries(codes)) {
         await faults.dns.fail(['n1'], failure);
-        expect([await resolve('n1'), await resolve('n2')]).toEqual([code, '192.0.2.1']);
+        const failed = await (failure === 'timeout' ? resolve('n1', 1000) : resolve('n1'));
+        expect([failed, await resolve('n2')]).toEqual([code, '192.0.2.1']);
         expect((await faults.dns.heal(NODES)).count).toBeGreaterThan(0);
         expect(await resolve('n1')).toBe('192.0.2.1');
       }

@@ -59,6 +59,7 @@ export class ProbeCluster {
       seenAs: await this.ask(from, 'open', name, this.hosts[to], port),
       send: (text: string) => this.ask(from, 'send', name, text),
       echoMs: (bytes = 1) => this.ask(from, 'echo', name, bytes) as Promise<number>,
+      bytesArrived: () => this.ask(to, 'bytesRead', name) as Promise<number>,
       ofOpener: () => this.ask(from, 'events', name) as Promise<string[]>,
       ofAcceptor: () => this.ask(to, 'events', name) as Promise<string[]>,
     };

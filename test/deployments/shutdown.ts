@@ -7,6 +7,8 @@ import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 
 const target = path.join(import.meta.dirname, '../fixtures/shutdown/target.mjs');
 const TIMEOUT_MS = 180_000;
+/** Real processes may be slow to respond, and no fault comes unless they do within the time limit. */
+const REAL_TIME = { timeLimitS: 3, checkerOptions: { 'availability.boundMs': 10_000 } };
 
 export function scheduled(...faults) {
   const defaults = { on: [], forS: 0.1, settings: {}, line: 1 };
@@ -19,7 +21,8 @@ export async function runShutdown(input) {
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const catalog = new Catalog();
   const defaults = { target, seed: 1, rate: 10, timeLimitS: 1, recoveryS: 1 };
-  const scenario = await resolveScenario({ ...defaults, ...input }, catalog);
+  const margins = input.on === 'sim' ? {} : REAL_TIME;
+  const scenario = await resolveScenario({ ...defaults, ...margins, ...input }, catalog);
   const saw = {};
   const log = ({ node, text }) => {
     if (text.startsWith('saw ')) saw[node] = [...(saw[node] ?? []), text.slice(4)];
@@ -112,6 +115,7 @@ export function installationTest(on: string, more = () => ({})) {
       rate: 200,
       schedule,
       recoveryS: 3,
+      checkerOptions: {},
       nemesisOptions: { installation },
     };
     const { valid, reasons, saw } = await runShutdown({ ...input, ...more() });
@@ -120,16 +124,16 @@ export function installationTest(on: string, more = () => ({})) {
   });
 }
 
-/** Each request takes 500 ms, so several are in flight at the signal. */
+/** The server holds its requests, so by the time of the signal every client is waiting for one. */
 export function inFlightTests(on: string) {
   it.each([
     ['close', true],
     ['default', false],
   ])('graceful-shutdown finds the mode "%s" valid: %s', { timeout: TIMEOUT_MS }, async (mode, isValid) => {
     const { results } = await runShutdown({
-      ...{ on, settings: { mode }, extraCheckers: ['graceful-shutdown'], timeLimitS: 2 },
+      ...{ on, settings: { mode }, extraCheckers: ['graceful-shutdown'], timeLimitS: 4, opTimeoutS: 30 },
       target: path.join(target, '../slow.mjs'),
-      schedule: scheduled({ fault: 'restart', atS: 0.7 }),
+      schedule: scheduled({ fault: 'restart', atS: 3 }),
     });
     const { valid, summary } = results.find(({ checker }) => checker === 'graceful-shutdown');
     expect(valid, summary).toBe(isValid);

@@ -32,7 +32,8 @@ beforeEach(() => {
 
 describe.each(['sim', 'local'])('assertions of an Env program on %s', (on) => {
   it('are all listed, and one that is not met leaves the run valid', async () => {
-    const { valid, result, statuses } = await test({ on, settings: { lucky: 0 } });
+    // A valid run needs a success of every function.
+    const { valid, result, statuses } = await test({ on, settings: { lucky: 0 }, timeLimitS: 4 });
     expect(statuses).toEqual({
       lucky: 'unmet',
       'the lucky path': 'unmet',

@@ -107,6 +107,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     await page.getByRole('checkbox').nth(2).check();
     await page.getByRole('button', { name: 'Compare two' }).click();
     await page.waitForURL(/compare\.html/);
+    await page.locator('.sides .badge').nth(1).waitFor();
     expect(await page.locator('.sides .badge').allTextContents()).toEqual(['✓ Valid', '✗ INVALID']);
     expect(await page.getByText('differs').count()).toBeGreaterThan(0);
     await keepPictures(page, 'comparison');
@@ -182,6 +183,8 @@ describe.runIf(hasBrowser())('in a browser', () => {
     await page.goto(pathToFileURL(path.join(directory, 'index.html')).href);
     await page.getByRole('link', { name: 'This run' }).click();
     await page.getByRole('link', { name: 'Compare with the previous run' }).click();
+    // A click does not wait for the new page, and neither does `allTextContents`.
+    await page.locator('.sides .badge').nth(1).waitFor();
     expect(await page.locator('.sides .badge').allTextContents()).toEqual(['✓ Valid', '✗ INVALID']);
   });
 

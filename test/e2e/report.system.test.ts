@@ -111,7 +111,7 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     await page.selectOption('[name=outcome]', 'ok');
     const own = reads.filter((op) => op.key === 3 && history.outcomeOf(op.index) === 'ok');
     await expect.poll(() => count.textContent()).toBe(`${own.length} operations`);
-    expect(await page.locator('#latency .dots.fail[d^=M]').count()).toBe(0);
+    await expect.poll(() => page.locator('#latency .dots.fail[d^=M]').count()).toBe(0);
 
     await rate.scrollIntoViewIfNeeded();
     const { x, y, width } = (await rate.boundingBox())!;

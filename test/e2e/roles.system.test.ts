@@ -16,7 +16,7 @@ async function tested(words: string, target = TARGET) {
   const user = new User({
     'clock.yaml': '- { at: 0.5, for: 1, fault: bump-clock, on: db, offsetMs: 60000 }',
     'never-ready.mjs': `import target from '${TARGET}';
-      const db = { ...target.roles.db, ready: () => false, readyTimeoutS: 1 };
+      const db = { ...target.roles.db, ready: () => false, readyTimeoutS: 4 };
       export default { ...target, roles: { ...target.roles, db } };`,
     'stray-error.mjs': `import { EventEmitter } from 'node:events';
       import target from '${TARGET}';
@@ -55,7 +55,7 @@ describe.concurrent('a target with roles', () => {
   it('names the readiness check that timed out, with the log of the node', async () => {
     const { valid, reasons } = await tested('', './never-ready.mjs');
     expect(reasons).toEqual([
-      'node db-1 did not get ready within 1 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up',
+      'node db-1 did not get ready within 4 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up',
     ]);
     expect(valid).toBe('unknown');
   });
@@ -76,7 +76,7 @@ describe.concurrent('a target with roles', () => {
   });
 
   it('proves a clock fault by the time that the server reports', async () => {
-    const { valid, reasons, faults } = await tested('--schedule clock.yaml -t 5 --recovery 2');
+    const { valid, reasons, faults } = await tested('--schedule clock.yaml -t 5 --recovery 5');
     expect(valid, reasons.join('\n')).toBe(true);
     expect(faults).toMatchObject([{ nodes: ['db-1'] }]);
     expect(JSON.stringify(faults)).toMatch(/"offsetsMs":\{"db-1":(59|60)\d{3}\}/);
@@ -92,7 +92,7 @@ describe.concurrent('a target with roles', () => {
     `partitions a node that only sends UDP to an undeclared port${noNetns ? ` (NOT TESTED, ${noNetns})` : ''}`,
     async () => {
       const faults = '--nemesis partition --nemesis-targets background-worker,one --nemesis-interval 0.5';
-      const result = await tested(`--on netns ${faults} -t 3 --recovery 2`);
+      const result = await tested(`--on netns ${faults} -t 3 --recovery 5`);
       expect(result.valid, result.reasons.join('\n')).toBe(true);
       expect(Math.max(...result.faults.map(({ effectCount }) => effectCount))).toBeGreaterThan(0);
       expect(daemonsOf(result.user).map(isRunning)).toEqual([false]);

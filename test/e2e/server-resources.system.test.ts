@@ -78,8 +78,8 @@ for (const deployment of scaled([docker], [docker, netns])) {
         const user = await tested(
           'docker',
           `
-          - { at: 0.5, fault: cpu, on: [worker-1], for: 1, cpus: 0.02 }
-          - { at: 2, fault: memory, on: [worker-2], for: 3, limit: 6MiB }`,
+          - { at: 0.5, fault: cpu, on: [worker-1], for: 4, cpus: 0.02 }
+          - { at: 1, fault: memory, on: [worker-2], for: 5, limit: 6MiB }`,
         );
         expect(evidenceOf(user, 'unthrottle-cpu')[0].throttledPeriods).toBeGreaterThan(0);
         const [{ oomKills, endedThemselves }] = evidenceOf(user, 'unlimit-memory');

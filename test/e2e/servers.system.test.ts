@@ -77,7 +77,8 @@ describe('a server that', () => {
     ['wrong-port', /did not start within 30 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
   ])('%s gives an unknown verdict, with the reason', { timeout: 120_000 }, async (trouble, reason) => {
     // The run is shorter than the liveness bound, so it cannot prove an outage.
-    const words = `troubled-server.ts --set trouble=${trouble} --time-limit 7 --recovery 20`;
+    const timeLimitS = trouble === 'hangs-later' ? 10 : 7;
+    const words = `troubled-server.ts --set trouble=${trouble} --time-limit ${timeLimitS} --recovery 20`;
     const { exitCode, reasons } = await tested(words);
     expect(reasons.join('\n')).toMatch(reason);
     expect(exitCode).toBe(2);

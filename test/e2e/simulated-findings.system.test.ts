@@ -55,7 +55,7 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
   });
 
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
-    const command = scaled('test --seed 1', 'soak --seeds 20 --jobs 1');
+    const command = scaled('test --seed 1', 'soak --seeds 20 --jobs 2');
     const { exitCode, stdout, stderr } = await run(command, `controls/${control}`);
     expect(exitCode, stdout + stderr).toBe(0);
   });

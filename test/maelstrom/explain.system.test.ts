@@ -39,7 +39,7 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
     const cell =
       '{ targets: "maelstrom:./counter.mjs", workloads: [g-counter, pn-counter], time-limit: 2, seeds: 1 }';
     const { exitCode, stdout } = await userWithExamples({ 'suite.yaml': `tests: [${cell}]` }).run(
-      'suite suite.yaml -j 1',
+      'suite suite.yaml -j 1 --night one',
     );
     expect(stdout).toContain('2 cells (2 valid)');
     expect(exitCode).toBe(0);

@@ -17,7 +17,8 @@ async function linesOf(script: string): Promise<string[]> {
 
 it('loses nothing of writers that truncate the file in turn', async () => {
   const lines = await linesOf('for i in $(seq 50); do echo "{\\"i\\":$i}" > "$OUT"; done');
-  expect(lines).toEqual(Array.from({ length: 50 }, (_, i) => `{"i":${i + 1}}`));
+  // Each writer has its own file, and lines are in order only within a file.
+  expect(lines.sort()).toEqual(Array.from({ length: 50 }, (_, i) => `{"i":${i + 1}}`).sort());
 });
 
 it('loses nothing of writers that are open together, each at its own offset', async () => {

@@ -115,6 +115,9 @@ static int case_count;
 
 int main(int count, char **words) {
   arguments = words;
+  // The test's own process may leak descriptors, which would change the numbers of new ones.
+  if (count == 2)
+    for (int fd = 3; fd < 64; fd++) close(fd);
   setvbuf(stdout, 0, _IOLBF, 0);
   umask(022), setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
   for (int i = 0; i < case_count; i++)
