@@ -23,7 +23,11 @@ let queue: Promise<unknown> = Promise.resolve();
 
 export class InProcessUser extends User {
   override run(words: string): Promise<CliResult> {
-    if (EXHAUSTIVE) return super.run(words);
+    return EXHAUSTIVE ? super.run(words) : this.runHere(words);
+  }
+
+  /** In this process in every tier, for a test that controls the command's clock. */
+  runHere(words: string): Promise<CliResult> {
     const args = words.split(' ').filter((word) => word !== '');
     const answer = queue.then(() => runIn(this.dir, args));
     queue = answer.catch(() => {});
