@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { run as runOnce, soak } from '../../src/api/testing.ts';
+import type { Plan } from '../../src/core/plan.ts';
 import { parseAssertionLine } from '../../src/index.ts';
 import { resolveScenario, type ScenarioInput } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
@@ -13,9 +14,9 @@ import { run } from '../../src/run.ts';
 const fixture = (name: string) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
 const TARGET = fixture('asserting/target.ts');
 
-async function test(input: Partial<ScenarioInput>) {
+async function test(input: Partial<ScenarioInput>, plan?: Plan) {
   const scenario = await resolveScenario({ target: TARGET, timeLimitS: 0.5, rate: 100, seed: 1, ...input });
-  const outcome = await run({ scenario });
+  const outcome = await run({ scenario, ...(plan && { plan }) });
   const result = outcome.results.find(({ checker }) => checker === 'assertions');
   const statuses = Object.fromEntries((result?.assertions ?? []).map((each) => [each.message, each.status]));
   return { ...outcome, result, statuses };
@@ -32,8 +33,10 @@ beforeEach(() => {
 
 describe.each(['sim', 'local'])('assertions of an Env program on %s', (on) => {
   it('are all listed, and one that is not met leaves the run valid', async () => {
-    // A valid run needs a success of every function.
-    const { valid, result, statuses } = await test({ on, settings: { lucky: 0 }, timeLimitS: 4 });
+    // A valid run needs a success of every function, however long a real disk takes to sync.
+    const steps = [{ f: 'read' }, { f: 'write', value: 1 }, { f: 'cas', value: [1, 2] }, { f: 'read' }];
+    const plan: Plan = { version: 1, ops: steps.map((op) => ({ thread: 0, timeNs: 0, key: 0, ...op })) };
+    const { valid, result, statuses } = await test({ on, settings: { lucky: 0 }, opTimeoutS: 60 }, plan);
     expect(statuses).toEqual({
       lucky: 'unmet',
       'the lucky path': 'unmet',
