@@ -56,7 +56,8 @@ describe.concurrent.each(SCENARIOS)('a scenario that is $name', ({ name, target,
   it.each(entryPoints)(`is ${valid} in %s`, async (entryPoint) => {
     const [files, args] = ENTRY_POINTS[entryPoint]!(nemesis, name === 'interrupted' ? 20_000 : 1);
     const user = new User({ 't.mjs': target, ...files });
-    const running = node(user, args.split(' '));
+    // The short watchdog would take a handler that waits for a busy disk for hung.
+    const running = name === 'hung' ? node(user, args.split(' ')) : node(user, args.split(' '), {});
     if (name === 'interrupted') await started(user).then(() => running.kill('SIGTERM'));
     const { stdout, stderr, exitCode } = await running;
     expect(JSON.parse(stdout || '{}').valid, stderr).toBe(valid);
