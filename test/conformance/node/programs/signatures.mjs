@@ -30,7 +30,8 @@ for (const algorithm of [
   console.error(Buffer.from(signature).toString('hex'));
   const verify = (...args) => subtle.verify(algorithm, publicKey, ...args);
   console.log(algorithm.name, signature.byteLength, await verify(signature, data));
-  console.log(await verify(signature, Buffer.from('other')), await verify(signature.slice(1), data));
+  // Cut at the end: an RSA-PSS signature whose first byte happens to be zero is valid without that byte.
+  console.log(await verify(signature, Buffer.from('other')), await verify(signature.slice(0, -1), data));
   console.log(
     (await subtle.exportKey(algorithm.name.startsWith('RSA') ? 'spki' : 'raw', publicKey)).byteLength,
   );
