@@ -34,8 +34,9 @@ const FILES = {
   'node_modules/.bin/with-env': `#!/usr/bin/env node
     const [file, command, ...args] = process.argv.slice(2);
     const env = { ...process.env, ...require('util').parseEnv(require('fs').readFileSync(file, 'utf8')) };
-    const child = require('child_process').spawn(command, args, { stdio: 'inherit', env: { ...env, P: process.pid } });
+    // Before the child exists, which may send the signal at once.
     process.on('SIGTERM', () => console.log('forwarded', child.kill(), child.killed));
+    const child = require('child_process').spawn(command, args, { stdio: 'inherit', env: { ...env, P: process.pid } });
     child.on('exit', (code, signal) => { console.log(code, signal); process.exit(code ?? 9); });`,
   'term.js': 'process.kill(process.env.P); setTimeout(() => {}, 9000);',
   'package.json': JSON.stringify({
