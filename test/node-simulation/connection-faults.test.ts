@@ -87,16 +87,19 @@ it('a partition cuts off the clients of a program on Env, also those that start 
   expect(during.filter(({ type }) => type === 'info').length).toBeGreaterThan(5);
 });
 
-it.each(['sim --set signal=false', 'sim', 'local'])(
-  'a server on %s sees its clients disconnect',
-  async (on) => {
-    const { user, result, ops } = await run(`${SINGLE} --on ${on} ${SHORT} --nemesis disconnect`);
-    const abandoned = ops.filter(({ error }) => error === 'disconnected');
-    expect(result.valid).toBe(true);
-    expect(new Set(abandoned.map(({ type }) => type))).toEqual(new Set(['info']));
-    expect(user.read('runs/latest/logs/n1.log')).toContain('the client has gone');
-  },
-);
+it.each([
+  ['sim --set signal=false', '--nemesis disconnect'],
+  ['sim', '--nemesis disconnect'],
+  // On a busy machine, brief random faults can pass without a request in flight.
+  ['local', '--schedule long.yaml -t 6'],
+])('a server on %s sees its clients disconnect', async (on, faults) => {
+  const files = { 'long.yaml': '- { at: 0.2, for: 5.5, fault: disconnect, requests: 50% }' };
+  const { user, result, ops } = await run(`${SINGLE} --on ${on} ${SHORT} ${faults}`, files);
+  const abandoned = ops.filter(({ error }) => error === 'disconnected');
+  expect(result.valid, result.reasons.join()).toBe(true);
+  expect(new Set(abandoned.map(({ type }) => type))).toEqual(new Set(['info']));
+  expect(user.read('runs/latest/logs/n1.log')).toContain('the client has gone');
+});
 
 it('the signal aborts at the timeout of an operation', async () => {
   const { user } = await run(`${SINGLE} --on sim -t 1 --rate 10 --op-timeout 0.015`);
