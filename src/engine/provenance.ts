@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import type { Provenance } from '../core/verdict/run-result.ts';
 import { faultlineVersion } from './version.ts';
 
-const GIT_TIMEOUT_MS = 2000;
+/** Only for a hang: `git status` takes seconds in a large repository or on a busy disk. */
+const GIT_TIMEOUT_MS = 30_000;
 
 export async function provenanceOf(startedAt: Date): Promise<Provenance> {
   return {
