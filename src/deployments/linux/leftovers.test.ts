@@ -48,9 +48,11 @@ const store = (fields: object) =>
 const current = (fields: object) => store({ version: 2, bootId: bootId(), resources: [], ...fields });
 
 async function sleeper(options = {}) {
-  const child = spawn('sleep', ['60'], { stdio: 'ignore', ...options });
+  const child = spawn('cat', options);
   children.push(child);
-  await once(child, 'spawn');
+  // The `spawn` event can precede the end of `execve`, until which /proc shows an empty environment.
+  child.stdin.write('\n');
+  await once(child.stdout, 'data');
   return { entry: { name: 'n1', ...refOf(child.pid!)! }, exited: once(child, 'exit') };
 }
 
