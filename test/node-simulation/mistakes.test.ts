@@ -8,18 +8,18 @@ import { scaled } from '../tiers.ts';
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
 const ALL = [
   'cache-fill.ts',
-  // A default soak misses this one.
-  'checkpoint.ts --nemesis crash-point',
   'connection-pool.ts',
   'failover.ts',
   'group-commit.ts',
   'id-blocks.ts',
-  'idempotent-retry.ts',
   'outbox.ts',
   'read-lease.ts',
   'read-repair.ts',
   'timestamps.ts',
   'two-phase-commit.ts',
+  // A default soak misses these, which need a crash at a rare snapshot.
+  'checkpoint.ts --nemesis crash-point',
+  'idempotent-retry.ts --nemesis crash-point',
 ];
 
 it.each(scaled(['connection-pool.ts'], ALL))(
