@@ -79,7 +79,7 @@ describe.concurrent('a target with roles', () => {
     const { valid, reasons, faults } = await tested('--schedule clock.yaml -t 5 --recovery 5');
     expect(valid, reasons.join('\n')).toBe(true);
     expect(faults).toMatchObject([{ nodes: ['db-1'] }]);
-    expect(JSON.stringify(faults)).toMatch(/"offsetsMs":\{"db-1":(59|60)\d{3}\}/);
+    expect(JSON.stringify(faults)).toMatch(/"offsetsMs":\{"db-1":(5[7-9]|6[0-2])\d{3}\}/);
   });
 
   it('is unknown if the server does not see the clock fault', async () => {

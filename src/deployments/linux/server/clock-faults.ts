@@ -11,7 +11,8 @@ import type { ServerNode } from '../../../target/server-target.ts';
 import { withTimeout } from '../../server/timeout.ts';
 import type { NodeBackend } from '../backend.ts';
 
-const READ_TIMEOUT_MS = 1000;
+/** A slow response is still proof, because it widens the measurement error. */
+const READ_TIMEOUT_MS = 5000;
 
 /** A server's clock relative to ours, or why it could not be read. */
 type Reading = { readonly offsetMs: number; readonly errorMs: number } | { readonly failure: string };
