@@ -1,6 +1,6 @@
 /**
- * The test tiers, one vitest project each. A file's name selects its tier: `NAME.test.ts` is `unit`,
- * `NAME.system.test.ts` is `system` and `NAME.nightly.test.ts` is `nightly`. See docs/reference/tests.md.
+ * The test tiers, one vitest project each. A file's name selects its tier: `NAME.test.ts` is `unit`, and
+ * `NAME.TIER.test.ts` is `integration`, `realtime` or `nightly`. See docs/reference/tests.md.
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
@@ -11,6 +11,8 @@ import SkipReporter from './test/setup/skip-reporter.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
+const INTEGRATION = '**/*.integration.test.ts';
+const REALTIME = '**/*.realtime.test.ts';
 const SYSTEM = '**/*.system.test.ts';
 const NIGHTLY = '**/*.nightly.test.ts';
 
@@ -32,24 +34,35 @@ function tier({ exclude = [], ...options }: Options): TestProjectInlineConfigura
   };
 }
 
+/** A tier whose tests import the product from `dist/`, natively. */
+function compiledTier(options: Options): TestProjectInlineConfiguration {
+  return {
+    plugins: [compiledProduct(fileURLToPath(new URL('.', import.meta.url)))],
+    ...tier({ server: { deps: { external: [/\/dist\//] } }, ...options }),
+  };
+}
+
+/** For the tiers that mostly compute. */
+const SHARED_PROCESS: Options = {
+  // Files share a process, because loading and warming up the modules takes longer than most tests.
+  isolate: false,
+  // The options that make simulations cheaper to compile and to collect.
+  execArgv: workerExecArgv([]),
+  // These tests use no TLS, and Node parses extra certificates again in each process they start.
+  env: { NODE_EXTRA_CA_CERTS: '' },
+};
+
 export default defineConfig({
   test: {
     projects: [
-      {
-        plugins: [compiledProduct(fileURLToPath(new URL('.', import.meta.url)))],
-        ...tier({
-          name: 'unit',
-          include: ['**/*.test.ts'],
-          exclude: [SYSTEM, NIGHTLY],
-          // Files share a process, because loading and warming up the modules takes longer than most tests.
-          isolate: false,
-          server: { deps: { external: [/\/dist\//] } },
-          // The options that make simulations cheaper to compile and to collect.
-          execArgv: workerExecArgv([]),
-          // These tests use no TLS, and Node parses extra certificates again in each process they start.
-          env: { NODE_EXTRA_CA_CERTS: '' },
-        }),
-      },
+      compiledTier({
+        name: 'unit',
+        include: ['**/*.test.ts'],
+        exclude: [INTEGRATION, REALTIME, SYSTEM, NIGHTLY],
+        ...SHARED_PROCESS,
+      }),
+      compiledTier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
+      compiledTier({ name: 'realtime', include: [REALTIME] }),
       tier({ name: 'system', include: [SYSTEM] }),
       tier({ name: 'nightly', include: [NIGHTLY] }),
     ],

@@ -1,5 +1,5 @@
 /**
- * Sampling for large test matrices. `npm test` and `npm run test:system` run a fixed sample, and
+ * Sampling for large test matrices. The tiers of `.ci/run` run a fixed sample, and
  * `npm run test:all` runs every case. To run one file in full, set `FAULTLINE_TESTS=all`.
  */
 
@@ -28,4 +28,9 @@ export function sample<T>(all: readonly T[], count: number, offset = 0): T[] {
 /** The number of cases for a property test: a fifth of `full` by default. Thresholds on counts scale too. */
 export function cases(full: number): number {
   return scaled(Math.ceil(full / 5), full);
+}
+
+/** Defines tests that only an exhaustive run has: the further cases of something that the sample covers. */
+export function nightly(defineTests: () => void): void {
+  if (EXHAUSTIVE) defineTests();
 }
