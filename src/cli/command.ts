@@ -4,6 +4,8 @@
  */
 
 import type { Catalog } from '../catalog.ts';
+import type { WorkerLauncher } from '../engine/pool/launcher.ts';
+import type { BudgetClock } from '../engine/time-budget.ts';
 import type { Case } from '../text/results/case.ts';
 import type { Interrupt } from './interrupt.ts';
 import type { OptionSpecs, Options } from './option.ts';
@@ -15,6 +17,10 @@ export interface Session {
   readonly interrupt: Interrupt;
   /** Default: a new one. */
   readonly catalog?: Catalog;
+  /** Default: the wall clock. */
+  readonly clock?: BudgetClock;
+  /** Default: child processes. */
+  readonly launcher?: WorkerLauncher;
 }
 
 /** The result of a command. It prints its text itself; the JSON is printed for `--json`. */

@@ -65,7 +65,7 @@ async function explainReal(
   const { stored, jobs } = request;
   const { scenario, dir } = stored;
   const failure = failureOf(stored, request.anomaly);
-  const budget = new TimeBudget(request.budgetMs, context.signal);
+  const budget = new TimeBudget(request.budgetMs, context);
   const json = { realRun: path.resolve(dir), failure, similar: [] };
   let search: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
   if (await canSimulate(scenario, context)) {

@@ -111,7 +111,7 @@ async function testFile(file: string, options: Options, session: Session): Promi
     return testSubject({ scenario, plan }, options, session, { runStored });
   terminal.note(announcement(scenario));
   const job = { kind: 'test', known, recording: recordingOf(options) } as const;
-  const { summary: check, run, notes } = await inWorker(job, contextOf(session).signal);
+  const { summary: check, run, notes } = await inWorker(job, contextOf(session));
   for (const note of notes) terminal.note(note);
   runStored(run);
   terminal.print([labelled('variants', check.message)]);

@@ -209,7 +209,7 @@ function relocated(run: Reproduction, from: string, to: string): Reproduction {
 async function withRunner(
   job: Omit<RevisionJob, 'variant'>,
   { jobs, budgetMs }: ShrinkRequest,
-  { signal }: Context,
+  context: Context,
   measure: (run: Runner) => Promise<Sample>,
 ): Promise<Sample> {
   const pool = new WorkerPool<RevisionJob, VariantOutcome>({
@@ -224,10 +224,10 @@ async function withRunner(
       function* all() {
         for (const variant of variants) yield { ...job, variant };
       }
-      const deadline = share === undefined ? undefined : new TimeBudget(share * budgetMs, signal).signal();
+      const deadline = share === undefined ? undefined : new TimeBudget(share * budgetMs, context).signal();
       return pool.run({
         jobs: all(),
-        signal,
+        signal: context.signal,
         deadline,
         inOrder: (outcome, each) => onOutcome(outcome, each.variant),
       });

@@ -9,12 +9,17 @@ import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
+import { CHILD_PROCESSES, type WorkerLauncher } from './pool/launcher.ts';
+import { type BudgetClock, WALL_CLOCK } from './time-budget.ts';
 
 export interface Context {
   readonly catalog: Catalog;
   /** Asks for a graceful stop: heal, close, and check what was recorded. */
   readonly signal: AbortSignal;
   readonly observer: Observer;
+  readonly clock: BudgetClock;
+  /** Starts the workers that run seeds, trials and variants. */
+  readonly launcher: WorkerLauncher;
   /** Registers a last cleanup for a forced exit. Returns a function that unregisters it. */
   onForcedExit(cleanup: () => void | Promise<void>): () => void;
 }
@@ -81,5 +86,12 @@ export function quietContext(
     trackSeeds: () => ({ add: ignore, end: ignore }),
     trackShrinking: () => ({ smaller: ignore, phase: ignore, end: ignore }),
   };
-  return { catalog: new Catalog(), signal, observer, onForcedExit: () => ignore };
+  return {
+    catalog: new Catalog(),
+    signal,
+    observer,
+    clock: WALL_CLOCK,
+    launcher: CHILD_PROCESSES,
+    onForcedExit: () => ignore,
+  };
 }

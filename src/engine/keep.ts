@@ -43,7 +43,7 @@ export function checkDestination(file: string | undefined): void {
 
 export async function keep(request: KeepRequest, context: Context): Promise<Kept> {
   const { shrunk, file = defaultFileOf(shrunk) } = request;
-  const { steps, baseline: measured } = await inWorker({ kind: 'baseline', known: shrunk }, context.signal);
+  const { steps, baseline: measured } = await inWorker({ kind: 'baseline', known: shrunk }, context);
   // After the fix, the baseline that `shrink` measured is all that there is.
   const baseline = measured ?? shrunk.baseline;
   if (context.signal.aborted) throw new BadInputError('no-time', 'interrupted; no regression was written');

@@ -71,16 +71,17 @@ export interface ShrinkSession {
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
   { stored, anomaly, budgetMs, jobs, share = 1, withBaseline = false }: ShrinkRequest,
-  { catalog, signal, observer }: Context,
+  context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
+  const { catalog, observer, launcher } = context;
   const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);
   const { pairs } = plugins;
-  const budget = new TimeBudget(budgetMs, signal);
+  const budget = new TimeBudget(budgetMs, context);
   const log = path.join(stored.dir, FILES.trials);
-  const pool = new TrialPool({ jobs, signal: budget.part(share).signal(), log });
+  const pool = new TrialPool({ jobs, launcher, signal: budget.part(share).signal(), log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
   const startMs = performance.now();
   try {

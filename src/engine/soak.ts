@@ -67,7 +67,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
   const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed)) : null;
-  const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, signal).signal();
+  const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   await runSeeds(
     {

@@ -3,29 +3,52 @@
 /** A longer timer would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
+/** The clock on which budgets are spent. Tests replace it, so that no result depends on the machine's speed. */
+export interface BudgetClock {
+  nowMs(): number;
+  /** Returns a signal that is aborted after `delayMs`. The timer does not keep the process alive. */
+  timeout(delayMs: number): AbortSignal;
+}
+
+export const WALL_CLOCK: BudgetClock = {
+  nowMs: () => performance.now(),
+  timeout(delayMs) {
+    if (delayMs <= 0) return AbortSignal.abort();
+    // A signal of AbortSignal.timeout that only AbortSignal.any holds may be collected, and then never fires.
+    const timeIsUp = new AbortController();
+    if (delayMs <= TIMER_MS_MAX) setTimeout(() => timeIsUp.abort(), delayMs).unref();
+    return timeIsUp.signal;
+  },
+};
+
+/** The parts of the engine's context that a budget needs. */
+interface BudgetContext {
+  readonly clock: BudgetClock;
+  /** The user's interrupt. */
+  readonly signal: AbortSignal;
+}
+
 export class TimeBudget {
   readonly #endMs: number;
-  readonly #interrupt: AbortSignal;
+  readonly #context: BudgetContext;
 
-  constructor(ms: number, interrupt: AbortSignal) {
-    this.#endMs = performance.now() + ms;
-    this.#interrupt = interrupt;
+  constructor(ms: number, context: BudgetContext) {
+    this.#endMs = context.clock.nowMs() + ms;
+    this.#context = context;
   }
 
   get leftMs(): number {
-    return Math.max(0, this.#endMs - performance.now());
+    return Math.max(0, this.#endMs - this.#context.clock.nowMs());
   }
 
   /** This share of the time that is left. */
   part(share: number): TimeBudget {
-    return new TimeBudget(share * this.leftMs, this.#interrupt);
+    return new TimeBudget(share * this.leftMs, this.#context);
   }
 
   /** Aborted when the time is up or the user interrupts. */
   signal(): AbortSignal {
-    // A signal of AbortSignal.timeout that only AbortSignal.any holds may be collected, and then never fires.
-    const timeIsUp = new AbortController();
-    setTimeout(() => timeIsUp.abort(), Math.min(this.leftMs, TIMER_MS_MAX)).unref();
-    return AbortSignal.any([this.#interrupt, timeIsUp.signal]);
+    const { clock, signal } = this.#context;
+    return AbortSignal.any([signal, clock.timeout(this.leftMs)]);
   }
 }

@@ -2,12 +2,17 @@
  * A `User` whose commands run inside the test's process, one at a time. Starting a process costs about a
  * second, and a call into loaded modules milliseconds. Use it for tests of output and exit codes; tests of
  * signals, crashes and separate processes need `User`. Under `npm run test:all` each command gets a process.
+ *
+ * The workers that run seeds, trials and variants are in this process too, one to a pool, whatever `--jobs`
+ * says. Budgets are spent on a clock that stands still, unless `runHere` is given `jobMs`. The workers of
+ * `bisect` and of `explain`'s fault localization change their process, so they are always forked.
  */
 import { createRequire } from 'node:module';
 import { Writable } from 'node:stream';
 import type * as interrupt from '../../src/cli/interrupt.ts';
 import type * as invocation from '../../src/cli/invocation.ts';
 import type * as terminal from '../../src/cli/terminal.ts';
+import { inlineWorkers } from '../inline-workers.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 import { type CliResult, COMMAND, User } from './user.ts';
 
@@ -26,25 +31,32 @@ export class InProcessUser extends User {
     return EXHAUSTIVE ? super.run(words) : this.runHere(words);
   }
 
-  /** In this process in every tier, for a test that controls the command's clock. */
-  runHere(words: string): Promise<CliResult> {
+  /** In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. */
+  runHere(words: string, { jobMs = 0 } = {}): Promise<CliResult> {
     const args = words.split(' ').filter((word) => word !== '');
-    const answer = queue.then(() => runIn(this.dir, args));
+    const answer = queue.then(() => runIn(this.dir, args, jobMs));
     queue = answer.catch(() => {});
     return answer;
   }
 }
 
-async function runIn(directory: string, args: readonly string[]): Promise<CliResult> {
+async function runIn(directory: string, args: readonly string[], jobMs: number): Promise<CliResult> {
   const [stdout, stderr] = [capture(), capture()];
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
   const terminal = new Terminal({ json: args.includes('--json'), ...streams, env: process.env });
+  const { clock, launcher } = inlineWorkers({ jobMs });
   const previous = process.cwd();
   process.chdir(directory);
   try {
-    const exitCode = await new Invocation(args, { terminal, interrupt: new Interrupt() }).run();
+    const exitCode = await new Invocation(args, {
+      terminal,
+      interrupt: new Interrupt(),
+      clock,
+      launcher,
+    }).run();
     return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
   } finally {
+    await launcher.settled();
     process.chdir(previous);
   }
 }

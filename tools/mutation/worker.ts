@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../src/core/errors.ts';
 import type * as contexts from '../../src/engine/context.ts';
-import { serveJobs } from '../../src/engine/pool/worker.ts';
+import type { JobHandler } from '../../src/engine/pool/worker.ts';
 import type * as soaks from '../../src/engine/soak.ts';
 import { verdictOf } from '../../src/engine/verdict.ts';
 import type { SeedResult } from '../../src/views/seed.ts';
@@ -79,8 +79,10 @@ async function untilCpuSeconds(limitS: number): Promise<void> {
   while (cpuSeconds() < limitS) await sleep(1000, undefined, { ref: false });
 }
 
-serveJobs(
-  async (hunt: Hunt): Promise<HuntResult> => {
+export const sendsHeartbeats = true;
+
+export function createHandler(): JobHandler<Hunt, HuntResult> {
+  return async (hunt) => {
     const startS = cpuSeconds();
     const state = { foundBy: null as string | null, seeds: 0, isReached: false, reproduce: '' };
     const isOn = (number: number) => {
@@ -110,6 +112,5 @@ serveJobs(
     const hasVerdict = !isRelease && result.foundBy === null;
     const [unknown] = hasVerdict ? verdictOf({ results, planned: null, campaign: results }).reasons : [];
     return { ...result, cpuS, ...(unknown && { unknown }), ...(hunt.mutant !== null && { isReached }) };
-  },
-  { heartbeat: true },
-);
+  };
+}

@@ -7,7 +7,7 @@ import type { Failure, VariantOutcome } from '../../core/reproduction.ts';
 import type { Variant } from '../../rca/variants.ts';
 import { variantOutcomeOf } from '../../run/variant-outcome.ts';
 import type { run } from '../../run.ts';
-import { serveJobs } from '../pool/worker.ts';
+import type { JobHandler } from '../pool/worker.ts';
 
 export interface RevisionJob {
   readonly variant: Variant;
@@ -22,18 +22,19 @@ interface Engine {
   readonly catalog: Catalog;
 }
 
-let loaded: Promise<Engine> | undefined;
-
-serveJobs(async ({ variant, failure, cwd, engine }: RevisionJob): Promise<VariantOutcome> => {
-  try {
-    loaded ??= load(cwd, engine);
-    const { run, catalog } = await loaded;
-    return variantOutcomeOf(await run({ ...variant, catalog, soughtChecker: failure.checker }), failure);
-  } catch (thrown) {
-    // An old revision may be broken in any way.
-    return { kind: 'masked', reason: messageOf(thrown).split('\n')[0]! };
-  }
-});
+export function createHandler(): JobHandler<RevisionJob, VariantOutcome> {
+  let loaded: Promise<Engine> | undefined;
+  return async ({ variant, failure, cwd, engine }) => {
+    try {
+      loaded ??= load(cwd, engine);
+      const { run, catalog } = await loaded;
+      return variantOutcomeOf(await run({ ...variant, catalog, soughtChecker: failure.checker }), failure);
+    } catch (thrown) {
+      // An old revision may be broken in any way.
+      return { kind: 'masked', reason: messageOf(thrown).split('\n')[0]! };
+    }
+  };
+}
 
 async function load(cwd: string, engine: string): Promise<Engine> {
   process.chdir(cwd);

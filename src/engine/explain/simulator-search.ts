@@ -47,7 +47,7 @@ export async function searchSimulator(request: SearchRequest, context: Context):
     {
       jobs: seedRange({ input: simulatedInput(scenario), seed: 0, open: 'sampled' }, SEEDS_MAX),
       execution: { kind: 'parallel', workers: jobs, ordered: true },
-      deadline: new TimeBudget(budgetMs, context.signal).signal(),
+      deadline: new TimeBudget(budgetMs, context).signal(),
       tracker,
       onOutcome(outcome) {
         if ('error' in outcome) {

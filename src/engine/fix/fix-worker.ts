@@ -3,7 +3,7 @@ import { shrunkRunLines } from '../../text/history-lines.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { quietContext } from '../context.ts';
-import { serveJobs } from '../pool/worker.ts';
+import type { JobHandler } from '../pool/worker.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { noteUncheckedInvariants } from '../unchecked-invariants.ts';
 import { measureWith } from './baseline.ts';
@@ -34,6 +34,9 @@ async function baseline({ known }: FixJob<'baseline'>, signal: AbortSignal): Pro
   return { baseline: measurement?.baseline ?? null, steps: shrunkRunLines(history, results) };
 }
 
-serveJobs(async (job: FixJob<'test'> | FixJob<'baseline'>, signal) =>
-  job.kind === 'test' ? test(job, signal) : baseline(job, signal),
-);
+export function createHandler(): JobHandler<
+  FixJob<'test'> | FixJob<'baseline'>,
+  FixResults[keyof FixResults]
+> {
+  return (job, signal) => (job.kind === 'test' ? test(job, signal) : baseline(job, signal));
+}

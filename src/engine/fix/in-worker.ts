@@ -5,6 +5,7 @@ import { FaultlineError } from '../../core/errors.ts';
 import type { Baseline } from '../../core/reproduction.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
 import type { RecordedRun } from '../../views/seed.ts';
+import type { Context } from '../context.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import type { Recording } from '../recorded-run.ts';
 import type { KnownFailure } from './variant-runner.ts';
@@ -33,10 +34,11 @@ export type FixJob<Kind extends keyof FixResults> = {
 /** At the signal, the worker stops and returns what it has. */
 export async function inWorker<Kind extends keyof FixResults>(
   job: FixJob<Kind>,
-  signal: AbortSignal,
+  { signal, launcher }: Context,
 ): Promise<FixResults[Kind]> {
   const pool = new WorkerPool<FixJob<Kind>, FixResults[Kind]>({
     module: MODULE,
+    launcher,
     size: 1,
     purpose: 'runs variants',
   });

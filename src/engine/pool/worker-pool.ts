@@ -3,17 +3,18 @@
  * submission order, so the outcome does not depend on the number or speed of the workers. Workers stay
  * alive between batches, because a warm one is several times faster.
  */
-import { type ChildProcess, fork } from 'node:child_process';
 import { FaultlineError } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import { Batch, type BatchOptions, type Task } from './batch.ts';
+import { CHILD_PROCESSES, type WorkerHandle, type WorkerLauncher } from './launcher.ts';
 import { deserializeError } from './serialized-error.ts';
-import { workerExecArgv } from './v8-flags.ts';
-import type { PoolMessage, WorkerMessage } from './worker.ts';
+import type { WorkerMessage } from './worker.ts';
 
 export interface PoolOptions<Job, Result, Wire> {
-  /** A module that calls `serveJobs`. */
+  /** The path of a `WorkerModule`. */
   readonly module: string;
+  /** Default: child processes, which a module needs if it changes its process. */
+  readonly launcher?: WorkerLauncher;
   readonly size: number;
   /** Completes "a worker that …" in error messages. */
   readonly purpose: string;
@@ -32,7 +33,7 @@ interface Assignment<Job, Result> {
 }
 
 interface Worker<Job, Result> {
-  readonly process: ChildProcess;
+  readonly handle: WorkerHandle<Job>;
   state: 'starting' | 'cold' | 'warm';
   assignment: Assignment<Job, Result> | null;
   /** Set if the pool killed it. */
@@ -41,11 +42,13 @@ interface Worker<Job, Result> {
 
 export class WorkerPool<Job extends object, Result, Wire = Result> {
   readonly #options: PoolOptions<Job, Result, Wire>;
+  readonly #launcher: WorkerLauncher;
   readonly #workers = new Set<Worker<Job, Result>>();
   #batch: Batch<Job, Result> | null = null;
 
   constructor(options: PoolOptions<Job, Result, Wire>) {
     this.#options = options;
+    this.#launcher = options.launcher ?? CHILD_PROCESSES;
   }
 
   /** Resolves when the jobs are done or the batch is ended. Rejects with what a job or a callback threw. */
@@ -57,34 +60,30 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
     const cancel = () => {
       batch.drain();
       for (const worker of this.#workers)
-        if (worker.assignment?.batch === batch) this.#send(worker, { kind: 'cancel' });
+        if (worker.assignment?.batch === batch) worker.handle.send({ kind: 'cancel' });
     };
     deadline?.addEventListener('abort', cancel);
-    while (this.#workers.size < this.#options.size) this.#spawn();
+    while (this.#workers.size < Math.min(this.#options.size, this.#launcher.workersMax)) this.#spawn();
     this.#dispatchAll();
     await batch.finished.finally(() => deadline?.removeEventListener('abort', cancel));
   }
 
   /** Simulated work leaves nothing behind, so the workers are simply killed. */
   close(): void {
-    for (const { process, assignment } of this.#workers) {
+    for (const { handle, assignment } of this.#workers) {
       clearTimeout(assignment?.timeout);
-      process.kill('SIGKILL');
+      handle.kill();
     }
     this.#workers.clear();
   }
 
   #spawn(): void {
-    // What a user's module prints goes to standard error, and stays out of the result.
-    const process = fork(this.#options.module, {
-      stdio: ['ignore', 2, 2, 'ipc'],
-      execArgv: workerExecArgv(),
+    const handle = this.#launcher.start<Job, Wire>(this.#options.module, {
+      onMessage: (message) => this.#guard(this.#receive(worker, message)),
+      onExit: (cause) => this.#guard(this.#lose(worker, cause)),
     });
-    const worker: Worker<Job, Result> = { process, state: 'starting', assignment: null };
+    const worker: Worker<Job, Result> = { handle, state: 'starting', assignment: null };
     this.#workers.add(worker);
-    process.on('message', (message: WorkerMessage<Wire>) => this.#guard(this.#receive(worker, message)));
-    process.on('error', (error) => this.#guard(this.#lose(worker, error.message)));
-    process.on('exit', (code, signal) => this.#guard(this.#lose(worker, signal ?? `exit code ${code}`)));
   }
 
   #guard(handling: Promise<void>): void {
@@ -104,15 +103,11 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
     const timeoutMs = this.#options.timeoutMs?.(task.job, worker.state === 'cold');
     const kill = (ms: number) => {
       worker.cause = `killed after ${Math.round(ms / 1000)} s without a response`;
-      worker.process.kill('SIGKILL');
+      worker.handle.kill();
     };
     const timeout = timeoutMs === undefined ? undefined : setTimeout(kill, timeoutMs, timeoutMs);
     worker.assignment = { batch, task, timeout };
-    this.#send(worker, { kind: 'job', job: task.job });
-  }
-
-  #send(worker: Worker<Job, Result>, message: PoolMessage<Job>): void {
-    worker.process.send(message);
+    worker.handle.send({ kind: 'job', job: task.job });
   }
 
   async #receive(worker: Worker<Job, Result>, message: WorkerMessage<Wire>): Promise<void> {

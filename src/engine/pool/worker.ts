@@ -1,11 +1,6 @@
 /** The worker's side of a `WorkerPool`: handles one job at a time. */
 import { type SerializedError, serializeError } from './serialized-error.ts';
 
-const HEARTBEAT_MS = 5000;
-
-/** A message fails if the pool's process is gone, and `disconnect` then ends this one. */
-const ignoreError = (): void => {};
-
 export type PoolMessage<Job> = { readonly kind: 'job'; readonly job: Job } | { readonly kind: 'cancel' };
 
 export type WorkerMessage<Result> =
@@ -14,31 +9,29 @@ export type WorkerMessage<Result> =
   | { readonly kind: 'result'; readonly result: Result }
   | { readonly kind: 'error'; readonly error: SerializedError };
 
-/**
- * Called once by the module that a pool starts. With `heartbeat`, the pool's timeout applies to the time for
- * which the event loop is blocked, not to the length of a job.
- */
+export type JobHandler<Job, Result> = (job: Job, cancelled: AbortSignal) => Promise<Result>;
+
+/** The exports of the module that a pool's workers load. */
+export interface WorkerModule<Job, Result> {
+  /** Called once for each worker. */
+  createHandler(): JobHandler<Job, Result>;
+  /** If true, the pool's timeout applies to the time for which the event loop is blocked, not to a whole job. */
+  readonly sendsHeartbeats?: boolean;
+}
+
+/** Returns the function that receives the pool's messages. Its promise resolves when the response is sent. */
 export function serveJobs<Job, Result>(
-  handle: (job: Job, cancelled: AbortSignal) => Promise<Result>,
-  { heartbeat = false } = {},
-): void {
-  const send = (message: WorkerMessage<Result>) => void process.send?.(message, ignoreError);
+  handle: JobHandler<Job, Result>,
+  send: (message: WorkerMessage<Result>) => void,
+): (message: PoolMessage<Job>) => Promise<void> {
   let current = new AbortController();
-  const start = async (job: Job) => {
+  return async (message) => {
+    if (message.kind === 'cancel') return current.abort();
     current = new AbortController();
     try {
-      send({ kind: 'result', result: await handle(job, current.signal) });
+      send({ kind: 'result', result: await handle(message.job, current.signal) });
     } catch (thrown) {
       send({ kind: 'error', error: serializeError(thrown) });
     }
   };
-  // Ctrl-C reaches every process of the terminal; the pool decides when its workers end.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
-  process.on('message', (message: PoolMessage<Job>) => {
-    if (message.kind === 'job') void start(message.job);
-    else current.abort();
-  });
-  process.on('disconnect', () => process.exit());
-  if (heartbeat) setInterval(() => send({ kind: 'heartbeat' }), HEARTBEAT_MS).unref();
-  send({ kind: 'ready' });
 }

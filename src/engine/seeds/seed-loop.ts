@@ -137,10 +137,11 @@ async function runHere(job: SeedJob, recording: Recording | null, context: Conte
 async function runInWorkers<Job extends SeedJob>(
   loop: SeedLoop<Job>,
   { workers, ordered }: Extract<Execution, { kind: 'parallel' }>,
-  { catalog, signal, observer }: Context,
+  { catalog, signal, observer, launcher }: Context,
 ): Promise<void> {
   const pool = new WorkerPool<Job | StoreJob, SeedOutcome | StoreOutcome | null, WorkerOutcome>({
     module: WORKER,
+    launcher,
     size: workers,
     purpose: 'runs seeds',
     timeoutMs: () => WORKER_SILENCE_MS,

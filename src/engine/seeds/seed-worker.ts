@@ -3,22 +3,26 @@ import { Catalog } from '../../catalog.ts';
 import { HANG } from '../../core/hang-error.ts';
 import { quietContext } from '../context.ts';
 import { serializeError } from '../pool/serialized-error.ts';
-import { serveJobs } from '../pool/worker.ts';
+import type { JobHandler } from '../pool/worker.ts';
 import { runUnrecorded } from './seed.ts';
 import type { SeedJob, StoreJob, StoreOutcome, WorkerOutcome } from './seed-loop.ts';
 
-const catalog = new Catalog();
+export const sendsHeartbeats = true;
 
-async function store({ store }: StoreJob, signal: AbortSignal): Promise<StoreOutcome> {
+async function store({ store }: StoreJob, catalog: Catalog, signal: AbortSignal): Promise<StoreOutcome> {
   const notes: string[] = [];
   const context = { ...quietContext(signal, (note) => notes.push(note)), catalog };
   const { storeFailure } = await import('../recorded-run.ts');
   return { stored: await storeFailure(store, context), notes };
 }
 
-async function handle(job: SeedJob | StoreJob, signal: AbortSignal): Promise<WorkerOutcome> {
+async function handle(
+  job: SeedJob | StoreJob,
+  catalog: Catalog,
+  signal: AbortSignal,
+): Promise<WorkerOutcome> {
   try {
-    if ('store' in job) return await store(job, signal);
+    if ('store' in job) return await store(job, catalog, signal);
     const outcome = await runUnrecorded(job, { catalog, signal });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);
@@ -29,4 +33,7 @@ async function handle(job: SeedJob | StoreJob, signal: AbortSignal): Promise<Wor
   }
 }
 
-serveJobs(handle, { heartbeat: true });
+export function createHandler(): JobHandler<SeedJob | StoreJob, WorkerOutcome> {
+  const catalog = new Catalog();
+  return (job, signal) => handle(job, catalog, signal);
+}

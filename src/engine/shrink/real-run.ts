@@ -48,7 +48,7 @@ export async function shrinkRealRun(
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
   const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
   const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
-  const measure = new TimeBudget(budgetMs, context.signal);
+  const measure = new TimeBudget(budgetMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
   const scheduleFile = displayPath(path.join(dir, FILES.schedule));
   const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets }, context);

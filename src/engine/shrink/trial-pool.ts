@@ -7,6 +7,7 @@ import type { Reproduction, Trial } from '../../core/reproduction.ts';
 import type { Failing, Trials } from '../../rca/trials.ts';
 import { TrialLog } from '../../store/trial-log.ts';
 import type { Measurement } from '../fix/baseline.ts';
+import type { WorkerLauncher } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -26,6 +27,7 @@ export interface BaselineJob {
 
 export interface TrialPoolOptions {
   readonly jobs: number;
+  readonly launcher: WorkerLauncher;
   /** Ends all trials: the time is up, or the user interrupted. */
   readonly signal: AbortSignal;
   /** The file that caches trials. */
@@ -43,7 +45,12 @@ export class TrialPool implements Trials {
   constructor(options: TrialPoolOptions) {
     this.#options = options;
     this.#signal = options.signal;
-    this.#pool = new WorkerPool({ module: MODULE, size: options.jobs, purpose: 'replays runs' });
+    this.#pool = new WorkerPool({
+      module: MODULE,
+      launcher: options.launcher,
+      size: options.jobs,
+      purpose: 'replays runs',
+    });
   }
 
   /** Further trials may run until this signal. */

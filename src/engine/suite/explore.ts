@@ -69,9 +69,13 @@ export async function explore(request: Exploration, context: Context): Promise<v
     // They had their turn within the budget. Without them, the suite could never become valid.
     for (const group of [simulated, real]) await explorer.retry(group);
     if (isOver) return;
-    const end = after(budgetMs);
+    const end = context.clock.timeout(budgetMs);
     const share = shareOf(simulated, real);
-    await explorer.run(simulated, 'all', after(Math.min(budgetMs, share * totalMs - simulatedMs)));
+    await explorer.run(
+      simulated,
+      'all',
+      context.clock.timeout(Math.min(budgetMs, share * totalMs - simulatedMs)),
+    );
     if (real.cells.length === 0) return;
     // The verdict depends on the required seeds, so they come before those that only fill the budget.
     for (const seeds of ['required', 'all'] as const)
@@ -116,7 +120,7 @@ class Explorer {
       const work = group.cells.find(({ id }) => id === line.cell)?.work;
       return work === undefined || this.#failed.has(line.cell) ? [] : [retryOf(line, work, lines)];
     });
-    if (units.length > 0) await this.#runUnits(group, units, after(Infinity));
+    if (units.length > 0) await this.#runUnits(group, units, this.#context.clock.timeout(Infinity));
   }
 
   /** `required`: the fixed numbers of seeds, and one seed of every other cell. */
@@ -172,16 +176,6 @@ class Explorer {
 function shareOf(simulated: Group, real: Group): number {
   const count = Math.max(1, simulated.cells.filter(({ isRegression }) => !isRegression).length);
   return count / (count + real.cells.length);
-}
-
-/** The longest delay of a timer. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-function after(delayMs: number): AbortSignal {
-  if (delayMs <= 0) return AbortSignal.abort();
-  const deadline = new AbortController();
-  if (delayMs <= TIMER_MS_MAX) setTimeout(() => deadline.abort(), delayMs).unref();
-  return deadline.signal;
 }
 
 async function simulatedAmong(cells: readonly Cell[], { catalog }: Context): Promise<Cell[]> {

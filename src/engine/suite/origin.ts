@@ -58,10 +58,10 @@ export async function measureOrigins(request: Retrying, context: Context): Promi
   }
 }
 
-async function measured(run: StoredFailingRun, { catalog, signal }: Context): Promise<StoredFailingRun> {
+async function measured(run: StoredFailingRun, context: Context): Promise<StoredFailingRun> {
   // Each variant that hangs would spin for seconds.
   if (run.baseline !== undefined || run.failure.checker === HANG) return run;
-  const limited = { catalog, signal: new TimeBudget(MEASUREMENT_MS_MAX, signal).signal() };
+  const limited = { catalog: context.catalog, signal: new TimeBudget(MEASUREMENT_MS_MAX, context).signal() };
   const measurement = await measureBaseline(run, limited, { isQuick: run.plan === undefined });
   return measurement === null ? run : { ...run, baseline: measurement.baseline };
 }
