@@ -8,20 +8,22 @@ import { workerExecArgv } from './src/engine/pool/v8-flags.ts';
 import { compiledProduct } from './test/setup/compiled-product.ts';
 import { ShardSequencer } from './test/setup/shards.ts';
 import SkipReporter from './test/setup/skip-reporter.ts';
+import { EXHAUSTIVE } from './test/tiers.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const INTEGRATION = '**/*.integration.test.ts';
 const REALTIME = '**/*.realtime.test.ts';
 const SYSTEM = '**/*.system.test.ts';
+const GUARD_TEST = 'test/setup/default-tier-guard.test.ts';
 const NIGHTLY = '**/*.nightly.test.ts';
 
 /** Projects do not extend the root options: an inherited `maxWorkers` would override the command line. */
-function tier({ exclude = [], ...options }: Options): TestProjectInlineConfiguration {
+function tier({ exclude = [], setupFiles = [], ...options }: Options): TestProjectInlineConfiguration {
   return {
     test: {
       exclude: ['**/node_modules/**', 'dist/**', 'runs/**', '.cache/**', ...exclude],
-      setupFiles: ['test/setup/each-file.ts'],
+      setupFiles: ['test/setup/each-file.ts', ...setupFiles],
       experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/vitest-modules' },
       // Processes, not threads: real deployments handle signals, and commands have a working directory.
       pool: 'forks',
@@ -58,7 +60,9 @@ export default defineConfig({
       compiledTier({
         name: 'unit',
         include: ['**/*.test.ts'],
-        exclude: [INTEGRATION, REALTIME, SYSTEM, NIGHTLY],
+        // An exhaustive run has no guard: it starts a process for each command, and simulates far more.
+        exclude: [INTEGRATION, REALTIME, SYSTEM, NIGHTLY, ...(EXHAUSTIVE ? [GUARD_TEST] : [])],
+        setupFiles: EXHAUSTIVE ? [] : ['test/setup/each-default-file.ts'],
         ...SHARED_PROCESS,
       }),
       compiledTier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),

@@ -3,7 +3,7 @@
 /** A longer timer would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** The clock on which budgets are spent. Tests replace it, so that no result depends on the machine's speed. */
+/** The clock on which budgets are spent. Tests replace it, to be independent of the machine's speed. */
 export interface BudgetClock {
   nowMs(): number;
   /** Returns a signal that is aborted after `delayMs`. The timer does not keep the process alive. */

@@ -1,4 +1,4 @@
-/** How a `WorkerPool` starts its workers. Commands use child processes; tests run workers in their own process. */
+/** How a `WorkerPool` starts its workers. Commands fork them, and tests run them inline. */
 import { fork } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

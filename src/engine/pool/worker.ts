@@ -15,7 +15,7 @@ export type JobHandler<Job, Result> = (job: Job, cancelled: AbortSignal) => Prom
 export interface WorkerModule<Job, Result> {
   /** Called once for each worker. */
   createHandler(): JobHandler<Job, Result>;
-  /** If true, the pool's timeout applies to the time for which the event loop is blocked, not to a whole job. */
+  /** If true, the pool's timeout limits how long the event loop is blocked, not how long a job takes. */
   readonly sendsHeartbeats?: boolean;
 }
 
