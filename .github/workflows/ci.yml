@@ -11,8 +11,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    # .ci/run takes about 40 minutes on two cores.
-    timeout-minutes: 75
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
