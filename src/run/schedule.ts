@@ -73,8 +73,9 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     lateDuplicatesMs,
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
+  const postponesHeals = parts.deployment.deterministic !== true;
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf }, startNs));
+    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, postponesHeals }, startNs));
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions), activity),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
@@ -129,6 +130,8 @@ function lazy(create: (context: Context) => GeneratorLike): Generator {
 /** The nemeses, and what they are run with. */
 interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
+  /** See `scheduledFaults`. */
+  readonly postponesHeals?: boolean;
 }
 
 function regularFaults(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {

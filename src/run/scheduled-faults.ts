@@ -7,7 +7,7 @@ import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { aimedLinks } from '../core/faults/links.ts';
 import type { FaultValue, Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
 import { eligibleNodes } from '../core/faults/victims.ts';
-import type { Asked, Generator, GeneratorLike, PlannedOp } from '../core/generator.ts';
+import type { Asked, Generator, GeneratorEvent, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Invocation } from '../core/history/op.ts';
 import type { GivenParameters } from './fault-parameters.ts';
@@ -20,6 +20,10 @@ const POLLS_MAX = 1000;
 interface Due {
   readonly timeNs: number;
   readonly next: ScheduledFault | Invocation;
+  /** Of a heal whose fault is still being injected: how long that fault must then last. */
+  readonly lastsNs?: number;
+  /** Of a heal whose fault was late. It retains its position, so that later faults wait for it. */
+  readonly postponedNs?: number;
 }
 
 /** The options of a nemesis in this run, with the parameters of one scheduled fault if they are given. */
@@ -28,6 +32,8 @@ export type OptionsOf = (nemesis: Nemesis, given?: GivenParameters) => NemesisOp
 interface Injectors {
   readonly nemeses: readonly Nemesis[];
   readonly optionsOf: OptionsOf;
+  /** A fault's duration counts from the end of its injection, which in real time may be late and slow. */
+  readonly postponesHeals?: boolean;
 }
 
 class ScheduledFaults implements Generator {
@@ -42,7 +48,8 @@ class ScheduledFaults implements Generator {
   op(context: Context): Asked {
     const [first, ...rest] = this.#due;
     if (first === undefined) return null;
-    if (first.timeNs > context.timeNs) return first.timeNs;
+    const dueNs = first.postponedNs ?? first.timeNs;
+    if (dueNs > context.timeNs) return dueNs;
     const { next } = first;
     if ('f' in next) return this.#with(nextOp(next, context), rest);
     const nemesis = nemesisFor(next, this.#injectors.nemeses);
@@ -59,11 +66,21 @@ class ScheduledFaults implements Generator {
     const begin = beginFault(next, nemesis, options, context);
     if (typeof begin !== 'object' || begin === null) return begin;
     const heal = healOf(begin[0], nemesis);
-    return this.#with(begin, [...rest, { timeNs: first.timeNs + next.forS * NS_PER_S, next: heal }]);
+    const lastsNs = next.forS * NS_PER_S;
+    const due = {
+      timeNs: first.timeNs + lastsNs,
+      next: heal,
+      ...(this.#injectors.postponesHeals && { lastsNs }),
+    };
+    return this.#with(begin, [...rest, due]);
   }
 
-  update(): Generator {
-    return this;
+  update(_: Context, { op }: GeneratorEvent): Generator {
+    if (op.process !== 'nemesis' || op.type === 'invoke') return this;
+    const due = this.#due.map(({ lastsNs, ...each }) =>
+      lastsNs === undefined ? each : { ...each, postponedNs: op.timeNs + Math.round(lastsNs) },
+    );
+    return new ScheduledFaults(this.#injectors, due);
   }
 
   #with(step: Asked, due: readonly Due[]): Asked {
