@@ -9,8 +9,8 @@ import {
   type Limiter,
   limitBytesOf,
   type MemoryEvents,
-  OOM_EXIT_MS_MAX,
   type Throttling,
+  untilOomExitIsReported,
 } from '../linux/resource-faults.ts';
 import type { QuietPeriods } from './quiet-periods.ts';
 import type { ServiceNode } from './service-node.ts';
@@ -150,8 +150,10 @@ export class ServiceLimits implements Limiter {
   async #untilExitIsReported(wasHit: boolean): Promise<void> {
     const node = this.#node;
     if (!wasHit && this.#oomKills === 0 && (await node.state()).Running) return;
-    const endMs = performance.now() + OOM_EXIT_MS_MAX;
-    while (node.view.state !== 'down' && performance.now() < endMs) await sleep(POLL_MS);
+    await untilOomExitIsReported({
+      isExitReported: () => node.view.state === 'down',
+      isEnding: async () => !(await node.state()).Running,
+    });
     await node.catchUp();
   }
 

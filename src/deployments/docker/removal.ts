@@ -6,7 +6,7 @@ import { FaultlineError } from '../../core/errors.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';
 import { type Labels, RUN_LABEL } from './labels.ts';
 
-const REMOVAL_TIMEOUT_MS = 15_000;
+const REMOVAL_TIMEOUT_MS = 120_000;
 const POLL_MS = 50;
 /** HTTP statuses for a resource that is already removed, or being removed. */
 const NOT_FOUND = 404;

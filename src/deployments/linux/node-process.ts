@@ -15,12 +15,11 @@ import {
 } from '../../env/real/host-protocol.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from './incarnation.ts';
 import { HOST_PATH } from './paths.ts';
+import { afterPipesDrain } from './pipe-drain.ts';
 import { isStopped, type ProcessRef, refOf, stateOf } from './proc.ts';
 
 const LAST_LINES = 20;
 const LAST_WORDS_MAX = 500;
-/** How long to wait for the output of a dead process, whose pipes a child may be holding open. */
-const PIPES_MS_MAX = 200;
 
 export class NodeProcess implements Incarnation {
   readonly ref: ProcessRef;
@@ -43,7 +42,7 @@ export class NodeProcess implements Incarnation {
     this.ref = refOf(child.pid!) ?? { pid: child.pid!, startTicks: '' };
     this.#readLines();
     this.exited = new Promise((resolve) => {
-      child.once('exit', () => setTimeout(() => this.#closePipes(), PIPES_MS_MAX).unref());
+      child.once('exit', () => afterPipesDrain(() => this.#closePipes()).unref());
       child.once('close', (code, signal) => resolve({ code, signal }));
     });
     void this.exited.then(events.onExit);

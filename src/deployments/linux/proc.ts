@@ -15,6 +15,8 @@ export interface ProcessRef {
 const STATE_FIELD = 0;
 const PARENT_FIELD = 1;
 const START_FIELD = 19;
+/** In the signal masks of /proc/PID/status. */
+const SIGKILL_BIT = 1n << 8n;
 
 function statFields(pid: number | string): string[] | null {
   try {
@@ -49,6 +51,27 @@ export function isStopped(pid: number): boolean {
     return threads.every((thread) => statFields(`${pid}/task/${thread}`)?.[STATE_FIELD] === 'T');
   } catch {
     return false;
+  }
+}
+
+/** Whether a thread is running, or waits for a CPU or the disk. False without /proc. */
+export function isWorking(pid: number): boolean {
+  try {
+    const threads = readdirSync(`/proc/${pid}/task`);
+    return threads.some((thread) => /^[RD]$/.test(statFields(`${pid}/task/${thread}`)?.[STATE_FIELD] ?? ''));
+  } catch {
+    return false;
+  }
+}
+
+/** Whether it has exited, or has been sent SIGKILL and not yet acted on it. Needs /proc. */
+export function isEnding(pid: number): boolean {
+  try {
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    const pending = BigInt(`0x${/^ShdPnd:\s*(\w+)/m.exec(status)?.[1] ?? 0}`);
+    return /^State:\s*Z/m.test(status) || (pending & SIGKILL_BIT) !== 0n;
+  } catch {
+    return true;
   }
 }
 

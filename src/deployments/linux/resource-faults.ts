@@ -1,11 +1,31 @@
 /** CPU and memory limits of containers. The proof is in the counters of their cgroups. */
 import type { Capability, Effect, MemoryLimit, ResourceFaults } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
+import { REAL_CLOCK, sleep } from '../server/timeout.ts';
 
 export const LIMIT_CAPABILITIES: readonly Capability[] = ['resource.cpu', 'resource.memory'];
 export const CPU_PERIOD_US = 100_000;
 /** How long the exit of a node may follow an OOM kill of one of its processes. */
-export const OOM_EXIT_MS_MAX = 1000;
+const OOM_EXIT_MS_MAX = 1000;
+/** The same if the node is known to be ending, so that only the report of its exit is outstanding. */
+const EXIT_REPORT_MS_MAX = 30_000;
+const EXIT_POLL_MS = 10;
+
+export interface OomVictim {
+  isExitReported(): boolean;
+  /** Whether the kernel or the engine shows that it is ending. The kill may have hit only a child. */
+  isEnding(): boolean | Promise<boolean>;
+}
+
+/** An exit that is reported after the heal would count as a crash, so the heal waits for the report. */
+export async function untilOomExitIsReported(node: OomVictim): Promise<void> {
+  const startMs = performance.now();
+  while (!node.isExitReported()) {
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs >= EXIT_REPORT_MS_MAX || (waitedMs >= OOM_EXIT_MS_MAX && !(await node.isEnding()))) return;
+    await sleep(EXIT_POLL_MS, REAL_CLOCK);
+  }
+}
 
 /** Since the limit was set. */
 export interface Throttling {

@@ -4,12 +4,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { afterPipesDrain } from '../linux/pipe-drain.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../linux/process-tree.ts';
 import { MARKER_VARIABLE } from '../linux/resources.ts';
 import { openPipes, type Pipes } from './pipes.ts';
 
-/** How long to wait for the output of a dead process, whose pipes a child may be holding open. */
-const PIPES_MS = 200;
 const SIGNAL_POLL_MS = 2;
 const SIGNAL_POLLS_MAX = 2500;
 
@@ -53,7 +52,7 @@ export class StdioProcess {
   async #awaitEnd(drained: Promise<unknown>): Promise<string> {
     const [code, signal] = await once(this.#child, 'exit');
     this.#killGroup();
-    await Promise.race([drained, sleep(PIPES_MS)]);
+    await Promise.race([drained, new Promise<void>((resolve) => afterPipesDrain(resolve))]);
     return signal === null ? `with code ${code}` : `on ${signal}`;
   }
 

@@ -1,11 +1,9 @@
 /** The agent's handlers for CPU and memory limits. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeRunner } from '../node-runner.ts';
+import { isEnding } from '../proc.ts';
 import type { Handlers } from '../protocol.ts';
-import { type LimitCalls, OOM_EXIT_MS_MAX } from '../resource-faults.ts';
+import { type LimitCalls, untilOomExitIsReported } from '../resource-faults.ts';
 import type { NodeCgroup } from './node-cgroup.ts';
-
-const POLL_MS = 10;
 
 export function limitHandlers(
   node: () => { readonly runner: NodeRunner; readonly cgroup: NodeCgroup },
@@ -23,8 +21,12 @@ export function limitHandlers(
     async unlimitMemory() {
       const { runner, cgroup } = node();
       const events = cgroup.unlimitMemory();
-      const endMs = performance.now() + OOM_EXIT_MS_MAX;
-      while (events.oomKills > 0 && runner.pid !== null && performance.now() < endMs) await sleep(POLL_MS);
+      const { pid } = runner;
+      if (events.oomKills > 0 && pid !== null)
+        await untilOomExitIsReported({
+          isExitReported: () => runner.pid !== pid,
+          isEnding: () => isEnding(pid),
+        });
       return events;
     },
   };

@@ -10,6 +10,7 @@ import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
+import { afterPipesDrain } from '../pipe-drain.ts';
 import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
 import { markedPids } from '../resources.ts';
@@ -17,8 +18,6 @@ import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
 const POLL_MS = 20;
-/** How long to wait for the output of a dead process, whose pipes a child may be holding open. */
-const PIPES_MS_MAX = 200;
 
 export class ServerProcess implements Incarnation {
   readonly ref: ProcessRef;
@@ -161,10 +160,10 @@ function pidsOf(children: readonly ChildProcess[]): number[] {
 
 function endOf(child: ChildProcess): Promise<ProcessExit> {
   child.once('exit', () =>
-    setTimeout(() => {
+    afterPipesDrain(() => {
       child.stdout?.destroy();
       child.stderr?.destroy();
-    }, PIPES_MS_MAX).unref(),
+    }).unref(),
   );
   return new Promise((resolve) => child.once('close', (code, signal) => resolve({ code, signal })));
 }
