@@ -5,6 +5,9 @@
  * The history shows which requests were sent before the signal, but not which had arrived. So the kernel
  * counts, at the signal, the connections with data that the server has not read. If more requests are lost
  * than that, the server had read at least one of them.
+ *
+ * A real deployment delays the signal until the clients have sent their requests. If they stay busy, the
+ * fault's evidence says so, and no request counts as sent.
  */
 import {
   type CheckContext,
@@ -31,7 +34,7 @@ const SHOWN_OPS = 3;
 
 /** Options of `graceful-shutdown`. */
 export interface GracefulShutdownOptions {
-  /** The longest time that a client waits between its invocation and sending the request. Default: 1. */
+  /** The longest time that a request waits in its client's queue, or on the network. Default: 1. */
   readonly sendMs?: number;
   /** How long after its heal another fault still explains a lost request. Default: 3000. */
   readonly graceMs?: number;
@@ -78,7 +81,8 @@ export default plugin;
 
 function check(history: History, { faults }: CheckContext, options: GracefulShutdownOptions): CheckResult {
   const stops = faults.flatMap(stopOf);
-  collectInFlight(history, { stops, faults }, options);
+  const afterSends = stops.filter(({ fault }) => fault.evidence.clientsBusy !== true);
+  collectInFlight(history, { stops: afterSends, faults }, options);
   const findings = new Findings();
   const stats = { stops: stops.length, inFlight: 0, undecided: 0 };
   let readCount = 0;
@@ -95,6 +99,10 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (stops.length === 0)
     return untested('no server was stopped gracefully by itself; add --nemesis restart');
+  if (afterSends.length === 0)
+    return untested(
+      'the clients were too busy to show what they had sent before a signal; use a lower --rate',
+    );
   if (readCount === 0)
     return untested(
       'no node was working on a request, as far as is known, when it was asked to stop alone and with no other ' +

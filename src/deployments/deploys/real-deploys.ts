@@ -1,14 +1,13 @@
 /** Stops real nodes gracefully, wherever they run. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DeployFaults, Effect, StopOptions } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ManagedNode } from '../linux/backend.ts';
 import { concludeStops, type DeployParts, stoppable, stranded } from './stops.ts';
 
-const SEND_TURNS = 8;
-
 export interface RealDeployParts extends DeployParts {
   nodeOf(id: NodeId): ManagedNode;
+  /** Resolves to whether the clients are known to have sent the requests that they were given. */
+  untilSent(): Promise<boolean>;
 }
 
 export class RealDeployFaults implements DeployFaults {
@@ -22,8 +21,7 @@ export class RealDeployFaults implements DeployFaults {
     const { nodeOf, supervisor } = this.#parts;
     const { signal, graceMs } = options;
     const startMs = performance.now();
-    // The clients run in this process: what they have been asked to send reaches the node before the signal.
-    for (let turn = 0; turn < SEND_TURNS; turn++) await nextTurn();
+    const isSent = await this.#parts.untilSent();
     const down = stranded(nodes, options, this.#parts);
     for (const id of down) supervisor!.onKill(id);
     const stops = await Promise.all(
@@ -44,6 +42,7 @@ export class RealDeployFaults implements DeployFaults {
     );
     // A process that never opened its port may still be running.
     await Promise.all(down.map((id) => nodeOf(id).kill()));
-    return concludeStops(new Map(stops.flat()), down, options, this.#parts);
+    const effect = concludeStops(new Map(stops.flat()), down, options, this.#parts);
+    return isSent ? effect : { ...effect, evidence: { ...effect.evidence, clientsBusy: true } };
   }
 }

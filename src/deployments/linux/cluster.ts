@@ -17,6 +17,7 @@ import { isServer } from '../../target/kinds.ts';
 import { clientNodesOf } from '../../target/server-target.ts';
 import type { ClientFactory } from '../../target/target.ts';
 import type { ClusterSpec } from '../deployment.ts';
+import { realClientActivity, untilClientsIdle } from '../deploys/idle-clients.ts';
 import { previousInstallation } from '../deploys/installation.ts';
 import { RealDeployFaults } from '../deploys/real-deploys.ts';
 import { NodeVersions } from '../deploys/versions.ts';
@@ -64,10 +65,19 @@ export class RealCluster implements Cluster {
       this.#servers === null ? undefined : realSupervisor(spec, backend, this.#servers, state.time);
     state.supervisor = supervisor;
     this.recovery = supervisor && realRecovery(supervisor, state.time);
+    // Only a server has shutdown code, which the requests in flight put to the test.
+    const untilSent = async (): Promise<boolean> =>
+      this.#servers === null || untilClientsIdle(realClientActivity(this.#servers.clientPids));
     const faults = {
       ...backend.faults,
       process: new NodeProcessFaults(nodeOf, supervisor),
-      deploys: new RealDeployFaults({ nodeOf, supervisor, view: this.view, versions: state.versions }),
+      deploys: new RealDeployFaults({
+        nodeOf,
+        untilSent,
+        supervisor,
+        view: this.view,
+        versions: state.versions,
+      }),
       ...provenClockFaults(spec.target, backend),
       ...(isServer(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };

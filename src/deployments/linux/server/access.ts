@@ -97,6 +97,11 @@ export class ServerAccess {
     void this.#pollRoles();
   }
 
+  /** The client programs that run as real processes. */
+  get clientPids(): readonly number[] {
+    return this.#programs?.pids ?? [];
+  }
+
   roleOf({ id, state }: NodeView): string {
     return state === 'down' ? 'unknown' : (this.#roles.get(id) ?? 'unknown');
   }

@@ -10,6 +10,8 @@ export interface ClientProcessEvents {
 }
 
 export interface ClientProcess {
+  /** Only of a real process. */
+  readonly pid?: number | undefined;
   write(text: string): void;
   /** Also closes its standard input, which ends the children of a wrapper. */
   kill(): void;
@@ -27,6 +29,7 @@ export function realClientLauncher([program, ...args]: CommandLine): ClientLaunc
     child.once('error', (error) => events.onEnd(error.message));
     child.once('close', (code, signal) => events.onEnd(signal ?? `exit code ${code}`));
     return {
+      pid: child.pid,
       write: (text) => void child.stdin.write(text),
       kill() {
         child.stdin.end();

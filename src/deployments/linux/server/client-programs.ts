@@ -21,6 +21,8 @@ export class ClientPrograms {
   hasReplied = false;
   readonly #options: ClientProgramsOptions;
   readonly #waiting = new Map<NodeId, LineClient[]>();
+  /** Those that are real processes. Some may have ended. */
+  #started: LineClient[] = [];
 
   constructor(options: ClientProgramsOptions) {
     this.#options = options;
@@ -46,6 +48,10 @@ export class ClientPrograms {
     return client;
   }
 
+  get pids(): number[] {
+    return this.#started.flatMap(({ pid }) => pid ?? []);
+  }
+
   close(): void {
     for (const client of [...this.#waiting.values()].flat()) client.close();
     this.#waiting.clear();
@@ -58,6 +64,8 @@ export class ClientPrograms {
     const onReply = (): void => {
       this.hasReplied = true;
     };
-    return new LineClient({ command, launch, node, onLog: (text) => onLog(id, text), onReply });
+    const client = new LineClient({ command, launch, node, onLog: (text) => onLog(id, text), onReply });
+    this.#started = [...this.#started, client].filter(({ pid }) => pid !== undefined);
+    return client;
   }
 }

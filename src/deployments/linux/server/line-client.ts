@@ -55,6 +55,11 @@ export class LineClient implements AsyncClient {
     this.ready.catch(() => {});
   }
 
+  /** Undefined if it is simulated, or has ended. */
+  get pid(): number | undefined {
+    return this.#end === null ? this.#child.pid : undefined;
+  }
+
   invoke({ f, key, value }: Invocation): Promise<Completion> {
     const reply = this.#ask({ f, key: key ?? null, value: value ?? null });
     // The caller sees the error.
