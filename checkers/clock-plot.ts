@@ -19,7 +19,7 @@ import {
 } from '../src/index.ts';
 import { Findings, unknownResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
-import { counted, msOf } from './lib/wording.ts';
+import { counted, msOf, unhealed } from './lib/wording.ts';
 
 const NAME = 'clock-plot';
 const TOLERANCE_MS = 500;
@@ -64,7 +64,7 @@ interface Point {
   readonly op: number;
 }
 
-function check(history: History, { faults }: CheckContext, toleranceMs: number): CheckResult {
+function check(history: History, { faults, isCutShort }: CheckContext, toleranceMs: number): CheckResult {
   const byNode = measured(history);
   if (byNode.size === 0) return unknownResult(NAME, 'no clock offsets were measured');
   const healed = faults.every(({ untilMs }) => untilMs !== null);
@@ -89,7 +89,7 @@ function check(history: History, { faults }: CheckContext, toleranceMs: number):
   const series = [...byNode].map(([node, points]) => ({ node, points: thinned(points) }));
   const stats = { measurements: count, largestMs, healMs, series };
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (healMs === null) return { ...unknownResult(NAME, `${scope}; a fault was never healed`), stats };
+  if (healMs === null) return { ...unknownResult(NAME, `${scope}; a fault ${unhealed(isCutShort)}`), stats };
   const isMeasured = [...byNode.values()].some((points) => points.at(-1)!.timeMs >= healMs);
   if (!isMeasured) return { ...unknownResult(NAME, `${scope}; none after the last heal`), stats };
   return {

@@ -21,7 +21,7 @@ import {
   witnessOf,
 } from './lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './lib/requests.ts';
-import { counted, msOf } from './lib/wording.ts';
+import { counted, msOf, unhealed } from './lib/wording.ts';
 
 const NAME = 'partial-outages';
 /** The system answered on purpose. */
@@ -43,7 +43,7 @@ export function partialOutages(options: PartialOutagesOptions = {}): Checker {
       if (!requests.some(({ outcome }) => outcome === 'ok'))
         return unknownResult(NAME, 'no operation succeeded');
       if (faults.some(({ untilMs }) => untilMs === null))
-        return unknownResult(NAME, 'a fault was never healed');
+        return unknownResult(NAME, `a fault ${unhealed(isCutShort)}`);
       const periods = quietPeriods(history, requests, faults);
       const outages = outagesIn({ history, requests, periods, boundNs: boundMs * NS_PER_MS });
       return resultOf(isCutShort ? outages.map((each) => ({ ...each, isProven: false })) : outages);

@@ -154,7 +154,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   };
   const faults = faultsOf(history, parts.nemeses);
   const counts = countOutcomes(history);
-  const input = { history, faults, logs, evidence };
+  const input = { scenario, history, faults, logs, evidence };
   const results: CheckResult[] = [];
   if (isCheckable(evidence, counts)) {
     const checkers = [...parts.checkers, ...(cluster.checkers ?? [])];
@@ -162,7 +162,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     results.push(...(await freeCheckResults({ scenario, evidence, results }, input, catalog)));
   }
   // A server that exits before it is ready may only be misconfigured.
-  if (end.notReady === undefined && !end.isAborted) {
+  if ((end.notReady === undefined || !evidence.isExternal) && !end.isAborted) {
     results.push(...exitResults(unexcused(cluster.exits, faults, parts.nemeses)));
     results.push(...[cluster.invariants, cluster.diskReach?.()].filter((each) => each !== undefined));
   }
@@ -211,14 +211,16 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
 }
 
 /**
- * An external server that does not start gives an unknown verdict: this resolves to the reason. For an `Env`
- * program it is an error.
+ * An external server that does not start gives an unknown verdict, as does any real node that starts too
+ * slowly: this resolves to the reason. Any other failure to start is an error.
  */
-async function getReady(cluster: Cluster, { target }: Parts): Promise<string | undefined> {
+async function getReady(cluster: Cluster, { target, deployment }: Parts): Promise<string | undefined> {
   try {
     await cluster.ready();
     return undefined;
   } catch (error) {
+    if (error instanceof FaultlineError && error.code === 'start-timeout' && !deployment.deterministic)
+      return `${error.message}; if the machine is busy, raise --start-timeout`;
     const isItsDoing =
       error instanceof FaultlineError &&
       ['node-died', 'start-timeout', 'nondeterminism'].includes(error.code);
@@ -245,6 +247,7 @@ async function startCluster(
     ...(scenario.hosts === undefined ? {} : { hosts: scenario.hosts }),
     concurrency: scenario.concurrency,
     opTimeoutMs: scenario.opTimeoutS * 1000,
+    startTimeoutS: scenario.startTimeoutS,
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,

@@ -7,6 +7,7 @@ import { configurable } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { DEFAULT_BOUND_MS, type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../lib/requests.ts';
+import { unhealed } from '../lib/wording.ts';
 import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
 import { stallAtEnd, stallsIn } from './stalls.ts';
 
@@ -60,19 +61,27 @@ interface Limits {
 function check(history: History, context: CheckContext, limits: Limits): CheckResult {
   const requests = requestsOf(history);
   const stats = { boundMs: limits.boundMs, ...recoveryTimes(requests, context.faults) };
-  return { checker: NAME, ...analyze(history, requests, context, limits), stats };
+  const { isSlowStart, ...finding } = analyze(history, requests, context, limits);
+  return { checker: NAME, ...finding, stats: { ...stats, ...(isSlowStart && { isSlowStart }) } };
+}
+
+interface Analysis extends Finding {
+  /** The first response was overdue, but the machine may be the cause. */
+  readonly isSlowStart?: true;
 }
 
 function analyze(
   history: History,
   requests: readonly Request[],
-  { faults, isCutShort = false }: CheckContext,
+  { faults, isCutShort = false, mayBeOverloaded = false }: CheckContext,
   { boundMs, createdBy }: Limits,
-): Finding {
+): Analysis {
   if (requests.length === 0) return unknown('the history has no client operations');
   const active = faults.find((fault) => fault.untilMs === null);
   if (active)
-    return unknown(`${active.nemesis} ${active.f} at ${seconds(active.atMs * NS_PER_MS)} was never healed`);
+    return unknown(
+      `${active.nemesis} ${active.f} at ${seconds(active.atMs * NS_PER_MS)} ${unhealed(isCutShort)}`,
+    );
   const boundNs = boundMs * NS_PER_MS;
   const served = firstServed(requests);
   const createdNs = createdBy === undefined ? -Infinity : (served.get(createdBy) ?? Infinity);
@@ -82,7 +91,8 @@ function analyze(
   const periods = quietPeriods(history, requests, faults);
   const last = periods.at(-1)!;
   const recovery = checkRecovery(last, boundNs, served);
-  if (recovery.valid === false)
+  const isSlowStart = recovery.valid === false && mayBeOverloaded && !hasNemesisOps(history);
+  if (recovery.valid === false && !isSlowStart)
     return mustRecover(last)
       ? recovery
       : unknown(`no ${createdBy} succeeded in time, so no response was due`);
@@ -96,6 +106,7 @@ function analyze(
     const anomalies = earlier.length > 0 ? earlier : stallsIn(period, boundNs, isCutShort && period === last);
     if (anomalies.length > 0) return invalid(anomalies);
   }
+  if (isSlowStart) return { ...unknown(recovery.summary), isSlowStart };
   const stall = recovery.valid === true ? stallAtEnd(last) : undefined;
   return stall === undefined ? recovery : unknown(stall);
 }

@@ -27,3 +27,8 @@ export function clockFor(timesNs: readonly number[]): (timeNs: number) => string
   }
   return (timeNs) => `${(timeNs / NS_PER_S).toFixed(9)} s`;
 }
+
+/** The predicate for a fault without a heal. A run that is cut short does not get to record the heal. */
+export function unhealed(isCutShort = false): string {
+  return isCutShort ? 'was still active when the run was cut short' : 'was never healed';
+}

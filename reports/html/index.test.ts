@@ -190,7 +190,7 @@ describe('the page of other runs', () => {
     const faults = [{ ...first!, effectCount: 0, untilMs: null }, ...rest];
     const page = await openPage({ ...run, result: { ...run.result, faults } });
     const warnings = page.all('#faults tr:first-child .warning').map((warning) => warning.textContent);
-    expect(warnings).toEqual(['never healed', 'none']);
+    expect(warnings).toEqual(['active at the end', 'none']);
     expect(page.data.bands[0]!.until).toBe(page.data.endUs);
   });
 

@@ -67,6 +67,10 @@ export const LOAD_OPTIONS = {
     takes: 'S',
     doc: `Seconds that a client waits for a response (default: ${DEFAULTS.opTimeoutS})`,
   },
+  'start-timeout': {
+    takes: 'S',
+    doc: "Seconds for a real node to start and get ready (default: the target's limit, or 60; Compose: 120)",
+  },
   'ops-per-key': {
     takes: 'N',
     doc: `Operations on a key before a new key replaces it (default: ${DEFAULTS.opsPerKey})`,
@@ -158,6 +162,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     recoveryS: options.number('recovery'),
     recoveryRate: options.number('recovery-rate'),
     opTimeoutS: options.number('op-timeout'),
+    startTimeoutS: options.number('start-timeout'),
     opsPerKey: options.number('ops-per-key'),
     keyCount: options.number('key-count'),
     keyDist: options.text('key-dist'),

@@ -23,6 +23,9 @@ export const SCENARIO_RANGES = {
   seed: integers(0, Number.MAX_SAFE_INTEGER),
 } as const;
 
+/** Of the optional `startTimeoutS` of a scenario. */
+export const START_TIMEOUT_RANGE: Range = numbers(0.001, 86_400);
+
 export const WRITES_PER_KEY_MAX = 1_000_000_000;
 
 /** Each job is a process. */

@@ -35,6 +35,8 @@ export interface ClusterSpec {
   readonly concurrency: number;
   /** How long a client waits for a response. */
   readonly opTimeoutMs?: number;
+  /** Real runs: the user's limit on the start of a node, which replaces all others. */
+  readonly startTimeoutS?: number | undefined;
   readonly seed: number;
   /** Simulated runs: re-seeded continuations. */
   readonly forks?: readonly Fork[] | undefined;

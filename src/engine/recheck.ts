@@ -31,7 +31,7 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const checkers = await checkersOf(scenario, catalog);
   const evidence = evidenceOf(stored);
   const faults = faultsOf(history, await nemesesOf(scenario, catalog));
-  const input = { history, faults, logs, evidence };
+  const input = { scenario, history, faults, logs, evidence };
   const fresh: CheckResult[] = [];
   const isEmptied = evidence.incomplete !== undefined && history.length === 0;
   if (!isEmptied && isCheckable(evidence, countOutcomes(history))) {

@@ -4,6 +4,7 @@ import type { LogLine } from '../core/cluster.ts';
 import { messageOf } from '../core/errors.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { withServingNodes } from '../core/verdict/anomalies.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
@@ -14,6 +15,8 @@ import type { CheckResult } from '../core/verdict/verdict.ts';
 export const STEPS_MAX = 20_000_000;
 
 export interface CheckInput {
+  /** Omitted for a bare history. */
+  readonly scenario?: Pick<Scenario, 'on'>;
   readonly history: History;
   readonly faults: readonly FaultRecord[];
   /** The node logs, if they were retained. */
@@ -23,10 +26,17 @@ export interface CheckInput {
 
 export function runCheckers(
   checkers: readonly Checker[],
-  { history, faults, logs, evidence }: CheckInput,
+  { scenario, history, faults, logs, evidence }: CheckInput,
 ): CheckResult[] {
   const isCutShort = evidence?.interrupted === true || evidence?.incomplete !== undefined;
-  const context = { faults, stepsMax: STEPS_MAX, isCutShort, ...(logs === undefined ? {} : { logs }) };
+  const mayBeOverloaded = scenario !== undefined && !isSimulated(scenario);
+  const context = {
+    faults,
+    stepsMax: STEPS_MAX,
+    isCutShort,
+    mayBeOverloaded,
+    ...(logs === undefined ? {} : { logs }),
+  };
   return checkers.map((checker) =>
     checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
   );

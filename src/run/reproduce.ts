@@ -35,6 +35,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('recovery', scenario.recoveryS, DEFAULTS.recoveryS);
   option('recovery-rate', scenario.recoveryRate ?? '');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
+  option('start-timeout', scenario.startTimeoutS ?? '');
   option('ops-per-key', scenario.opsPerKey, DEFAULTS.opsPerKey);
   option('key-count', scenario.keyCount, DEFAULTS.keyCount);
   option('key-dist', scenario.keyDist ?? '');

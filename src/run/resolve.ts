@@ -6,7 +6,7 @@
 import { Catalog, type Found, isPath } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
-import { SCENARIO_RANGES as RANGES, type Range } from '../core/limits.ts';
+import { SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
 import { nodeIds, type Scenario, SIMULATOR } from '../core/scenario.ts';
@@ -170,6 +170,10 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     defaults.overtimeS === undefined
       ? DEFAULTS.opTimeoutS
       : Math.min(timeLimitS + recoveryS + defaults.overtimeS, RANGES.opTimeoutS.max);
+  const startTimeoutS =
+    input.startTimeoutS === undefined
+      ? undefined
+      : checked('start-timeout', input.startTimeoutS, START_TIMEOUT_RANGE);
   return {
     ...workload,
     ...(input.extraCheckers === undefined ? {} : { extraCheckers: input.extraCheckers }),
@@ -197,6 +201,8 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     timeLimitS,
     recoveryS,
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
+    // The speed of the machine does not affect virtual time.
+    ...(startTimeoutS !== undefined && !isSimulated && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
     ...resolveKeyOptions(input, workloadPlugin),

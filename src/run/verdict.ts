@@ -8,7 +8,7 @@ import { isRejection } from '../core/errors.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
@@ -35,7 +35,31 @@ export function verdictOfRun(run: RunRecord): Reasoned {
     replayDifference === undefined
       ? []
       : [{ code: 'no-replay', message: `the run does not replay: ${replayDifference}` }];
-  return reasoned([...noReplay, ...findings(relevantResults(run)), ...gaps(run)]);
+  return reasoned([...noReplay, ...noResponse(run), ...findings(relevantResults(run)), ...gaps(run)]);
+}
+
+/**
+ * A real system that did not respond in time, before any fault, may only be overloaded. This reason comes
+ * first, because a soak or a suite shows only one, and the others follow from it.
+ */
+function noResponse({ scenario, history, faults, results, evidence }: RunRecord): Reason[] {
+  const hasOtherCause =
+    evidence.interrupted ||
+    evidence.incomplete !== undefined ||
+    results.some(({ checker, valid }) => valid === false || checker === USER_CODE);
+  if (isSimulated(scenario) || faults.length > 0 || hasOtherCause) return [];
+  const isNeverServed = lastTimes(history).servedNs === undefined;
+  const isSlowStart = results.some(({ stats }) => stats?.isSlowStart === true);
+  if (!isSlowStart && !(isNeverServed && hasTimeout(history))) return [];
+  const message =
+    `the system ${isNeverServed ? 'never responded' : 'responded too late'}, with no fault injected; ` +
+    'if the machine is busy, lower --rate and --concurrency, or raise --recovery and --op-timeout';
+  return [{ code: 'no-response', message }];
+}
+
+function hasTimeout(history: History): boolean {
+  for (let i = 0; i < history.length; i++) if (history.errorAt(i) === 'timeout') return true;
+  return false;
 }
 
 /** A shrunk run that ends with its faults does not ask whether the system recovers. */

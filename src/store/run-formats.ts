@@ -5,7 +5,13 @@
 
 import * as v from 'valibot';
 import { FINGERPRINT_ENTRIES_MAX } from '../core/fingerprint.ts';
-import { type Range, SCENARIO_RANGES, VARIANTS_MAX, WRITES_PER_KEY_MAX } from '../core/limits.ts';
+import {
+  type Range,
+  SCENARIO_RANGES,
+  START_TIMEOUT_RANGE,
+  VARIANTS_MAX,
+  WRITES_PER_KEY_MAX,
+} from '../core/limits.ts';
 import type { Plan } from '../core/plan.ts';
 import { FAMILIES, type Reproduction } from '../core/reproduction.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -82,6 +88,7 @@ const scenario = v.object({
   invariants: v.optional(v.literal(false)),
   triggers: v.optional(strings),
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
+  startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,
   bug: v.nullable(text),

@@ -94,9 +94,9 @@ export interface NodeDefinition {
   readonly command: (node: ServerNode) => ServerCommand;
   /** A readiness check for every start, and for the run's end. Retried while it throws or returns false. */
   readonly ready?: (node: ServerNode) => unknown;
-  /** Seconds for the first port to open, at every start. Default: 30. */
+  /** Seconds for the first port to open, at every start. Default: 60, or 30 in the simulator. */
   readonly startTimeoutS?: number;
-  /** Seconds for `ready` to pass, and again for `setUp`. Default: 30. */
+  /** Seconds for `ready` to pass, and again for `setUp`. Default: 60, or 30 in the simulator. */
   readonly readyTimeoutS?: number;
   /** Restarts the node, with backoff, when it exits by itself. Default: `no`, and an exit is a failure. */
   readonly restart?: RestartPolicy;

@@ -55,7 +55,8 @@ describe.concurrent('a target with roles', () => {
   it('names the readiness check that timed out, with the log of the node', async () => {
     const { valid, reasons } = await tested('', './never-ready.mjs');
     expect(reasons).toEqual([
-      'node db-1 did not get ready within 4 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up',
+      'node db-1 did not get ready within 4 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up' +
+        '; if the machine is busy, raise --start-timeout',
     ]);
     expect(valid).toBe('unknown');
   });

@@ -79,7 +79,7 @@ describe('a server that', () => {
     // The run is shorter than the liveness bound, so it cannot prove an outage.
     const timeLimitS = trouble === 'hangs-later' ? 10 : 7;
     const words = `troubled-server.ts --set trouble=${trouble} --time-limit ${timeLimitS} --recovery 20`;
-    const { exitCode, reasons } = await tested(words);
+    const { exitCode, reasons } = await tested(`${words} --start-timeout 30`);
     expect(reasons.join('\n')).toMatch(reason);
     expect(exitCode).toBe(2);
   });

@@ -48,7 +48,6 @@ describe.runIf(IS_LINUX).concurrent(onLinux('a node that'), { timeout: 120_000 }
       `${INIT}\nsay n9 {}\nwait`,
       /node n\d sent a message to the unknown address "n9"/,
     ],
-    ['ignores init', 'wait', /no-init: node n\d did not reply to init within 3 s/],
     [
       'floods stdout with messages',
       `${INIT}\nyes "$(say c99 {})"`,
@@ -59,13 +58,23 @@ describe.runIf(IS_LINUX).concurrent(onLinux('a node that'), { timeout: 120_000 }
       `${INIT}\nyes | tr -d '\\n'`,
       /flood: node n\d printed more than \d+ characters/,
     ],
-  ])('%s', async (name, script, message) => {
+  ])('%s', async (_, script, message) => {
     const user = userWith(script);
-    const { exitCode, stdout } = await user.run(`${TEST} --init-timeout ${name === 'ignores init' ? 3 : 60}`);
+    const { exitCode, stdout } = await user.run(`${TEST} --init-timeout 60`);
     expect(stdout).toMatch(message);
     expect(stdout).toContain('stderr: my last words');
     expect(stdout.match(/[✓✗?] /g)).toHaveLength(1);
     expect(exitCode).toBe(1);
+    expect(processesOf(user)).toEqual([]);
+  });
+
+  it('ignores init may only be slow, so the verdict is unknown', async () => {
+    const user = userWith('wait');
+    const { exitCode, stdout } = await user.run(`${TEST} --start-timeout 3`);
+    expect(stdout).toMatch(
+      /node n\d did not reply to init within 3 s.*stderr: my last words.*--start-timeout/,
+    );
+    expect(exitCode).toBe(2);
     expect(processesOf(user)).toEqual([]);
   });
 

@@ -130,13 +130,13 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Characters in a file name', 'src/env NAME_LENGTH_MAX', '', 'the disk call throws'],
   ],
   'Real deployments': [
-    ['Start of a node of an `Env` program', 'src/deployments START_MS_MAX', 'ms', FAILS],
     [
-      'Start, and readiness, of a server by default',
-      'src/deployments/server DEFAULT_TIMEOUT_S',
+      'Start, and readiness, of a node by default; `--start-timeout` sets it',
+      'src/deployments REAL_START_TIMEOUT_S',
       's',
       UNKNOWN,
     ],
+    ['The same for a server in the simulator', 'src/deployments/server DEFAULT_TIMEOUT_S', 's', UNKNOWN],
 
     ["Installation of a server's packages", 'src/deployments INSTALL_MS_MAX', 'ms', FAILS],
     ['Startup of a Compose project by default', 'src/catalog/compose START_TIMEOUT_S', 's', UNKNOWN],

@@ -24,6 +24,6 @@ export function lastFaultBefore(faults: readonly FaultRecord[], { fromMs }: Wind
 /** `partition of n2 from 11.000 s, healed at 14.201 s` */
 export function faultText({ nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): string {
   const of = nodes.length === 0 ? '' : ` of ${nodesText(nodes)}`;
-  const until = untilMs === null ? 'never healed' : `healed at ${momentText(untilMs)}`;
+  const until = untilMs === null ? 'active at the end' : `healed at ${momentText(untilMs)}`;
   return `${nemesis}${of} from ${momentText(atMs)}, ${until}${effectCount > 0 ? '' : ' (no proven effect)'}`;
 }

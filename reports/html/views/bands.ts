@@ -37,7 +37,7 @@ export function colourOf(position: number): number {
 export function bandsOf(result: RunResult, endMs: number): Band[] {
   const nemeses = nemesesOf(result);
   const bands = result.faults.map((fault) => {
-    const until = fault.untilMs === null ? ', never healed' : ` to ${momentText(fault.untilMs)}`;
+    const until = fault.untilMs === null ? ', active at the end' : ` to ${momentText(fault.untilMs)}`;
     const label = `${fault.nemesis} ${nodesText(fault.nodes)}`;
     return {
       fromMs: fault.atMs,

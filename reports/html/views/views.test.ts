@@ -141,7 +141,7 @@ describe('bands', () => {
     expect(stackBands(bands)).toEqual({ rows: [0, 1, 0, 2, 0], rowCount: 3 });
     expect(bands[3]).toMatchObject({
       untilMs: 100,
-      title: 'kill n1: 0.012 s, never healed',
+      title: 'kill n1: 0.012 s, active at the end',
     });
   });
 

@@ -79,6 +79,7 @@ export const maelstrom: CommandSpec = {
         doc: 'Seconds that a client waits (default: 5; lin-kv: 1, or ten latencies)',
       },
       'init-timeout': { takes: 'S', doc: 'Seconds for a node to reply to init (default: 10)' },
+      'start-timeout': { takes: 'S', doc: 'As --init-timeout, but only for --on local' },
       'nemesis-targets': FAULT_OPTIONS['nemesis-targets'],
       'nemesis-option': FAULT_OPTIONS['nemesis-option'],
       schedule: FAULT_OPTIONS.schedule,

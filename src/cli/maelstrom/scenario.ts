@@ -17,6 +17,7 @@ const INTERVALS_MIN = 6;
 const SHARED = [
   ...['workload', 'on', 'seed', 'concurrency', 'rate', 'time-limit', 'recovery', 'op-timeout', 'key-count'],
   ...['nemesis', 'nemesis-targets', 'nemesis-option', 'nemesis-interval', 'schedule', 'checker-option'],
+  'start-timeout',
 ];
 /** Maelstrom ignores these in other workloads. */
 const OF_WORKLOAD: ReadonlyMap<string, readonly string[]> = new Map([

@@ -10,6 +10,7 @@ export type ReasonCode =
   | 'untested'
   // Missing evidence in a run.
   | 'not-ready'
+  | 'no-response'
   | 'nothing-succeeded'
   | 'not-recovered'
   | 'idle-nemesis'

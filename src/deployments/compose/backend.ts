@@ -9,6 +9,7 @@ import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
+import { startLimitS } from '../linux/start-timeout.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
 import { CommandRunner, selectTemplate } from './command-runner.ts';
@@ -239,13 +240,17 @@ export class ComposeBackend implements NodeBackend {
         return all.find((each) => each.problem !== undefined)?.problem;
       },
       silence: 'did not respond',
-      timeoutS: Number(this.#spec.settings.startTimeoutS),
+      timeoutS: this.#startTimeoutS,
       clock: REAL_CLOCK,
       isAbandoned: () => this.#project.signal.aborted,
     });
     if (problem !== undefined) return;
     await node.start();
     this.#events.onSpared(node.id);
+  }
+
+  get #startTimeoutS(): number {
+    return startLimitS(this.#spec, Number(this.#spec.settings.startTimeoutS));
   }
 
   #start(): Promise<void> {
@@ -259,7 +264,7 @@ export class ComposeBackend implements NodeBackend {
       nodes: [...this.#containers.values()],
       jobs: this.#jobs,
       up: this.#project.startServices(),
-      timeoutS: Number(this.#spec.settings.startTimeoutS),
+      timeoutS: this.#startTimeoutS,
       isSetUp: () => this.#isSetUp,
       signal: this.#project.signal,
     }).finally(() => this.#serviceFaults.checkClashes());

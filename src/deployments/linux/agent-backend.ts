@@ -24,6 +24,7 @@ import type { AgentSetup } from './protocol.ts';
 import { removeScrapeTargets, writeScrapeTargets } from './scrape-targets.ts';
 import { portsOf, serverNodes, serverSpec } from './server/nodes.ts';
 import type { ServerSpec } from './server/spec.ts';
+import { startLimitS } from './start-timeout.ts';
 
 export interface AgentBackendOptions {
   readonly machines: Machines;
@@ -102,7 +103,11 @@ export class AgentBackend implements NodeBackend {
     const backend = new AgentBackend(spec, machines, nodes);
     try {
       for (const each of started) if (each.status === 'rejected') throw each.reason;
-      await Promise.all(nodes.map((node) => node.agent.call('prepare', setup(spec, node.id, options))));
+      // The first call also waits for the agent's process to start.
+      const startMs = 1000 * startLimitS(spec);
+      await Promise.all(
+        nodes.map(({ id, agent }) => agent.call('prepare', setup(spec, id, options), startMs)),
+      );
       const { runDir, target } = spec;
       // External servers do not serve faultline's metrics.
       if (isServer(target)) return backend;
@@ -185,6 +190,7 @@ function hostSpec(spec: BackendSpec, machine: Machine, { machines, port }: Agent
     listen: { host: ANY_ADDRESS, port },
     monitor: { host: ANY_ADDRESS, port: port + 1 },
     findDeadLines: true,
+    startTimeoutMs: 1000 * startLimitS(spec),
     ...entryPointOf(spec, machine.node, machine.installFolder ?? spec.installFolder),
     addresses: Object.fromEntries(others.map(({ node, host }) => [node, { host, port }])),
   };

@@ -61,7 +61,8 @@ export class AgentNode implements ManagedNode {
 
   async start(): Promise<void> {
     const spec = this.#spec();
-    const { pid, port } = await this.agent.call('start', spec, isServerSpec(spec) ? startBudgetMs(spec) : 0);
+    const budgetMs = isServerSpec(spec) ? startBudgetMs(spec) : spec.startTimeoutMs;
+    const { pid, port } = await this.agent.call('start', spec, budgetMs);
     this.#pid = pid;
     this.#port = port;
     if (this.#state === 'down') this.#state = 'up';

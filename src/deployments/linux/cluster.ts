@@ -32,6 +32,7 @@ import { ServerAccess } from './server/access.ts';
 import { provenClockFaults } from './server/clock-faults.ts';
 import { installDirectoryOf } from './server/install-directory.ts';
 import { realRecovery, realSupervisor } from './server/supervision.ts';
+import { startLimitS } from './start-timeout.ts';
 
 export class RealCluster implements Cluster {
   readonly nodes: readonly NodeId[];
@@ -200,6 +201,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     nodes: backend.servers,
     programHosts: backend.programHosts,
     concurrency: spec.concurrency,
+    readyTimeoutS: startLimitS(spec, target.readyTimeoutS),
     exits: () =>
       state.exits
         .filter(({ isRestarted }) => !isRestarted)

@@ -15,9 +15,9 @@ import { removeResources } from './resources.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
+import { REAL_START_TIMEOUT_S } from './start-timeout.ts';
 import { unreadRequests } from './unread-requests.ts';
 
-const START_MS_MAX = 15_000;
 /** How long the kernel may take to stop or continue a process, which may be blocked on its disk. */
 const SIGNAL_MS_MAX = 10_000;
 const SIGNAL_POLL_MS = 1;
@@ -209,10 +209,10 @@ export class NodeRunner implements ManagedNode {
   }
 
   async #awaitListening(process: Incarnation, spec: HostSpec | ServerSpec): Promise<number> {
-    const timeoutMs = isServerSpec(spec) ? spec.startTimeoutMs : START_MS_MAX;
+    const timeoutMs = spec.startTimeoutMs ?? 1000 * REAL_START_TIMEOUT_S;
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(this.#timeoutError(process, spec)), timeoutMs);
+      timer = setTimeout(() => reject(this.#timeoutError(process, spec, timeoutMs)), timeoutMs);
     });
     try {
       return await Promise.race([process.listening, late]);
@@ -224,11 +224,11 @@ export class NodeRunner implements ManagedNode {
     }
   }
 
-  #timeoutError({ lastWords }: Incarnation, spec: HostSpec | ServerSpec): FaultlineError {
+  #timeoutError({ lastWords }: Incarnation, spec: HostSpec | ServerSpec, timeoutMs: number): FaultlineError {
     const { host, port } = spec.listen;
     const what = isServerSpec(spec)
-      ? `${spec.startTimeoutMs / 1000} s (startTimeoutS): nothing accepts connections on ${host}:${port}`
-      : `${START_MS_MAX / 1000} s`;
+      ? `${timeoutMs / 1000} s (startTimeoutS or --start-timeout): nothing accepts connections on ${host}:${port}`
+      : `${timeoutMs / 1000} s (--start-timeout)`;
     return new FaultlineError('start-timeout', `node ${this.id} did not start within ${what}; ${lastWords}`);
   }
 

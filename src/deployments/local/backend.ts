@@ -11,6 +11,7 @@ import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';
 import { linksBetween, ProxyNet } from '../linux/proxy/proxy-net.ts';
+import { startLimitS } from '../linux/start-timeout.ts';
 
 export interface LocalOptions {
   /** Node i listens on this port + i. Default: ports chosen by the system. */
@@ -83,6 +84,7 @@ export class LocalBackend implements NodeBackend {
       dataDirectory: join(runDir, 'data', id),
       listen: { host: LOOPBACK, port: basePort === undefined ? 0 : basePort + nodes.indexOf(id) },
       addresses: this.faults.net.addressesFor(id),
+      startTimeoutMs: 1000 * startLimitS(this.#spec),
       ...entryPointOf(this.#spec, id, this.#spec.installFolder),
     };
   }

@@ -17,6 +17,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeProcessFaults } from '../linux/process-faults.ts';
 import { removeResources } from '../linux/resources.ts';
+import { startLimitS } from '../linux/start-timeout.ts';
 import { LocalNode, type LocalNodeOptions } from './local-node.ts';
 import { commandLineOf } from './program.ts';
 import { IN_FLIGHT_MAX, Router } from './router.ts';
@@ -73,7 +74,9 @@ export class LocalMaelstromCluster implements Cluster {
         'flood',
         `is part of a message storm: over ${IN_FLIGHT_MAX} messages are in flight`,
       );
-    const router = new Router({ ...spec, network, traffic, onStorm, onError });
+    const initTimeoutS = startLimitS(spec, Number(spec.settings['init-timeout']));
+    const settings = { ...spec.settings, 'init-timeout': initTimeoutS };
+    const router = new Router({ ...spec, settings, network, traffic, onStorm, onError });
     for (const [name, service] of Object.entries(SERVICES)) router.attach(name, service).onStart();
     const marker = this.#marker;
     resources.registry.willMake({ kind: 'marked-processes', marker });

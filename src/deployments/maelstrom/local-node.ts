@@ -1,7 +1,7 @@
 /** A Maelstrom node on this machine, across restarts. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
-import { BadInputError, messageOf } from '../../core/errors.ts';
+import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ProgramFactory } from '../../env/env.ts';
@@ -36,6 +36,7 @@ export class LocalNode implements ManagedNode {
   #failure: Promise<void> | null = null;
   #isPaused = false;
   #isRetired = false;
+  #wasReady = false;
   #onStarted: () => void = () => {};
 
   constructor(options: LocalNodeOptions) {
@@ -62,20 +63,28 @@ export class LocalNode implements ManagedNode {
       const host: BridgeEnv['host'] = {
         workload,
         launch: (events) => this.#launch(events),
-        onReady: resolve,
-        onViolation: (type, what) => this.fail(type, what),
+        onReady: () => {
+          this.#wasReady = true;
+          resolve();
+        },
+        onViolation: (type, what, isSilent) => this.fail(type, what, isSilent && !this.#wasReady),
       };
       router.attach(this.id, (env) => program({ ...env, host } as BridgeEnv)).onStart();
     });
   }
 
-  /** Ends the run. The node is killed first, so that the error has all that it wrote to standard error. */
-  fail(type: ViolationType, what: string): void {
+  /**
+   * Ends the run. The node is killed first, so that the error has all that it wrote to standard error.
+   * `isSlowStart`: its first start has timed out, which on a busy machine proves nothing about the program.
+   */
+  fail(type: ViolationType, what: string, isSlowStart = false): void {
     const { session, onError } = this.#options;
     if (this.#isRetired) return;
     this.#isRetired = true;
     this.#failure = this.kill().then(() => {
-      onError(session.failureOf(this.id, type, what));
+      const failure = session.failureOf(this.id, type, what);
+      const { message, steps = [] } = failure.anomaly;
+      onError(isSlowStart ? new FaultlineError('start-timeout', [message, ...steps].join('; ')) : failure);
       this.#onStarted();
     });
   }

@@ -8,7 +8,15 @@ import type {
   ServerTarget,
 } from '../../target/server-target.ts';
 
+/** In the simulator. Real deployments allow more. */
 export const DEFAULT_TIMEOUT_S = 30;
+
+/** The limit in force, given the one that the target declares. */
+export type LimitOf = (declaredS: number | undefined) => number;
+
+export function simulatedLimitS(declaredS: number | undefined): number {
+  return declaredS ?? DEFAULT_TIMEOUT_S;
+}
 
 export interface LifeCycle {
   readonly port: number | undefined;
@@ -25,13 +33,17 @@ export function definitionOf(target: ServerTarget, { role }: NodeLayout): Server
   return (role === undefined ? undefined : target.roles?.[role]) ?? target;
 }
 
-export function lifeCycleOf(target: ServerTarget, node: ServerNode): LifeCycle {
+export function lifeCycleOf(
+  target: ServerTarget,
+  node: ServerNode,
+  limitOf: LimitOf = simulatedLimitS,
+): LifeCycle {
   const { ports = [], ready, after = [], ...own } = definitionOf(target, node);
   return {
     port: ports[0],
     ready: ready && (() => ready(node)),
-    startTimeoutS: own.startTimeoutS ?? target.startTimeoutS ?? DEFAULT_TIMEOUT_S,
-    readyTimeoutS: own.readyTimeoutS ?? target.readyTimeoutS ?? DEFAULT_TIMEOUT_S,
+    startTimeoutS: limitOf(own.startTimeoutS ?? target.startTimeoutS),
+    readyTimeoutS: limitOf(own.readyTimeoutS ?? target.readyTimeoutS),
     restart: own.restart ?? target.restart ?? 'no',
     after: node.nodes.filter(({ role }) => role !== undefined && after.includes(role)).map(({ id }) => id),
   };

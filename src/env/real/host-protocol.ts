@@ -32,6 +32,8 @@ export interface HostSpec {
   readonly findDeadLines?: boolean;
   /** The `host.js` of another installation, which runs the node in place of this one's. */
   readonly entryPoint?: string;
+  /** How long the process that starts the node waits for it to listen. */
+  readonly startTimeoutMs?: number;
 }
 
 /** The clocks as the process reads them; `monotonicMs` has the same origin across the machine. */

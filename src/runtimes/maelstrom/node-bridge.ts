@@ -39,8 +39,11 @@ export interface ProgramHost {
   launch(events: ProgramEvents): (text: string) => void;
   /** The handshake is complete. */
   onReady(): void;
-  /** Ends the run. `what` continues a sentence that starts with the node's name. */
-  onViolation(type: ViolationType, what: string): void;
+  /**
+   * Ends the run. `what` continues a sentence that starts with the node's name. `isSilent`: the node has
+   * printed nothing wrong, and may only be slow.
+   */
+  onViolation(type: ViolationType, what: string, isSilent: boolean): void;
 }
 
 export interface BridgeEnv extends Env<Message> {
@@ -118,7 +121,7 @@ export class NodeBridge implements NodeProgram<Message> {
         ? `it must print ${request.type}_ok with in_reply_to, and flush standard output`
         : `its last output has no newline: ${excerpt(partial)}`;
     const timeoutS = this.#env.settings['init-timeout'];
-    this.#fail('no-init', `did not reply to ${request.type} within ${timeoutS} s; ${hint}`);
+    this.#fail('no-init', `did not reply to ${request.type} within ${timeoutS} s; ${hint}`, partial === '');
   }
 
   #onStdout(text: string): void {
@@ -192,8 +195,8 @@ export class NodeBridge implements NodeProgram<Message> {
     );
   }
 
-  #fail(type: ViolationType, what: string): void {
-    if (!this.#hasFailed) this.#env.host.onViolation(type, what);
+  #fail(type: ViolationType, what: string, isSilent = false): void {
+    if (!this.#hasFailed) this.#env.host.onViolation(type, what, isSilent);
     this.#hasFailed = true;
   }
 }

@@ -8,7 +8,7 @@ import type { NodeView } from '../../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
-import { DEFAULT_TIMEOUT_S } from '../../server/definition.ts';
+import { simulatedLimitS } from '../../server/definition.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
@@ -34,6 +34,8 @@ export interface ServerAccessOptions {
   readonly launchClient?: ClientLauncher | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
+  /** The limit on `setUp`, and on the start of the client programs. Default: that of the simulator. */
+  readonly readyTimeoutS?: number;
   /** Default: real time. */
   readonly clock?: ControlClock;
   /** Describes each node that has exited unexpectedly. */
@@ -126,7 +128,7 @@ export class ServerAccess {
   }
 
   get #readyTimeoutS(): number {
-    return this.#options.target.readyTimeoutS ?? DEFAULT_TIMEOUT_S;
+    return this.#options.readyTimeoutS ?? simulatedLimitS(this.#options.target.readyTimeoutS);
   }
 
   get #clientNodes(): readonly ServerNode[] {

@@ -6,6 +6,7 @@ import { definitionOf, lifeCycleOf } from '../../server/definition.ts';
 import type { BackendSpec } from '../backend.ts';
 import type { CleanupRegistry } from '../cleanup-registry.ts';
 import type { Machine } from '../machine.ts';
+import { startLimitS } from '../start-timeout.ts';
 import { NO_PORT, type ServerSpec } from './spec.ts';
 
 export type ServerMachine = Pick<Machine, 'node' | 'host' | 'installFolder'>;
@@ -27,7 +28,9 @@ export function serverNodes(
 
 export function serverSpec(spec: BackendSpec, node: ServerNode, dataDirectory: string): ServerSpec {
   const target = serverTarget(spec.target);
-  const { port = NO_PORT, startTimeoutS } = lifeCycleOf(target, node);
+  const { port = NO_PORT, startTimeoutS } = lifeCycleOf(target, node, (declaredS) =>
+    startLimitS(spec, declaredS),
+  );
   return {
     id: node.id,
     dataDirectory,

@@ -7,6 +7,7 @@ import { lifeCycleOf } from '../../server/definition.ts';
 import { Supervisor } from '../../server/supervisor.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import type { NodeBackend } from '../backend.ts';
+import { startLimitS } from '../start-timeout.ts';
 import type { ServerAccess } from './access.ts';
 import { isOpen } from './process.ts';
 import { NO_PORT } from './spec.ts';
@@ -23,10 +24,11 @@ export function realSupervisor(
     clock: REAL_CLOCK,
     hasSingleDeadline: target.kind === 'compose',
     lifeCycleOf(node) {
-      const lifeCycle = lifeCycleOf(target, node);
+      const lifeCycle = lifeCycleOf(target, node, (declaredS) => startLimitS(spec, declaredS));
       if (target.kind !== 'compose') return lifeCycle;
       // The Compose file has the order and the restart policies, and one setting limits the whole start.
-      const readyTimeoutS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
+      const declaredS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
+      const readyTimeoutS = startLimitS(spec, declaredS);
       return { ...lifeCycle, readyTimeoutS, after: backend.nodes.get(node.id)!.after ?? [], restart: 'no' };
     },
     driverOf(server) {

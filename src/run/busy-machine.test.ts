@@ -1,0 +1,119 @@
+/** Verdicts of real runs that start slowly. The simulator poses as `local`, so no real time passes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { Catalog } from '../catalog.ts';
+import { FaultlineError } from '../core/errors.ts';
+import { startLimitS } from '../deployments/linux/start-timeout.ts';
+import { quietContext } from '../engine/context.ts';
+import { recheck } from '../engine/recheck.ts';
+import { recordedRun } from '../engine/recorded-run.ts';
+import { readRun } from '../store/stored-run.ts';
+import { resolveScenario } from './resolve.ts';
+
+const SCENARIO = {
+  target: 'raft',
+  on: 'local',
+  nodes: 1,
+  rate: 10,
+  timeLimitS: 6,
+  recoveryS: 2,
+  opTimeoutS: 0.5,
+};
+
+/** `alter` may change each cluster. Also checks that the stored run gets the same verdict again. */
+async function storedRun(input, alter) {
+  const runsDir = mkdtempSync(path.join(tmpdir(), 'busy-'));
+  // Outside a repository, storing a run does not start git.
+  const cwd = process.cwd();
+  process.chdir(runsDir);
+  onTestFinished(() => {
+    process.chdir(cwd);
+    rmSync(runsDir, { recursive: true, force: true });
+  });
+  const catalog = new Catalog();
+  const find = catalog.find.bind(catalog);
+  catalog.find = async (kind, name) => {
+    if (kind !== 'deployment') return find(kind, name);
+    const { plugin, file } = await find(kind, 'sim');
+    const start = async (spec) => {
+      const cluster = await plugin.start(spec);
+      alter(cluster, spec);
+      return cluster;
+    };
+    return { file, plugin: { ...plugin, name, deterministic: name === 'sim', start } };
+  };
+  const scenario = await resolveScenario({ ...SCENARIO, ...input }, catalog);
+  const { dir } = await recordedRun({ scenario, runsDir, report: false }, { ...quietContext(), catalog });
+  const stored = readRun(dir);
+  expect((await recheck(stored, catalog)).causes).toEqual(stored.result.causes);
+  return stored.result;
+}
+
+/** The requests that are invoked at the selected times, in seconds, get no response. */
+const silent = (isSilentAt) => (cluster) => {
+  const open = cluster.client.bind(cluster);
+  cluster.client = (process, node) => {
+    const client = open(process, node);
+    return {
+      invoke: (op, done) => isSilentAt(cluster.time.nowNs() / 1e9) || client.invoke(op, done),
+      close: () => client.close(),
+    };
+  };
+};
+
+const timesOut = (cluster, spec) => {
+  cluster.ready = () => {
+    throw new FaultlineError('start-timeout', `node n1 did not start within ${startLimitS(spec)} s`);
+  };
+};
+
+it.each([
+  ['never responded', { nemeses: ['kill'] }, () => true],
+  ['never responded', { recoveryS: 60 }, () => true],
+  ['responded too late', {}, (s) => s < 3],
+])('a real system that %s is unknown, with advice: %j', async (what, input, isSilentAt) => {
+  const { valid, causes } = await storedRun(input, silent(isSilentAt));
+  expect(valid).toBe('unknown');
+  expect(causes[0].code).toBe('no-response');
+  expect(causes[0].message).toMatch(new RegExp(`${what}, with no fault injected.*--rate.*--recovery`));
+});
+
+it.each([
+  ['never responds in the simulator', { on: 'sim' }, () => true],
+  ['stops responding', {}, (s) => s > 2],
+  ['stops responding after a slow start', { timeLimitS: 9 }, (s) => s < 3 || s > 5],
+  ['does not recover from a fault', { nemeses: ['kill'], nemesisIntervalS: 1 }, (s) => s > 2],
+])('a system that %s is invalid', async (_, input, isSilentAt) => {
+  const { valid, causes } = await storedRun(input, silent(isSilentAt));
+  expect(valid).toBe(false);
+  expect(causes[0]).toMatchObject({ code: 'anomaly', subject: 'availability' });
+});
+
+it('a node that exceeds --start-timeout gives an unknown verdict, which is stored', async () => {
+  const { valid, reasons, reproduce } = await storedRun({ startTimeoutS: 7 }, timesOut);
+  expect(valid).toBe('unknown');
+  expect(reasons).toEqual([
+    'node n1 did not start within 7 s; if the machine is busy, raise --start-timeout',
+  ]);
+  expect(reproduce).toContain('--start-timeout 7');
+});
+
+it('a node that crashes while another is slow to start is a failure', async () => {
+  const { valid, causes } = await storedRun({}, (cluster, spec) => {
+    timesOut(cluster, spec);
+    Object.defineProperty(cluster, 'exits', { value: [{ node: 'n2', timeNs: 0, reason: 'exit code 1' }] });
+  });
+  expect(valid).toBe(false);
+  expect(causes[0].subject).toBe('node-exits');
+});
+
+it("--start-timeout replaces a target's limit, and leaves a simulated scenario as it is", async () => {
+  expect([startLimitS({ startTimeoutS: 7 }, 9), startLimitS({}, 9), startLimitS({})]).toEqual([7, 9, 60]);
+  const simulated = { ...SCENARIO, on: 'sim' };
+  expect(await resolveScenario({ ...simulated, startTimeoutS: 7 })).toEqual(await resolveScenario(simulated));
+  await expect(resolveScenario({ ...simulated, startTimeoutS: 0 })).rejects.toThrow(
+    /--start-timeout must be/,
+  );
+});
