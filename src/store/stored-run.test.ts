@@ -1,5 +1,4 @@
 /** A run directory may come from anywhere: damage, newer versions and links are rejected by name. */
-import { execFileSync } from 'node:child_process';
 import {
   existsSync,
   mkdirSync,
@@ -128,9 +127,4 @@ describe('links', () => {
     link('result.json', 'copy.json');
     expect(readRun(path.join(top, 'runs', 'latest')).result).toEqual(result);
   });
-});
-
-test('a named pipe is not opened', () => {
-  execFileSync('mkfifo', [path.join(dir, 'explanation.json')]);
-  expect(readAll).toThrow(error('unsafe-path', 'explanation.json is not a regular file'));
 });

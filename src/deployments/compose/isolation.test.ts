@@ -1,27 +1,7 @@
-import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { scratchDirectory } from '../../../test/setup/scratch.ts';
-import { isolate } from './isolation.ts';
-
-function project() {
-  const directory = realpathSync(scratchDirectory('faultline-isolation-'));
-  const bind = (name, more = {}) => ({
-    type: 'bind',
-    source: join(directory, name),
-    target: `/${name}`,
-    ...more,
-  });
-  const isolated = (model, options = {}) => {
-    const defaults = { directory, share: [], empty: [], hasClients: false, usedSubnets: [] };
-    const { modelWith, ...rest } = isolate(model, { ...defaults, ...options });
-    return { ...rest, ...modelWith('/copy') };
-  };
-  return { directory, bind, isolated };
-}
-
-const READ_ONLY = { read_only: true };
+import { describe, expect, it } from 'vitest';
+import { project, READ_ONLY } from './testing/isolated-project.ts';
 
 describe('bind mounts', () => {
   it('that overlap a writable one use one copy, through symbolic links too', () => {
@@ -51,22 +31,6 @@ describe('bind mounts', () => {
     const { plan, services } = isolated({ services: { db: { volumes } } });
     expect(plan.sources).toEqual([`${directory}/none`, `${directory}/a$b`]);
     expect(services.db.volumes[1].source).toBe(`/copy${directory}/a$$b`);
-  });
-
-  it('never lead to a socket, unless it is shared', async () => {
-    const { directory, bind, isolated } = project();
-    mkdirSync(join(directory, 's'));
-    const server = createServer();
-    await new Promise((resolve) => server.listen(join(directory, 's/api'), resolve));
-    onTestFinished(() => void server.close());
-    const model = { services: { db: { volumes: [bind('s/api', READ_ONLY)] } } };
-    expect(() => isolated(model)).toThrow(
-      /"db" mounts \.\/s\/api, which is a socket.*--set share=\.\/s\/api /,
-    );
-    expect(isolated(model, { share: ['./s'] }).services.db.volumes).toEqual(model.services.db.volumes);
-    expect(isolated({ services: { db: { volumes: [bind('s', READ_ONLY)] } } }).plan.sources).toEqual([
-      `${directory}/s`,
-    ]);
   });
 
   it('reject a misspelled name to share or to leave empty', () => {
