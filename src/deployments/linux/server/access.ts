@@ -99,7 +99,7 @@ export class ServerAccess {
     void this.#pollRoles();
   }
 
-  /** The client programs that run as real processes. */
+  /** The client programs that are in use, if they are real processes. */
   get clientPids(): readonly number[] {
     return this.#programs?.pids ?? [];
   }

@@ -48,8 +48,10 @@ export class ClientPrograms {
     return client;
   }
 
+  /** Of the programs in use. A spare has no request, and may be busy starting. */
   get pids(): number[] {
-    return this.#started.flatMap(({ pid }) => pid ?? []);
+    const spares = new Set([...this.#waiting.values()].flat());
+    return this.#started.filter((each) => !spares.has(each)).flatMap(({ pid }) => pid ?? []);
   }
 
   close(): void {
