@@ -3,7 +3,7 @@
 # kernel that runs here lacks, such as netem. Nothing is written to this machine: changes stay in the memory of
 # the virtual one. Needs: apt-get install qemu-system-x86 busybox-static cpio
 #
-#   test/netem-vm.sh npx vitest run test/deployments/netns.system.test.ts
+#   test/netem-vm.sh npx vitest run test/deployments/netns.realtime.test.ts
 set -eu
 cache=${TMPDIR:-/tmp}/faultline-netem-vm
 mkdir -p "$cache"

@@ -4,19 +4,25 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { expect } from 'vitest';
 import { messageOf } from '../../src/core/errors.ts';
 import { findCompose } from '../../src/deployments/compose/cli.ts';
 import compose from '../../src/deployments/compose.ts';
 import { connectEngine } from '../../src/deployments/docker/engine.ts';
 import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
 import { findMade } from '../../src/deployments/docker/removal.ts';
-import { COMMAND, type User } from '../cli/user.ts';
+import type { User } from '../cli/user.ts';
+import { startGated } from '../deployments/gates.ts';
 import { IS_LINUX } from '../platform.ts';
 
 export const EXAMPLE = fileURLToPath(new URL('../../examples/compose', import.meta.url));
 export const SHELL_LESS = fileURLToPath(new URL('../fixtures/compose/compose.yaml', import.meta.url));
 export const RUN_MS_MAX = 300_000;
 export const IDLE = { image: 'node:20-bookworm-slim', command: 'sleep infinity' };
+/** Mounts the commands of `writeCommand`. */
+export const TEST_VOLUME = './test:/opt/antithesis/test/v1/main:ro';
+/** A run with a singleton driver ends when the driver and the faults have ended, so a long limit is free. */
+export const DRIVER_TIME_LIMIT = '-t 120';
 
 /** The search for leftover processes reads /proc. */
 const obstacle = IS_LINUX
@@ -46,9 +52,7 @@ export function writeCommand(user: User, name: string, script: string): void {
 const MARK = randomUUID();
 
 export function start(user: User, words: string, env: Record<string, string> = {}) {
-  const options = { cwd: user.dir, reject: false, stdin: 'ignore', forceKillAfterDelay: false } as const;
-  const marked = { ...env, FAULTLINE_COMPOSE_TEST: `${MARK} ${user.dir}` };
-  return execa(process.execPath, [COMMAND, ...words.split(' ')], { ...options, env: marked });
+  return startGated(user, words, { ...env, FAULTLINE_COMPOSE_TEST: `${MARK} ${user.dir}` });
 }
 
 /** The containers, networks, volumes and processes of this user's runs. */
@@ -63,6 +67,14 @@ export async function leftovers(user: User): Promise<string[]> {
     }
   };
   return [...own.map(({ name }) => name), ...readdirSync('/proc').filter(isMarked)];
+}
+
+/** Runs a project with test commands, and resolves to its stored result. */
+export async function expectValid(user: User, words: string) {
+  const { exitCode, stdout, stderr } = await start(user, `test ${words} --recovery 0 --no-report --json`);
+  expect(exitCode, stdout + stderr).toBe(0);
+  expect(await leftovers(user)).toEqual([]);
+  return JSON.parse(user.read('runs', user.runs()[0], 'result.json'));
 }
 
 /** The history of the user's newest run, so far. */

@@ -3,7 +3,7 @@
  * empty directories where it has the project and faultline. As `darwin`, it also has no /proc, and its Node
  * processes report that platform. It is still Linux, and its `ps` is that of procps.
  */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { execa, execaSync } from 'execa';
@@ -11,6 +11,7 @@ import { expect } from 'vitest';
 import { ROOT } from '../../src/deployments/linux/paths.ts';
 import { User } from '../cli/user.ts';
 import { scratchDirectory } from '../setup/scratch.ts';
+import { GATED_NODE_ARGS, type Gate, gates } from './gates.ts';
 
 const UNSHARE = ['--net', '--mount', '--uts'];
 const SET_UP = `
@@ -56,9 +57,27 @@ export class Laptop {
     };
   }
 
+  /** Copies a directory of this repository into the project. */
+  with(directory: string): this {
+    cpSync(path.join(ROOT, directory), this.user.dir, { recursive: true });
+    return this;
+  }
+
+  /** Writes a schedule and its gates, and returns the option that selects it. */
+  schedule(faults: readonly string[], ...waits: readonly Gate[]): string {
+    this.user.write('faults.yaml', faults.map((fault) => `- { ${fault} }`).join('\n'));
+    this.user.write('gates.json', gates(...waits)['gates.json']);
+    return '--schedule faults.yaml';
+  }
+
   /** Starts `faultline WORDS`. The process that it returns is the control process. */
   start(words: string) {
-    const command = [process.execPath, `${this.home}/faultline/dist/src/cli.js`, ...words.split(' ')];
+    const command = [
+      process.execPath,
+      ...GATED_NODE_ARGS,
+      `${this.home}/faultline/dist/src/cli.js`,
+      ...words.split(' '),
+    ];
     const args = [...UNSHARE, 'sh', '-c', SET_UP, 'sh', ROOT, this.user.dir, this.home, this.#platform];
     const options = { reject: false, stdin: 'ignore', forceKillAfterDelay: false, all: true } as const;
     return execa('unshare', [...args, ...command], { ...options, env: this.#env });
@@ -78,4 +97,16 @@ export class Laptop {
       ...JSON.parse(read('result.json')),
     };
   }
+}
+
+/** The nemeses of a run's faults that took effect. */
+export function effective({ faults }): string[] {
+  return faults
+    .filter(({ effectCount }) => effectCount > 0)
+    .map(({ nemesis }) => nemesis)
+    .sort();
+}
+
+export function titled(name: string, obstacle?: string): string {
+  return obstacle ? `${name}: NOT TESTED, ${obstacle}` : name;
 }

@@ -7,8 +7,10 @@ import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 
 const FIXTURE = path.join(import.meta.dirname, '../fixtures/life-cycle/target.mjs');
 
-/** A real process may be descheduled for seconds. */
+/** How long the front end waits for a paused back end. A real process may be descheduled for seconds. */
 const startTimeoutS = (on) => (on === 'sim' ? 0.8 : 4);
+/** On a real deployment, a slow response must not be an outage. */
+const REAL_TIME = { timeLimitS: 2, recoveryS: 1, checkerOptions: { 'availability.boundMs': 60_000 } };
 
 export const fault = (name, on, atS, forS) => ({ fault: name, on, atS, forS, settings: {}, line: 1 });
 
@@ -21,9 +23,13 @@ export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, f
   writeFileSync(target, `${source} export default lifeCycle(${JSON.stringify(front)});`);
   const catalog = new Catalog();
   const schedule = faults.length === 0 ? {} : { schedule: { file: 'faults.yaml', faults } };
-  const settings = { mode, startTimeoutMs: startTimeoutS(on) * 1000 };
+  const needsTimeout = on === 'sim' || faults.some((each) => each.fault === 'pause');
+  const settings = { mode, startTimeoutMs: needsTimeout ? startTimeoutS(on) * 1000 : 60_000 };
   const input = { target, on, seed: 1, rate: 10, timeLimitS: 3, recoveryS: 2, settings };
-  const scenario = await resolveScenario({ ...input, ...schedule, ...more }, catalog);
+  const scenario = await resolveScenario(
+    { ...input, ...(on !== 'sim' && REAL_TIME), ...schedule, ...more },
+    catalog,
+  );
   const { plugin } = await catalog.find('deployment', on);
   const { start } = plugin;
   const seen = { exits: [], health: undefined, hashes: [] };
@@ -60,6 +66,12 @@ export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, f
 }
 
 export function lifeCycleTests(on: string) {
+  exitTests(on);
+  supervisorTests(on);
+}
+
+/** The cases that depend on how a deployment reports the starts and exits of its processes. */
+export function exitTests(on: string) {
   it('nodes that restart together keep their order, and no kill is an exit', async () => {
     const { valid, reasons, exits, health } = await runLifeCycle({
       on,
@@ -71,15 +83,6 @@ export function lifeCycleTests(on: string) {
       { node: 'back-1', probe: 'port' },
       { node: 'front-1', probe: 'ready' },
     ]);
-  });
-
-  it.each(['kill', 'pause'])('a restart waits for a dependency under a %s', async (name) => {
-    // A front end that starts early exits at once after a kill, and times out during a pause.
-    const forS = name === 'pause' ? startTimeoutS(on) + 1.7 : 2.5;
-    const faults = [fault(name, ['back'], 0.3, forS), fault('kill', ['front'], 0.5, 0.2)];
-    const { valid, reasons, exits } = await runLifeCycle({ on, faults, timeLimitS: forS + 0.5 });
-    expect(exits).toEqual([]);
-    expect(valid, reasons.join()).toBe(true);
   });
 
   it('a policy restarts a node that fails fast during the first start', async () => {
@@ -98,11 +101,29 @@ export function lifeCycleTests(on: string) {
 
   it("a crash leads with the program's error, and the final heal does not hide it", async () => {
     const faults = [fault('kill', ['back'], 2, 0.2)];
-    const { exits, problems } = await runLifeCycle({ on, mode: 'crash-once', faults });
+    const { exits, problems } = await runLifeCycle({ on, mode: 'crash-once', faults, timeLimitS: 3 });
     expect(exits).toMatchObject([{ node: 'front-1' }]);
     expect(exits[0].isRestarted).toBeUndefined();
     expect(exits[0].reason).toMatch(/^uncaught TypeError: Cannot read .*, at .*server\.mjs:\d+.*exit code 1/);
     expect(problems).toEqual([expect.stringMatching(/^front-1 is not running: .*TypeError/)]);
+  });
+
+  it('on-failure does not restart a node after exit code 0', async () => {
+    const front = { restart: 'on-failure' };
+    const { exits } = await runLifeCycle({ on, mode: 'quits', front, timeLimitS: 2 });
+    expect(exits.map(({ isRestarted }) => isRestarted)).toEqual([undefined]);
+  });
+}
+
+/** Further decisions of the supervisor, which all deployments share. */
+export function supervisorTests(on: string) {
+  it.each(['kill', 'pause'])('a restart waits for a dependency under a %s', async (name) => {
+    // A front end that starts early exits at once after a kill, and times out during a pause.
+    const forS = name === 'pause' ? startTimeoutS(on) + 1.7 : 2.5;
+    const faults = [fault(name, ['back'], 0.3, forS), fault('kill', ['front'], 0.5, 0.2)];
+    const { valid, reasons, exits } = await runLifeCycle({ on, faults, timeLimitS: forS + 0.5 });
+    expect(exits).toEqual([]);
+    expect(valid, reasons.join()).toBe(true);
   });
 
   it('a node that cannot restart after a kill has exited', async () => {
@@ -113,14 +134,13 @@ export function lifeCycleTests(on: string) {
   });
 
   it('a node that stays up for a second at a time is not healthy', async () => {
-    const { exits, problems } = await runLifeCycle({ on, mode: 'crash-loop', front: { restart: 'always' } });
+    const { exits, problems } = await runLifeCycle({
+      on,
+      mode: 'crash-loop',
+      front: { restart: 'always' },
+      timeLimitS: 3,
+    });
     expect(exits.every(({ isRestarted }) => isRestarted)).toBe(true);
     expect(problems).toEqual([expect.stringMatching(/^front-1 keeps exiting .*TypeError/)]);
-  });
-
-  it('on-failure does not restart a node after exit code 0', async () => {
-    const front = { restart: 'on-failure' };
-    const { exits } = await runLifeCycle({ on, mode: 'quits', front, timeLimitS: 2 });
-    expect(exits.map(({ isRestarted }) => isRestarted)).toEqual([undefined]);
   });
 }

@@ -8,7 +8,7 @@ import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 const target = path.join(import.meta.dirname, '../fixtures/shutdown/target.mjs');
 const TIMEOUT_MS = 180_000;
 /** Real processes may be slow to respond, and no fault comes unless they do within the time limit. */
-const REAL_TIME = { timeLimitS: 3, checkerOptions: { 'availability.boundMs': 10_000 } };
+const REAL_TIME = { timeLimitS: 3, checkerOptions: { 'availability.boundMs': 60_000 } };
 
 export function scheduled(...faults) {
   const defaults = { on: [], forS: 0.1, settings: {}, line: 1 };

@@ -112,13 +112,19 @@ export class SshHosts {
     return readdirSync(join(directory, 'cache', 'faultline'));
   }
 
+  /** faultline's firewall rules on the hosts. */
+  rules(): string[] {
+    const all = this.#running.flatMap(({ namespace }) => inside(namespace, 'iptables-save'));
+    return all.filter((line) => line.includes('FAULTLINE'));
+  }
+
   /** Anything that a run may have left behind: firewall rules, processes and node directories. */
   leftovers(): string[] {
-    return this.#running.flatMap(({ namespace, directory }) => {
-      const rules = inside(namespace, 'iptables-save').filter((line) => line.includes('FAULTLINE'));
-      const runs = inside(namespace, 'find', directory, '-path', '*/runs/*', '-prune');
-      return [...rules, ...processesOf(directory), ...runs];
-    });
+    const others = this.#running.flatMap(({ namespace, directory }) => [
+      ...processesOf(directory),
+      ...inside(namespace, 'find', directory, '-path', '*/runs/*', '-prune'),
+    ]);
+    return [...this.rules(), ...others];
   }
 
   /** Kills faultline's processes on the hosts, so that no agent can clean up. */

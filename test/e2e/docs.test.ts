@@ -49,7 +49,7 @@ describe('the commands of the pages', () => {
     const { spec, options } = await parse(words.replace(/^(soak .*) --workload all/, '$1').split(' '));
     if (spec.name !== 'test' && spec.name !== 'soak') return;
     if (page === 'docs/guides/compose.md') {
-      // Resolving these needs Docker Compose; test/compose/stacks.system.test.ts does it.
+      // Resolving these needs Docker Compose; test/compose/stacks.realtime.test.ts does it.
       expect(project.has(`examples/compose/${words.split(' ')[1]}`)).toBe(true);
       return;
     }

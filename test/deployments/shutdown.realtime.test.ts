@@ -1,0 +1,15 @@
+import { describe } from 'vitest';
+import netns from '../../src/deployments/netns.ts';
+import { scaled } from '../tiers.ts';
+import { inFlightTests, installationTest, shutdownTests } from './shutdown.ts';
+
+const { available, reason } = await netns.available();
+
+describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () =>
+  shutdownTests('netns', scaled(['default', 'keep-alive', 'exit'], undefined)),
+);
+describe('local', () => {
+  shutdownTests('local', ['close']);
+  inFlightTests('local');
+  installationTest('local');
+});

@@ -1,0 +1,45 @@
+/** The example of docs/guides/a-service-with-its-database.md, on a real PostgreSQL in the simulator. */
+import { existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
+
+const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
+const { runStepLines } = load('./text/explain/steps.js');
+
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const VERSIONS = '/usr/lib/postgresql';
+const TARGET = path.join(ROOT, 'examples/postgres-service/target.ts');
+const NAME = 'a service on PostgreSQL loses an update, which the steps show as SQL, unless it locks the row';
+
+const canRun =
+  process.arch === 'x64' &&
+  existsSync(path.join(ROOT, 'dist/src/runtimes/native/tracer/tracer.node')) &&
+  existsSync(VERSIONS) &&
+  readdirSync(VERSIONS).some((version) => existsSync(path.join(VERSIONS, version, 'bin/postgres')));
+const name = canRun ? NAME : `${NAME}: NOT TESTED, needs PostgreSQL and a C compiler on Linux x86-64`;
+
+it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
+  const catalog = new Catalog();
+  const replayWith = async (rowLock) => {
+    const input = { target: TARGET, on: 'sim', timeLimitS: 0.5, seed: 1, settings: { rowLock } };
+    const failure = { checker: 'counter', type: 'read-too-low' };
+    const scenario = await resolveScenario(input, catalog);
+    return observe({ scenario, failure }, catalog, { hasActions: true });
+  };
+
+  const replay = await replayWith('off');
+  expect(replay.anomaly?.type).toBe('read-too-low');
+  const text = runStepLines(stepsOfReplay(replay, ['db-1', 'api-1'])).join('\n');
+  expect(text).toMatch(/api-1 → db-1 +\[\d+\] UPDATE accounts .* \[-?\d+, \d\].*server\.mjs:\d+ deposit/);
+  expect(text).toMatch(/db-1 +write pg\/pg_wal\/\w+ \(\d+ bytes\)/);
+  expect(text).not.toMatch(/db-1 +(read|log:) /);
+
+  const user = new InProcessUser();
+  const fixed = await user.runJson(`test ${TARGET} --on sim --time-limit 0.5 --seed 1 --set rowLock=on`);
+  expect(fixed).toMatchObject({ valid: true });
+  const { stderr } = await user.run(`debug latest --node db-1 --module ${TARGET}`);
+  expect(stderr).toContain('no debugger can attach to a native program (db-1)');
+});

@@ -1,0 +1,104 @@
+/**
+ * Third-party servers. The example in docs/guides/testing-a-server.md works, also with a client in another
+ * language. A server that misbehaves gives `unknown`, with the reason and its last output.
+ */
+import { cpSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { missingPrograms } from '../../src/deployments/linux/programs.ts';
+import { User } from '../cli/user.ts';
+import { type Gate, gates, LONG_BOUND, startGated, succeedsAfter } from '../deployments/gates.ts';
+import { tutorial } from './tutorial.ts';
+
+const EXAMPLE = fileURLToPath(new URL('../fixtures/http-kv', import.meta.url));
+
+interface Reported {
+  readonly valid: unknown;
+  readonly reasons: readonly string[];
+  readonly counts: { readonly ok: number };
+}
+
+/** Runs in a copy of the example, in which `files` are added or replaced. */
+async function tested(
+  words: string,
+  files: Readonly<Record<string, string>> = {},
+): Promise<Reported & { readonly exitCode: number | undefined }> {
+  const user = new User(files);
+  cpSync(EXAMPLE, user.dir, { recursive: true, force: false });
+  const defaults = '--rate 200 --seed 1 --no-report --json';
+  const { exitCode, stdout, stderr } = await startGated(user, `test ./${words} ${defaults}`);
+  expect(stdout, stderr).not.toBe('');
+  return { exitCode, ...(JSON.parse(stdout) as Reported) };
+}
+
+/** Kills the server once, when it has served more than 50 operations. */
+function killed(target: string, server: string) {
+  const waits: readonly Gate[] = [
+    { before: 'kill', match: /"ok"/, times: 51 },
+    { before: 'kill', match: /"ok".*"cas"/ },
+    succeedsAfter('start', 'read'),
+  ];
+  const files = {
+    'server.mjs': server,
+    'kill.yaml': '- { at: 0.1, fault: kill, for: 0.1 }',
+    ...gates(...waits),
+  };
+  return tested(`${target} --schedule kill.yaml --time-limit 4 --recovery 1 ${LONG_BOUND}`, files);
+}
+
+describe('the example', () => {
+  it('is caught losing its data when it is killed', async () => {
+    const { exitCode, reasons } = await killed('my-server.ts', tutorial.inMemory());
+    expect(exitCode, reasons.join('\n')).toBe(1);
+    expect(reasons[0]).toMatch(/^linearizable: /);
+  });
+
+  it('survives a kill with the fix that the page shows', async () => {
+    const { exitCode, reasons, counts } = await killed('my-server.ts', tutorial.unsynced());
+    expect(exitCode, reasons.join('\n')).toBe(0);
+    expect(counts.ok).toBeGreaterThan(50);
+  });
+
+  const missing = missingPrograms(['python3']);
+  it.skipIf(missing.length > 0)('can be asked by a client in Python', async () => {
+    const { exitCode, reasons, counts } = await killed('my-server-python.ts', tutorial.unsynced());
+    expect(exitCode, reasons.join('\n')).toBe(0);
+    expect(counts.ok).toBeGreaterThan(50);
+  });
+});
+
+describe('a server that', () => {
+  it.each([
+    ['does-not-start', /exit code 3.*cannot read my configuration/],
+    ['answers-garbage', /client error on n1: .*fetch failed/],
+    ['hangs', /last log lines of n1: about to have trouble: hangs/],
+    ['hangs-later', /nothing has succeeded since/],
+    ['wrong-port', /did not start within 6 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
+  ])('%s gives an unknown verdict, with the reason', async (trouble, reason) => {
+    // The run is shorter than the liveness bound, so it cannot prove an outage.
+    const timeLimitS = trouble === 'hangs-later' ? 9 : 1;
+    const words = `troubled-server.ts --set trouble=${trouble} --time-limit ${timeLimitS} --recovery 20 --op-timeout 2`;
+    const { exitCode, reasons } = await tested(
+      trouble === 'wrong-port' ? `${words} --start-timeout 6` : words,
+    );
+    expect(reasons.join('\n')).toMatch(reason);
+    expect(exitCode).toBe(2);
+  });
+
+  it.each([
+    ['dies', /exited unexpectedly.*exit code 4/],
+    ['fills-its-disk', /exited unexpectedly.*ENOSPC/],
+  ])('%s is invalid, and its crash leads', async (defect, reason) => {
+    const words = `troubled-server.ts --set trouble=${defect} --time-limit 3 --recovery 20`;
+    const { exitCode, reasons } = await tested(words);
+    expect(reasons[0]).toMatch(reason);
+    expect(exitCode).toBe(1);
+  });
+
+  it('hangs for longer than the liveness bound is invalid', async () => {
+    const words = 'troubled-server.ts --set trouble=hangs-later --time-limit 7 --recovery 3 --op-timeout 2';
+    const { exitCode, reasons } = await tested(words);
+    expect(reasons.join('\n')).toMatch(/availability: no response for/);
+    expect(exitCode).toBe(1);
+  });
+});
