@@ -1,5 +1,5 @@
 /** Bad command lines give a one-line error with a suggestion, exit code 254, and no stack trace. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { ROT } from './modules.ts';
 
@@ -62,7 +62,6 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['test raft --on ssh --nodes $(id)', /"\$\(id\)" is not a valid host; write \[USER@\]HOST/],
   ['test raft --on ssh --nodes a,b,a', /the host a is named twice; each node needs its own/],
   ['test raft --on ssh --nodes-file gone', /--nodes-file: cannot read gone/],
-  ['heal --username me', /--username: name the hosts too, as in --nodes/],
   ['test raft --nodes 0', /--nodes must be a whole number from 1 to 99, not 0/],
   ['test raft --seed -1', /--seed must be a whole number from 0 .*, not -1/],
   ['test raft --rate 0', /--rate must be a number from 0.001 .*, not 0/],
@@ -99,15 +98,26 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ],
   ['check history.jsonl --checker linearisable', /unknown checker "linearisable"/],
   ['check history.jsonl --model registr', /unknown model "registr"; did you mean "register"\?/],
+  ['serve --listen here', /--listen takes a port such as/],
+  ['serve --export site --runs nowhere', /there are no runs in nowhere/],
   ['list target', /unknown kind "target"; did you mean "targets"\?/],
 ];
 
-describe.concurrent('a one-line error and exit code 254', () => {
-  it.each(WRONG)('faultline %s', async (words, sentence) => {
-    const { exitCode, stdout, stderr } = await user.run(words);
-    expect(stderr).toMatch(sentence);
-    expect(stderr.split('\n')).toHaveLength(1);
-    expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
+async function expectRejection(words: string, sentence: RegExp): Promise<void> {
+  const { exitCode, stdout, stderr } = await user.run(words);
+  expect(stderr).toMatch(sentence);
+  expect(stderr.split('\n')).toHaveLength(1);
+  expect({ exitCode, stdout }).toEqual({ exitCode: 254, stdout: '' });
+}
+
+describe('a one-line error and exit code 254', () => {
+  it.each(WRONG)('faultline %s', (words, sentence) => expectRejection(words, sentence));
+
+  it('faultline heal --username me', async () => {
+    // `heal` first cleans up the temporary directory and the container engine, so it gets its own.
+    vi.stubEnv('TMPDIR', user.dir).stubEnv('DOCKER_HOST', `unix://${user.dir}/no-engine.sock`);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    await expectRejection('heal --username me', /--username: name the hosts too, as in --nodes/);
   });
 });
 

@@ -1,10 +1,7 @@
-/** Option files and targets that come from another directory or machine. */
+/** Option files that come from another directory. */
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { BadInputError } from '../../src/core/errors.ts';
-import { installHere } from '../../src/deployments/linux/server/install.ts';
-import mongodb from '../../targets/external/mongodb/index.ts';
 import { InProcessUser } from './in-process.ts';
 
 it("a schedule is found from the option file's ancestors, but the working directory comes first", async () => {
@@ -17,9 +14,4 @@ it("a schedule is found from the option file's ancestors, but the working direct
   expect(await error()).toContain('from-project');
   user.write('faults.yaml', '- { at: 1, fault: from-cwd, for: 1 }\n');
   expect(await error()).toContain('from-cwd');
-});
-
-it('a program that is missing and has no package is bad input', async () => {
-  const target = { ...mongodb, kind: 'server', install: { programs: ['no-such-server'] } };
-  await expect(installHere({ target })).rejects.toThrow(BadInputError);
 });

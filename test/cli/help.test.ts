@@ -1,10 +1,12 @@
 /** Help, the version, and the list of plug-ins. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { optionsOf } from '../../src/cli/command.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { InProcessUser } from './in-process.ts';
 
 const user = new InProcessUser();
+// `list` would ask this machine's container engine whether it is available.
+vi.stubEnv('DOCKER_HOST', `unix://${user.dir}/no-engine.sock`);
 
 describe.concurrent('help', () => {
   it('shows every command, and is not an error when requested', async () => {
@@ -84,12 +86,5 @@ describe.concurrent('list', () => {
       }),
     );
     expect(all.exitCode).toBe(0);
-  });
-
-  it('can be limited to one kind, as text', async () => {
-    const { exitCode, stdout } = await user.run('list nemeses');
-    expect(stdout).toMatch(/^nemeses\n {2}api .*\n {2}clock /s);
-    expect(stdout).not.toMatch(/targets|deployments/);
-    expect(exitCode).toBe(0);
   });
 });

@@ -42,7 +42,9 @@ describe('the schema of --json', () => {
   const ofTest = fieldsAfter('## `test`');
 
   it('matches a run, its faults and its result file', async () => {
-    const answer = await user.runJson('test raft --nemesis kill --nemesis-interval 1 -t 5 -s 1 --no-report');
+    const answer = await user.runJson(
+      'test raft --nemesis kill --nemesis-interval 1 -t 5 -r 20 -s 1 --no-report',
+    );
     expectSchema(answer, ofTest);
     const [fault] = answer.faults as object[];
     expectSchema(fault!, fieldsAfter('A fault:'));
@@ -51,7 +53,7 @@ describe('the schema of --json', () => {
   });
 
   it('matches a soak', async () => {
-    const answer = await user.runJson('soak raft --nemesis kill -t 5 --seeds 1');
+    const answer = await user.runJson('soak raft --nemesis kill -t 5 -r 20 --seeds 1');
     const own = fieldsAfter('## `soak`');
     const ofFailure = ofTest.all.filter((name) => name in answer);
     expectSchema(answer, { all: [...own.all, ...ofFailure], sure: own.sure });

@@ -21,3 +21,11 @@ export function pair(fields: object): string {
 
 export const EDN = '{:type :invoke, :process 0, :f :write, :value 1, :time 1}\n';
 export const LOG = 'INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n';
+
+/** A write that succeeds and a compare-and-set that times out, on two keys. */
+export const KEYED = lines(
+  op({ type: 'invoke', key: 'x' }),
+  op({ type: 'ok', key: 'x' }),
+  op({ type: 'invoke', process: 1, f: 'cas', key: 'y', value: [1, 2] }),
+  op({ type: 'info', process: 1, f: 'cas', key: 'y', value: [1, 2], time: 5, error: 'timed-out' }),
+);

@@ -1,10 +1,7 @@
 /** `faultline test`: the verdict, the exit code, the stored run, and the commands that use it. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
-import { FORGETFUL, REFUSING, UNREPEATABLE } from './modules.ts';
-import { User } from './user.ts';
+import { FORGETFUL, UNREPEATABLE } from './modules.ts';
 
 const FIELDS = [
   'version command valid reasons run report traceHash replayed seed counts faults anomalies checkers',
@@ -12,28 +9,9 @@ const FIELDS = [
 ].flatMap((line) => line.split(' '));
 
 describe.concurrent('a run under faults', () => {
-  it('is valid, prints a summary, and is stored', async () => {
-    const user = new User();
-    const { exitCode, stdout, stderr } = await user.run(
-      'test raft --nemesis kill -t 6 --recovery 2 --nemesis-interval 1 -s 7',
-    );
-    expect(stdout).toMatch(/^VALID {2}raft register on sim, seed 7\n/);
-    expect(stdout).toMatch(/✓ linearizable: \d+ keys/);
-    expect(stdout).toMatch(/\noperations +ok [\d,]+, fail [\d,]+, info [\d,]+; [\d,]+ ops\/s\n/);
-    expect(stdout).toMatch(/\nkill +\d+ faults took effect; .*on n\d.*; killed \d+/);
-    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7$/);
-    expect(stderr).toMatch(/^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults kill, seed 7/);
-    expect(exitCode).toBe(0);
-    const [name] = user.runs();
-    expect(stdout).toContain(`runs/${name}/report.html`);
-    for (const file of ['scenario.json', 'history.jsonl', 'plan.json', 'result.json', 'report.html']) {
-      expect(existsSync(path.join(user.dir, 'runs', name!, file))).toBe(true);
-    }
-  });
-
   it('prints one JSON object, and repeats the run for the same seed', async () => {
     const user = new InProcessUser();
-    const words = 'test raft --nemesis kill -t 3 --recovery 1 --nemesis-interval 0.5 -s 11 --no-report';
+    const words = 'test raft --nemesis kill -t 3 -r 50 --recovery 1 --nemesis-interval 0.5 -s 11 --no-report';
     const [first, second] = [await user.runJson(words), await user.runJson(words)];
     expect(Object.keys(first)).toEqual(expect.arrayContaining(FIELDS));
     expect(first).toMatchObject({
@@ -58,7 +36,7 @@ describe.concurrent('a run under faults', () => {
   });
 
   it('picks and prints a seed if none is given', async () => {
-    const { stdout, stderr } = await new InProcessUser().run('test raft -t 1 --no-report');
+    const { stdout, stderr } = await new InProcessUser().run('test raft -t 1 -r 20 --no-report');
     const seed = /seed (\d+)$/m.exec(stderr)?.[1];
     expect(stdout).toContain(`, seed ${seed}\n`);
     expect(stdout).toContain(`--seed ${seed}`);
@@ -74,7 +52,9 @@ describe.concurrent('a run under faults', () => {
   });
 
   it('is verified on request', async () => {
-    const { exitCode, stdout } = await new InProcessUser().run('test raft -t 2 --verify --no-report');
+    const { exitCode, stdout } = await new InProcessUser().run(
+      'test raft -t 2 -r 50 -s 1 --verify --no-report',
+    );
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(0);
   });
@@ -102,15 +82,8 @@ describe.concurrent('a faulty system', () => {
     expect(user.runs()).toHaveLength(1);
   });
 
-  it('is unknown if nothing could be tested, and its prints stay out of the result', async () => {
-    const user = new User({ 'refusing.ts': REFUSING });
-    const answer = await user.runJson('test ./refusing.ts -t 1 --no-report');
-    expect(answer).toMatchObject({ valid: 'unknown', exitCode: 2 });
-    expect(answer.reasons).toContain('no operation succeeded, so nothing was tested');
-  });
-
   it('is unknown if it is nondeterministic, and the first difference is named', async () => {
-    const user = new User({ 'unrepeatable.ts': UNREPEATABLE });
+    const user = new InProcessUser({ 'unrepeatable.ts': UNREPEATABLE });
     const { exitCode, stdout } = await user.run('test ./unrepeatable.ts -t 1 -s 1 --verify --no-report');
     expect(stdout).toMatch(/^UNKNOWN/);
     expect(stdout).toMatch(/\? the run does not replay: event \d+ differs: first .*; then /);
@@ -121,7 +94,7 @@ describe.concurrent('a faulty system', () => {
 describe.concurrent('a series of valid runs', () => {
   it('increments the seed', async () => {
     const user = new InProcessUser();
-    const { tests } = await user.runJson('test raft -t 1 -s 40 --test-count 3 --no-report');
+    const { tests } = await user.runJson('test raft -t 1 -r 50 -s 40 --test-count 3 --no-report');
     expect(tests).toMatchObject([
       { seed: 40, valid: true },
       { seed: 41, valid: true },

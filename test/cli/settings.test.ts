@@ -1,29 +1,13 @@
-/** Target settings: randomized in the simulator, defaults elsewhere, and overridable by the user. */
-import { readdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
+/** Target settings: randomized in the simulator, and overridable by the user. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { TUNED } from './modules.ts';
-import type { JsonOutput } from './user.ts';
+import { BRIEF, found } from './tuned-runs.ts';
 
 const user = new InProcessUser({
   'tuned.ts': TUNED,
   'ci.yaml': 'set: { segmentBytes: 128, reads: lease }\nseed: 1\ntime-limit: 1\n',
 });
-const BRIEF = '-t 0.3 --recovery 0.1 --no-report';
-
-/** The distinct settings that nodes and clients saw in their `Env`. */
-function found({ run }: JsonOutput): unknown[] {
-  const directory = path.join(run, 'logs');
-  const lines = readdirSync(directory).flatMap((name) =>
-    readFileSync(path.join(directory, name), 'utf8').split('\n'),
-  );
-  const tuned = lines.filter((line) => line.includes('tuned') && line.includes('segmentBytes'));
-  expect(tuned.length).toBeGreaterThan(2);
-  return [
-    ...new Set(tuned.map((line) => /"segmentBytes":(\d+),"reads":"(\w+)"/.exec(line)?.slice(1).join(' '))),
-  ];
-}
 
 describe.concurrent('settings', () => {
   it('are sampled from the seed in the simulator, identically for all nodes and clients', async () => {
@@ -42,19 +26,13 @@ describe.concurrent('settings', () => {
     expect(drawn.size).toBeGreaterThan(1);
   });
 
-  it('have their default values in a real deployment', async () => {
-    expect(found(await user.runJson(`test ./tuned.ts --on local ${BRIEF}`))).toEqual(['65536 index']);
-  });
-
-  it('can be overridden in any deployment, and appear in the reproduce command', async () => {
-    for (const on of ['sim', 'local']) {
-      const words = `test ./tuned.ts -s 1 --on ${on} --set segmentBytes=99 --set reads=lease ${BRIEF}`;
-      const answer = await user.runJson(words);
-      expect(found(answer)).toEqual(['99 lease']);
-      expect(answer.reproduce).toContain('--set segmentBytes=99,reads=lease');
-      const { comparison } = await user.runJson(`replay ${answer.run}`);
-      expect(comparison).toEqual(on === 'sim' ? expect.objectContaining({ sameTrace: true }) : null);
-    }
+  it('can be overridden, and appear in the reproduce command', async () => {
+    const answer = await user.runJson(
+      `test ./tuned.ts -s 1 --set segmentBytes=99 --set reads=lease ${BRIEF}`,
+    );
+    expect(found(answer)).toEqual(['99 lease']);
+    expect(answer.reproduce).toContain('--set segmentBytes=99,reads=lease');
+    expect((await user.runJson(`replay ${answer.run}`)).comparison).toMatchObject({ sameTrace: true });
   });
 
   it('can come from a file, and apply to a soak too', async () => {

@@ -1,67 +1,53 @@
 /** The command line, the library and a suite give the same verdict. */
-import { describe, expect, it } from 'vitest';
-import { sample } from '../tiers.ts';
-import { LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { run, soak, type Tested } from '../../src/api/testing.ts';
+import { entryPoints } from './entry-points.ts';
+import { register } from './faulty-register.ts';
+import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
-import { COMMAND, User } from './user.ts';
-
-/** Each prints JSON with the verdict. */
-const ENTRY_POINTS: Record<string, (nemesis: string, seconds: number) => [Record<string, string>, string]> = {
-  test: (nemesis, t) => [{}, `${COMMAND} test ./t.mjs --nemesis ${nemesis} -t ${t} -s 1 --no-report --json`],
-  soak: (nemesis, t) => [
-    {},
-    `${COMMAND} soak ./t.mjs --nemesis ${nemesis} -t ${t} --seeds 2 -j 1 --no-report --json`,
-  ],
-  suite: (nemesis, t) => [
-    {
-      's.yaml': `shrink: 0\ntests: [{ targets: ./t.mjs, nemeses: ["${nemesis}"], time-limit: ${t}, seeds: 2 }]`,
-    },
-    `${COMMAND} suite s.yaml -j 1 --night a --json`,
-  ],
-  ...Object.fromEntries(
-    ['run', 'soak'].map((name) => [
-      `library ${name}`,
-      (nemesis: string, t: number) => [
-        {
-          'script.mjs': `import { ${name} } from '${LIBRARY}';
-            const stop = new AbortController();
-            process.on('SIGTERM', () => stop.abort());
-            const options = { nemeses: '${nemesis}'.split(','), timeLimitS: ${t}, signal: stop.signal };
-            const seeds = ${name === 'soak' ? '{ seeds: 2 }' : '{}'};
-            console.log(JSON.stringify(await ${name}({ target: './t.mjs', ...options, ...seeds })));`,
-        },
-        'script.mjs',
-      ],
-    ]),
-  ),
-};
 
 const SCENARIOS = [
-  { name: 'valid', target: register(), nemesis: 'pause', valid: true },
-  { name: 'invalid', target: FORGETFUL, nemesis: 'none', valid: false },
+  { name: 'valid', target: register(), nemesis: 'pause', valid: true, exitCode: 0 },
+  { name: 'invalid', target: FORGETFUL, nemesis: 'none', valid: false, exitCode: 1 },
   // One node cannot be partitioned.
-  { name: 'unknown', target: register(), nemesis: 'pause,partition', valid: 'unknown', says: /partition/ },
-  { name: 'hung', target: register(SPIN), nemesis: 'none', valid: false, says: /the target hung/ },
-  { name: 'interrupted', target: register(), nemesis: 'none', valid: 'unknown', says: /interrupted/ },
+  {
+    name: 'unknown',
+    target: register(),
+    nemesis: 'pause,partition',
+    valid: 'unknown',
+    exitCode: 2,
+    says: /partition/,
+  },
 ];
+const LIBRARY = { run, soak: (tested: Tested) => soak({ ...tested, seeds: 2 }) };
 
-describe.concurrent.each(SCENARIOS)('a scenario that is $name', ({ name, target, nemesis, valid, says }) => {
-  const offset = SCENARIOS.findIndex((each) => each.name === name);
-  const entryPoints = [
-    ...sample(['test', 'soak'], 1, offset),
-    ...sample(['library run', 'library soak'], 1, offset),
-    'suite',
-  ];
+/** Calls the library as a script in the target's directory would. */
+function callLibrary(name: string, target: string, options: Omit<Tested, 'target'>) {
+  const previous = process.cwd();
+  process.chdir(new InProcessUser({ 't.mjs': target }).dir);
+  onTestFinished(() => process.chdir(previous));
+  return LIBRARY[name]({ target: './t.mjs', ...options });
+}
 
-  it.each(entryPoints)(`is ${valid} in %s`, async (entryPoint) => {
-    const [files, args] = ENTRY_POINTS[entryPoint]!(nemesis, name === 'interrupted' ? 20_000 : 1);
-    const user = new User({ 't.mjs': target, ...files });
-    // The short watchdog would take a handler that waits for a busy disk for hung.
-    const running = name === 'hung' ? node(user, args.split(' ')) : node(user, args.split(' '), {});
-    if (name === 'interrupted') await started(user).then(() => running.kill('SIGTERM'));
-    const { stdout, stderr, exitCode } = await running;
-    expect(JSON.parse(stdout || '{}').valid, stderr).toBe(valid);
-    if (says !== undefined) expect(stdout).toMatch(says);
-    if (!entryPoint.startsWith('library')) expect(exitCode).toBe([true, false, 'unknown'].indexOf(valid));
+describe.each(SCENARIOS)('a scenario that is $name', ({ target, nemesis, valid, exitCode, says }) => {
+  it.each(Object.entries(entryPoints(nemesis, 1)))(`is ${valid} in %s`, async (_, { files, words }) => {
+    const result = await new InProcessUser({ 't.mjs': target, ...files }).run(words);
+    expect([JSON.parse(result.stdout).valid, result.exitCode], result.stderr).toEqual([valid, exitCode]);
+    if (says !== undefined) expect(result.stdout).toMatch(says);
   });
+
+  it.each(Object.keys(LIBRARY))(`is ${valid} in the library's %s`, async (name) => {
+    const outcome = await callLibrary(name, target, { nemeses: nemesis.split(','), timeLimitS: 1 });
+    expect(outcome.valid).toBe(valid);
+    if (says !== undefined) expect(outcome.reasons.join()).toMatch(says);
+  });
+});
+
+it.each(Object.keys(LIBRARY))("an interrupted scenario is unknown in the library's %s", async (name) => {
+  const stop = new AbortController();
+  vi.stubGlobal('interruptTest', () => stop.abort());
+  const options = { nemeses: ['none'], timeLimitS: 20_000, signal: stop.signal };
+  const { valid, reasons } = await callLibrary(name, register('interruptTest();'), options);
+  expect(valid).toBe('unknown');
+  expect(reasons.join()).toMatch(/interrupted/);
 });

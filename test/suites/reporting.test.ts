@@ -1,5 +1,5 @@
 /** What a suite says about cells that are not valid, and about the files and faults that it was to use. */
-import { cpSync, existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -80,6 +80,17 @@ describe('every output of a suite', () => {
   });
 });
 
+const REGRESSION = JSON.parse(
+  readFileSync(new URL('../../suites/regressions/cache-empty-store.json', import.meta.url), 'utf8'),
+);
+/** It has one operation, a short scenario and few variants, so that its check is quick. */
+const BRIEF_REGRESSION = JSON.stringify({
+  ...REGRESSION,
+  scenario: { ...REGRESSION.scenario, nemeses: [], timeLimitS: 0.5, recoveryS: 0 },
+  plan: { version: 1, ops: REGRESSION.plan.ops.slice(0, 1) },
+  baseline: { readyNs: 0, variants: { retimed: { failing: 7, runs: 7 } } },
+});
+
 it.each([
   ['old/*.json', 'ci/old'],
   ['old/*.json', 'old'],
@@ -89,10 +100,7 @@ it.each([
   mkdirSync(path.join(user.dir, 'ci'));
   user.write('ci/s.yaml', `regressions: ["${pattern}"]`);
   expect((await user.run('suite ci/s.yaml')).exitCode).toBe(254);
-  cpSync(
-    new URL('../../suites/regressions/cache-empty-store.json', import.meta.url),
-    path.join(user.dir, dir, 'a.json'),
-  );
+  user.write(path.join(dir, 'a.json'), BRIEF_REGRESSION);
   const { cells, warnings } = await user.runJson('suite ci/s.yaml -j 1');
   expect({ cells, warnings }).toMatchObject({ cells: [{ id: `${dir}/a.json`, ran: 1 }], warnings: [] });
 });

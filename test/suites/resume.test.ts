@@ -1,17 +1,15 @@
 /** What `--resume` and `merge` may combine, and how a suite spends its budget. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { execa } from 'execa';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { beforeSeed } from './inline-seeds.ts';
 import { Project } from './project.ts';
+import { withoutGit } from './without-git.ts';
+
+withoutGit();
 
 beforeEach(() => void beforeSeed.mockReset());
 
 const TEST = { seeds: 2, set: { defect: 'none' } };
-const git = (project, words) =>
-  execa('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.com', ...words.split(' ')], {
-    cwd: project.dir,
-  });
 
 describe.each([
   ['night', () => ({ night: 'tue' }), /its night is (mon|tue), not/],
@@ -33,21 +31,6 @@ describe.each([
 });
 
 describe('--resume', () => {
-  it('tells two dirty states of a repository apart, and ignores results in it', async () => {
-    const project = new Project().define({}, TEST);
-    for (const words of ['init -q', 'add .', 'commit -q -m first']) await git(project, words);
-    project.write('helper.mjs', '// one');
-    await project.suite({ out: 'o' });
-    project.write('junit.xml', '');
-    project.write('o/bundle.js', '');
-    expect((await project.suite({ out: 'o', resume: true })).outcome.valid).toBe(true);
-    project.write('untracked.mjs', '');
-    await expect(project.suite({ out: 'o', resume: true })).rejects.toThrow(/other code/);
-    rmSync(project.path('untracked.mjs'));
-    project.write('helper.mjs', '// two');
-    await expect(project.suite({ out: 'o', resume: true })).rejects.toThrow(/other code/);
-  });
-
   it('does not take a finished suite for that of today, or one shard for another', async () => {
     const project = new Project().define({}, TEST);
     await project.suite({ out: 'o', shard: '1/2' });

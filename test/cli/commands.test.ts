@@ -1,0 +1,193 @@
+/**
+ * Every command runs once in the default tier, on the stored runs of one user. Other files test the options of
+ * each command. Where a command needs a process of its own or a socket, its case is the part that works without.
+ */
+import { cpSync, existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { COMMANDS } from '../../src/cli/commands.ts';
+import { BlamePool } from '../../src/engine/explain/blame-pool.ts';
+import { EXAMPLES } from '../maelstrom/examples.ts';
+import { InProcessUser } from './in-process.ts';
+import { FORGETFUL } from './modules.ts';
+
+const README = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
+const SUITE =
+  'shrink: 0\ntests: [{ targets: ./forgetful.ts, nemeses: none, time-limit: 1, rate: 20, seeds: 2 }]';
+
+const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'suite.yaml': SUITE });
+const exists = (...parts: string[]) => existsSync(path.resolve(user.dir, ...parts));
+/** The directories of a valid run under faults, and of an invalid run. */
+let [valid, invalid] = ['', ''];
+
+beforeAll(async () => {
+  const faults = '--nemesis kill --nemesis-interval 0.5 --recovery 1';
+  valid = (await user.runJson(`test raft ${faults} -t 3 --rate 50 -s 2 --no-report`)).run;
+  invalid = (await user.runJson('test ./forgetful.ts -t 1 --rate 20 -s 1 --no-report')).run;
+});
+
+const CASES: Readonly<Record<string, () => Promise<void>>> = {
+  /** The first command of the README, as the README writes it. */
+  async test() {
+    const [, words] = /npx --no-install faultline (.*)/.exec(README)!;
+    const reader = new InProcessUser();
+    const { exitCode, stdout, stderr } = await reader.run(words!);
+    expect(stdout).toMatch(/^VALID {2}raft register on sim, seed 7\n/);
+    expect(stdout).toMatch(/✓ linearizable: \d+ keys/);
+    expect(stdout).toMatch(/\noperations +ok [\d,]+, fail [\d,]+, info [\d,]+; [\d,]+ ops\/s\n/);
+    expect(stdout).toMatch(/\nkill +\d+ faults took effect; .*on n\d.*; killed \d+/);
+    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7$/);
+    expect(stderr).toMatch(
+      /^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults partition, kill, seed 7/,
+    );
+    expect(exitCode).toBe(0);
+    const [name] = reader.runs();
+    expect(stdout).toContain(`runs/${name}/report.html`);
+    for (const file of ['scenario.json', 'history.jsonl', 'plan.json', 'result.json', 'report.html'])
+      expect(exists(reader.dir, 'runs', name!, file), file).toBe(true);
+  },
+
+  async soak() {
+    const soaker = new InProcessUser({ 'forgetful.ts': FORGETFUL });
+    const answer = await soaker.runJson(
+      'soak ./forgetful.ts --seeds 4 -t 1 --nemesis none --keep-going --no-report',
+    );
+    expect(answer).toMatchObject({ valid: false, seed: 0, totals: { seeds: 4, invalid: 4 }, exitCode: 1 });
+    expect(soaker.runs()).toHaveLength(1);
+  },
+
+  async suite() {
+    const answer = await user.runJson('suite suite.yaml -j 1 --out whole');
+    expect(answer).toMatchObject({ valid: false, failures: [expect.any(Object)], exitCode: 1 });
+    expect(exists('whole/index.html')).toBe(true);
+  },
+
+  async merge() {
+    for (const shard of [1, 2])
+      await user.run(`suite suite.yaml -j 1 --night a --shard ${shard}/2 --out shard-${shard}`);
+    const answer = await user.runJson('merge shard-1 shard-2 --out merged');
+    expect(answer).toMatchObject({ valid: false, troubles: [], exitCode: 1 });
+  },
+
+  async check() {
+    const answer = await user.runJson(`check ${valid}`);
+    expect(answer).toMatchObject({ valid: true, complete: true, exitCode: 0 });
+    expect(answer.checker).toMatch(/linearizable/);
+  },
+
+  async replay() {
+    const answer = await user.runJson(`replay ${valid}`);
+    expect(answer).toMatchObject({ valid: true, comparison: { sameTrace: true }, exitCode: 0 });
+    expect(answer.run).toBe(answer.replayOf);
+  },
+
+  async shrink() {
+    const { stdout, exitCode } = await user.run(`shrink ${invalid} -j 1 --no-report`);
+    expect(stdout).toMatch(/Shrunk to 0 faults, 1 operation,/);
+    expect([exitCode, exists(invalid, 'shrunk.json')]).toEqual([1, true]);
+  },
+
+  /** Without fault localization, which patches the program in worker processes. */
+  async explain() {
+    const blame = vi.spyOn(BlamePool.prototype, 'blame').mockResolvedValue(undefined);
+    onTestFinished(() => blame.mockRestore());
+    const { stdout, exitCode } = await user.runHere(`explain ${invalid} -j 1`);
+    expect(stdout).toMatch(/Shrunk to 0 faults, 1 operation,/);
+    expect([exitCode, exists(invalid, 'explanation.json')]).toEqual([1, true]);
+  },
+
+  async keep() {
+    const answer = await user.runJson(`keep ${invalid} -j 1 --out kept.json`);
+    expect(answer).toMatchObject({ isConclusive: true, exitCode: 0 });
+    expect(JSON.parse(user.read('kept.json')).failure.checker).toBe('linearizable');
+  },
+
+  /** Up to its first replay, which would change how this process compiles programs from then on. */
+  async debug() {
+    const { error, exitCode } = await user.runJson(`debug ${valid} --at 2 --node n9 --disk disks`);
+    expect([exitCode, error?.message]).toEqual([254, 'the run has no node "n9", only n1, n2, n3, n4, n5']);
+  },
+
+  /** Up to its first revision, which needs a worktree and a worker process. */
+  async bisect() {
+    const { error, exitCode } = await user.runJson(`bisect ${valid} --good v1`);
+    expect([exitCode, error?.message]).toEqual([254, expect.stringContaining('no failure to investigate')]);
+  },
+
+  async report() {
+    expect(await user.run(`report ${invalid} --out page.html`)).toMatchObject({ exitCode: 0 });
+    expect(user.read('page.html')).toMatch(/^<!doctype html>.*nonlinearizable/is);
+  },
+
+  /** With `--export`, which opens no port. */
+  async serve() {
+    cpSync(valid, path.join(user.dir, 'served/one'), { recursive: true });
+    const { site, runs, exitCode } = await user.runJson('serve --runs served --export site');
+    expect({ site, runs, exitCode }).toEqual({
+      site: path.join(user.dir, 'site', 'index.html'),
+      runs: 1,
+      exitCode: 0,
+    });
+    for (const file of ['index.html', 'index.json', 'history.jsonl'])
+      expect(exists('site/runs/one', file), file).toBe(true);
+  },
+
+  async export() {
+    expect(await user.runJson(`export ${valid} --out history.edn`)).toMatchObject({
+      run: valid,
+      exitCode: 0,
+    });
+    expect(user.read('history.edn')).toMatch(/^{:index 0, :type :invoke, /);
+  },
+
+  async init() {
+    const { created, exitCode } = await user.runJson('init');
+    expect({ created, exitCode }).toEqual({
+      created: expect.arrayContaining(['chaos/target.ts']),
+      exitCode: 0,
+    });
+  },
+
+  async maelstrom() {
+    const options = '--on sim --node-count 1 --time-limit 1 --seed 1 --no-report';
+    const { exitCode, stdout } = await user.run(
+      `maelstrom test -w echo --bin ${EXAMPLES}/js/echo.mjs ${options}`,
+    );
+    expect(exitCode, stdout).toBe(0);
+  },
+
+  async list() {
+    const { exitCode, stdout } = await user.run('list nemeses');
+    expect(stdout).toMatch(/^nemeses\n {2}api .*\n {2}clock /s);
+    expect(stdout).not.toMatch(/targets|deployments/);
+    expect(exitCode).toBe(0);
+  },
+
+  /** With the simulator as the only deployment, and on a processor for which there is no native runtime. */
+  async doctor() {
+    const { plugin: sim } = await new Catalog().find('deployment', 'sim');
+    const spies = [
+      vi.spyOn(Catalog.prototype, 'all').mockResolvedValue([sim]),
+      vi.spyOn(process, 'arch', 'get').mockReturnValue('arm64'),
+    ];
+    onTestFinished(() => {
+      for (const spy of spies) spy.mockRestore();
+    });
+    const { stdout, exitCode } = await user.runHere('doctor');
+    expect(stdout).toMatch(/✓ sim .*✓ node .*✗ native +unavailable: .* only on Linux x86-64/s);
+    expect(exitCode).toBe(0);
+  },
+
+  async heal() {
+    expect(await user.run(`heal ${valid}`)).toMatchObject({
+      exitCode: 0,
+      stdout: 'nothing to heal (looked at 1 run)',
+    });
+  },
+};
+
+it.each(COMMANDS.map(({ name }) => name))('faultline %s', async (name) => {
+  expect(CASES, 'a new command needs a case in this file').toHaveProperty(name);
+  await CASES[name]!();
+});
