@@ -1,12 +1,12 @@
 /** `--key-dist`, `--max-writes-per-key` and the final reads of transactions, from the command line. */
 import { expect, it } from 'vitest';
-import { User } from '../cli/user.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, resolveScenario } from '../contract/compiled.ts';
 
 type MicroOp = readonly [f: string, key: number, value: unknown];
 
 it('the options shape the load, are stored with the run, and every key is read at the end', async () => {
-  const user = new User();
+  const user = new InProcessUser();
   const options = '--key-dist zipf --max-writes-per-key 4';
   const result = await user.runJson(`test raft -w append -t 2 -s 1 ${options} --no-report`);
   expect(result.valid).toBe(true);

@@ -1,7 +1,7 @@
 /** The README's example of a planted bug finds that bug. It names no seed, so it must work for any. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { User } from '../cli/user.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { scaled } from '../tiers.ts';
 
 const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
@@ -16,7 +16,7 @@ it.each(examples.flatMap((words) => seeds.map((seed) => `${words} --seed ${seed}
   'faultline %s is invalid',
   { timeout: 120_000 },
   async (words) => {
-    const { exitCode, reasons } = await new User().runJson(`${words} --no-report`);
+    const { exitCode, reasons } = await new InProcessUser().runJson(`${words} --no-report`);
     expect(exitCode).toBe(1);
     expect(reasons).toEqual([expect.stringMatching(/^linearizable: /)]);
   },

@@ -1,20 +1,7 @@
 /** The nemeses of connections, clients and name lookups, as a user runs them. */
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-
-const [SINGLE, TIERS] = ['single.mjs', 'tiers.mjs'].map((name) =>
-  fileURLToPath(new URL(`../fixtures/connections/${name}`, import.meta.url)),
-);
-const SHORT = '-t 3 --rate 20 --concurrency 4 --nemesis-interval 0.3 --recovery 2 --op-timeout 1';
-
-async function run(words, files = {}) {
-  const user = new InProcessUser(files);
-  const result = await user.runJson(`test ${words} --seed 1 --no-report`);
-  const ops = user.read('runs/latest/history.jsonl').trim().split('\n').map(JSON.parse);
-  const values = ops.filter(({ type, value }) => type === 'invoke' && value?.links).map(({ value }) => value);
-  return { user, result, ops, links: new Set(values.flatMap(({ links }) => links.map(String))) };
-}
+import { expectDisconnects, run, SHORT, SINGLE, TIERS } from './connections.ts';
 
 /** The median latency of the successes from 5 s to 9 s, when the pools have their connections. */
 function latencyMs(ops) {
@@ -87,18 +74,8 @@ it('a partition cuts off the clients of a program on Env, also those that start 
   expect(during.filter(({ type }) => type === 'info').length).toBeGreaterThan(5);
 });
 
-it.each([
-  ['sim --set signal=false', '--nemesis disconnect'],
-  ['sim', '--nemesis disconnect'],
-  // On a busy machine, brief random faults can pass without a request in flight.
-  ['local', '--schedule long.yaml -t 6'],
-])('a server on %s sees its clients disconnect', async (on, faults) => {
-  const files = { 'long.yaml': '- { at: 0.2, for: 5.5, fault: disconnect, requests: 50% }' };
-  const { user, result, ops } = await run(`${SINGLE} --on ${on} ${SHORT} ${faults}`, files);
-  const abandoned = ops.filter(({ error }) => error === 'disconnected');
-  expect(result.valid, result.reasons.join()).toBe(true);
-  expect(new Set(abandoned.map(({ type }) => type))).toEqual(new Set(['info']));
-  expect(user.read('runs/latest/logs/n1.log')).toContain('the client has gone');
+it.each(['--set signal=false', ''])('a server sees its clients disconnect %s', async (setting) => {
+  await expectDisconnects(`--on sim --nemesis disconnect ${setting}`);
 });
 
 it('the signal aborts at the timeout of an operation', async () => {

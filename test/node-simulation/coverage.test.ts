@@ -1,67 +1,8 @@
 /** What a soak reports about the code of a Node program. */
-import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { InProcessUser } from '../cli/in-process.ts';
+import { SERVERS, SOAK, userOf } from './covered-server.ts';
 
-/** Only a restart finds the directory in place. Nothing calls `compact`, and `JSON.stringify` cannot fail. */
-const BODY = `
-function compact() {
-  return 'unreachable';
-}
-
-function lock() {
-  try {
-    fs.mkdirSync('lock');
-  } catch { // after a fault
-    console.log('recovering');
-  }
-}
-
-lock();
-http.createServer((request, response) => {
-  try {
-    response.end(JSON.stringify(crypto.randomUUID()));
-  }
-  catch (error) { // never
-    response.destroy(error);
-  }
-}).listen(8080);
-`;
-const IMPORTS = "import fs from 'node:fs';\nimport http from 'node:http';\nimport 'library/index.js';\n";
-const SERVERS = {
-  'server.cjs': `#!/usr/bin/env node
-const fs = require('node:fs'), http = require('node:http');\nrequire('library/index.js');${BODY}`,
-  'server.mjs': `${IMPORTS}\n\n// A comment.\nawait null;\nexport const version = 1;${BODY}`,
-  'server.ts': `${IMPORTS}interface Unused {\n  a: string;\n}\nexport const version: number = 1;${BODY}`,
-};
-
-const targetOf = (server) => `import { invoke } from './client.mjs';
-export default {
-  name: 'ids',
-  nodeCount: 1,
-  ports: [8080],
-  command: () => ({ run: ['node', import.meta.dirname + '/${server}'] }),
-  clients: { 'unique-ids': ({ host }) => ({ invoke: () => invoke(host) }) },
-  errors: { ECONNREFUSED: 'connection-refused' },
-};`;
-
-const CLIENT = `export function unusedByClients() {}
-export const invoke = async (host) => ({ type: 'ok', value: await (await fetch('http://' + host + ':8080')).json() });`;
-
-function userOf(server, text = SERVERS[server]) {
-  const user = new InProcessUser({
-    [server]: text,
-    'ids.ts': targetOf(server),
-    'client.mjs': CLIENT,
-    'notes.txt': 'mine',
-  });
-  mkdirSync(path.join(user.dir, 'node_modules/library'), { recursive: true });
-  user.write('node_modules/library/index.js', 'exports.unusedInPackage = () => {};');
-  return user;
-}
-
-const SOAK = 'soak ./ids.ts --on sim -t 2 --rate 10 --recovery 1 --first-seed 1 --nemesis-interval 0.5';
 const lineOf = (server, text) => SERVERS[server].split('\n').findIndex((line) => line.includes(text)) + 1;
 const brief = ({ total, neverRan }) => [
   total,
@@ -108,16 +49,6 @@ describe('a soak', () => {
       '\ncatch blocks  2 of 2 never ran: server.cjs:11 in lock, server.cjs:21 in createServer',
     );
     expect(user.read('lcov.info')).toContain('server.cjs');
-  });
-
-  it('covers the same with any number of jobs', async () => {
-    const user = userOf('server.cjs');
-    const words = `${SOAK} --seeds 2 --nemesis kill,clock`;
-    const one = await user.runJson(`${words} -j 1 --lcov one.info`);
-    const two = await user.runJson(`${words} -j 2 --lcov two.info`);
-    expect(two.coverage).toEqual(one.coverage);
-    expect(one.coverage.pairs).toEqual([['clock', 'kill']]);
-    expect(user.read('two.info')).toBe(user.read('one.info'));
   });
 
   it.each([

@@ -2,11 +2,12 @@
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import restart from '../../nemeses/restart.ts';
-import { User } from '../cli/user.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
 import { draw } from '../contract/draws.ts';
 import { runLifeCycle } from '../deployments/life-cycle.ts';
 import { inFlightTests, runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';
+import { withoutBaseline } from './without-baseline.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '../../examples/upgrade/target.ts');
 const catalog = new Catalog();
@@ -91,10 +92,11 @@ describe('an upgrade', () => {
   });
 
   it('to an incompatible version is invalid, and shrinks to one step', { timeout: 240_000 }, async () => {
-    const user = new User();
+    const user = new InProcessUser();
     const load = '--rate 8 --time-limit 3 --recovery 1 --nemesis-interval 0.5 --seed 1 --no-report';
     const tested = await user.run(`test ${EXAMPLE} --on sim --nemesis upgrade --set next=renamed ${load}`);
     expect(tested.exitCode, tested.stdout).toBe(1);
+    withoutBaseline();
     const shrunk = await user.run(`shrink runs/latest -j 1 --module ${EXAMPLE}`);
     expect(shrunk.stdout, shrunk.stderr).toContain('Shrunk to 1 fault');
     const { ops } = JSON.parse(user.read('runs', user.runs()[0], 'shrunk.json')).plan;

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
+import { scaled } from '../tiers.ts';
 
 const SOAK =
   'soak ./my-server.ts --on sim --jobs 1 --no-report -t 2 --recovery 1 --rate 20 --nemesis-interval 0.3';
@@ -69,7 +70,7 @@ describe('disk-error', () => {
 
   it('passes a program that exits, and rewrites its log when it recovers', async () => {
     const user = userWith(logWith({ onError: 'process.exit(1)', recover: REWRITE }));
-    const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds 6`);
+    const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds ${scaled(3, 6)}`);
     expect(exitCode, stdout).toBe(0);
   });
 });
@@ -94,7 +95,7 @@ describe('crash-point', () => {
   it('passes a program that writes, syncs and renames', async () => {
     // After a kill, the name that it reads may not be durable yet.
     const user = userWith(`${LOAD} syncDirectory(); const save = () => replace('state', ${STATE});`);
-    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds 10`);
+    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(5, 10)}`);
     expect(exitCode, stdout).toBe(0);
   });
 });

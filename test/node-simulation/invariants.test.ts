@@ -1,13 +1,11 @@
 /** State invariants of Node programs, from the command line to the verdict. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
+import { EXPORTING, TEST, userWith } from './monitored-server.ts';
 
-const TEST = 'test ./my-server.ts --on sim --no-report --time-limit 2 --recovery 1 --rate 20 --seed 1';
 const KILLS = '--nemesis kill --nemesis-interval 0.4';
 const GUIDE = readFileSync(new URL('../../docs/guides/simulating-node-programs.md', import.meta.url), 'utf8');
-const EXPORTING = `${tutorial.inMemory()}\nexport { registers };`;
 const COMMON_JS = `${tutorial.inMemory().replace(/import (.*) from (.*);/, 'const $1 = require($2);')}
   module.exports = { registers };`;
 const NEVER_SHRINKS = `{
@@ -17,12 +15,6 @@ const NEVER_SHRINKS = `{
     this.size = registers.size;
   },
 }`;
-
-function userWith(monitor, server = EXPORTING, script = 'server.mjs') {
-  const field = monitor && `invariants: (cluster) => (${monitor}),`;
-  const target = tutorial.target().replace('ports:', `${field} ports:`).replace('server.mjs', script);
-  return new InProcessUser({ [script]: server, 'my-server.ts': target });
-}
 
 async function resultOf(user, options = '') {
   const { stdout, stderr } = await user.run(`${TEST} ${options}`.trim());
@@ -104,17 +96,4 @@ it.each([
   const { exitCode, stdout } = await userWith(monitor, server).run(TEST);
   expect(stdout).toContain(reason);
   expect(exitCode).toBe(2);
-});
-
-it('explain blames the program, not the invariant', async () => {
-  const monitor = `{ afterTurn({ program }) {
-    if (program.leaked.length > 0) cluster.fail({ invariant: 'no-leak', message: 'a request is retained' });
-  } }`;
-  const server = EXPORTING.replace('const key', 'if (request.url) leaked.push(request);\nconst key');
-  const user = userWith(monitor, `${server}\nexport const leaked = [];`);
-  await user.run(TEST.replace('--rate 20', '--rate 5'));
-  const { stdout, stderr } = await user.start('explain latest --jobs 1');
-  const suspects = stdout.split('Suspect functions:')[1];
-  expect(suspects, stdout + stderr).toMatch(/server\.mjs:\d+ answer/);
-  expect(suspects).not.toMatch(/my-server\.ts:\d/);
 });

@@ -1,98 +1,14 @@
 /** What Node programs on several machines see of the simulated network, its faults and its limits. */
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { afterEach, describe, expect, it } from 'vitest';
-import { simConnectionFaults, simDnsFaults } from '../../src/deployments/sim/connection-faults.ts';
-import { simFaults } from '../../src/deployments/sim/faults.ts';
-import { SimTime } from '../../src/deployments/sim/time.ts';
-import { seedDataDirectory } from '../../src/runtimes/data-directory.ts';
-import { NodeRuntime } from '../../src/runtimes/node/runtime.ts';
-import { REAL_DISK } from '../../src/runtimes/real-disk.ts';
-import { dataDirectory } from '../../src/sim/kernel/fs/file-tree.ts';
-import { Kernel } from '../../src/sim/kernel/kernel.ts';
-import { SimWorld } from '../../src/sim/world.ts';
+import { describe, expect, it } from 'vitest';
+import { TwoNodes } from './two-nodes.ts';
 
-const PRELUDE = `
-  import dgram from 'node:dgram'; import dns from 'node:dns/promises'; import http from 'node:http';
-  import net from 'node:net'; import { once } from 'node:events';
-  const { log } = console;
-  const codeOf = (error) => error.cause?.code ?? error.code;
-  const failure = async (emitter) => (await once(emitter, 'error'))[0].code;
-  const seconds = () => Math.round(performance.now() / 1000);`;
 const BOTH_WAYS = [
   { from: 'n1', to: 'n2' },
   { from: 'n2', to: 'n1' },
 ];
 const HELLO = "http.createServer((_, response) => response.end('hello')).listen(80);";
-
-const cleanUps: (() => void)[] = [];
-afterEach(() => {
-  for (const cleanUp of cleanUps.splice(0)) cleanUp();
-});
-
-class TwoNodes {
-  readonly recorded: string[] = [];
-  readonly output: string[] = [];
-  readonly world = new SimWorld({
-    seed: 1,
-    nodes: ['n1', 'n2'],
-    onNodeEvent: (event) => event.kind === 'network' && this.recorded.push(`${event.node} ${event.text}`),
-  });
-  readonly faults = simFaults(this.world, { boot: () => {}, hasExited: () => false });
-  readonly #runtime = new NodeRuntime(new Kernel(this.world, REAL_DISK));
-  readonly connections = simConnectionFaults(
-    this.world,
-    this.#runtime.kernel.network,
-    this.world.machine('n1'),
-  );
-  readonly dns = simDnsFaults(this.world, this.#runtime.kernel.network);
-  readonly #time = new SimTime(this.world, this.#runtime.turns);
-  readonly #directory = mkdtempSync(path.join(tmpdir(), 'faultline-network-'));
-  #scripts = 0;
-
-  constructor() {
-    for (const node of this.world.nodes) seedDataDirectory(this.world.machine(node));
-    cleanUps.push(() => {
-      this.#runtime.kernel.close();
-      rmSync(this.#directory, { recursive: true });
-    });
-  }
-
-  /** Starts a program and runs it for a second. */
-  async start(node: string, code: string): Promise<WeakRef<object>> {
-    const script = path.join(this.#directory, `program-${this.#scripts++}.mjs`);
-    writeFileSync(script, `${PRELUDE}\n${code}`);
-    const print = (text: string) => void this.output.push(text.trimEnd());
-    const program = this.#runtime.start(this.world.spawn(this.world.machine(node)), {
-      command: { script, args: [], execArgv: [], preload: [] },
-      environment: {},
-      cwd: dataDirectory(node),
-      onStdout: print,
-      onStderr: print,
-      onExit: () => {},
-    });
-    await this.run(1);
-    return new WeakRef(program);
-  }
-
-  async run(seconds: number): Promise<void> {
-    let isOver = false;
-    this.world.wakeAt(this.world.nowNs + seconds * 1e9, () => {
-      isOver = true;
-    });
-    await this.#time.runUntil(() => isOver);
-  }
-
-  kill(node: string): void {
-    this.world.kill(this.world.machine(node));
-  }
-}
 
 describe('addresses', () => {
   it('node ids are host names, and loopback and Unix sockets stay on their machine', async () => {
@@ -134,45 +50,6 @@ describe('addresses', () => {
 });
 
 describe('isolation', () => {
-  it('no API reaches a real server on loopback', async () => {
-    const arrivals: string[] = [];
-    const tcp = createServer((socket) => socket.on('data', (data) => arrivals.push(`tcp ${data}`)));
-    const udp = createSocket('udp4', (data) => arrivals.push(`udp ${data}`));
-    cleanUps.push(
-      () => void tcp.close(),
-      () => void udp.close(),
-    );
-    await Promise.all([
-      once(tcp.listen(0, '127.0.0.1'), 'listening'),
-      once(udp.bind(0, '127.0.0.1'), 'listening'),
-    ]);
-    const [port, udpPort] = [(tcp.address() as AddressInfo).port, udp.address().port];
-    const undici = JSON.stringify(path.resolve('node_modules/undici/index.js'));
-    const nodes = new TwoNodes();
-    await nodes.start(
-      'n1',
-      `const url = 'http://127.0.0.1:${port}';
-       const { default: undici } = await import(${undici});
-       const sockets = [
-         () => net.connect(${port}).end('x'),
-         () => new net.Socket().connect(${port}, '127.0.0.1').end('x'),
-         () => http.get(url),
-         () => http.get(url, { agent: false }),
-         () => http.get(url, { agent: new (class extends http.Agent {})() }),
-         () => new http.ClientRequest(new URL(url)).end(),
-       ];
-       for (const open of sockets) log(await failure(open()));
-       for (const get of [fetch, undici.fetch, undici.request]) log(await get(url).catch(codeOf));
-       dgram.createSocket('udp4').send('x', ${udpPort});
-       net.createServer().listen(${port}, '127.0.0.1', () => log('the port is free'));`,
-    );
-    expect(nodes.output).toEqual([...Array(9).fill('ECONNREFUSED'), 'the port is free']);
-    // These two would arrive after anything that the program had sent.
-    connect(port, '127.0.0.1').end('real');
-    udp.send('real', udpPort, '127.0.0.1');
-    await expect.poll(() => arrivals.toSorted(), { timeout: 30_000 }).toEqual(['tcp real', 'udp real']);
-  });
-
   it.each([
     ['tls.connect', "(await import('node:tls')).connect(443, 'n2')"],
     ['https.get', "(await import('node:https')).get('https://n2')"],

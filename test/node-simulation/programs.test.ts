@@ -245,11 +245,12 @@ describe('a target that', () => {
   });
 
   it('waits for readiness in virtual time', async () => {
+    // Longer than the timeout of a test, so a wait in real time would fail it.
     const target = tutorial
       .target()
-      .replace('nodeCount: 1,', 'nodeCount: 1, ready: () => false, readyTimeoutS: 3000,');
+      .replace('nodeCount: 1,', 'nodeCount: 1, ready: () => false, readyTimeoutS: 200,');
     const { exitCode, output } = await outcomeOf(filesWith('', target));
-    expect(output).toMatch(/did not get ready within 3000 s.*returned false/);
+    expect(output).toMatch(/did not get ready within 200 s.*returned false/);
     expect(exitCode).toBe(2);
   });
 });

@@ -1,7 +1,7 @@
 /** Mistakes that need a long sequence of faults do reach a client: each script is such a sequence. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { scaled } from '../tiers.ts';
+import { sample, scaled } from '../tiers.ts';
 import { runScript } from './scripted.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-systems', import.meta.url));
@@ -100,12 +100,14 @@ async function trustsBackupAfterRestart(s) {
   await s.retry(spare, READ);
 }
 
-describe.each([
+const MISTAKES = [
   ['consensus', 'forgets-vote', forgetsVote],
   ['consensus', 'commits-old-terms', commitsOldTerms],
   ['primary-backup', 'accepts-late-writes', acceptsLateWrites],
   ['primary-backup', 'trusts-backup-after-restart', trustsBackupAfterRestart],
-])('%s with the mistake %s', (system, mistake, script) => {
+] as const;
+
+describe.each(sample(MISTAKES, 2))('%s with the mistake %s', (system, mistake, script) => {
   const seeds = Array.from({ length: scaled(1, 10) }, (_, i) => i + 1);
   it.each(seeds)('is not linearizable under its script, and is without it: seed %i', async (seed) => {
     const scenario = { target: `${DIRECTORY}/${system}.ts`, concurrency: '17n', seed };

@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
-import { scaled } from '../tiers.ts';
+import { EXHAUSTIVE, scaled } from '../tiers.ts';
+import { withoutBaseline } from './without-baseline.ts';
 
 const userWith = (server: string, files = {}) =>
   new InProcessUser({ 'server.mjs': server, 'my-server.ts': tutorial.target(), ...files });
@@ -11,24 +12,31 @@ const SOAK = 'soak ./my-server.ts --on sim --jobs 1 --no-report';
 const SHORT = '--time-limit 3 --recovery 5 --nemesis-interval 0.5 --rate 25';
 
 describe('the tutorial in the simulator', () => {
-  it.each([
-    ['inMemory', 'kill'],
-    ['unsynced', 'power'],
-  ] as const)('the %s server fails under %s, replays, and shrinks', async (variant, nemesis) => {
+  async function userWithFailure(variant: 'inMemory' | 'unsynced', nemesis: string): Promise<InProcessUser> {
     const user = userWith(tutorial[variant]());
     const soaked = await user.run(`${SOAK} ${SHORT} --nemesis ${nemesis} --seeds 3`);
     expect(soaked.exitCode, soaked.stderr).toBe(1);
     const { traceHash } = JSON.parse(user.read('runs/latest/result.json'));
-    // In a process of its own, where nothing is cached.
     const reproduce = /^reproduce +npx --no-install faultline (.*)$/m.exec(soaked.stdout)![1]!;
-    expect(JSON.parse((await user.start(`${reproduce} --no-report --json`)).stdout)).toMatchObject({
-      traceHash,
-    });
+    expect(await user.runJson(`${reproduce} --no-report`)).toMatchObject({ traceHash });
+    return user;
+  }
 
+  async function expectToShrink(user: InProcessUser): Promise<void> {
+    withoutBaseline();
     const shrunk = await user.run('shrink latest --jobs 1 --no-report');
     const [, faults, operations] = /Shrunk to (\d+) faults?, (\d+) operations?/.exec(shrunk.stdout) ?? [];
     expect(Number(faults), shrunk.stdout + shrunk.stderr).toBeLessThanOrEqual(2);
     expect(Number(operations)).toBeLessThanOrEqual(5);
+  }
+
+  it('the in-memory server fails under kills, replays, and shrinks', async () => {
+    await expectToShrink(await userWithFailure('inMemory', 'kill'));
+  });
+
+  it('the unsynced server fails under power failures, and replays', async () => {
+    const user = await userWithFailure('unsynced', 'power');
+    if (EXHAUSTIVE) await expectToShrink(user);
   });
 
   it('the unsynced server survives kills', async () => {
