@@ -76,7 +76,7 @@ function release(tag) {
   const tarball = path.join(OUT, `faultline-${tag.slice(1)}.tgz`);
   run('npm', ['run', 'build']);
   run('npm', ['pack', '--ignore-scripts', '--loglevel=warn', '--pack-destination', OUT]);
-  run('npx', ['--no-install', 'vitest', 'run', 'test/package/install.system.test.ts'], {
+  run('npx', ['--no-install', 'vitest', 'run', 'test/package/install.integration.test.ts'], {
     FAULTLINE_TARBALL: tarball,
   });
   fs.writeFileSync(path.join(OUT, 'notes.md'), `${latestChanges().notes}\n`);

@@ -1,12 +1,13 @@
 /**
- * A real browser for page tests: the system's Chromium or Chrome, never a downloaded one. Screenshots are
- * saved in `.cache/pages`.
+ * A real browser for page tests: the system's Chromium or Chrome, never a downloaded one. On GitHub and
+ * under `npm run test:all`, screenshots are saved in `.cache/pages`.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { test } from 'vitest';
+import { EXHAUSTIVE } from '../tiers.ts';
 
 const PATHS = ['/usr/bin/chromium', '/usr/bin/google-chrome', '/usr/bin/chromium-browser'];
 const PICTURES = fileURLToPath(new URL('../../.cache/pages', import.meta.url));
@@ -14,6 +15,9 @@ const HOW = 'install it, for example with "apt-get install chromium"';
 
 /** Desktop and phone widths. */
 export const WIDTHS = [1400, 390] as const;
+
+/** How long a page may take to show something. The limit catches a missing element, not a slow machine. */
+export const PAGE_TIMEOUT_MS = 120_000;
 
 const browserPath = PATHS.find((each) => existsSync(each));
 
@@ -37,8 +41,9 @@ export async function openBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: browserPath!, args });
 }
 
-/** Takes screenshots at desktop and phone widths, in light and dark mode. */
+/** Takes screenshots at desktop and phone widths, in light and dark mode. No test reads them. */
 export async function keepPictures(page: Page, name: string): Promise<void> {
+  if (!EXHAUSTIVE && process.env.GITHUB_ACTIONS === undefined) return;
   const before = page.viewportSize();
   for (const width of WIDTHS) {
     await page.setViewportSize({ width, height: 900 });

@@ -1,10 +1,8 @@
 /** Compares today's output with the baseline that record.mjs took from a release. Additions are allowed. */
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { cpSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { execa } from 'execa';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect } from 'vitest';
+import { scratchDirectory } from '../setup/scratch.ts';
 import { RELEASES, valuesAt } from './observe.mjs';
 
 export const CLI = fileURLToPath(new URL('../../dist/src/cli.js', import.meta.url));
@@ -29,9 +27,7 @@ export function baseline<T>(commit: string, file: string): T {
 }
 
 /** A temporary copy of the project that the release left behind. */
-export function copyProject(commit: string): string {
-  const dir = mkdtempSync(path.join(tmpdir(), 'faultline-compat-'));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+export function copyProject(commit: string, dir: string = scratchDirectory('faultline-compat-')): string {
   cpSync(new URL(`fixtures/${RELEASES[commit]}`, import.meta.url), dir, {
     recursive: true,
     verbatimSymlinks: true,
@@ -75,24 +71,4 @@ export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJ
     values,
   );
   expect(shapeViolations(shape, [json])).toEqual([]);
-}
-
-async function expectCompatibleCommand(commit: string, recorded: RecordedCommand): Promise<void> {
-  // A budget is wall time. On a busy machine it would cut the command short, and leave fields empty.
-  const args = recorded.args.replace(/--budget \d+/, '--budget 300');
-  const argv = [CLI, ...args.split(' '), '--json'];
-  const { exitCode, stdout, stderr } = await execa(process.execPath, argv, {
-    cwd: copyProject(commit),
-    reject: false,
-  });
-  expect(exitCode, stderr).toBe(recorded.exitCode);
-  expectCompatibleJson(JSON.parse(stdout), recorded);
-}
-
-/** Registers a test for each command that the releases recorded for this tier. */
-export function testRecordedCommands(tier: 'unit' | 'system' | 'nightly'): void {
-  for (const commit of COMMITS) {
-    for (const command of baseline<Record<string, RecordedCommand[]>>(commit, 'commands.json')[tier]!)
-      it(`${commit}: faultline ${command.args}`, () => expectCompatibleCommand(commit, command));
-  }
 }

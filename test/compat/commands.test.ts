@@ -1,6 +1,7 @@
 /** Commands open what the release stored, with the same verdicts, exit codes and JSON fields. */
 import { describe, expect, it } from 'vitest';
-import { shapeViolations, testRecordedCommands } from './baseline.ts';
+import { shapeViolations } from './baseline.ts';
+import { testRecordedCommands } from './recorded-commands.ts';
 
 testRecordedCommands('unit');
 

@@ -1,6 +1,6 @@
 /**
  * The `Env` conformance suite, shared by the simulated and the real environment. `env-sim.test.ts` and
- * `env-real.test.ts` call `conformance` with their own world.
+ * `env-real.realtime.test.ts` call `conformance` with their own world.
  *
  * To add an environment, implement `ConformanceWorld` (see env/world.ts): start, kill and restart
  * nodes whose programs run in the test's process, partition links, and advance time.

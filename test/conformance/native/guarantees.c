@@ -1,4 +1,4 @@
-// The guests of guarantees.test.ts. They run only in the simulator.
+// The guests of guarantees.integration.test.ts. They run only in the simulator.
 #include "check.h"
 #include <dlfcn.h>
 

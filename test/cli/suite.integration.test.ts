@@ -2,13 +2,14 @@
  * `faultline suite` and `merge`: the outcome is the same whether the suite ran at once, was resumed, or was
  * sharded.
  */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { SuiteOutcome } from '../../src/views/suite.ts';
+import { InProcessUser } from './in-process.ts';
 import { DEADLY, FORGETFUL } from './modules.ts';
-import { User } from './user.ts';
+import { type Started, User } from './user.ts';
 
 /** A correct server. */
 const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
@@ -22,8 +23,10 @@ tests:
   - { targets: raft, workloads: register, nemeses: [none, [kill, partition]], seeds: 3, ${FAST}, ${LOAD} }
 `;
 const FORGETFUL_ONLY = `shrink: 0\ntests: [{ targets: ./forgetful.ts, nemeses: none, seeds: 2, ${LOAD} }]`;
-/** These tests are long, and the machine may be loaded. */
-const TIMEOUT = { timeout: 240_000 };
+/** A correct server. A worker process that loads it waits until the file `hold` is gone. */
+const HELD = `import { existsSync } from 'node:fs';
+while (process.send && existsSync('hold')) await new Promise((resolve) => setTimeout(resolve, 20));
+${CORRECT}`;
 
 async function outcomeOf(user: User, words: string) {
   const answer = await user.runJson(words);
@@ -45,16 +48,20 @@ async function hasResults(user: User, dir: string): Promise<void> {
   while (!(existsSync(file) && readFileSync(file, 'utf8').includes('\n'))) await sleep(20);
 }
 
-describe.concurrent('a suite', TIMEOUT, () => {
-  it('says how to shrink the failure of a real run', async () => {
-    const suite = FORGETFUL_ONLY.replace('seeds: 2, time-limit: 1', 'seeds: 1, on: local, time-limit: 6');
-    const user = new User({ 'forgetful.ts': FORGETFUL, 'suite.yaml': suite });
-    const { failures } = await outcomeOf(user, 'suite suite.yaml --night one');
-    expect(failures).toMatchObject([{ shrunk: null, note: expect.stringContaining('"faultline explain"') }]);
-  });
+/** Resolves when the command's standard error matches. */
+function printed(running: Started, pattern: RegExp): Promise<void> {
+  let text = '';
+  return new Promise((resolve) =>
+    running.stderr.on('data', (chunk) => {
+      text += chunk;
+      if (pattern.test(text)) resolve();
+    }),
+  );
+}
 
+describe('a suite', () => {
   it('ends with one page: new failures with their reproduce commands, then the matrix', async () => {
-    const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': MATRIX });
+    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': MATRIX });
     const { exitCode, stdout } = await user.run(
       'suite matrix.yaml --night one --results summary.md,junit.xml',
     );
@@ -71,24 +78,31 @@ describe.concurrent('a suite', TIMEOUT, () => {
   });
 
   it('compares each suite run with the previous one', async () => {
-    const user = new User({ 'forgetful.ts': FORGETFUL, 'nights.yaml': FORGETFUL_ONLY });
+    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'nights.yaml': FORGETFUL_ONLY });
     const first = await outcomeOf(user, 'suite nights.yaml --night one');
     expect(first).toMatchObject({ previous: null, failures: [{ isNew: true, shrunk: null }] });
     const old = await outcomeOf(user, 'suite nights.yaml --night two');
     expect(old.failures).toMatchObject([{ isNew: false, since: 'one' }]);
     user.write('forgetful.ts', CORRECT);
-    const fixed = await outcomeOf(user, 'suite nights.yaml --night three');
+    // Only a new process loads the edited module.
+    const fixed = JSON.parse((await user.start('suite nights.yaml --night three -j 1 --json')).stdout);
     expect(fixed).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
   });
 
   it('has the same outcome when resumed or sharded', async () => {
-    const user = new User({ 'forgetful.ts': FORGETFUL, 'matrix.yaml': `shrink: 0${MATRIX}` });
+    const matrix = `shrink: 0${MATRIX}  - { targets: ./held.ts, nemeses: none, seeds: 1, ${LOAD} }`;
+    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'held.ts': HELD, 'matrix.yaml': matrix });
     const words = 'suite matrix.yaml --night one --jobs 2 --out';
     const whole = await outcomeOf(user, `${words} whole`);
 
+    // One seed is held until the command has received the signal, so the suite cannot finish first.
+    user.write('hold', '');
     const running = user.start(`${words} cut`);
+    const isStopping = printed(running, /repeat to exit at once/);
     await hasResults(user, 'cut');
     running.kill('SIGINT');
+    await isStopping;
+    rmSync(path.join(user.dir, 'hold'));
     expect(await running).toMatchObject({
       stderr: expect.stringMatching(/finished seeds are saved, and --resume/),
     });
@@ -116,7 +130,7 @@ describe.concurrent('a suite', TIMEOUT, () => {
     const tests = `tests: [{ targets: [./deadly.ts, ./honest.ts], nemeses: none, seeds: 2, ${LOAD} }]`;
     const files = { 'deadly.ts': DEADLY, 'honest.ts': CORRECT };
     const user = new User({ ...files, 'trouble.yaml': tests });
-    const { exitCode, cells, troubles } = await outcomeOf(user, 'suite trouble.yaml --jobs 1');
+    const { exitCode, cells, troubles } = await outcomeOf(user, 'suite trouble.yaml --night one --jobs 1');
     expect(exitCode).toBe(255);
     expect(cells.map(({ valid }) => valid)).toEqual(['unknown', true]);
     expect(troubles).toHaveLength(2);
@@ -129,8 +143,8 @@ describe.concurrent('a suite', TIMEOUT, () => {
 fail-fast: true
 shrink: 1
 tests: [{ targets: raft, seeds: 1000 }]`;
-    const user = new User({ 'forgetful.ts': FORGETFUL, 'old.yaml': regressions });
-    const { cells, totals } = await outcomeOf(user, 'suite old.yaml --jobs 1');
+    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'old.yaml': regressions });
+    const { cells, totals } = await outcomeOf(user, 'suite old.yaml --night one --jobs 1');
     expect(cells[0]).toMatchObject({ isRegression: true, valid: false, ran: 1 });
     expect(totals.seeds).toBeLessThan(5);
   });

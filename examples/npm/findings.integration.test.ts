@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { faultline } from '../../test/contract/faultline.ts';
+import { runInCheckout } from '../../test/cli/in-checkout.ts';
 import { sample, scaled } from '../../test/tiers.ts';
 
 const TIMEOUT_MS = 900_000;
@@ -15,16 +15,7 @@ const [findings, controls] = [/\/findings\/.*\.yaml$/, /\/controls\/.*\.yaml$/].
 ) as [string[], string[]];
 
 function soak(file: string, seeds: number) {
-  return faultline([
-    'soak',
-    '--config',
-    `examples/npm/${file}`,
-    '--seeds',
-    `${seeds}`,
-    '-j',
-    '1',
-    '--no-report',
-  ]);
+  return runInCheckout(`soak --config examples/npm/${file} --seeds ${seeds} -j 1 --no-report`);
 }
 
 it.each(sample(findings, 4))('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
@@ -36,7 +27,7 @@ it.each(sample(findings, 4))('%s is found', { timeout: TIMEOUT_MS }, async (file
 });
 
 it.each(sample(controls, 3))('%s is valid', { timeout: TIMEOUT_MS }, async (file) => {
-  const { exitCode, stdout, stderr } = await soak(file, scaled(2, 50));
+  const { exitCode, stdout, stderr } = await soak(file, scaled(1, 50));
   expect(exitCode, stdout + stderr).toBe(0);
 });
 

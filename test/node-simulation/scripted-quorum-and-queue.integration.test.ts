@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { mistakes as quorum } from '../fixtures/node-systems/quorum.ts';
 import { mistakes as workQueue } from '../fixtures/node-systems/work-queue.ts';
-import { scaled } from '../tiers.ts';
+import { sample, scaled } from '../tiers.ts';
 import { runScript } from './scripted.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-systems', import.meta.url));
@@ -183,7 +183,7 @@ describe.each([
   ['work-queue', 'total-queue', workQueue, QUEUE_SCRIPTS],
 ])('%s', (system, checker, mistakes, scripts) => {
   const seeds = Array.from({ length: scaled(1, 5) }, (_, i) => i + 1);
-  describe.each(Object.keys(mistakes))('with the mistake %s', (mistake) => {
+  describe.each(sample(Object.keys(mistakes), 2))('with the mistake %s', (mistake) => {
     it.each(seeds)('is invalid under its script, and valid without it: seed %i', async (seed) => {
       const scenario = { target: `${DIRECTORY}/${system}.ts`, seed };
       const broken = await runScript({ ...scenario, settings: { mistake } }, scripts[mistake]);

@@ -1,36 +1,23 @@
-/** What `faultline init` creates works as printed, and so do the examples of docs/guides/extending.md. */
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+/** What `faultline init` creates works as printed. */
+import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { ROOT } from '../../src/deployments/linux/paths.ts';
-import { User } from '../cli/user.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 
 async function scaffolded() {
-  const user = new User();
+  const user = new InProcessUser();
   const { next } = await user.runJson('init');
   return { user, command: String(next).replace('npx --no-install faultline ', '') };
 }
 
-describe.concurrent('the starter project', () => {
+describe('the starter project', () => {
   it('is valid with the printed command', async () => {
     const { user, command } = await scaffolded();
-    const { valid, reasons } = await user.runJson(`${command} --no-report`);
+    const { valid, reasons } = await user.runJson(`${command} --seed 1 --no-report`);
     expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
-  });
-
-  it("has a bug that the guide's nemesis provokes and the guide's model finds", async () => {
-    const { user } = await scaffolded();
-    for (const name of ['order-model.ts', 'crash-loop.ts'])
-      cpSync(path.join(ROOT, 'examples/starter', name), path.join(user.dir, 'chaos', name));
-    const plugins = '--workload ./chaos/order-model.ts --nemesis ./chaos/crash-loop.ts --nemesis-interval 1';
-    const words = `test ./chaos/target.ts ${plugins} --set storage=memory -t 3 --recovery 5 --no-report`;
-    expect(await user.runJson(words)).toMatchObject({
-      valid: false,
-      reasons: [expect.stringMatching(/^linearizable: /)],
-      faults: expect.arrayContaining([expect.objectContaining({ nemesis: 'crash-loop', effectCount: 1 })]),
-    });
   });
 
   it.runIf(EXHAUSTIVE)(

@@ -1,26 +1,16 @@
 /** Ctrl-C, disk errors and closed pipes during a run lose no results. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { InProcessUser } from './in-process.ts';
+import { recorded } from './recorded.ts';
 import { COMMAND, User } from './user.ts';
 
 const LONG = 'test raft --nemesis kill -t 5000 -s 1 --no-report';
 
-/** Waits until the run has recorded something, and returns the path of its history. */
-async function recorded(user: User): Promise<string> {
-  const runs = path.join(user.dir, 'runs');
-  for (;;) {
-    const name = existsSync(runs) ? user.runs()[0] : undefined;
-    const history = path.join(runs, name ?? '', 'history.jsonl');
-    if (name !== undefined && existsSync(history) && readFileSync(history).length > 0) return history;
-    await sleep(20);
-  }
-}
-
-describe.concurrent('Ctrl-C', () => {
+describe('Ctrl-C', () => {
   it('stops the run, then checks and stores the partial history', async () => {
     const user = new User();
     const running = user.start(LONG);
@@ -39,8 +29,8 @@ describe.concurrent('Ctrl-C', () => {
     const user = new User();
     const running = user.start(LONG);
     const history = await recorded(user);
-    running.kill('SIGINT');
-    running.kill('SIGTERM');
+    // Both signals arrive while the process is suspended, so it cannot finish between them.
+    for (const signal of ['SIGSTOP', 'SIGINT', 'SIGTERM', 'SIGCONT'] as const) running.kill(signal);
     const { exitCode, stderr } = await running;
     expect(stderr).toMatch(/exited before finishing/);
     expect(readFileSync(history, 'utf8').length).toBeGreaterThan(0);
@@ -49,7 +39,7 @@ describe.concurrent('Ctrl-C', () => {
 
   it('stops a soak with its results so far', async () => {
     const user = new User();
-    const running = user.start('soak raft --seeds 1000 -t 1 --json');
+    const running = user.start('soak raft --seeds 1000 -t 1 -j 1 --json');
     await new Promise((resolve) => running.stderr.once('data', resolve));
     running.kill('SIGTERM');
     const { exitCode, stdout } = await running;
@@ -58,41 +48,11 @@ describe.concurrent('Ctrl-C', () => {
     expect(seeds.length).toBeLessThan(1000);
     expect(exitCode).toBe(2);
   });
-
-  it.skipIf(process.platform !== 'linux')('ends real processes too', async () => {
-    const user = new User();
-    // The first kill must not come before the interrupt: it might leave no process to look for.
-    const running = user.start(
-      'test raft --nemesis kill --nemesis-interval 100 --on local -t 500 --no-report',
-    );
-    await recorded(user);
-    expect(processesOf(user)).not.toEqual([]);
-    running.kill('SIGINT');
-    const { exitCode, stdout } = await running;
-    expect(stdout).toMatch(/raft register on local/);
-    expect(exitCode).toBe(2);
-    expect(processesOf(user)).toEqual([]);
-  });
 });
 
-/** Processes whose working directory is the user's. */
-function processesOf(user: User): string[] {
-  return readdirSync('/proc')
-    .filter((pid) => /^\d+$/.test(pid))
-    .filter((pid) => commandLine(pid).some((word) => word.includes(user.dir)));
-}
-
-function commandLine(pid: string): string[] {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(1);
-  } catch {
-    return [];
-  }
-}
-
-describe.concurrent('a disk error', () => {
+describe('a disk error', () => {
   it('gives a one-line error if the runs directory cannot be created', async () => {
-    const user = new User({ runs: 'a file' });
+    const user = new InProcessUser({ runs: 'a file' });
     const { exitCode, stdout, stderr } = await user.run('test raft -t 1');
     expect(stderr).toMatch(
       /\nfaultline: cannot create runs: there is a file where a directory should be; choose another/,
@@ -121,7 +81,7 @@ describe.concurrent('a disk error', () => {
   });
 });
 
-describe.concurrent('a closed pipe', () => {
+describe('a closed pipe', () => {
   it('is not an error', async () => {
     const user = new User();
     const script = `{ "${process.execPath}" "${COMMAND}" list; echo "exit $?" >&2; } | head -n 1`;

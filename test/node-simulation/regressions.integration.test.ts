@@ -1,16 +1,16 @@
 /** Regressions of the search benchmark's mistakes survive edits that shift the timing, and notice the fix. */
 import { describe, expect, it } from 'vitest';
 import { FIX, HARMLESS_EDITS, MISTAKES, writeProject } from '../../tools/bench/regressions/project.ts';
-import { User } from '../cli/user.ts';
-import { sample, scaled } from '../tiers.ts';
+import { InProcessUser } from '../cli/in-process.ts';
+import { nightly, sample, scaled } from '../tiers.ts';
 
 async function checked(mistake, edit) {
-  const user = new User();
+  const user = new InProcessUser();
   return user.runJson(`test ${writeProject(user.dir, mistake, edit)} --no-report`);
 }
 
 describe.each(scaled(['consensus-no-fsync'], MISTAKES))('%s', { timeout: 600_000 }, (mistake) => {
-  it.each(sample(Object.keys(HARMLESS_EDITS), 2))('still fails after %s', async (name) => {
+  it.each(sample(Object.keys(HARMLESS_EDITS), 1, 1))('still fails after %s', async (name) => {
     expect(await checked(mistake, HARMLESS_EDITS[name])).toMatchObject({
       exitCode: 1,
       replayed: { same: true },
@@ -18,7 +18,10 @@ describe.each(scaled(['consensus-no-fsync'], MISTAKES))('%s', { timeout: 600_000
     });
   });
 
-  it('passes after the fix', async () => {
-    expect(await checked(mistake, FIX)).toMatchObject({ exitCode: 0, fix: { status: 'fixed' } });
+  // In the other tiers, test/cli/keep.integration.test.ts checks a fix.
+  nightly(() => {
+    it('passes after the fix', async () => {
+      expect(await checked(mistake, FIX)).toMatchObject({ exitCode: 0, fix: { status: 'fixed' } });
+    });
   });
 });

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import html from '../../reports/html/index.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
 import type { RunSteps } from '../../src/views/steps.ts';
-import { hasBrowser, openBrowser, WIDTHS } from '../browser/chromium.ts';
+import { hasBrowser, openBrowser, PAGE_TIMEOUT_MS, WIDTHS } from '../browser/chromium.ts';
 import { lostWrite } from '../node-simulation/gateway-store.ts';
 import { scratchDirectory } from '../setup/scratch.ts';
 
@@ -29,6 +29,7 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     const file = path.join(scratchDirectory('faultline-steps-'), 'report.html');
     writeFileSync(file, await html.render({ ...sampleRun({ valid: false }), cause }));
     const page = await browser.newPage({ viewport: { width, height: 900 } });
+    page.setDefaultTimeout(PAGE_TIMEOUT_MS);
     page.on('pageerror', ({ message }) => errors.push(message));
     page.on('dialog', (dialog) => errors.push(dialog.message()));
     await page.goto(pathToFileURL(file).href);

@@ -8,7 +8,8 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Op } from '../../src/core/history/op.ts';
 import { DebuggerClient } from './debugger-client.ts';
-import { COMMAND, User } from './user.ts';
+import { InProcessUser } from './in-process.ts';
+import { COMMAND } from './user.ts';
 
 const SERVER = `import { appendFileSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -57,7 +58,7 @@ const target = (environment) => `export default {
   },
 };`;
 
-const user = new User({
+const user = new InProcessUser({
   'package.json': '{ "type": "module" }',
   'target.mjs': target(''),
   'crashing.mjs': target("'CRASH=1',"),
@@ -68,7 +69,7 @@ const user = new User({
   'built.js': `${built.code}//# sourceMappingURL=built.js.map\n`,
   'built.js.map': built.map,
 });
-const LOAD = '--on sim -t 0.3 --recovery 0 --rate 2000 --concurrency 8 --seed 1 --no-report';
+const LOAD = '--on sim -t 0.08 --recovery 0 --rate 2000 --concurrency 8 --seed 1 --no-report';
 let run: string;
 let history: Op[];
 /** Invoked while other requests are in flight. */
@@ -81,8 +82,11 @@ beforeAll(async () => {
   write = history.findLast((op, i) => op.f === 'write' && isInvoke(op) && isInvoke(history[i - 1]));
 });
 
+/** `debug` changes how its process compiles modules, so it never runs in the test's process. */
+const debug = (flags) => user.start(`debug ${run} ${flags}`);
+
 async function attach(args, nodeFlags = []) {
-  const options = { cwd: user.dir, reject: false, env: { FAULTLINE_HANG_TIMEOUT: '1' } };
+  const options = { cwd: user.dir, reject: false };
   const command = execa(process.execPath, [...nodeFlags, COMMAND, ...args.split(' ')], options);
   onTestFinished(() => command.kill('SIGKILL'));
   return { ended: () => command, client: await DebuggerClient.of(command) };
@@ -92,6 +96,9 @@ describe('with a debugger', () => {
   it('stops where the service handles an operation, and time stands still', async () => {
     const { ended, client } = await attach(`debug ${run} --op ${write.index} --port 0 --json`);
     expect(client.url).toMatch(/^ws:\/\/127\.0\.0\.1:/);
+    // Only the last replay gets the short timeout. On a busy machine, the earlier ones could exceed it.
+    const expression = "process.env.FAULTLINE_HANG_TIMEOUT = '1'";
+    expect((await client.send('Runtime.evaluate', { expression })).result.value).toBe('1');
     const stop = await client.until('Runtime.runIfWaitingForDebugger');
     expect(stop.at).toBe('server.ts:15');
     expect(await stop.read('request.url')).toBe(`/${write.key}/${write.value}`);
@@ -141,7 +148,9 @@ describe('with a debugger', () => {
   });
 
   it('stops in a program on Env at a violated invariant', async () => {
-    await user.run('test raft --bug reply-before-sync -t 2 --seed 1 --no-report');
+    await user.run(
+      'test raft --bug reply-before-sync --nodes 3 -t 1 --recovery 0 --rate 20 --seed 1 --no-report',
+    );
     const { ended, client } = await attach('debug latest --port 0 --json');
     await client.until('Runtime.runIfWaitingForDebugger');
     client.detach();
@@ -169,9 +178,10 @@ describe('--disk', () => {
   it('has a write after its completion, but not at its invocation', async () => {
     const first = history.find(({ f }) => f === 'write');
     const done = history.find(({ index, process }) => index > first.index && process === first.process);
-    await user.run(`debug ${run} --op ${first.index} --disk before`);
+    await debug(`--op ${first.index} --disk before`);
     expect(existsSync(path.join(user.dir, 'before/n1/journal'))).toBe(false);
-    const { disks, exitCode } = await user.runJson(`debug ${run} --op ${done.index} --disk after`);
+    const { stdout, exitCode } = await debug(`--op ${done.index} --disk after --json`);
+    const { disks } = JSON.parse(stdout);
     expect(exitCode).toBe(0);
     expect(disks).toMatchObject([{ node: 'n1', unsynced: ['journal'], links: ['link -> /etc'] }]);
     expect(readdirSync(path.join(user.dir, 'after/n1'))).toEqual(['journal']);
@@ -180,22 +190,28 @@ describe('--disk', () => {
 });
 
 it.each([
-  ['--at 0.1 --disk .', 'needs a new or empty directory'],
-  ['--at 0.1 --disk server.ts', 'needs a new or empty directory'],
-  ['--at 0.1 --op 1', 'not both'],
+  ['--at 0.01 --disk .', 'needs a new or empty directory'],
+  ['--at 0.01 --disk server.ts', 'needs a new or empty directory'],
+  ['--at 0.01 --op 1', 'not both'],
+  ['--op 1 --node n9', 'has no node "n9", only n1'],
+])('rejects debug RUN %s before it compiles anything', async (flags, message) => {
+  const { exitCode, stderr } = await user.run(`debug ${run} ${flags}`);
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
+});
+
+it.each([
   ['--at 99', 'after the end of the run'],
   ['--op 99999', 'there is no op 99999'],
-  ['--op 1 --node n9', 'has no node "n9", only n1'],
   ['', 'has no violation'],
-])('rejects debug RUN %s', async (flags, message) => {
-  const { exitCode, stderr } = await user.run(`debug ${run} ${flags}`);
+])('rejects debug RUN %s after a replay', async (flags, message) => {
+  const { exitCode, stderr } = await debug(flags);
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
 });
 
 it('rejects a port that is in use', async () => {
   const server = createServer();
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { exitCode, stderr } = await user.run(`debug ${run} --op 1 --port ${server.address().port}`);
+  const { exitCode, stderr } = await debug(`--op 1 --port ${server.address().port}`);
   server.close();
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('choose another --port')]);
 });

@@ -1,16 +1,19 @@
-/** Hangs, signals and full disks, with real processes: none of them may end green or lose a failure. */
+/** The watchdog ends a target that hangs, in real processes. A hang never ends green. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { execa } from 'execa';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { cellsOf } from '../../src/cli/suite/cells.ts';
+import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { stateOf } from '../../src/deployments/linux/proc.ts';
+import { quietContext } from '../../src/engine/context.ts';
+import { suite } from '../../src/engine/suite.ts';
+import { ManualClock } from '../inline-workers.ts';
 import { sample } from '../tiers.ts';
 import { faultline, LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
-import { FORGETFUL } from './modules.ts';
-import { COMMAND, User } from './user.ts';
+import { User } from './user.ts';
 
 const BLOCK = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);';
 
-describe.concurrent('the watchdog', () => {
+describe('the watchdog', () => {
   it('reports the seed, the stack and the command of a hang', async () => {
     const user = new User({ 't.mjs': register(SPIN) });
     const { stdout, exitCode } = await faultline(user, 'test ./t.mjs -t 3 -s 5 --no-report');
@@ -60,15 +63,31 @@ describe.concurrent('the watchdog', () => {
     expect(stdout, stderr).toMatch(/^hang: the target hung .*t\.mjs/);
   });
 
-  it('does not let the budget of a suite drop a seed that hangs', { timeout: 300_000 }, async () => {
-    // The seed must start within the budget and hang beyond it. A blocking wait costs no CPU time.
+  it('does not let the budget of a suite drop a seed that hangs', async () => {
     const user = new User({
       't.mjs': register(BLOCK),
       's.yaml': 'budget: 32\nshrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 2 }]',
     });
-    const { stdout, exitCode } = await faultline(user, 'suite s.yaml -j 1', { FAULTLINE_HANG_TIMEOUT: '32' });
-    expect(stdout).toMatch(/hang finds hang/);
-    expect(exitCode).toBe(1);
+    const previous = process.cwd();
+    process.chdir(user.dir);
+    vi.stubEnv('FAULTLINE_HANG_TIMEOUT', '2');
+    onTestFinished(() => {
+      process.chdir(previous);
+      vi.unstubAllEnvs();
+    });
+    // The seed runs in a worker process, and the budget ends while the seed is blocked.
+    const clock = new ManualClock();
+    const context = { ...quietContext(), clock };
+    const given = await readSuite('s.yaml');
+    const options = { runsDir: 'runs', shard: null, resume: false, jobs: 1 };
+    const cells = (night: string) => cellsOf({ suite: given, night, catalog: context.catalog });
+    const running = suite({ ...given, ...options, cellsOf: cells }, context);
+    await started(user);
+    clock.advance(32_000);
+    expect((await running).outcome).toMatchObject({
+      valid: false,
+      failures: [{ checker: 'hang', type: 'hang' }],
+    });
   });
 
   it('does not mistake a suspended process for a hang', async () => {
@@ -88,58 +107,4 @@ describe.concurrent('the watchdog', () => {
     expect((await running.finally(() => clearInterval(repeat))).signal).toBe(signal);
     expect(user.read('j.xml')).toMatch(/errors="1".*was killed/s);
   });
-});
-
-describe.concurrent('incomplete work', () => {
-  it('an interrupted soak is an error in JUnit', async () => {
-    const user = new User({ 't.mjs': register() });
-    const running = faultline(user, 'soak ./t.mjs --nemesis none -t 1 --seeds 99999 -j 1 --results j.xml');
-    await started(user);
-    running.kill('SIGINT');
-    expect((await running).exitCode).toBe(2);
-    expect(user.read('j.xml')).toMatch(
-      /<error type="unknown" message="interrupted: \d+ of 99,999 seeds finished"/,
-    );
-  });
-
-  it.each([
-    ['test raft --no-such-option', 254],
-    ['test nothing', 254],
-    ['test raft -t 1 --runs a-file', 255],
-  ])('%s writes its results', async (args, code) => {
-    const user = new User({ 'a-file': '' });
-    const { exitCode } = await user.run(`${args} --results out/j.xml,r.json`);
-    expect(exitCode).toBe(code);
-    expect(user.read('out/j.xml')).toMatch(/errors="1"/);
-    expect(JSON.parse(user.read('r.json')).error.code).not.toBe('unfinished');
-  });
-
-  it('an error does not replace a file that is not a result', async () => {
-    const user = new User({ 'history.json': '[]' });
-    expect((await user.run('check --results history.json')).exitCode).toBe(254);
-    expect(user.read('history.json')).toBe('[]');
-  });
-
-  it('a target that ends the process is unknown, not valid', async () => {
-    const user = new User({ 't.mjs': register('process.exit(0);') });
-    const { stderr, exitCode } = await faultline(user, 'test ./t.mjs -t 3');
-    expect(stderr).toMatch(/ended the process \(exit code 0\) before there was a verdict/);
-    expect(exitCode).toBe(2);
-  });
-
-  it.each(['soak ./t.mjs --nemesis none -t 5 -j 1', 'test ./t.mjs -t 5 -s 1', 'suite s.yaml -j 1'])(
-    'a full disk does not hide the failure that %s found',
-    async (args) => {
-      const suite = 'shrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 5, seeds: 1 }]';
-      const user = new User({ 't.mjs': FORGETFUL, 's.yaml': suite });
-      const script = `ulimit -f 8; exec "${process.execPath}" "${COMMAND}" ${args} --json`;
-      const { stdout, stderr, exitCode } = await execa('bash', ['-c', script], {
-        cwd: user.dir,
-        reject: false,
-      });
-      expect(stderr).toMatch(/cannot write/);
-      expect(JSON.parse(stdout).valid, stderr).toBe(false);
-      expect(exitCode).toBe(1);
-    },
-  );
 });

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { bisectJson } from '../../src/text/bisect.ts';
-import { User } from './user.ts';
+import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
 const SERVER = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
@@ -17,7 +17,7 @@ const FAULTS =
 
 type Bisected = ReturnType<typeof bisectJson> & { readonly exitCode: number };
 
-class Project extends User {
+class Project extends InProcessUser {
   constructor() {
     super({ '.gitignore': 'runs\nnode_modules\n', 'server.ts': SERVER });
     this.git('init', '--quiet');
@@ -123,7 +123,9 @@ it('a suite bisects a new failure from its last green commit', { timeout: TIMEOU
     'targets: ./server.ts, nemeses: kill, nemesis-interval: 0.3, time-limit: 2, recovery: 1, op-timeout: 0.2, rate: 50';
   project.write('suite.yaml', `name: nightly\ntests:\n  - { ${test}, seeds: 3 }\n`);
   const good = project.commit('Add the server');
-  expect(await project.runJson('suite suite.yaml --night a -j 1')).toMatchObject({ valid: true });
+  // A process of its own loads this version of the server, because a module is loaded only once.
+  const first = await project.start('suite suite.yaml --night a -j 1 --json');
+  expect(JSON.parse(first.stdout)).toMatchObject({ valid: true });
   project.edit(RENAME, WRONG_RENAME);
   const bad = project.commit('Rename the files');
   const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect');

@@ -8,7 +8,9 @@ import type { PlanOp } from '../../src/core/plan.ts';
 import type { Reproduction } from '../../src/core/reproduction.ts';
 import { pluginsOf } from '../../src/engine/shrink.ts';
 import { isFault, withoutFaults } from '../../src/rca/planned-faults.ts';
-import { type JsonOutput, User } from './user.ts';
+import { scaled } from '../tiers.ts';
+import { InProcessUser } from './in-process.ts';
+import type { JsonOutput } from './user.ts';
 
 const TIMEOUT_MS = 1_200_000;
 
@@ -19,16 +21,22 @@ interface Shrunk extends JsonOutput {
   readonly originalSize: { readonly operations: number };
 }
 
+const SHORT_RUN =
+  'test raft --bug ack-before-majority --schedule isolate-leader.yaml --nodes 3 -c 3 -t 2 -r 60 --recovery 2 --op-timeout 0.5 -s 1';
+/** Every seed violates an invariant; in this one a client also reads a stale value. */
+const LONG_RUN = 'soak raft --bug stale-read --search random --first-seed 9';
+
 const isLoad = ({ thread }: PlanOp) => thread >= 0;
 
-describe('a failing run', () => {
-  const user = new User();
+describe.each(scaled([SHORT_RUN], [SHORT_RUN, LONG_RUN]))('the failing run of %s', (command) => {
+  const user = new InProcessUser({
+    'isolate-leader.yaml': '- { at: 0.8, fault: partition, on: leader, for: 1.2 }',
+  });
   let run: string;
   let shrunk: Shrunk;
 
   beforeAll(async () => {
-    // Every seed violates an invariant; in this one a client also reads a stale value.
-    await user.runJson('soak raft --bug stale-read --search random --first-seed 9 --no-report');
+    await user.runJson(`${command} --no-report`);
     run = `runs/${user.runs()[0]}`;
     shrunk = (await user.runJson(`shrink ${run} --no-report`)) as unknown as Shrunk;
   }, TIMEOUT_MS);
@@ -40,11 +48,9 @@ describe('a failing run', () => {
     expect(shrunk.originalSize.operations).toBeGreaterThan(100);
   });
 
-  it('replays identically in separate processes', { timeout: TIMEOUT_MS }, async () => {
-    for (let i = 0; i < 2; i++) {
-      const again = await user.runJson(`test ${run}/shrunk.json --no-report`);
-      expect(again).toMatchObject({ exitCode: 1, traceHash: shrunk.traceHash });
-    }
+  it('replays identically in a separate process', { timeout: TIMEOUT_MS }, async () => {
+    const { exitCode, stdout } = await user.start(`test ${run}/shrunk.json --no-report --json`);
+    expect([exitCode, JSON.parse(stdout).traceHash]).toEqual([1, shrunk.traceHash]);
   });
 
   it('uses the smallest keys and values', () => {

@@ -1,12 +1,12 @@
 /** Investigating a failed run in a browser: what broke, how to reproduce it, and since when. */
-import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import partition from '../../nemeses/partition/index.ts';
 import pages from '../../reports/sites/browse/index.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
@@ -16,12 +16,10 @@ import { RunIndex } from '../../src/serve/run-index.ts';
 import { startServer } from '../../src/serve/server.ts';
 import { Site } from '../../src/serve/site.ts';
 import { type StoredSample, storedSample } from '../../src/serve/testing/stored-sample.ts';
-import { hasBrowser, keepPictures, openBrowser, WIDTHS } from '../browser/chromium.ts';
+import { hasBrowser, keepPictures, openBrowser, PAGE_TIMEOUT_MS, WIDTHS } from '../browser/chromium.ts';
 
 const POISON = '"><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
 const DAY_MS = 86_400_000;
-/** Generous, for a loaded machine. */
-const TIMEOUT_MS = 20_000;
 
 describe.runIf(hasBrowser())('in a browser', () => {
   const home = mkdtempSync(path.join(tmpdir(), 'faultline-browse-'));
@@ -47,6 +45,8 @@ describe.runIf(hasBrowser())('in a browser', () => {
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
     browser = await openBrowser();
   });
+  // A page that stays open keeps polling the server.
+  afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
   afterAll(async () => {
     await browser.close();
     server.closeAllConnections();
@@ -56,7 +56,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
 
   async function open(address: string, options: BrowserContextOptions = {}): Promise<Page> {
     const context = await browser.newContext({ viewport: { width: WIDTHS[0], height: 900 }, ...options });
-    context.setDefaultTimeout(TIMEOUT_MS);
+    context.setDefaultTimeout(PAGE_TIMEOUT_MS);
     const page = await context.newPage();
     page.on('console', (message) => {
       if (message.type() === 'error') complaints.push(message.text());
@@ -129,6 +129,9 @@ describe.runIf(hasBrowser())('in a browser', () => {
       isUnderWay: true,
       scenario: { seed: 8, nemeses: ['partition'] },
     });
+    // A run counts as abandoned 30 s after its last change, and a busy machine may need longer.
+    const tomorrow = new Date(Date.now() + DAY_MS);
+    utimesSync(dir, tomorrow, tomorrow);
     const page = await open(`${url}runs/latest/`);
     const ok = page.locator('#progress dd').nth(1);
     const before = Number(await ok.textContent());
@@ -137,13 +140,13 @@ describe.runIf(hasBrowser())('in a browser', () => {
     const op = (index: number, type: string) =>
       `{"index":${index},"time":19000000000,"type":"${type}","process":9999,"f":"read","value":1}\n`;
     appendFileSync(path.join(dir, 'history.jsonl'), op(1_000_000, 'invoke') + op(1_000_001, 'ok'));
-    await expect.poll(async () => Number(await ok.textContent()), { timeout: TIMEOUT_MS }).toBe(before + 1);
+    await expect.poll(async () => Number(await ok.textContent())).toBe(before + 1);
     writeFileSync(
       path.join(dir, 'result.part'),
       JSON.stringify(sampleRun({ valid: true, opCount: 200 }).result),
     );
     renameSync(path.join(dir, 'result.part'), path.join(dir, 'result.json'));
-    await expect.poll(() => page.locator('.badge').textContent(), { timeout: TIMEOUT_MS }).toBe('✓ Valid');
+    await expect.poll(() => page.locator('.badge').textContent()).toBe('✓ Valid');
     rmSync(dir, { recursive: true });
   });
 

@@ -4,10 +4,12 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
-import { faultline } from '../contract/faultline.ts';
-import { scaled } from '../tiers.ts';
+import { runInCheckout } from '../cli/in-checkout.ts';
+import { EXHAUSTIVE, scaled } from '../tiers.ts';
 
 const RUN_MS_MAX = 1_200_000;
+/** Overrides the durations of a finding. etcd needs about a second of CPU time for each virtual second. */
+const SHORTER = scaled('--time-limit 4.8 --recovery 1', '');
 const QUICK = [
   ['redis', 'everysec', /✗ set: .*lost/, 'always'],
   ['etcd', 'serializable-reads', /✗ linearizable/, 'linearizable-reads'],
@@ -43,17 +45,22 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
     const hasFaults = /^(nemesis|schedule):/m.test(
       readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8'),
     );
-    const faults = hasFaults ? [] : ['--nemesis', 'none'];
-    return faultline([...`${command} --config ${file} --on sim -r 30 --no-report`.split(' '), ...faults]);
+    const faults = hasFaults ? '' : '--nemesis none';
+    return runInCheckout(`${command} --config ${file} --on sim -r 30 --no-report ${faults}`);
   }
 
   it(`has the finding ${finding}, which replays`, { timeout: RUN_MS_MAX }, async () => {
-    const { exitCode, stdout, stderr } = await run('soak --seeds 10 --jobs 1', `findings/${finding}`);
+    const { exitCode, stdout, stderr } = await run(
+      `soak --seeds 10 --jobs 1 ${SHORTER}`,
+      `findings/${finding}`,
+    );
     expect(exitCode, stdout + stderr).toBe(1);
     expect(stdout).toMatch(anomaly);
     expect(stdout).toContain('same trace hash');
   });
 
+  // etcd's control needs its long recovery period, so only an exhaustive run has it.
+  if (server === 'etcd' && !EXHAUSTIVE) return;
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
     const command = scaled('test --seed 1', 'soak --seeds 20 --jobs 2');
     const { exitCode, stdout, stderr } = await run(command, `controls/${control}`);

@@ -1,12 +1,14 @@
 /** Native programs on a host that differs from that of a stored run, or that refuses the tracer. */
 import { cpSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { release } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { quietContext } from '../../src/engine/context.ts';
+import { withShrunk } from '../../src/engine/shrink.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { readRun } from '../../src/store/stored-run.ts';
+import { inlineWorkers } from '../inline-workers.ts';
 import { CAN_TRACE, isInstalled, withTracer } from '../tracer.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
@@ -31,11 +33,6 @@ int main(int argc, char **argv) {
   prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter);
   return execv(argv[1], argv + 1);
 }`;
-
-// The built engine, whose workers Node can load. The command would also measure a baseline.
-const load = createRequire(COMMAND);
-const { quietContext } = load('./engine/context.js');
-const { withShrunk } = load('./engine/shrink.js');
 
 const user = new InProcessUser({ 'confine.c': CONFINE });
 
@@ -123,9 +120,10 @@ describe.runIf(canRun)(
 
     it('gives the shrunk run the fingerprint of the host that shrank it', async () => {
       const stored = readRun(path.join(user.dir, copy('shrunk', { 'result.json': onOldKernel })));
+      // The command would also measure a baseline.
       const { file } = await withShrunk(
         { stored, budgetMs: 250_000, jobs: 1 },
-        quietContext(),
+        { ...quietContext(), ...inlineWorkers() },
         async (each) => each,
       );
       expect(readReproduction(file).fingerprint).toEqual(readRun(original).result.fingerprint);

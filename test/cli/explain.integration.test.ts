@@ -1,7 +1,7 @@
 /** `faultline explain` on a user's own target. Planted bugs are explained in the nightly tier. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { User } from './user.ts';
+import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
 /** Enough time for every step, so that the suspects do not depend on the machine. */
@@ -9,12 +9,12 @@ const NO_HURRY = '--budget 3600';
 
 it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
   const correct = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
-  const user = new User({
+  const user = new InProcessUser({
     'hopeful.ts': correct.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
   });
   const result = await user.runJson('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
   expect(result).toMatchObject({ valid: false });
-  const suspects = (await user.runJson(`explain latest ${NO_HURRY}`)).suspects as object[];
+  const suspects = (await user.runJson(`explain latest -j 1 ${NO_HURRY}`)).suspects as object[];
   expect(suspects).toContainEqual(
     expect.objectContaining({
       name: 'RegisterClient.onMessage',
@@ -30,7 +30,7 @@ it('leads with a violated assertion, and finds the bug in an unmodified Node ser
 }, async () => {
   const example = (name: string) =>
     readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
-  const user = new User({
+  const user = new InProcessUser({
     'target.ts': example('target.ts'),
     'server.mjs': `import { always } from 'faultline';\n${example('server.mjs')}`
       .replace('String(registers[key]) !== expected', 'String(registers[key]) === expected')

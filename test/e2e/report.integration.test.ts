@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import html from '../../reports/html/index.ts';
 import { sampleRun } from '../../reports/testing/sample-run.ts';
 import type { DiagramRow, ReportInput } from '../../src/index.ts';
-import { hasBrowser, keepPictures, openBrowser } from '../browser/chromium.ts';
+import { hasBrowser, keepPictures, openBrowser, PAGE_TIMEOUT_MS } from '../browser/chromium.ts';
 
 const POISON = '</script><img src=x onerror=alert(1)><script>alert(1)</script>\u202e';
 
@@ -30,6 +30,7 @@ describe.runIf(hasBrowser())('a report in a browser', () => {
     const file = path.join(directory, `${name}.html`);
     writeFileSync(file, await html.render({ ...sampleRun({ valid: false, poison }), ...more }));
     const page = await browser.newPage({ viewport: { width: 1400, height: 1000 } });
+    page.setDefaultTimeout(PAGE_TIMEOUT_MS);
     page.on('pageerror', ({ message }) => errors.push(message));
     page.on('dialog', (dialog) => errors.push(`dialog: ${dialog.message()}`));
     page.on('request', (request) => {

@@ -1,0 +1,36 @@
+/** Runs the commands that each release recorded, on a copy of that release's project. */
+import { expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+import { baseline, COMMITS, copyProject, expectCompatibleJson, type RecordedCommand } from './baseline.ts';
+
+type Tier = 'unit' | 'integration' | 'realtime' | 'nightly';
+/** The keys of a baseline's `commands.json`. */
+type Group = 'unit' | 'system' | 'nightly';
+
+/** This command replays the stored run of 83dc679 that ran on real processes. */
+const REAL_REPLAY = 'replay runs/20261226T074112.291Z-volatile-register-seed1';
+
+function tierOf(group: Group, { args }: RecordedCommand): Tier {
+  if (args === REAL_REPLAY) return 'realtime';
+  return group === 'system' ? 'integration' : group;
+}
+
+async function expectCompatibleCommand(commit: string, recorded: RecordedCommand): Promise<void> {
+  // Under `test:all` a budget is wall time. On a busy machine it would cut the command short.
+  const args = recorded.args.replace(/--budget \d+/, '--budget 300');
+  const user = new InProcessUser();
+  copyProject(commit, user.dir);
+  const { exitCode, stdout, stderr } = await user.run(`${args} --json`);
+  expect(exitCode, stderr).toBe(recorded.exitCode);
+  expectCompatibleJson(JSON.parse(stdout), recorded);
+}
+
+/** Registers a test for each recorded command that belongs to this tier. */
+export function testRecordedCommands(tier: Tier): void {
+  for (const commit of COMMITS) {
+    const groups = baseline<Record<Group, RecordedCommand[]>>(commit, 'commands.json');
+    for (const [group, commands] of Object.entries(groups))
+      for (const command of commands.filter((each) => tierOf(group as Group, each) === tier))
+        it(`${commit}: faultline ${command.args}`, () => expectCompatibleCommand(commit, command));
+  }
+}
