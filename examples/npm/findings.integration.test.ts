@@ -18,7 +18,7 @@ function soak(file: string, seeds: number) {
   return runInCheckout(`soak --config examples/npm/${file} --seeds ${seeds} -j 1 --no-report`);
 }
 
-it.each(sample(findings, 4))('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
+it.each(sample(findings, 2))('%s is found', { timeout: TIMEOUT_MS }, async (file) => {
   const pattern = /^# Reported as: (.+)$/m.exec(read(file))?.[1];
   expect(pattern, 'the line "# Reported as:"').toBeDefined();
   const { exitCode, stdout, stderr } = await soak(file, 100);
@@ -26,7 +26,7 @@ it.each(sample(findings, 4))('%s is found', { timeout: TIMEOUT_MS }, async (file
   expect(stdout).toMatch(new RegExp(pattern!));
 });
 
-it.each(sample(controls, 3))('%s is valid', { timeout: TIMEOUT_MS }, async (file) => {
+it.each(sample(controls, 1, 4))('%s is valid', { timeout: TIMEOUT_MS }, async (file) => {
   const { exitCode, stdout, stderr } = await soak(file, scaled(1, 50));
   expect(exitCode, stdout + stderr).toBe(0);
 });

@@ -1,15 +1,15 @@
 /** The published anomalies of third-party servers show in the simulator too, and their controls are valid. */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { Catalog } from '../../src/catalog.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { runInCheckout } from '../cli/in-checkout.ts';
+import { scratchDirectory } from '../setup/scratch.ts';
 import { EXHAUSTIVE, scaled } from '../tiers.ts';
 
 const RUN_MS_MAX = 1_200_000;
-/** Overrides the durations of a finding. etcd needs about a second of CPU time for each virtual second. */
-const SHORTER = scaled('--time-limit 4.8 --recovery 1', '');
 const QUICK = [
   ['redis', 'everysec', /✗ set: .*lost/, 'always'],
   ['etcd', 'serializable-reads', /✗ linearizable/, 'linearizable-reads'],
@@ -25,6 +25,18 @@ const ALL = [
   ['nats', 'power-failure', /✗ set: .*lost/, 'kill'],
 ];
 const servers = await new Catalog().all('server');
+
+/** etcd needs about a second of CPU time for each virtual second, so the sample has only its first pauses. */
+function shortened(server) {
+  if (server !== 'etcd' || EXHAUSTIVE) return '';
+  const pauses = readFileSync(
+    new URL('../../targets/external/etcd/brief-pauses.yaml', import.meta.url),
+    'utf8',
+  );
+  const file = `${scratchDirectory('faultline-etcd-')}/pauses.yaml`;
+  writeFileSync(file, JSON.stringify(parse(pauses).slice(0, 3)));
+  return `--schedule ${file} --time-limit 5 --recovery 1`;
+}
 
 /** A program may be a glob pattern. */
 function whyNot(server) {
@@ -51,7 +63,7 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
 
   it(`has the finding ${finding}, which replays`, { timeout: RUN_MS_MAX }, async () => {
     const { exitCode, stdout, stderr } = await run(
-      `soak --seeds 10 --jobs 1 ${SHORTER}`,
+      `soak --seeds 10 --jobs 1 ${shortened(server)}`,
       `findings/${finding}`,
     );
     expect(exitCode, stdout + stderr).toBe(1);

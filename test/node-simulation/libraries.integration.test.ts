@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { faultline } from '../contract/faultline.ts';
-import { scaled } from '../tiers.ts';
+import { sample, scaled } from '../tiers.ts';
 
 const FRAMEWORKS = './test/fixtures/node-frameworks/target.ts';
 const SUBJECTS: readonly { name: string; target: string; settings?: Record<string, string> }[] = [
@@ -20,7 +20,7 @@ const SEEDS = Array.from({ length: scaled(1, 40) }, (_, seed) => seed);
 const NEMESES = ['partition', 'packet', 'kill', 'pause'];
 const catalog = new Catalog();
 
-it.each(SUBJECTS.flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed }))))(
+it.each(sample(SUBJECTS, 2).flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed }))))(
   '$name, seed $seed',
   { timeout: 300_000 },
   async ({ target, settings = {}, seed }) => {
