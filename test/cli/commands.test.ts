@@ -1,6 +1,7 @@
 /**
- * Every command runs once in the default tier, on the stored runs of one user. Other files test the options of
- * each command. Where a command needs a process of its own or a socket, its case is the part that works without.
+ * Every command runs once in the default tier, on the stored runs of one user. Other files test the options
+ * of each command. If a command needs a process of its own or a socket, its case is the part that works
+ * without one.
  */
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,4 @@
-/** What an error in the user's code does to a real process: the command, a worker, or the library's caller. */
+/** What an error in the user's code does to the process of a command, a worker or the library's caller. */
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';

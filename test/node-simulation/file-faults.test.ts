@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
 import { scaled } from '../tiers.ts';
+import { withoutBaseline } from './without-baseline.ts';
 
 const SOAK =
   'soak ./my-server.ts --on sim --jobs 1 --no-report -t 2 --recovery 1 --rate 20 --nemesis-interval 0.3';
@@ -56,6 +57,7 @@ describe('disk-error', () => {
     const { exitCode, stdout } = await user.run(`${SOAK} --nemesis disk-error --seeds 20`);
     expect(exitCode, stdout).toBe(1);
     expect(stdout).toMatch(/✗ .*linearizable/);
+    withoutBaseline();
     const shrunk = await user.run('shrink latest');
     expect(shrunk.stdout, shrunk.stderr).toContain('fail-disk');
     expect((await user.run('replay latest')).exitCode).toBe(1);

@@ -1,4 +1,4 @@
-/** After shrinking, `shrink` runs 60 variants for the check of a later fix. That can take most of its time. */
+/** After shrinking, `shrink` runs 60 variants for the check of a later fix. Most tests need none. */
 import { onTestFinished, vi } from 'vitest';
 import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
 
