@@ -41,24 +41,23 @@ function withoutEffects(model: Model): Model {
 }
 
 const VARIANTS = MODELS.flatMap((model) =>
-  [false, true].flatMap((failObserves) => [
-    { name: `${model.name}, failures ${failObserves ? 'observed' : 'dropped'}`, model, failObserves },
-    {
-      name: `${model.name} by step, failures ${failObserves ? 'observed' : 'dropped'}`,
-      model: withoutEffects(model),
-      failObserves,
-    },
-  ]),
+  [false, true].map((failObserves) => ({
+    name: `${model.name}, failures ${failObserves ? 'observed' : 'dropped'}`,
+    model,
+    failObserves,
+  })),
 );
 
 describe('the engine against the reference', () => {
   for (const [seed, { name, model, failObserves }] of VARIANTS.entries()) {
-    it(`agrees on random histories of ${name}, legal and illegal ones`, () => {
+    it(`agrees on random histories of ${name}, legal and illegal ones, by effect and by step`, () => {
       const seen = { legal: 0, illegal: 0 };
+      const byStep = withoutEffects(model);
       fc.assert(
         fc.property(randomHistory({ model, opsMax: 10 }), (history) => {
           const { engine, reference } = check(model, history, failObserves);
           expect(engine).toBe(reference ? 'legal' : 'illegal');
+          expect(check(byStep, history, failObserves)).toEqual({ engine, reference });
           seen[reference ? 'legal' : 'illegal']++;
         }),
         { numRuns: cases(1500), seed },

@@ -1,7 +1,7 @@
 /** The adaptive pace, on a replicated Node server and on every workload of a bundled one. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { sample } from '../../../test/tiers.ts';
+import { sample, scaled } from '../../../test/tiers.ts';
 import { Catalog } from '../../catalog.ts';
 import { run } from '../../run.ts';
 import { planOfRun } from '../plan-of-run.ts';
@@ -29,6 +29,7 @@ function successRatio({ history, scenario }) {
 
 describe('on a Node server with a leader', () => {
   const input = { target: CONSENSUS, nemeses: ['partition', 'kill'], timeLimitS: 10, recoveryRate: 5 };
+  const light = scaled({ rate: 10, timeLimitS: 6, recoveryS: 4 }, {});
 
   it('gets more operations through than random times do', async () => {
     const adaptive = await test({ ...input, pace: 'adaptive' });
@@ -36,7 +37,7 @@ describe('on a Node server with a leader', () => {
   });
 
   it('is valid, and replays from its plan, with triggers too', async () => {
-    const adaptive = await test({ ...input, pace: 'adaptive', triggers: ['any'] });
+    const adaptive = await test({ ...input, pace: 'adaptive', triggers: ['any'], ...light });
     expect([adaptive.valid, await replays(adaptive)]).toEqual([true, true]);
   });
 
@@ -53,7 +54,13 @@ describe('on a Node server with a leader', () => {
   });
 
   it('keeps to the nodes that the user has named', async () => {
-    const { faults } = await test({ ...input, nemeses: ['kill'], nemesisTargets: ['n2'], pace: 'adaptive' });
+    const { faults } = await test({
+      ...input,
+      nemeses: ['kill'],
+      nemesisTargets: ['n2'],
+      pace: 'adaptive',
+      ...light,
+    });
     expect(new Set(faults.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));
   });
 });

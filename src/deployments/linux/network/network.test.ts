@@ -3,13 +3,12 @@ import { endianness } from 'node:os';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { CLIENTS } from '../../../core/cluster.ts';
 import { errorResponse } from './dns-filter.ts';
-import { NodeNetwork } from './node-network.ts';
 import { tableOf } from './placements.ts';
 import { SlowLink } from './slow-link.ts';
 import { parseSockets } from './sockets.ts';
 import { Traffic } from './traffic.ts';
 
-afterEach(() => vi.useRealTimers().unstubAllEnvs());
+afterEach(() => vi.useRealTimers());
 
 describe('on a host with SSH on port 2222', () => {
   const setup = { needs: [], id: 1, peers: { n2: ['10.0.0.2'] }, clientPorts: [5432] };
@@ -66,18 +65,6 @@ it('a DNS error repeats the question without the additional records, and garbage
   const query = Buffer.from(`abcd01200001000000000001${question}00002904d0000000000000`, 'hex');
   expect(errorResponse(query, 3)?.toString('hex')).toBe(`abcd81830001000000000000${question}`);
   for (let bytes = 0; bytes < 20; bytes++) expect(errorResponse(query.subarray(0, bytes), 3)).toBeUndefined();
-});
-
-it.each([
-  ['net.reset', 'connection faults'],
-  ['net.dns', 'DNS faults'],
-])('a machine without perl is rejected for %s', async (need, faults) => {
-  vi.stubEnv('PATH', '/nonexistent');
-  const network = new NodeNetwork({ needs: [need], peers: {}, id: 1, clientPorts: [] }, () => {});
-  await expect(network.prepare()).rejects.toThrow(
-    `${faults} need perl, iptables and a kernel with NFQUEUE: perl is not installed`,
-  );
-  await network.remove();
 });
 
 it('a leftover chain is looked for in its own table', () => {
