@@ -1,7 +1,6 @@
 /** The engine's context for a command: progress goes to the terminal, and signals stop the work. */
 import { Catalog } from '../catalog.ts';
 import type { Context, Observer } from '../engine/context.ts';
-import { CHILD_PROCESSES } from '../engine/pool/launcher.ts';
 import { WALL_CLOCK } from '../engine/time-budget.ts';
 import { announcement, headline } from '../text/run.ts';
 import type { Session } from './command.ts';
@@ -10,13 +9,7 @@ import { SeedProgress } from './progress/seed-progress.ts';
 import { shrinkProgress } from './progress/shrink-progress.ts';
 
 export function contextOf(session: Session): Context {
-  const {
-    terminal,
-    interrupt,
-    catalog = new Catalog(),
-    clock = WALL_CLOCK,
-    launcher = CHILD_PROCESSES,
-  } = session;
+  const { terminal, interrupt, catalog = new Catalog(), clock = WALL_CLOCK, launcher } = session;
   const { signal } = interrupt;
   const observer: Observer = {
     note: (message) => terminal.note(message),

@@ -9,7 +9,7 @@ import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Progress } from '../run.ts';
 import type { RecordedRun } from '../views/seed.ts';
-import { CHILD_PROCESSES, type WorkerLauncher } from './pool/launcher.ts';
+import type { WorkerLauncher } from './pool/launcher.ts';
 import { type BudgetClock, WALL_CLOCK } from './time-budget.ts';
 
 export interface Context {
@@ -18,8 +18,8 @@ export interface Context {
   readonly signal: AbortSignal;
   readonly observer: Observer;
   readonly clock: BudgetClock;
-  /** Starts the workers that run seeds, trials and variants. */
-  readonly launcher: WorkerLauncher;
+  /** Starts the workers that run seeds, trials and variants. Default: child processes. */
+  readonly launcher?: WorkerLauncher | undefined;
   /** Registers a last cleanup for a forced exit. Returns a function that unregisters it. */
   onForcedExit(cleanup: () => void | Promise<void>): () => void;
 }
@@ -91,7 +91,6 @@ export function quietContext(
     signal,
     observer,
     clock: WALL_CLOCK,
-    launcher: CHILD_PROCESSES,
     onForcedExit: () => ignore,
   };
 }

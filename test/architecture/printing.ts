@@ -7,7 +7,8 @@ import { globalReferences, type Reference } from './scopes.ts';
 import { propertyOf } from './syntax.ts';
 
 const PRODUCT = /^(src|targets|workloads|checkers|nemeses|reports)\//;
-const MAY_PRINT = /^src\/(cli|host)[./]|-(worker|process)\.ts$|\/(worker|worker-main|cleanup-watchdog|agent|reaper)\.ts$/;
+const MAY_PRINT =
+  /^src\/(cli|host)[./]|-(worker|process)\.ts$|\/(worker(-main)?|cleanup-watchdog|agent|reaper)\.ts$/;
 const OF_PROCESS: ReadonlySet<string> = new Set(['stdout', 'stderr', 'exit', 'exitCode', 'abort']);
 /** Scope analysis is slow, and few files have one of these words. */
 const NAMES = new RegExp(`\\b(${['console', ...OF_PROCESS].join('|')})\\b`);

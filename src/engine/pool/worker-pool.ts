@@ -14,7 +14,7 @@ export interface PoolOptions<Job, Result, Wire> {
   /** The path of a `WorkerModule`. */
   readonly module: string;
   /** Default: child processes, which a module needs if it changes its process. */
-  readonly launcher?: WorkerLauncher;
+  readonly launcher?: WorkerLauncher | undefined;
   readonly size: number;
   /** Completes "a worker that …" in error messages. */
   readonly purpose: string;

@@ -27,7 +27,7 @@ export interface BaselineJob {
 
 export interface TrialPoolOptions {
   readonly jobs: number;
-  readonly launcher: WorkerLauncher;
+  readonly launcher?: WorkerLauncher | undefined;
   /** Ends all trials: the time is up, or the user interrupted. */
   readonly signal: AbortSignal;
   /** The file that caches trials. */
