@@ -1,16 +1,23 @@
 /**
- * Every planted bug is caught as a user would catch it: by a random soak within the bug's seed budget, by
- * the checker that the bug names, with a failure that replays and disappears without it. The seed recorded
- * in `planted-seeds.json` is tried first. `npm test` takes one bug per target, and `npm run test:all` all.
+ * A planted bug is caught by the checker that it names, with a failure that replays and disappears without
+ * the bug. `npm test` replays the stored plans of some bugs. `npm run test:all` also catches every bug as a
+ * user would: by a random soak within the bug's seed budget, starting with the seed in `planted-seeds.json`.
  */
+import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { checkedRun } from '../../src/engine/seeds/seed.ts';
+import { run } from '../../src/run.ts';
+import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { failureWithoutBug, soakedBug } from '../../tools/mutation/planted.ts';
 import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
-import { EXHAUSTIVE } from '../tiers.ts';
+import { KNOWN_FAILURES, planFileOf, planNameOf } from '../../tools/plans/known-failures.ts';
+import { checkerOf } from '../../tools/plans/stored-plan.ts';
+import { nightly } from '../tiers.ts';
 
 /** A soak may take two minutes by itself, and longer beside other tests. */
-const TIMEOUT_MS = 900_000;
+const SOAK_TIMEOUT_MS = 900_000;
+const STALE = 'the stored plan is missing or stale; if behaviour changed on purpose, run "npm run plans"';
 
 const catalog = new Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
@@ -23,34 +30,43 @@ const bugs = await Promise.all(
   ),
 );
 
-const planted = readPlantedSeeds();
+it('every target has a stored plan for one of its bugs', () => {
+  const covered = KNOWN_FAILURES.filter(({ invariant }) => invariant === undefined).map(
+    ({ target }) => target,
+  );
+  expect(new Set(covered)).toEqual(new Set(catalog.names('target')));
+});
 
-const recordOf = (target: string, name: string) =>
-  planted.find((each) => each.target === target && each.bug === name);
-
-/** The target's bug that took the least virtual time to catch, which is also cheap to search for again. */
-function quickestBugOf(target: string) {
-  const costOf = ({ name }: { name: string }) => recordOf(target, name)?.virtualMs ?? Number.MAX_SAFE_INTEGER;
-  return bugs
-    .filter((bug) => bug.target === target)
-    .sort((a, b) => costOf(a) - costOf(b))
-    .slice(0, 1);
-}
-
-const selected = EXHAUSTIVE ? bugs : catalog.names('target').flatMap(quickestBugOf);
-
-it('there are bugs to catch', () => expect(selected.length).toBeGreaterThan(5));
-
-describe.each(selected)('the bug $name of $target', ({ target, name, caughtBy, seeds }) => {
-  it(`is caught by ${caughtBy} within ${seeds} seeds`, { timeout: TIMEOUT_MS }, async () => {
-    const needed = recordOf(target, name)?.seeds ?? 1;
-    const caught = (await soakedBug({ target, bug: name }, needed - 1)).at(-1)!;
-    const { anomalies, verified, seed } = caught;
-    if (seed !== needed - 1)
-      console.info(`planted-seeds.json is outdated: ${target} ${name} needs ${seed + 1} seeds`);
-    expect(anomalies.map(({ checker }) => checker)).toContain(caughtBy);
+it.each(KNOWN_FAILURES.map((known) => [planNameOf(known), known] as const))(
+  'the plan %s fails with its bug, replays, and passes without the bug',
+  async (_, known) => {
+    expect(existsSync(planFileOf(known)), STALE).toBe(true);
+    const { scenario, plan, failure } = readReproduction(planFileOf(known));
+    expect(scenario, STALE).toMatchObject({ target: known.target, bug: known.bug });
+    const { anomalies, verified } = await checkedRun({ scenario, plan, catalog });
+    const expected = { checker: await checkerOf(known), type: known.invariant ?? failure.type };
+    expect(anomalies, STALE).toContainEqual(expect.objectContaining(expected));
     for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
     expect(verified).toBe(true);
-    expect(await failureWithoutBug(caught)).toEqual([]);
+    const { valid, reasons } = await run({ scenario: { ...scenario, bug: null }, plan, catalog });
+    expect(valid, `${reasons.join('; ')}: the target is wrong without the bug, or ${STALE}`).not.toBe(false);
+  },
+);
+
+nightly(() => {
+  const planted = readPlantedSeeds();
+
+  describe.each(bugs)('the bug $name of $target', ({ target, name, caughtBy, seeds }) => {
+    it(`is caught by ${caughtBy} within ${seeds} seeds`, { timeout: SOAK_TIMEOUT_MS }, async () => {
+      const needed = planted.find((each) => each.target === target && each.bug === name)?.seeds ?? 1;
+      const caught = (await soakedBug({ target, bug: name }, needed - 1)).at(-1)!;
+      const { anomalies, verified, seed } = caught;
+      if (seed !== needed - 1)
+        console.info(`planted-seeds.json is outdated: ${target} ${name} needs ${seed + 1} seeds`);
+      expect(anomalies.map(({ checker }) => checker)).toContain(caughtBy);
+      for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
+      expect(verified).toBe(true);
+      expect(await failureWithoutBug(caught)).toEqual([]);
+    });
   });
 });

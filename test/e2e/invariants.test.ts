@@ -1,4 +1,7 @@
-/** State invariants, from a target's monitor to the verdict. */
+/**
+ * State invariants, from a target's monitor to the verdict. test/contract/bugs.test.ts replays the violations
+ * that need a search.
+ */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { Settings } from '../../src/index.ts';
@@ -7,8 +10,6 @@ import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
-import { scenariosOf } from '../../tools/mutation/planted.ts';
-import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import * as compiled from '../contract/compiled.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
@@ -199,25 +200,4 @@ describe('the invariants of leases and acknowledgements', () => {
     expect(await violations(bug)).toContain(invariant);
     expect(await violations(null)).toEqual([]);
   });
-});
-
-it.each([
-  ['crdt', 'gap-ignored', ['causal-delivery']],
-  ['crdt', 'token-ignored', ['session-tokens']],
-  ['kv', 'dot-reuse', ['unique-dots']],
-  ['kv', 'session-token-pruned', ['session-tokens']],
-  ['log', 'isr-shrinks-early', ['partition-completeness']],
-  ['operator', 'lease-by-wall-clock', ['single-operator']],
-  ['raft', 'votes-twice', ['single-vote', 'election-safety']],
-  ['raft', 'log-check-skipped', ['leader-completeness', 'log-matching', 'state-machine-safety']],
-])('the bug %s %s violates %j', async (target, bug, invariants) => {
-  const missing = new Set(invariants);
-  const { seeds = 1 } = readPlantedSeeds().find((each) => each.target === target && each.bug === bug) ?? {};
-  for await (const scenario of scenariosOf({ target, bug }, seeds - 1)) {
-    const { results } = await compiled.run({ scenario });
-    for (const { type } of results.find(({ checker }) => checker === 'invariants').anomalies)
-      missing.delete(type);
-    if (missing.size === 0) break;
-  }
-  expect([...missing]).toEqual([]);
 });

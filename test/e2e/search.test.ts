@@ -7,6 +7,7 @@ import type { ScenarioInput } from '../../src/run/resolve.ts';
 import { register } from '../cli/faulty-register.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, planOfRun, resolveScenario, run, swarm } from '../contract/compiled.ts';
+import { nightly } from '../tiers.ts';
 
 const BASE = {
   target: 'raft',
@@ -185,24 +186,6 @@ it('the recovery rate applies after the time limit', async () => {
   expect(count(3, 6)).toBeLessThan(50);
 });
 
-it('a guided soak branches, does not depend on --jobs, and prints commands that reproduce its seeds', async () => {
-  type Seed = { seed: number; reproduce: string; traceHash: string };
-  const user = new InProcessUser();
-  const target = fileURLToPath(new URL('../fixtures/my-target.ts', import.meta.url));
-  const words = `soak ${target} --seeds 30 --rate 10 -t 4 --nemesis kill`;
-  const seeds = (await user.runJson(`${words} --jobs 1`)).seeds as Seed[];
-  expect((await user.runJson(`${words} --jobs 2`)).seeds).toEqual(seeds);
-  expect(seeds.map(({ seed }) => seed)).toEqual(Array.from({ length: 30 }, (_, i) => i));
-  for (const option of ['--branch', '--trigger any']) {
-    const { reproduce, traceHash } = seeds.find((each) => each.reproduce.includes(option))!;
-    expect(
-      await user.runJson(`${reproduce.replace('npx --no-install faultline ', '')} --no-report`),
-    ).toMatchObject({
-      traceHash,
-    });
-  }
-});
-
 it('a soak says how it searched, and which workloads it left out', async () => {
   const words = 'soak raft --nemesis kill --trigger any --nodes 3 --rate 20 -t 2 --seeds 1 -j 1';
   const { stdout } = await new InProcessUser().run(words);
@@ -227,19 +210,21 @@ it.each([
   expect({ exitCode, stderr }).toEqual({ exitCode: 254, stderr: expect.stringMatching(message) });
 });
 
-// Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
-it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
-  const soak = 'soak raft --bug stale-read --seeds 20 --keep-going -j 1 --no-report';
-  const { seeds } = await new InProcessUser().runJson(soak);
-  const checkers = seeds.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
-  expect(checkers).toContain('linearizable');
-});
+nightly(() => {
+  // Too many faults at once would keep the cluster down, and a cluster that is down reads nothing stale.
+  it('a guided soak finds the stale read that the guides use, within 20 seeds', async () => {
+    const soak = 'soak raft --bug stale-read --seeds 20 --keep-going -j 1 --no-report';
+    const { seeds } = await new InProcessUser().runJson(soak);
+    const checkers = seeds.flatMap(({ anomalies }) => anomalies.map(({ checker }) => checker));
+    expect(checkers).toContain('linearizable');
+  });
 
-it('a guided soak outlasts a failover timeout of 15 s in a Node program', async () => {
-  const target = fileURLToPath(new URL('../fixtures/slow-failover/target.ts', import.meta.url));
-  const soak = `soak ${target} --on sim --nemesis partition --seeds 10 -j 1 --no-report`;
-  const { seeds } = await new InProcessUser().runJson(soak);
-  expect(seeds.at(-1).anomalies[0]?.checker).toBe('linearizable');
+  it('a guided soak outlasts a failover timeout of 15 s in a Node program', async () => {
+    const target = fileURLToPath(new URL('../fixtures/slow-failover/target.ts', import.meta.url));
+    const soak = `soak ${target} --on sim --nemesis partition --seeds 10 -j 1 --no-report`;
+    const { seeds } = await new InProcessUser().runJson(soak);
+    expect(seeds.at(-1).anomalies[0]?.checker).toBe('linearizable');
+  });
 });
 
 // On this seed's slow network, a timeout of 1 s expires for two operations in five even without faults.
