@@ -1,6 +1,7 @@
 /** The invariants of the cache and the limiter: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -25,20 +26,16 @@ it.each([
   ['limiter', 'goodput', COLD, 'backpressure/database Database work', undefined, 'replies'],
 ])('%s %s %j with %s returning %j violates %s', async (...row) => {
   const [target, workload, settings, method, result, invariant] = row;
-  const violations = async () => {
-    const scenario = await compiled.resolveScenario({
-      ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
-      ...{ nodes: 3, rate: 50, timeLimitS: 2, recoveryS: 0, seed: 1 },
-    });
-    const { results } = await compiled.run({ scenario });
-    return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+  const input = {
+    ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
+    ...{ nodes: 3, rate: 50, timeLimitS: 2, recoveryS: 0, seed: 1 },
   };
-  expect(await violations()).toEqual([]);
+  expect(await violationsOf(input)).toEqual([]);
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${target}/${file}.js`);
   const { prototype } = module[type];
   vi.spyOn(prototype, name, Object.getOwnPropertyDescriptor(prototype, name).get && 'get').mockReturnValue(
     result,
   );
-  expect(await violations()).toContain(invariant);
+  expect(await violationsUntil(invariant, input)).toContain(invariant);
 });

@@ -1,6 +1,7 @@
 /** The invariants of the components of `kv` and `crdt`: each reports a method that does nothing, or lies. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -17,18 +18,17 @@ const RUNS = {
   commands: { target: 'crdt', workload: 'crdt', settings: { requests: 'commands' } },
 };
 
-async function runOf(name: string) {
-  const scenario = await compiled.resolveScenario({
+function inputOf(name: string) {
+  return {
     ...RUNS[name as keyof typeof RUNS],
     schedule: { file: 'faults.yaml', faults: [KILL] },
     ...{ nodes: 3, rate: 100, timeLimitS: 2.5, recoveryS: 0.5, seed: 1 },
-  });
-  const { results } = await compiled.run({ scenario });
-  return results.find(({ checker }) => checker === 'invariants');
+  };
 }
 
 it.each(Object.keys(RUNS))('the invariants hold for %s', async (name) => {
-  expect(await runOf(name)).toMatchObject({ valid: true });
+  const { results } = await compiled.run({ scenario: await compiled.resolveScenario(inputOf(name)) });
+  expect(results.find(({ checker }) => checker === 'invariants')).toMatchObject({ valid: true });
 });
 
 it.each([
@@ -51,6 +51,5 @@ it.each([
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${RUNS[run].target}/${file}.js`);
   vi.spyOn(module[type].prototype, name).mockReturnValue(result);
-  const { anomalies } = await runOf(run);
-  expect(anomalies.map(({ type }) => type)).toContain(invariant);
+  expect(await violationsUntil(invariant, inputOf(run))).toContain(invariant);
 });

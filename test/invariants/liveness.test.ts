@@ -1,21 +1,15 @@
 /** Invariants of the bundled targets, mostly of liveness: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const SNAPSHOTS = { snapshotEntries: 16, trailingEntries: 0 };
 const KILL = { fault: 'kill', on: ['n3'], atS: 1, forS: 2, settings: {}, line: 1 };
 
-/** Any other violation would come first, and the wait for liveness is skipped after one. */
-function muteAllBut(target: string, invariant: string): void {
-  const plugin = compiled.load(`../targets/${target}/index.js`).default;
-  const { invariants } = plugin;
-  vi.spyOn(plugin, 'invariants').mockImplementation((cluster) => {
-    const fail = (violation) => violation.invariant === invariant && cluster.fail(violation);
-    return invariants(Object.assign(Object.create(cluster), { fail }));
-  });
-}
+/** The scenarios that have passed with the correct target. Several cases have the same scenario. */
+const passed = new Set<string>();
 
 it.each([
   [
@@ -56,18 +50,14 @@ it.each([
   ['scheduler', 'effects', {}, 'state/tables Tables putTenant', 'accounting'],
   ['stream', 'counter', {}, 'job-runner JobRunner tick', 'job-rebalanced'],
 ])('%s %s %j without %s violates %s', async (target, workload, settings, method, invariant) => {
-  const violations = async () => {
-    const scenario = await compiled.resolveScenario({
-      ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
-      ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, seed: 1 },
-    });
-    const { results } = await compiled.run({ scenario });
-    return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+  const input = {
+    ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
+    ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, seed: 1 },
   };
-  expect(await violations()).toEqual([]);
+  if (!passed.has(JSON.stringify(input))) expect(await violationsOf(input)).toEqual([]);
+  passed.add(JSON.stringify(input));
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${target}/${file}.js`);
   vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
-  muteAllBut(target, invariant);
-  expect(await violations()).toContain(invariant);
+  expect(await violationsUntil(invariant, input, { mutesOthers: true })).toContain(invariant);
 });

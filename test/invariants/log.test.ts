@@ -1,6 +1,7 @@
 /** The invariants of the `log` target: each reports a broken method. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -9,22 +10,15 @@ type Logged = { log: { end: number } };
 const SETTINGS = { replicas: 3, minIsr: 2, segmentBytes: 500, cacheBytes: 1000, tombstoneMs: 1000 };
 const KILL = { fault: 'kill', on: ['n2'], atS: 0.8, forS: 2, settings: {}, line: 1 };
 
-async function violations(workload: string): Promise<string[]> {
-  const scenario = await compiled.resolveScenario({
-    ...{
-      target: 'log',
-      workload,
-      settings: SETTINGS,
-      schedule: { file: 'faults.yaml', faults: [KILL] },
-    },
+function inputOf(workload: string) {
+  return {
+    ...{ target: 'log', workload, settings: SETTINGS, schedule: { file: 'faults.yaml', faults: [KILL] } },
     ...{ nodes: 3, rate: 100, timeLimitS: 3, recoveryS: 1, seed: 1 },
-  });
-  const { results } = await compiled.run({ scenario });
-  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+  };
 }
 
 it.each(['log', 'table'])('the %s workload violates none', async (workload) => {
-  expect(await violations(workload)).toEqual([]);
+  expect(await violationsOf(inputOf(workload))).toEqual([]);
 });
 
 it.each([
@@ -39,7 +33,7 @@ it.each([
 ])('%s with a broken %s violates %s', async (workload, method, invariant, broken) => {
   const [file, type, name] = method.split(' ');
   vi.spyOn(compiled.load(`../targets/log/${file}.js`)[type].prototype, name).mockImplementation(broken);
-  expect(await violations(workload)).toContain(invariant);
+  expect(await violationsUntil(invariant, inputOf(workload))).toContain(invariant);
 });
 
 it('a leader that sends a changed batch violates served-batches', async () => {
@@ -51,7 +45,7 @@ it('a leader that sends a changed batch violates served-batches', async () => {
       (done as (b: Uint8Array) => void)(change(batches)),
     );
   });
-  expect(await violations('set')).toContain('served-batches');
+  expect(await violationsUntil('served-batches', inputOf('set'))).toContain('served-batches');
 });
 
 function ownLogEnd(this: { replica: Logged }): number {

@@ -1,15 +1,14 @@
 /** The invariants of `operator` and `lab`: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-async function violations(target: string, settings: object = {}): Promise<string[]> {
-  const scenario = await compiled.resolveScenario({
-    ...{ target, settings, nodes: 3, rate: 10, timeLimitS: 1, recoveryS: 1, seed: 1 },
-  });
-  const { results } = await compiled.run({ scenario });
-  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+const SHORT = { nodes: 3, rate: 10, timeLimitS: 1, recoveryS: 1, seed: 1 };
+
+function violations(target: string, settings: object = {}): Promise<string[]> {
+  return violationsOf({ target, settings, ...SHORT });
 }
 
 function prototypeOf(target: string, file: string, type: string) {
@@ -28,7 +27,8 @@ it.each([
   const [file, type, name] = method.split(' ');
   vi.spyOn(prototypeOf('operator', file!, type!), name!).mockReturnValue(result);
   const background = invariant === 'client-error' ? 'conformance' : 'none';
-  expect(await violations('operator', { background })).toContain(invariant);
+  const input = { target: 'operator', settings: { background }, ...SHORT };
+  expect(await violationsUntil(invariant, input)).toContain(invariant);
 });
 
 it('an operator that deletes a volume in use violates justified-step', async () => {

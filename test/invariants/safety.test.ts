@@ -1,15 +1,14 @@
 /** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-async function violations(options) {
-  const base = { nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, nemesisIntervalS: 0.7, seed: 1 };
-  const { results } = await compiled.run({
-    scenario: await compiled.resolveScenario({ ...base, ...options }),
-  });
-  return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
+const BASE = { nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, nemesisIntervalS: 0.7, seed: 1 };
+
+function violations(options) {
+  return violationsOf({ ...BASE, ...options });
 }
 
 /** `wrapper` gets the original method, and then the arguments. */
@@ -22,16 +21,20 @@ function patch(method, wrapper) {
   });
 }
 
+const BANK = { target: 'log', workload: 'bank', timeLimitS: 3 };
+
+it('correct transfers violate nothing', async () => {
+  expect(await violations(BANK)).toEqual([]);
+});
+
 it.each([
   ['acknowledged but lost', (invoke, _op, done) => invoke({ f: 'read' }, () => done({ type: 'ok' }))],
   ['applied twice', (invoke, op, done) => invoke(op, () => invoke(op, done))],
 ])('a transfer that is %s violates bank-balances', async (_, transfer) => {
-  const options = { target: 'log', workload: 'bank' };
-  expect(await violations(options)).toEqual([]);
   patch('log/clients/bank BankClient invoke', (invoke, op, done) =>
     op.f === 'read' ? invoke(op, done) : transfer(invoke, op, done),
   );
-  expect(await violations(options)).toEqual(['bank-balances']);
+  expect(await violations(BANK)).toEqual(['bank-balances']);
 });
 
 it('a write with a stale fence that is accepted violates fencing', async () => {
@@ -43,12 +46,13 @@ it('a write with a stale fence that is accepted violates fencing', async () => {
   patch('operator/api/registry Registry apply', (apply, what, request) =>
     apply(what, { ...request, fence: null }),
   );
-  expect(await violations(options)).toContain('fencing');
+  expect(await violationsUntil('fencing', { ...BASE, ...options })).toContain('fencing');
 });
 
 it('a sweep from a cache without backups violates backup-retention', async () => {
   patch('operator/vault/vault DiskVault clear', (clear, { revision }) => clear({ revision, list: () => [] }));
-  expect(await violations({ target: 'operator', workload: 'rollout' })).toContain('backup-retention');
+  const input = { ...BASE, target: 'operator', workload: 'rollout' };
+  expect(await violationsUntil('backup-retention', input)).toContain('backup-retention');
 });
 
 it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
