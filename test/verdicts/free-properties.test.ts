@@ -10,7 +10,11 @@ describe('a crash that no fault caused', () => {
     const { exitCode, stdout } = await user.run(`test ${SERVICE} -t 15 -r 5 --set defect=throws -s 1`);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/INVALID.*\n.*node-exits.*\n.*node-exit: node n1 exited.*the index is corrupt/);
-    const shrunk = await user.runJson('shrink latest -j 1 --budget 60 --no-report');
+    // The budget is enough for 15 trials.
+    const shrinking = await user.runHere('shrink latest -j 1 --budget 15 --no-report --json', {
+      jobMs: 1000,
+    });
+    const shrunk = JSON.parse(shrinking.stdout);
     expect([shrunk.valid, shrunk.anomalies[0].type]).toEqual([false, 'node-exit']);
   });
 
