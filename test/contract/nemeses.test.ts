@@ -97,23 +97,16 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
     }
   });
 
-  it('is never exhausted, in any cluster state', () => {
-    fc.assert(
-      fc.property(anySeed, anyNodes, (seed, nodes) => {
-        expect(drawn(nemesis.generator(OPTIONS), seed, nodes)).toHaveLength(DRAWS);
-      }),
-    );
-  });
-
-  it('emits only declared operations, with concrete values that round-trip through JSON', () => {
+  it('is never exhausted, and emits only declared operations, whose values round-trip through JSON', () => {
     const declared = nemesis.faults.flatMap(({ begin, end }) => [begin, end]);
     fc.assert(
       fc.property(anySeed, anyNodes, (seed, nodes) => {
-        for (const op of drawn(nemesis.generator(OPTIONS), seed, nodes)) {
-          expect(declared).toContain(op.f);
-          expect(JSON.parse(JSON.stringify(op.value))).toEqual(op.value);
-          checkNodes(op, nodes);
-        }
+        const ops = drawn(nemesis.generator(OPTIONS), seed, nodes);
+        expect(ops).toHaveLength(DRAWS);
+        expect(ops.filter(({ f }) => !declared.includes(f))).toEqual([]);
+        const values = ops.map(({ value }) => value);
+        expect(JSON.parse(JSON.stringify(values))).toEqual(values);
+        checkNodes(ops, nodes);
       }),
     );
   });
@@ -133,8 +126,8 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
         view: (n) => (n % 2 ? down : nodes),
       });
       for (const op of ops) if (isBegin(nemesis, op)) begins.add(op.f);
-      for (const op of drawn(nemesis.generator(OPTIONS), seed, nodes))
-        if (isBegin(nemesis, op)) expect(faultOf(op).nodes.length, JSON.stringify(op)).toBeGreaterThan(0);
+      const whileUp = drawn(nemesis.generator(OPTIONS), seed, nodes);
+      expect(whileUp.filter((op) => isBegin(nemesis, op) && faultOf(op).nodes.length === 0)).toEqual([]);
     }
     expect([...begins].sort()).toEqual(nemesis.faults.map(({ begin }) => begin).sort());
   });
@@ -155,7 +148,7 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
           nodes,
         );
         expect(ops).toHaveLength(DRAWS);
-        for (const op of ops) checkNodes(op, nodes);
+        checkNodes(ops, nodes);
       }),
       { numRuns: cases(30) },
     );
@@ -179,10 +172,10 @@ function isBegin(nemesis: Nemesis, op: Invocation): boolean {
   return nemesis.faults.some(({ begin }) => begin === op.f);
 }
 
-/** An operation must name distinct nodes of the cluster. */
-function checkNodes(op: Invocation, nodes: readonly NodeView[]): void {
+/** Each operation must name distinct nodes of the cluster. */
+function checkNodes(ops: readonly Invocation[], nodes: readonly NodeView[]): void {
   const ids: readonly string[] = nodes.map((node) => node.id);
-  const hit = faultOf(op).nodes;
-  expect(hit.filter((node) => !ids.includes(node))).toEqual([]);
-  expect(new Set(hit).size).toBe(hit.length);
+  const areValid = (hit: readonly string[]) =>
+    hit.every((node) => ids.includes(node)) && new Set(hit).size === hit.length;
+  expect(ops.filter((op) => !areValid(faultOf(op).nodes))).toEqual([]);
 }

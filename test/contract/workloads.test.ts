@@ -108,8 +108,9 @@ describe.each(table)('workload %s', (_, workload) => {
     'draws the same again from the same seed, and something else from another: %j',
     (options) => {
       const draws = (seed: number) => [...played(limit(OPS, workload.generator(options)), options, seed)];
-      expect(draws(1)).toEqual(draws(1));
-      expect(draws(1)).not.toEqual(draws(2));
+      const first = draws(1);
+      expect(draws(1)).toEqual(first);
+      expect(draws(2)).not.toEqual(first);
     },
   );
 
@@ -137,8 +138,7 @@ function everything(workload: Workload, options: WorkloadOptions): Invocation[] 
 
 function checkDocumented(workload: Workload, asked: readonly Invocation[]): void {
   const documented = workload.operations.map(({ f }) => f);
-  for (const { f, value } of asked) {
-    expect(documented).toContain(f);
-    expect(JSON.parse(JSON.stringify(value ?? null))).toEqual(value ?? null);
-  }
+  expect(asked.filter(({ f }) => !documented.includes(f))).toEqual([]);
+  const values = asked.map(({ value }) => value ?? null);
+  expect(JSON.parse(JSON.stringify(values))).toEqual(values);
 }
