@@ -1,22 +1,19 @@
-/** Collects the encoded messages of a target's nodes and clients from a short simulated run. */
+/** Collects the encoded messages of a target's nodes and clients from a simulated run. */
 import type { Catalog as AnyCatalog, Found } from '../../src/catalog.ts';
 import type { Codec, Target } from '../../src/index.ts';
-import { scaled } from '../tiers.ts';
+import type { ScenarioInput } from '../../src/run/resolve.ts';
 import { Catalog, Reader, resolveScenario, run, Writer } from './compiled.ts';
 
 const SAMPLES_MAX = 5000;
-const LOAD = scaled<object>({ timeLimitS: 2, recoveryS: 1, rate: 50 }, { timeLimitS: 10 });
 
-/** The messages of a run with faults, which should include every kind. */
-export async function recordMessages(target: string, catalog: AnyCatalog): Promise<Uint8Array[]> {
-  const found = await catalog.find('target', target);
+/** Simulates the scenario. `samples` holds the first messages of the run, encoded. */
+export async function recordedRun(input: ScenarioInput, catalog: AnyCatalog) {
+  const found = await catalog.find('target', input.target);
   const samples: Uint8Array[] = [];
   const protocol = recording(found.plugin.protocol, samples);
   const recorder = new OneTargetCatalog({ ...found, plugin: { ...found.plugin, protocol } });
-  const input = { target, nemeses: ['all'], nemesisIntervalS: 1, seed: 3, ...LOAD };
   const scenario = await resolveScenario(input, recorder);
-  await run({ scenario, catalog: recorder });
-  return samples;
+  return { scenario, outcome: await run({ scenario, catalog: recorder }), samples };
 }
 
 /** The catalog, with its target replaced by this one. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAKE_UP_ATTEMPTS_MAX } from '../../src/run/main-phase.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
 import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
-import { scaled } from '../tiers.ts';
+import { nightly } from '../tiers.ts';
 
 const catalog = new Catalog();
 
@@ -14,24 +14,25 @@ async function simulate(input: ScenarioInput) {
 
 const TARGETS = ['cache', 'crdt', 'kv', 'lab', 'limiter', 'log', 'operator', 'raft', 'scheduler', 'stream'];
 const MATRIX = TARGETS.flatMap((target) => Array.from({ length: 20 }, (_, i) => ({ target, seed: i + 1 })));
-/** In the regular part, `power` injects no fault into lab, and `crash-point` has no effect on limiter. */
-const SAMPLE = ['lab', 'limiter'].map((target) => ({ target, seed: 11 }));
 
-it.each(scaled(SAMPLE, MATRIX))(
-  'test $target --nemesis all -t 30 --seed $seed is valid, with every nemesis proven',
-  { timeout: 120_000 },
-  async ({ target, seed }) => {
-    const { scenario, valid, reasons, faults } = await simulate({
-      target,
-      seed,
-      nemeses: ['all'],
-      timeLimitS: 30,
-    });
-    expect(valid, reasons.join('; ')).toBe(true);
-    const proven = faults.filter(({ effectCount }) => effectCount > 0).map(({ nemesis }) => nemesis);
-    expect(new Set(proven)).toEqual(new Set(scenario.nemeses));
-  },
-);
+// test/contract/target-runs.test.ts checks the same for one shorter run of each target.
+nightly(() => {
+  it.each(MATRIX)(
+    'test $target --nemesis all -t 30 --seed $seed is valid, with every nemesis proven',
+    { timeout: 120_000 },
+    async ({ target, seed }) => {
+      const { scenario, valid, reasons, faults } = await simulate({
+        target,
+        seed,
+        nemeses: ['all'],
+        timeLimitS: 30,
+      });
+      expect(valid, reasons.join('; ')).toBe(true);
+      const proven = faults.filter(({ effectCount }) => effectCount > 0).map(({ nemesis }) => nemesis);
+      expect(new Set(proven)).toEqual(new Set(scenario.nemeses));
+    },
+  );
+});
 
 /** A partition of one node has no effect. Users cannot ask for one, so the cluster shrinks afterwards. */
 async function simulateOneNode(input) {
