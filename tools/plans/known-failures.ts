@@ -21,7 +21,7 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   { target: 'kv', bug: 'session-token-pruned' },
   { target: 'kv', bug: 'session-token-pruned', invariant: 'session-tokens' },
   { target: 'lab', bug: 'early-timestamp' },
-  { target: 'limiter', bug: 'slots-without-lease' },
+  { target: 'limiter', bug: 'fixed-window' },
   { target: 'log', bug: 'dirty-read' },
   { target: 'log', bug: 'isr-shrinks-early', invariant: 'partition-completeness' },
   { target: 'operator', bug: 'lease-by-wall-clock' },
