@@ -14,7 +14,6 @@ type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const INTEGRATION = '**/*.integration.test.ts';
 const REALTIME = '**/*.realtime.test.ts';
-const SYSTEM = '**/*.system.test.ts';
 const GUARD_TEST = 'test/setup/default-tier-guard.test.ts';
 const NIGHTLY = '**/*.nightly.test.ts';
 
@@ -61,13 +60,12 @@ export default defineConfig({
         name: 'unit',
         include: ['**/*.test.ts'],
         // An exhaustive run has no guard: it starts a process for each command, and simulates far more.
-        exclude: [INTEGRATION, REALTIME, SYSTEM, NIGHTLY, ...(EXHAUSTIVE ? [GUARD_TEST] : [])],
+        exclude: [INTEGRATION, REALTIME, NIGHTLY, ...(EXHAUSTIVE ? [GUARD_TEST] : [])],
         setupFiles: EXHAUSTIVE ? [] : ['test/setup/each-default-file.ts'],
         ...SHARED_PROCESS,
       }),
       compiledTier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
       compiledTier({ name: 'realtime', include: [REALTIME] }),
-      tier({ name: 'system', include: [SYSTEM] }),
       tier({ name: 'nightly', include: [NIGHTLY] }),
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],

@@ -47,6 +47,6 @@ it('the build follows edited, deleted and broken sources, and restores its outpu
   expect(build(root, 'ignore')).toBe(false);
 });
 
-it('unit tests import the modules that Node loads from dist/', () => {
+it('tests import the modules that Node loads from dist/', () => {
   expect(createRequire(import.meta.url)('../../dist/src/catalog.js').Catalog).toBe(Catalog);
 });
