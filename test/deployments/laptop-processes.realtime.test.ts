@@ -23,10 +23,10 @@ describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), (
 
   it('Maelstrom nodes are killed and paused', async () => {
     const laptop = new Laptop('darwin').with('examples/maelstrom/js');
-    const faults = laptop.schedule([
-      'at: 0.5, fault: pause, on: [n0], for: 0.5',
-      'at: 1, fault: kill, on: [n1], for: 0.5',
-    ]);
+    const faults = laptop.schedule(
+      ['at: 0.5, fault: pause, on: [n0], for: 0.5', 'at: 1, fault: kill, on: [n1], for: 0.5'],
+      succeedsAfter('start', 'echo'),
+    );
     const load = '--node-count 2 --time-limit 2 --rate 50 --init-timeout 60 --recovery 2';
     const run = await laptop.pass(
       `maelstrom test -w echo --bin echo.mjs --on local --runs runs ${load} ${faults}`,

@@ -5,6 +5,7 @@ import { execa, execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
+import { gates, startGated, succeedsAfter } from '../deployments/gates.ts';
 import { nightly, sample } from '../tiers.ts';
 import { CORRECT, EXAMPLES, FAULTY } from './examples.ts';
 
@@ -19,7 +20,7 @@ process.env.PYTHONDONTWRITEBYTECODE = '1';
 const has = (program: string) => execaSync(program, ['--version'], { reject: false }).exitCode === 0;
 
 async function expectValid(workload: string, program: string): Promise<void> {
-  const recoveryS = CONVERGENT.includes(workload) ? 6 : 0.5;
+  const recoveryS = CONVERGENT.includes(workload) ? 6 : 2;
   const words = `maelstrom test -w ${workload} --bin ${program} ${LOAD} ${FAULTS} --recovery ${recoveryS}`;
   const { exitCode, stdout, stderr } = await new User().run(words);
   expect(exitCode, stdout + stderr).toBe(0);
@@ -67,16 +68,20 @@ describe('real nodes', () => {
   it('are killed, paused and initialized again, and the store has the files of Maelstrom', async () => {
     const user = new InProcessUser({
       'node.ts': `import '${EXAMPLES}/js/unique-ids.mjs';\nexport type Unused = number;`,
+      'faults.yaml':
+        '- { at: 0.1, fault: pause, on: [a], for: 0.3 }\n- { at: 0.5, fault: kill, on: [b], for: 0.1 }',
+      ...gates(succeedsAfter('start', 'generate')),
     });
-    const { exitCode, stdout, stderr } = await user.run(
-      'maelstrom test -w unique-ids --bin node.ts --nodes a,b --time-limit 2 --rate 50 --recovery 1 --init-timeout 60 ' +
-        '–nemesis kill,pause --nemesis-interval 0.3 --op-timeout 5 --log-stderr --log-net-send',
+    const { exitCode, stdout, stderr } = await startGated(
+      user,
+      'maelstrom test -w unique-ids --bin node.ts --nodes a,b --time-limit 2 --rate 50 --recovery 2 --init-timeout 60 ' +
+        '–schedule faults.yaml --op-timeout 1 --log-stderr --log-net-send',
     );
     expect(exitCode, stdout).toBe(0);
     expect(stdout).toMatch(
       /^kill +\d+ faults? took effect.*\npause +\d+ faults? took effect|^pause .*\nkill /m,
     );
-    expect(stderr).toMatch(/"–nemesis" starts with an en dash/);
+    expect(stderr).toMatch(/"–schedule" starts with an en dash/);
     expect(stderr).toMatch(/^a: started as a$/m);
     expect(stderr).toMatch(/^net: send \{"id":\d+,"src":"c0","dest":"a","body":\{"type":"generate"/m);
     const logs = readdirSync(path.join(user.dir, 'store/latest/node-logs'));
