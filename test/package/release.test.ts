@@ -2,10 +2,22 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { latestChanges, mismatches } from '../../tools/release.mjs';
 
-const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
+/** A file as the last release had it: between releases, the changelog starts with unreleased changes. */
+const read = (file) =>
+  readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8').replace(
+    /^## Unreleased\n.*?(?=^## )/ms,
+    '',
+  );
 const { version, dependencies, devDependencies } = JSON.parse(read('package.json'));
 
-it('names one version everywhere', () => expect(mismatches(`v${version}`)).toEqual([]));
+it('names one version everywhere', () => expect(mismatches(`v${version}`, read)).toEqual([]));
+
+it('rejects a release whose changelog has unreleased changes', () => {
+  const edited = (file) => (file === 'CHANGELOG.md' ? `## Unreleased\n\n- a\n\n${read(file)}` : read(file));
+  expect(mismatches(`v${version}`, edited)).toEqual([
+    `CHANGELOG.md has Unreleased, but the tag is v${version}`,
+  ]);
+});
 
 it.each(['package.json', 'package-lock.json', 'CHANGELOG.md', 'docs/getting-started.md'])(
   'rejects a release whose %s has another version',
