@@ -4,7 +4,7 @@ import { inSimulator } from './harness.ts';
 import { projectOf } from './project.ts';
 
 const PRELUDE = `import fs from 'node:fs'; import net from 'node:net'; import zlib from 'node:zlib';
-import { once } from 'node:events'; import { setTimeout as sleep } from 'node:timers/promises';\n`;
+import { once } from 'node:events'; import timers from 'node:timers/promises'; const sleep = timers.setTimeout;\n`;
 
 async function outputOf(code) {
   const { stdout, stderr, status } = await inSimulator(
