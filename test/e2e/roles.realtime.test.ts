@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunResult } from '../../src/core/verdict/run-result.ts';
 import { stateOf } from '../../src/deployments/linux/proc.ts';
 import netns from '../../src/deployments/netns.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
 
@@ -13,8 +14,8 @@ const TARGET = fileURLToPath(new URL('../fixtures/roles/target.ts', import.meta.
 const OPTIONS = `--rate 100 --recovery 1 ${LONG_BOUND} --seed 1 --no-report`;
 const { reason: noNetns } = await netns.available();
 
-async function tested(words: string, target = TARGET) {
-  const user = new User({
+async function tested(words: string, target = TARGET, UserClass: typeof User = InProcessUser) {
+  const user = new UserClass({
     'clock.yaml': '- { at: 0.5, for: 1, fault: bump-clock, on: db, offsetMs: 60000 }',
     'never-ready.mjs': `import target from '${TARGET}';
       const db = { ...target.roles.db, ready: () => false, readyTimeoutS: 4 };
@@ -63,7 +64,8 @@ describe('a target with roles', () => {
   });
 
   it("is still checked after a client library emits an 'error' without a listener", async () => {
-    const { valid, reasons, results } = await tested('-t 3', './stray-error.mjs');
+    // In this process, vitest would report the uncaught error.
+    const { valid, reasons, results } = await tested('-t 3', './stray-error.mjs', User);
     expect(reasons).toEqual([expect.stringMatching(/^user-code: .*ECONNRESET, at .*stray-error\.mjs:4:/)]);
     expect(results).toContainEqual(expect.objectContaining({ checker: 'linearizable', valid: true }));
     expect(valid).toBe('unknown');

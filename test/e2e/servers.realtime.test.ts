@@ -6,7 +6,7 @@ import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { missingPrograms } from '../../src/deployments/linux/programs.ts';
-import { User } from '../cli/user.ts';
+import { InProcessUser } from '../cli/in-process.ts';
 import { type Gate, gates, LONG_BOUND, startGated, succeedsAfter } from '../deployments/gates.ts';
 import { tutorial } from './tutorial.ts';
 
@@ -23,10 +23,13 @@ async function tested(
   words: string,
   files: Readonly<Record<string, string>> = {},
 ): Promise<Reported & { readonly exitCode: number | undefined }> {
-  const user = new User(files);
+  const user = new InProcessUser(files);
   cpSync(EXAMPLE, user.dir, { recursive: true, force: false });
-  const defaults = '--rate 200 --seed 1 --no-report --json';
-  const { exitCode, stdout, stderr } = await startGated(user, `test ./${words} ${defaults}`);
+  const command = `test ./${words} --rate 200 --seed 1 --no-report --json`;
+  // Gates need a separate process.
+  const { exitCode, stdout, stderr } = await ('gates.json' in files
+    ? startGated(user, command)
+    : user.run(command));
   expect(stdout, stderr).not.toBe('');
   return { exitCode, ...(JSON.parse(stdout) as Reported) };
 }
