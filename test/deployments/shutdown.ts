@@ -105,6 +105,7 @@ export function installationTest(on: string, more = () => ({})) {
     for (const part of ['package.json', 'dist/checkers', 'dist/src', 'dist/targets', 'dist/workloads'])
       cpSync(path.join(import.meta.dirname, '../..', part), path.join(installation, part), {
         recursive: true,
+        filter: (source) => !/\.(map|d\.ts)$/.test(source),
       });
     appendFileSync(path.join(installation, 'dist/src/host.js'), "\nconsole.error('saw previous');\n");
     const schedule = scheduled({ fault: 'upgrade', atS: 0.2 }, { fault: 'rollback', on: ['n2'], atS: 0.5 });
