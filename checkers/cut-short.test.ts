@@ -3,6 +3,13 @@ import { availability } from './availability/index.ts';
 import { partialOutages } from './partial-outages.ts';
 import { contextOf, faultOf, historyOf } from './testing/history.ts';
 
+it('names a fault once if its nemesis has the same name', () => {
+  const history = historyOf([{ process: 0, f: 'read', fromMs: 0, toMs: 1 }]);
+  const faults = [{ ...faultOf(5, null), nemesis: 'pause', f: 'pause' }];
+  const { summary } = availability().check(history, contextOf({ faults, isCutShort: true }));
+  expect(summary).toMatch(/^pause at 0.005 s was still active/);
+});
+
 it.each([availability(), partialOutages()])(
   '$name does not blame an interrupted run for a heal',
   (checker) => {

@@ -21,6 +21,7 @@ import {
   witnessOf,
 } from './lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from './lib/requests.ts';
+import { slowStartNs } from './lib/slow-start.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
 
 const NAME = 'partial-outages';
@@ -38,14 +39,16 @@ export function partialOutages(options: PartialOutagesOptions = {}): Checker {
   return {
     name: NAME,
     ...configurable(partialOutages, options),
-    check(history, { faults, isCutShort }) {
+    check(history, { faults, isCutShort, mayBeOverloaded }) {
       const requests = requestsOf(history).filter(({ error }) => error !== 'run-ended');
       if (!requests.some(({ outcome }) => outcome === 'ok'))
         return unknownResult(NAME, 'no operation succeeded');
       if (faults.some(({ untilMs }) => untilMs === null))
         return unknownResult(NAME, `a fault ${unhealed(isCutShort)}`);
       const periods = quietPeriods(history, requests, faults);
-      const outages = outagesIn({ history, requests, periods, boundNs: boundMs * NS_PER_MS });
+      const boundNs = boundMs * NS_PER_MS;
+      const warmUpNs = mayBeOverloaded ? slowStartNs(periods, boundNs) : 0;
+      const outages = outagesIn({ history, requests, periods, boundNs, warmUpNs });
       return resultOf(isCutShort ? outages.map((each) => ({ ...each, isProven: false })) : outages);
     },
   };
@@ -72,6 +75,8 @@ interface Input {
   readonly requests: readonly Request[];
   readonly periods: readonly QuietPeriod[];
   readonly boundNs: number;
+  /** Extends the bound for an outage that is there from the last heal on; see `slowStartNs`. */
+  readonly warmUpNs: number;
 }
 
 /** A node or a function. */
@@ -86,6 +91,8 @@ interface Outage {
   readonly anomaly: Anomaly;
   /** It has lasted for the whole bound. */
   readonly isProven: boolean;
+  /** It would be proven, if the system had not been slow at its first start. */
+  readonly isSlowStart: boolean;
 }
 
 function outagesIn(input: Input): Outage[] {
@@ -122,7 +129,7 @@ function nodesServingSideBySide(history: History, periods: readonly QuietPeriod[
   return peers;
 }
 
-function outageOf(part: Part, { history, periods, boundNs }: Input): Outage | undefined {
+function outageOf(part: Part, { history, periods, boundNs, warmUpNs }: Input): Outage | undefined {
   const { beginNs, endNs, requests } = periods.at(-1)!;
   const isAnswered = ({ isServed, error }: Request): boolean =>
     isServed || ANSWERS.includes(error) || (part.mayRefuse && error === 'unavailable');
@@ -134,15 +141,17 @@ function outageOf(part: Part, { history, periods, boundNs }: Input): Outage | un
   // If nothing else responds either, the whole system is down.
   if (!requests.some(({ isServed, invokedNs }) => isServed && invokedNs > first.invokedNs)) return undefined;
   const untilNs = Math.min(last.completedNs, endNs);
-  const isProven =
+  const isOverdue =
     spansBound(failed, sinceNs, boundNs) && (sinceNs === beginNs || untilNs - sinceNs >= boundNs);
-  if (!isProven && last.invokedNs - first.invokedNs < FAILING_NS_MAX) return undefined;
+  const isSlowStart = isOverdue && sinceNs === beginNs && !spansBound(failed, sinceNs, boundNs + warmUpNs);
+  if (!isOverdue && last.invokedNs - first.invokedNs < FAILING_NS_MAX) return undefined;
   const error = history.messageAt(history.pairOf(last.index)) ?? last.error ?? 'no response';
   const message =
     `${part.name} worked before, but failed from ${seconds(sinceNs)} to the end, with no fault active ` +
     `(${counted(failed.length, 'operation')}); the last error: ${error}`;
   const detail = { part: part.name, sinceMs: msOf(sinceNs), boundMs: msOf(boundNs), asked: failed.length };
-  return { isProven, anomaly: { type: 'partial-outage', message, ops: witnessOf(failed), detail } };
+  const anomaly = { type: 'partial-outage', message, ops: witnessOf(failed), detail };
+  return { isProven: isOverdue && !isSlowStart, isSlowStart, anomaly };
 }
 
 function resultOf(outages: readonly Outage[]): CheckResult {
@@ -152,5 +161,6 @@ function resultOf(outages: readonly Outage[]): CheckResult {
   if (outages.length === 0)
     return { ...result, valid: true, summary: 'no part of the system fails at the end' };
   const summary = `${outages[0]!.anomaly.message}; the run ended too soon to prove an outage`;
-  return { ...result, valid: 'unknown', summary };
+  const stats = { ...result.stats, ...(outages.some((each) => each.isSlowStart) && { isSlowStart: true }) };
+  return { ...result, valid: 'unknown', summary, stats };
 }

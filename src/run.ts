@@ -211,8 +211,8 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
 }
 
 /**
- * An external server that does not start gives an unknown verdict, as does any real node that starts too
- * slowly: this resolves to the reason. Any other failure to start is an error.
+ * Resolves to the reason if an external server or a real node does not start. The verdict is then unknown,
+ * unless an `Env` node has crashed, which its exit makes invalid. Any other failure to start is an error.
  */
 async function getReady(cluster: Cluster, { target, deployment }: Parts): Promise<string | undefined> {
   try {
@@ -221,6 +221,8 @@ async function getReady(cluster: Cluster, { target, deployment }: Parts): Promis
   } catch (error) {
     if (error instanceof FaultlineError && error.code === 'start-timeout' && !deployment.deterministic)
       return `${error.message}; if the machine is busy, raise --start-timeout`;
+    if (error instanceof FaultlineError && error.code === 'node-died' && !deployment.deterministic)
+      return error.message;
     const isItsDoing =
       error instanceof FaultlineError &&
       ['node-died', 'start-timeout', 'nondeterminism'].includes(error.code);

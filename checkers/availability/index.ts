@@ -7,6 +7,7 @@ import { configurable } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { DEFAULT_BOUND_MS, type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
 import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../lib/requests.ts';
+import { slowStartNs } from '../lib/slow-start.ts';
 import { unhealed } from '../lib/wording.ts';
 import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
 import { stallAtEnd, stallsIn } from './stalls.ts';
@@ -66,7 +67,7 @@ function check(history: History, context: CheckContext, limits: Limits): CheckRe
 }
 
 interface Analysis extends Finding {
-  /** The first response was overdue, but the machine may be the cause. */
+  /** A response was overdue, but the machine or the system's warm-up may be the cause. */
   readonly isSlowStart?: true;
 }
 
@@ -78,10 +79,10 @@ function analyze(
 ): Analysis {
   if (requests.length === 0) return unknown('the history has no client operations');
   const active = faults.find((fault) => fault.untilMs === null);
-  if (active)
-    return unknown(
-      `${active.nemesis} ${active.f} at ${seconds(active.atMs * NS_PER_MS)} ${unhealed(isCutShort)}`,
-    );
+  if (active) {
+    const name = active.f === active.nemesis ? active.f : `${active.nemesis} ${active.f}`;
+    return unknown(`${name} at ${seconds(active.atMs * NS_PER_MS)} ${unhealed(isCutShort)}`);
+  }
   const boundNs = boundMs * NS_PER_MS;
   const served = firstServed(requests);
   const createdNs = createdBy === undefined ? -Infinity : (served.get(createdBy) ?? Infinity);
@@ -90,25 +91,40 @@ function analyze(
 
   const periods = quietPeriods(history, requests, faults);
   const last = periods.at(-1)!;
-  const recovery = checkRecovery(last, boundNs, served);
-  const isSlowStart = recovery.valid === false && mayBeOverloaded && !hasNemesisOps(history);
-  if (recovery.valid === false && !isSlowStart)
+  const warmUpNs = mayBeOverloaded && faults.length > 0 ? slowStartNs(periods, boundNs) : 0;
+  const recoveryIn = (period: QuietPeriod): Analysis => {
+    const finding = checkRecovery(period, boundNs, served);
+    if (finding.valid !== false) return finding;
+    if (mayBeOverloaded && !hasNemesisOps(history)) return { ...unknown(finding.summary), isSlowStart: true };
+    // A system that started slowly gets that time on top of the bound before its silence is an anomaly.
+    if (!isSilent(finding) || isSilent(checkRecovery(period, boundNs + warmUpNs, served))) return finding;
+    const summary = `${finding.summary}, but the first response of the run took ${seconds(warmUpNs)}`;
+    return { ...unknown(summary), isSlowStart: true };
+  };
+  const recovery = recoveryIn(last);
+  if (recovery.valid === false)
     return mustRecover(last)
       ? recovery
       : unknown(`no ${createdBy} succeeded in time, so no response was due`);
   // An imported history may contain faults that no nemesis of ours accounts for, and so no known quiet
   // period.
   if (faults.length === 0 && hasNemesisOps(history)) return recovery;
+  let slowStart = recovery.isSlowStart && recovery;
   for (const period of periods) {
     if (period.endNs - period.beginNs < boundNs || !mustRecover(period)) continue;
-    const earlier =
-      period !== last && period.after !== 'the start' ? checkRecovery(period, boundNs, served).anomalies : [];
-    const anomalies = earlier.length > 0 ? earlier : stallsIn(period, boundNs, isCutShort && period === last);
+    const earlier = period !== last && period.after !== 'the start' ? recoveryIn(period) : undefined;
+    if (earlier?.valid === false) return earlier;
+    if (earlier?.isSlowStart) slowStart ??= earlier;
+    const anomalies = stallsIn(period, boundNs, isCutShort && period === last);
     if (anomalies.length > 0) return invalid(anomalies);
   }
-  if (isSlowStart) return { ...unknown(recovery.summary), isSlowStart };
+  if (slowStart !== undefined) return slowStart;
   const stall = recovery.valid === true ? stallAtEnd(last) : undefined;
   return stall === undefined ? recovery : unknown(stall);
+}
+
+function isSilent({ anomalies }: Finding): boolean {
+  return anomalies.some(({ type }) => type === 'unavailable');
 }
 
 function hasNemesisOps(history: History): boolean {

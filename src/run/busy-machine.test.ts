@@ -117,3 +117,14 @@ it("--start-timeout replaces a target's limit, and leaves a simulated scenario a
     /--start-timeout must be/,
   );
 });
+
+it('a node that crashes during its first start is a failure, and not an error of the harness', async () => {
+  const { valid, causes } = await storedRun({}, (cluster) => {
+    cluster.ready = () => {
+      throw new FaultlineError('node-died', 'node n1 ended while it was starting (exit code 1)');
+    };
+    Object.defineProperty(cluster, 'exits', { value: [{ node: 'n1', timeNs: 0, reason: 'exit code 1' }] });
+  });
+  expect(valid).toBe(false);
+  expect(causes[0].subject).toBe('node-exits');
+});

@@ -20,6 +20,8 @@ import { USER_CODE } from './user-errors.ts';
 const SILENCE_NS = 3e9;
 /** A fault overlaps the load if an operation was in flight during it, or this shortly before. */
 const LOAD_GAP_MS = 1000;
+const ERRORS_SHOWN_MAX = 3;
+const WARM_UP_ADVICE = 'if it needs time to warm up, give it a `ready` function or a health check';
 
 export interface RunRecord {
   readonly scenario: Scenario;
@@ -39,17 +41,23 @@ export function verdictOfRun(run: RunRecord): Reasoned {
 }
 
 /**
- * A real system that did not respond in time, before any fault, may only be overloaded. This reason comes
- * first, because a soak or a suite shows only one, and the others follow from it.
+ * A real system that did not respond in time, before any fault, may only be overloaded or warming up. This
+ * reason comes first, because a soak or a suite shows only one, and the others follow from it.
  */
 function noResponse({ scenario, history, faults, results, evidence }: RunRecord): Reason[] {
   const hasOtherCause =
     evidence.interrupted ||
     evidence.incomplete !== undefined ||
     results.some(({ checker, valid }) => valid === false || checker === USER_CODE);
-  if (isSimulated(scenario) || faults.length > 0 || hasOtherCause) return [];
-  const isNeverServed = lastTimes(history).servedNs === undefined;
+  if (isSimulated(scenario) || hasOtherCause) return [];
   const isSlowStart = results.some(({ stats }) => stats?.isSlowStart === true);
+  if (faults.length > 0) {
+    const message =
+      'the system responded too late after a heal, but also at its first start, before any fault; ' +
+      `${evidence.isExternal ? `${WARM_UP_ADVICE}, or ` : ''}raise --recovery`;
+    return isSlowStart ? [{ code: 'no-response', message }] : [];
+  }
+  const isNeverServed = lastTimes(history).servedNs === undefined;
   if (!isSlowStart && !(isNeverServed && hasTimeout(history))) return [];
   const message =
     `the system ${isNeverServed ? 'never responded' : 'responded too late'}, with no fault injected; ` +
@@ -156,6 +164,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
   if (last.okNs === undefined)
     return [
       { code: 'nothing-succeeded', message: 'no operation succeeded, so nothing was tested' },
+      ...commonErrors(run, isCutShort),
       ...diagnostics,
     ];
   if (isCutShort) return [];
@@ -170,6 +179,21 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
   const what =
     healedMs === Infinity ? 'a fault was never healed' : 'no operation was served after the last heal';
   return [{ code: 'not-recovered', message: `${what}, so the system is not known to recover` }];
+}
+
+/** The errors of a run in which nothing succeeded. A client that returns an error code logs nothing. */
+function commonErrors({ history, evidence }: RunRecord, isCutShort: boolean): Reason[] {
+  const counts = new Map<string, number>();
+  for (let i = 0; i < history.length; i++) {
+    const error = history.isClient(i) ? history.errorAt(i) : undefined;
+    if (error !== undefined && error !== 'run-ended') counts.set(error, (counts.get(error) ?? 0) + 1);
+  }
+  if (counts.size === 0) return [];
+  const common = [...counts].sort(([, a], [, b]) => b - a).slice(0, ERRORS_SHOWN_MAX);
+  const listed = common.map(([error, count]) => `${count} × ${error}`).join(', ');
+  const mayBeWarmingUp = evidence.isExternal && !isCutShort && !common.some(([error]) => isRejection(error));
+  const advice = mayBeWarmingUp ? `; ${WARM_UP_ADVICE}, or raise --time-limit` : '';
+  return [{ code: 'diagnostic', message: `the system's most common errors: ${listed}${advice}` }];
 }
 
 /** Shrinking removes all load and all faults that the failure does not need. */

@@ -5,6 +5,9 @@ import { excerptOf } from './exec.ts';
 import { jobHint, type ServiceNode } from './service-node.ts';
 
 const POLL_MS = 250;
+/** Compose gives up on an unhealthy service, however long faultline would wait. */
+const UNHEALTHY_ADVICE =
+  'if it is only slow to start, raise `start_period` or `retries` of its health check, not --start-timeout';
 
 export interface Startup {
   readonly nodes: readonly ServiceNode[];
@@ -22,6 +25,7 @@ interface Pending {
   readonly node: ServiceNode;
   readonly what: string;
   readonly isFatal?: true;
+  readonly advice?: string;
   /** It has not been started, because it depends on another service. */
   readonly isBlocked?: true;
 }
@@ -80,11 +84,12 @@ async function pendingOf(node: ServiceNode, jobs: readonly string[]): Promise<Pe
     probe === undefined
       ? ''
       : ` (its health check exited with code ${probe.ExitCode}${output && `: ${output}`})`;
-  if (Health.Status === 'unhealthy') return { node, what: `is unhealthy${last}`, isFatal: true };
+  if (Health.Status === 'unhealthy')
+    return { node, what: `is unhealthy${last}`, isFatal: true, advice: UNHEALTHY_ADVICE };
   return { node, what: `is not healthy yet${last}` };
 }
 
-async function described({ node, what }: Pending): Promise<string> {
+async function described({ node, what, advice }: Pending): Promise<string> {
   await node.log.catchUp();
-  return `service "${node.id}" ${what}; ${node.log.lastLines}`;
+  return `service "${node.id}" ${what}; ${node.log.lastLines}${advice === undefined ? '' : `; ${advice}`}`;
 }

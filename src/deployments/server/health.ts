@@ -27,7 +27,7 @@ export async function healthOf(
   const finalProblem = (): string | undefined => {
     if (node.phase === 'exited') return `is not running: ${node.exitReason}`;
     if (restarts.isLooping(recoveredMs, clock.monotonicMs())) return crashLoop();
-    if (node.phase === 'failed' && driver.state() === 'down') return `did not start: ${node.error!.message}`;
+    if (node.phase === 'failed' && driver.state() === 'down') return startProblem(node);
     return undefined;
   };
 
@@ -58,4 +58,12 @@ export async function healthOf(
     ...(problem !== undefined && { problem }),
     ...(inconclusive && { inconclusive }),
   };
+}
+
+/** Why its latest start failed, as a predicate: the caller puts the node's name in front. */
+function startProblem({ id, error, driver: { slowStartAdvice } }: SupervisedNode): string {
+  const { code, message } = error!;
+  const subject = `node ${id} `;
+  const problem = message.startsWith(subject) ? message.slice(subject.length) : `did not start: ${message}`;
+  return code === 'start-timeout' && slowStartAdvice ? `${problem}; ${slowStartAdvice}` : problem;
 }

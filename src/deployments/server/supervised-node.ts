@@ -21,6 +21,8 @@ export interface NodeDriver {
   isListening(): boolean | Promise<boolean>;
   /** The deployment's own health check. */
   readonly probe?: (() => Promise<NodeHealth>) | undefined;
+  /** What the user can do if a restart takes too long. */
+  readonly slowStartAdvice?: string;
   /** Its last log lines, for error messages. */
   lastLines(): readonly string[];
 }

@@ -114,3 +114,29 @@ it('starts a node after one that runs although a fault was to kill it', async ()
   supervisor.start(['api']);
   expect((await settled(supervisor.health())).map(({ problem }) => problem)).toEqual([undefined, undefined]);
 });
+
+it('names a node once if its restart takes too long, and gives advice', async () => {
+  let state = 'up';
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'n1' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    lifeCycleOf: () => ({ startTimeoutS: 5, readyTimeoutS: 5, restart: 'no', after: [] }),
+    driverOf: () => ({
+      state: () => state,
+      start: async () => {
+        if (state === 'down') throw new FaultlineError('start-timeout', 'node n1 did not start within 5 s');
+      },
+      slowStartAdvice: 'raise --start-timeout',
+      lastLines: () => [],
+    }),
+    defer: (fn) => fn(),
+  });
+  const settled = async (promise) => (await Promise.all([promise, vi.runAllTimersAsync()]))[0];
+  await settled(supervisor.startAll());
+  state = 'down';
+  supervisor.onKill('n1');
+  supervisor.start(['n1']);
+  await settled(supervisor.untilLaunched());
+  const [{ problem }] = await settled(supervisor.health());
+  expect(problem).toBe('did not start within 5 s; raise --start-timeout');
+});
