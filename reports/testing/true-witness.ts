@@ -117,7 +117,7 @@ function expectTrueFaults(witness: Witness, { faults, anomaly, ops }: Facts): vo
 
 function describes(text: string, { nemesis, nodes, atMs, untilMs, effectCount }: FaultRecord): boolean {
   const [, name, of = '', from, healed] =
-    /^(\S+)(?: of (.*))? from ([\d.]+) s, (?:healed at ([\d.]+)|never)/.exec(text)!;
+    /^(\S+)(?: of (.*))? from ([\d.]+) s, (?:healed at ([\d.]+)|active at the end)/.exec(text)!;
   return (
     name === nemesis &&
     (of.split(', ').sort().join() === nodes.toSorted().join() || of.endsWith(' more')) &&

@@ -16,7 +16,7 @@ const ENTRIES = [
   /^targets\/[^/]+\/bugs\/([^/]+\.ts|[^/]+\/index\.ts)$/,
   /\.test\.ts$/,
   /^tools\/bench\/[^/]+\.ts$/,
-  /^tools\/(docs|mutation)\/main\.ts$/,
+  /^tools\/(docs|mutation|plans)\/main\.ts$/,
   /^examples\/(npm\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
   /^checkers\/.*\/testing\/[^/]+\.fuzz\.ts$/,

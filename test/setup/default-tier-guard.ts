@@ -19,7 +19,7 @@ const ALLOWED_PROGRAMS: readonly string[] = ['esbuild', 'git'];
 const TO_INTEGRATION =
   'Move the test to NAME.integration.test.ts, or to NAME.realtime.test.ts if its result depends on real time.';
 
-const SLEEPS = /import \{[^}]*\bsetTimeout\b[^}]*\} from 'node:timers\/promises'|\bexpect\s*\.poll\(/;
+const SLEEPS = /^import \{[^}]*\bsetTimeout\b[^}]*\} from 'node:timers\/promises'|\bexpect\s*\.poll\(/m;
 
 type Method = (this: unknown, ...args: never[]) => unknown;
 
