@@ -117,6 +117,7 @@ describe.runIf(CAN_RUN)(title('images without a shell'), { timeout: RUN_MS_MAX }
         ],
       },
     ]);
+    expect(results[0].stats).toHaveProperty(['anytime_idle.mjs in tester']);
     expect(results[0].stats).not.toHaveProperty(['helper_never_run.mjs in tester']);
     expect(log('migrate')).toContain('migrated $HOME');
     expect(log('tester')).toContain('first_greet.mjs: first as user 4242');

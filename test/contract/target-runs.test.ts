@@ -1,7 +1,7 @@
 /**
  * Simulates every target once under all of its faults, and checks every property of that run: the verdict,
- * the codec, the replay of its plan, a cut of that plan, and the trace hash. `npm run test:all` has the further
- * combinations, in target-matrix.nightly.test.ts and in the determinism and cut-runs tests of test/e2e.
+ * the codec, the replay of its plan, a cut of that plan, and the trace hash. `npm run test:all` has the
+ * further combinations, in target-matrix.nightly.test.ts and in the determinism and cut-runs tests of test/e2e.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -91,7 +91,8 @@ describe.each(table)('target %s', (name, target) => {
 });
 
 // The hashes come from another process, so they also show that the seed alone determines a run. Update them
-// only in a commit that changes behaviour on purpose: `npx vitest run test/contract/target-runs.test.ts --update`.
+// only in a commit that changes behaviour on purpose:
+// `npx vitest run test/contract/target-runs.test.ts --update`.
 it('every bundled target keeps its trace hash', async () => {
   const hashes: Record<string, string> = {};
   for (const name of names) hashes[name] = (await runOf(name)).outcome.trace!.hash;

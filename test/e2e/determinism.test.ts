@@ -1,7 +1,7 @@
 /**
  * Deterministic simulation: a scenario gives the same run bit for bit, from its seed or its plan. A different
- * seed gives a different run. `npm test` checks one target here, and test/contract/target-runs.test.ts replays
- * every target.
+ * seed gives a different run. `npm test` checks one target here, and test/contract/target-runs.test.ts
+ * replays every target.
  */
 import { describe, expect, it } from 'vitest';
 import type { RunOutcome, RunRequest } from '../../src/run.ts';

@@ -14,8 +14,8 @@ export async function violationsOf(
 }
 
 /**
- * Ends the run as soon as `invariant` is violated, because a broken target may need a virtual minute to finish.
- * `mutesOthers` ignores every other invariant: after any violation, a run skips the wait for liveness.
+ * Ends the run as soon as `invariant` is violated, because a broken target may need a virtual minute to
+ * finish. `mutesOthers` ignores every other invariant: after any violation, a run skips the wait for liveness.
  */
 export function violationsUntil(
   invariant: string,
