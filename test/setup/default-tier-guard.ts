@@ -10,7 +10,7 @@ import path from 'node:path';
 import { FaultlineError } from '../../src/core/errors.ts';
 import { Trace } from '../../src/sim/trace.ts';
 
-/** Trace entries in one file. The simulator makes this many in about ten seconds. */
+/** Trace entries in one file. */
 export const EVENTS_MAX = 1_000_000;
 
 /** The product runs these helpers in ordinary runs: esbuild loads TypeScript, and git names the commit. */
@@ -64,7 +64,7 @@ class DefaultTierGuard {
     const { add } = Trace.prototype;
     const onEvent = () => {
       if (++this.#eventCount <= EVENTS_MAX) return;
-      const advice = 'Shorten or share its runs, replay a stored plan, or leave cases to the nightly run.';
+      const advice = 'Shorten or share its runs, or move the long ones to NAME.integration.test.ts.';
       this.#refuse(`simulates more than ${EVENTS_MAX} events. ${advice}`);
     };
     Trace.prototype.add = function (timeNs, kind, process, digest) {
