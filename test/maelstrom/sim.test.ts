@@ -2,6 +2,7 @@
 import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { sample, scaled } from '../tiers.ts';
 import { CORRECT, EXAMPLES, FAULTY } from './examples.ts';
 
 const SIM = '--on sim --node-count 3 --time-limit 2 --rate 40 --seed 1';
@@ -15,7 +16,8 @@ cpSync(`${EXAMPLES}/js`, user.dir, { recursive: true });
 const test = (words: string) => user.run(`maelstrom test ${SIM} --no-report ${words}`);
 
 describe('in the simulator', { timeout: 120_000 }, () => {
-  it.each(CORRECT)('%s passes under faults', async (workload, file) => {
+  // The faulty nodes below run every workload.
+  it.each(sample(CORRECT, 4, 2))('%s passes under faults', async (workload, file) => {
     const { exitCode, stdout } = await test(`-w ${workload} --bin ${file} ${FAULTS}`);
     expect(exitCode, stdout).toBe(0);
   });
@@ -77,7 +79,14 @@ node.on('generate', () => ({ id: node.id + '-' + next++ }));`,
     ["console.log('Listening');", /node n\d printed a line that is not JSON: Listening/],
     ["setTimeout(() => node.send('n9', {}), 500);", /unknown address "n9"/],
     ["node.on('init', () => new Promise(() => {}));", /no-init: node n\d did not reply to init within 1 s/],
-    ["setTimeout(() => { for (;;) node.send('c99', {}); }, 500);", /flood: node n\d flooded/],
+    [
+      "setTimeout(() => { for (;;) process.stdout.write('x'.repeat(1e6)); }, 500);",
+      /flood: node n\d printed more than \d+ characters/,
+    ],
+    ...scaled(
+      [],
+      [["setTimeout(() => { for (;;) node.send('c99', {}); }, 500);", /flood: node n\d flooded/]],
+    ),
   ])('%s ends the run with one message', async (code, message) => {
     const file = `bad-${code.length}.mjs`;
     user.write(

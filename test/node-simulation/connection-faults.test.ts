@@ -1,7 +1,10 @@
 /** The nemeses of connections, clients and name lookups, as a user runs them. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { scaled } from '../tiers.ts';
 import { expectDisconnects, run, SHORT, SINGLE, TIERS } from './connections.ts';
+
+const BRIEF = scaled(`${SHORT} -t 1 --recovery 0.5`, SHORT);
 
 /** The median latency of the successes from 5 s to 9 s, when the pools have their connections. */
 function latencyMs(ops) {
@@ -29,7 +32,7 @@ describe('a correct service is valid, and its run replays', () => {
 });
 
 it('the group `net` of a one-node service is reset and drop', async () => {
-  const { user } = await run(`${SINGLE} --on sim ${SHORT} --nemesis net`);
+  const { user } = await run(`${SINGLE} --on sim ${BRIEF} --nemesis net`);
   expect(JSON.parse(user.read('runs/latest/scenario.json')).nemeses).toEqual(['drop', 'reset']);
 });
 
@@ -45,7 +48,7 @@ it.each([
 
 it.each(['reset', 'drop', 'partition', 'packet'])('%s on an unused port has no effect', async (nemesis) => {
   const { result } = await run(
-    `${TIERS} --on sim ${SHORT} --nemesis ${nemesis} --nemesis-option to=back,port=9`,
+    `${TIERS} --on sim ${BRIEF} --nemesis ${nemesis} --nemesis-option to=back,port=9`,
   );
   expect(result.reasons.join()).toMatch(/none is proven to have taken effect/);
 });

@@ -7,6 +7,7 @@ import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.t
 import { draw } from '../contract/draws.ts';
 import { runLifeCycle } from '../deployments/life-cycle.ts';
 import { inFlightTests, runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';
+import { scaled } from '../tiers.ts';
 import { withoutBaseline } from './without-baseline.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '../../examples/upgrade/target.ts');
@@ -73,7 +74,7 @@ it('a paused node is left alone', async () => {
 
 describe('an upgrade', () => {
   it('to a compatible version is valid, and replays', async () => {
-    const { scenario, outcome } = await runExample({ nemeses: ['upgrade', 'restart'] });
+    const { scenario, outcome } = await runExample({ nemeses: ['upgrade', 'restart'], rate: scaled(5, 15) });
     expect(outcome.valid, outcome.reasons.join()).toBe(true);
     expect(new Set(outcome.faults.map(({ f }) => f))).toEqual(new Set(['terminate', 'upgrade', 'rollback']));
     const replay = await run({ scenario, catalog, plan: planOfRun(outcome, scenario) });

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
+import { scaled } from '../tiers.ts';
 
 const SOAK = 'soak ./my-server.ts --on sim --jobs 1 --no-report --time-limit 2 --recovery 1 --rate 20';
 
@@ -26,7 +27,7 @@ function soak(options: string, target = tutorial.target()) {
 
 it('a synced log survives power failures and slow disks', async () => {
   const { exitCode, stdout } = await soak(
-    '--nemesis power,disk-slow --seeds 2 --op-timeout 0.5 --recovery 8',
+    `--nemesis power,disk-slow --seeds ${scaled(1, 2)} --op-timeout 0.5 --recovery 8`,
   );
   expect(exitCode, stdout).toBe(0);
 });

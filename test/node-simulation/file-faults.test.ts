@@ -49,12 +49,14 @@ const REWRITE = "replace('wal', records.join(''))";
 const TRUST = `fs.appendFileSync('wal', ''); fs.truncateSync('wal', records.length * 512);
   fs.fsyncSync(fs.openSync('wal')); syncDirectory()`;
 
+/** A short history, which takes few runs to shrink. */
+const SMALL = scaled('-t 1 --concurrency 2 --nemesis-targets fsync', '');
 const CACHED = '--nemesis disk-error,power --nemesis-targets fsync --nemesis-option errors=20% -t 6';
 
 describe('disk-error', () => {
   it('finds the data that a retried fsync loses, and the run shrinks and replays', async () => {
     const user = userWith(logWith({ onError: 'fs.fsyncSync(log)', recover: REWRITE }));
-    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis disk-error --seeds 20`);
+    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis disk-error --seeds 20 ${SMALL}`);
     expect(exitCode, stdout).toBe(1);
     expect(stdout).toMatch(/✗ .*linearizable/);
     withoutBaseline();
@@ -72,7 +74,7 @@ describe('disk-error', () => {
 
   it('passes a program that exits, and rewrites its log when it recovers', async () => {
     const user = userWith(logWith({ onError: 'process.exit(1)', recover: REWRITE }));
-    const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds ${scaled(3, 6)}`);
+    const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds ${scaled(1, 6)}`);
     expect(exitCode, stdout).toBe(0);
   });
 });
@@ -97,7 +99,7 @@ describe('crash-point', () => {
   it('passes a program that writes, syncs and renames', async () => {
     // After a kill, the name that it reads may not be durable yet.
     const user = userWith(`${LOAD} syncDirectory(); const save = () => replace('state', ${STATE});`);
-    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(5, 10)}`);
+    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(2, 10)}`);
     expect(exitCode, stdout).toBe(0);
   });
 });

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
-import { scaled } from '../tiers.ts';
+import { nightly } from '../tiers.ts';
 
 const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
 const ALL = [
@@ -22,10 +22,8 @@ const ALL = [
   'idempotent-retry.ts --nemesis crash-point',
 ];
 
-it.each(scaled(['connection-pool.ts'], ALL))(
-  'finds the mistake in %s',
-  { timeout: 600_000 },
-  async (name) => {
+nightly(() => {
+  it.each(ALL)('finds the mistake in %s', { timeout: 600_000 }, async (name) => {
     const user = new InProcessUser({});
     const found = await user.run(`soak ${DIRECTORY}/${name} --on sim --set bug=true --jobs 1 --no-report`);
     expect(found.exitCode, found.stdout + found.stderr).toBe(1);
@@ -33,8 +31,8 @@ it.each(scaled(['connection-pool.ts'], ALL))(
     const fixed = await user.run(`${reproduce.replace('bug=true', 'bug=false')} --no-report`);
     expect(fixed.stdout, fixed.stderr).toContain('✓');
     expect(fixed.stdout).not.toContain('✗');
-  },
-);
+  });
+});
 
 it('a setting with a boolean default stays boolean, and its run replays', async () => {
   const user = new InProcessUser({

@@ -107,7 +107,7 @@ const MISTAKES = [
   ['primary-backup', 'trusts-backup-after-restart', trustsBackupAfterRestart],
 ] as const;
 
-describe.each(sample(MISTAKES, 2))('%s with the mistake %s', (system, mistake, script) => {
+describe.each(sample(MISTAKES, 1))('%s with the mistake %s', (system, mistake, script) => {
   const seeds = Array.from({ length: scaled(1, 10) }, (_, i) => i + 1);
   it.each(seeds)('is not linearizable under its script, and is without it: seed %i', async (seed) => {
     const scenario = { target: `${DIRECTORY}/${system}.ts`, concurrency: '17n', seed };

@@ -1,6 +1,7 @@
 /** Triggers on the requests of a Node program, with faults that outlast its lease. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { scaled } from '../tiers.ts';
 
 /** n1 holds a counter and grants leases of 8 s on it, but does not fence writes. The others increment it. */
 const SERVER = `import { createServer } from 'node:http';
@@ -32,10 +33,11 @@ const TARGET = `export default {
   },
 };`;
 
-async function pauseAfterRead(intervalS) {
+async function pauseAfterRead(intervalS, timeLimitS) {
   const user = new InProcessUser({ 'server.mjs': SERVER, 'ids.ts': TARGET });
   const faults = `--nemesis pause --trigger send:get-read --nemesis-interval ${intervalS}`;
-  const { stdout } = await user.run(`test ./ids.ts --on sim --no-report -t 90 --rate 4 --seed 1 ${faults}`);
+  const load = `-t ${timeLimitS} --rate 4 --seed 1`;
+  const { stdout } = await user.run(`test ./ids.ts --on sim --no-report ${load} ${faults}`);
   const events = user
     .read('runs/latest/history.jsonl')
     .trim()
@@ -45,13 +47,13 @@ async function pauseAfterRead(intervalS) {
 }
 
 it('a brief pause after a request does not outlast the lease', async () => {
-  const { stdout, faults } = await pauseAfterRead(2);
+  const { stdout, faults } = await pauseAfterRead(2, scaled(20, 90));
   expect(stdout).toMatch(/^VALID/);
   expect(new Set(faults.map(({ value }) => value?.trigger))).toEqual(new Set(['send:get-read', undefined]));
 });
 
 it('with a long interval, every pause is triggered and lasts that long, which shows the missing fence', async () => {
-  const { stdout, faults } = await pauseAfterRead(10);
+  const { stdout, faults } = await pauseAfterRead(10, scaled(55, 90));
   expect(stdout).toContain('✗ unique-ids');
   const starts = faults.flatMap(({ f }, i) => (f === 'pause' ? i : []));
   expect(starts.length).toBeGreaterThan(1);

@@ -9,7 +9,7 @@ const userWith = (server: string, files = {}) =>
   new InProcessUser({ 'server.mjs': server, 'my-server.ts': tutorial.target(), ...files });
 const SOAK = 'soak ./my-server.ts --on sim --jobs 1 --no-report';
 /** The recovery period outlasts the longest stall of a disk. */
-const SHORT = '--time-limit 3 --recovery 5 --nemesis-interval 0.5 --rate 25';
+const SHORT = `--time-limit 3 --recovery 5 --nemesis-interval 0.5 --rate ${scaled(12, 25)}`;
 
 describe('the tutorial in the simulator', () => {
   async function userWithFailure(variant: 'inMemory' | 'unsynced', nemesis: string): Promise<InProcessUser> {
@@ -41,13 +41,13 @@ describe('the tutorial in the simulator', () => {
 
   it('the unsynced server survives kills', async () => {
     const { exitCode, stdout } = await userWith(tutorial.unsynced()).run(
-      `${SOAK} ${SHORT} --nemesis kill --seeds 2`,
+      `${SOAK} ${SHORT} --nemesis kill --seeds ${scaled(1, 2)}`,
     );
     expect(exitCode, stdout).toBe(0);
   });
 
   it('the synced server survives power failures', { timeout: scaled(180_000, 1_800_000) }, async () => {
-    const faults = `--nemesis kill,power,crash-point,pause,disk-slow --seeds ${scaled(4, 1000)}`;
+    const faults = `--nemesis kill,power,crash-point,pause,disk-slow --seeds ${scaled(1, 1000)}`;
     const { exitCode, stdout } = await userWith(tutorial.synced()).run(`${SOAK} ${SHORT} ${faults}`);
     expect(exitCode, stdout).toBe(0);
   });

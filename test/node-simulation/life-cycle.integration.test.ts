@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { availability } from '../../checkers/availability/index.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { fault, lifeCycleTests, runLifeCycle } from '../deployments/life-cycle.ts';
+import { scaled } from '../tiers.ts';
 
 lifeCycleTests('sim');
 
@@ -81,7 +82,7 @@ it('a plan replays restarts exactly, and the health check leaves the hash alone'
     front: { after: [], restart: 'always' },
     nemeses: ['kill', 'power', 'pause', 'partition'],
     nemesisIntervalS: 0.4,
-    timeLimitS: 10,
+    timeLimitS: scaled(4, 10),
   };
   const first = await runLifeCycle(input);
   const again = await runLifeCycle({ ...input, plan: planOfRun(first, first.scenario) });

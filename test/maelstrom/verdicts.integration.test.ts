@@ -4,6 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { commandLineOf } from '../../src/deployments/maelstrom/program.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { scaled } from '../tiers.ts';
 
 /** A handler returns the fields of its reply. `edit` changes each line before it is printed. */
 const LIBRARY = `import { createInterface } from 'node:readline';
@@ -64,7 +65,7 @@ function test(options, code) {
 }
 
 describe('a Maelstrom node', { timeout: 120_000 }, () => {
-  const PARTITIONS = '--node-count 3 --time-limit 8 --nemesis partition';
+  const PARTITIONS = `--node-count 3 --time-limit 8 --rate ${scaled(8, 20)} --nemesis partition`;
 
   it.each([
     [4, 0, /Everything looks good/],
@@ -108,7 +109,7 @@ describe('a Maelstrom node', { timeout: 120_000 }, () => {
     ['broadcast', SET, /lost-element/],
     ['g-counter', COUNTER, /wrong-sum/],
   ])('of %s that never retries fails under partitions', async (workload, code, anomaly) => {
-    for (const seed of [1, 2, 3])
+    for (const seed of scaled([1], [1, 2, 3]))
       expect((await test(`${workload} ${PARTITIONS} --seed ${seed}`, code)).stdout).toMatch(anomaly);
     const retrying = `${code}\nsetInterval(() => peers && tell(last), 500);
 let last = { type: 'nothing' }; on.nothing = () => {};

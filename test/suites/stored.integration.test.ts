@@ -110,7 +110,7 @@ describe.each(scaled(SAMPLE, CASES))(
         .chain(([dir, file]) => fc.option(fc.nat(bytesOf(dir, file).length)).map((at) => [dir, file, at]));
       await fc.assert(
         fc.asyncProperty(loss, (args) => checkLoss(...args)),
-        { seed: 1, numRuns: EXHAUSTIVE ? 60 : 6 },
+        { seed: 1, numRuns: EXHAUSTIVE ? 60 : 2 },
       );
     });
 
