@@ -7,20 +7,25 @@ import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
 import { CounterClient } from '../../targets/stream/clients/counter.ts';
 import { counter } from '../../targets/stream/jobs/counter.ts';
 import { copyOf } from '../../targets/stream/jobs/jobs.ts';
+import { sample } from '../tiers.ts';
 import { CASES, idOf, UNCHANGED } from './node-data.mjs';
 
-const RUNS = CASES.flatMap(({ openWith = [{}], ...each }) =>
-  openWith.map((overrides) => {
-    const title = [each.target, 'under', each.workload, ...Object.entries(overrides).flat()].join(' ');
-    return [title, { ...each, settings: { ...each.settings, ...overrides } }];
-  }),
-);
+const RELEASES = ['83dc679', '3f510be7'];
 
-describe.each(['83dc679', '3f510be7'])('the data of %s', (commit) => {
+/** The releases take turns with the alternatives of `openWith`, so that each alternative runs once. */
+const runsOf = (commit) =>
+  CASES.flatMap(({ openWith = [{}], ...each }, index) =>
+    sample(openWith, 1, index + RELEASES.indexOf(commit)).map((overrides) => {
+      const title = [each.target, 'under', each.workload, ...Object.entries(overrides).flat()].join(' ');
+      return [title, { ...each, settings: { ...each.settings, ...overrides } }];
+    }),
+  );
+
+describe.each(RELEASES)('the data of %s', (commit) => {
   const packed = readFileSync(new URL(`released/${commit}/node-data.json.gz`, import.meta.url));
   const recorded = JSON.parse(gunzipSync(packed).toString());
 
-  it.each(RUNS)('opens whole in %s', async (_, { target: name, workload, settings, check }) => {
+  it.each(runsOf(commit))('opens whole in %s', async (_, { target: name, workload, settings, check }) => {
     const { plugin: target } = await new Catalog().target(name);
     const program = (env) => {
       for (const [file, content] of Object.entries(recorded[`${name} ${workload}`][env.id]))

@@ -6,14 +6,14 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
-import { checkedRun } from '../../src/engine/seeds/seed.ts';
+import { verify } from '../../src/run/verify.ts';
 import { run } from '../../src/run.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { failureWithoutBug, soakedBug } from '../../tools/mutation/planted.ts';
 import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import { KNOWN_FAILURES, planFileOf, planNameOf } from '../../tools/plans/known-failures.ts';
 import { checkerOf } from '../../tools/plans/stored-plan.ts';
-import { nightly } from '../tiers.ts';
+import { EXHAUSTIVE, nightly, scaled } from '../tiers.ts';
 
 /** A soak may take two minutes by itself, and longer beside other tests. */
 const SOAK_TIMEOUT_MS = 900_000;
@@ -37,17 +37,27 @@ it('every target has a stored plan for one of its bugs', () => {
   expect(new Set(covered)).toEqual(new Set(catalog.names('target')));
 });
 
-it.each(KNOWN_FAILURES.map((known) => [planNameOf(known), known] as const))(
-  'the plan %s fails with its bug, replays, and passes without the bug',
+/** This plan costs as much as ten others, and the plan for `single-operator` shows the same bug. */
+const LEFT_TO_NIGHTLY = scaled(['operator.lease-by-wall-clock.json'], []);
+const replayed = KNOWN_FAILURES.filter((known) => !LEFT_TO_NIGHTLY.includes(planNameOf(known)));
+
+it.each(replayed.map((known) => [planNameOf(known), known] as const))(
+  'the plan %s fails with its bug, and passes without it',
   async (_, known) => {
     expect(existsSync(planFileOf(known)), STALE).toBe(true);
     const { scenario, plan, failure } = readReproduction(planFileOf(known));
     expect(scenario, STALE).toMatchObject({ target: known.target, bug: known.bug });
-    const { anomalies, verified } = await checkedRun({ scenario, plan, catalog });
+    const request = { scenario, plan, catalog };
+    const outcome = await run(request);
+    const anomalies = outcome.results.flatMap(({ checker, anomalies }) =>
+      anomalies.map((each) => ({ ...each, checker })),
+    );
     const expected = { checker: await checkerOf(known), type: known.invariant ?? failure.type };
     expect(anomalies, STALE).toContainEqual(expect.objectContaining(expected));
     for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
-    expect(verified).toBe(true);
+    // The first plan of each target also shows that its failure replays.
+    if (EXHAUSTIVE || known === replayed.find(({ target }) => target === known.target))
+      expect(await verify(outcome, request)).toMatchObject({ same: true });
     const { valid, reasons } = await run({ scenario: { ...scenario, bug: null }, plan, catalog });
     expect(valid, `${reasons.join('; ')}: the target is wrong without the bug, or ${STALE}`).not.toBe(false);
   },

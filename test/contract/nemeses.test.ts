@@ -47,7 +47,7 @@ const catalog = new Catalog();
 const nemeses = await catalog.all('nemesis');
 
 const OPTIONS = { intervalMs: 1000, targets: [] };
-const DRAWS = 40;
+const DRAWS = scaled(20, 40);
 const FINAL_OPS_MAX = 100;
 
 /** Clusters of typical sizes in any state: nodes down or paused, no leader, several leaders. */

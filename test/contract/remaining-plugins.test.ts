@@ -4,6 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
+import { scaled } from '../tiers.ts';
 import { Catalog, resolveScenario, run } from './compiled.ts';
 import { possibleNemeses } from './possible-nemeses.ts';
 
@@ -36,7 +37,7 @@ const nemesisRuns = [...new Set(targets.flatMap(({ nemeses }) => nemeses))]
 
 async function expectCorrect(input: ScenarioInput): Promise<void> {
   const scenario = await resolveScenario(
-    { timeLimitS: 4, recoveryS: 4, rate: 50, seed: 1, ...input },
+    { timeLimitS: scaled(3, 4), recoveryS: scaled(1, 4), rate: 50, seed: 1, ...input },
     catalog,
   );
   const { causes, counts } = await run({ scenario, catalog });
@@ -44,8 +45,11 @@ async function expectCorrect(input: ScenarioInput): Promise<void> {
   expect(counts.ok).toBeGreaterThan(50);
 }
 
-it.each(workloadRuns)('$target is correct under the workload $workload', (input) => expectCorrect(input));
+it.each(workloadRuns)('$target is correct under the workload $workload', (input) =>
+  // An operation of `slots` holds its slot for a while, so fewer of them complete per second.
+  expectCorrect(input.workload === 'slots' ? { ...input, timeLimitS: 4, recoveryS: 4 } : input),
+);
 
 it.each(nemesisRuns)('$target is correct under the nemesis $nemesis', ({ target, nemesis }) =>
-  expectCorrect({ target, nemeses: [nemesis], nemesisIntervalS: 1 }),
+  expectCorrect({ target, nemeses: [nemesis], nemesisIntervalS: 1, timeLimitS: 4, recoveryS: 4 }),
 );

@@ -1,12 +1,12 @@
 /**
  * Simulates every target once under all of its faults, and checks every property of that run: the verdict,
- * the codec, the replay of its plan, a cut of that plan, and the trace hash. `npm run test:all` has the
- * further combinations, in target-matrix.nightly.test.ts and in the determinism and cut-runs tests of test/e2e.
+ * the codec and the trace hash. The plans of some runs are also replayed, whole or cut. `npm run test:all`
+ * has the other replays, and further combinations in target-matrix.nightly.test.ts and in test/e2e.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Target } from '../../src/index.ts';
-import { cases } from '../tiers.ts';
+import { cases, scaled } from '../tiers.ts';
 import * as compiled from './compiled.ts';
 import { CUTS, cutPlan } from './cuts.ts';
 import { decoded, encoded, recordedRun } from './messages.ts';
@@ -18,6 +18,10 @@ const names = catalog.names('target');
 const table = await Promise.all(
   names.map(async (name) => [name, (await catalog.find('target', name)).plugin] as const),
 );
+
+/** These targets are cheap to simulate. bugs.test.ts replays a short plan of every target. */
+const REPLAYED = scaled(['lab', 'raft'], names);
+const CUT = scaled(['crdt', 'lab', 'limiter'], names);
 
 const runs = new Map<string, ReturnType<typeof recordedRun>>();
 
@@ -36,7 +40,8 @@ describe.each(table)('target %s', (name, target) => {
     expect(new Set(proven)).toEqual(new Set(scenario.nemeses));
   });
 
-  it('replays from its plan with the same history and trace', async () => {
+  const replays = REPLAYED.filter((each) => each === name);
+  it.each(replays)('replays from its plan with the same history and trace', async () => {
     const { scenario, outcome } = await runOf(name);
     const replayed = await compiled.run({ scenario, catalog, plan: compiled.planOfRun(outcome, scenario) });
     expect([...replayed.history]).toEqual([...outcome.history]);
@@ -44,7 +49,7 @@ describe.each(table)('target %s', (name, target) => {
   });
 
   // The first cut is applied to the first target, and so on.
-  const cuts = CUTS.filter((_, i) => names[i] === name);
+  const cuts = CUTS.filter((_, i) => names[i] === name && CUT.includes(name));
   it.each(cuts)('passes with $keptRatio of the operations after $fromRatio of the run', async (cut) => {
     const { scenario, outcome } = await runOf(name);
     const plan = cutPlan(compiled.planOfRun(outcome, scenario), scenario, cut);

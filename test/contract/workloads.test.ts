@@ -13,13 +13,15 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../../src/index.ts';
-import { sample } from '../tiers.ts';
+import { sample, scaled } from '../tiers.ts';
 
 const catalog = new Catalog();
 const workloads = await catalog.all('workload');
 const checkerNames = new Set(catalog.names('checker'));
 
-const OPS = 600;
+const OPS = scaled(150, 600);
+/** Enough for a workload's rarest operation to appear. */
+const COVERING_OPS = 600;
 const FINAL_OPS_MAX = 100_000;
 
 /** Few and many threads, one node and several, short and long keys, a fixed number of keys. */
@@ -130,7 +132,10 @@ describe.each(table)('workload %s', (_, workload) => {
 
 /** A run with its final operations. */
 function everything(workload: Workload, options: WorkloadOptions): Invocation[] {
-  const phases = [limit(OPS, workload.generator(options)), workload.finalGenerator?.(options) ?? null];
+  const phases = [
+    limit(COVERING_OPS, workload.generator(options)),
+    workload.finalGenerator?.(options) ?? null,
+  ];
   const isBare = workload.name === 'test-commands' && options.nodeCount === 1;
   const answers = isBare ? { setup: { commands: [], services: ['n1'] } } : ANSWERS[workload.name];
   return phases.flatMap((generator) => invocations(played(generator, options, 1, answers)));

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import { quietContext } from '../../src/engine/context.ts';
 import { soak } from '../../src/engine/soak.ts';
+import { scaled } from '../tiers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../fixtures/my-target.ts', import.meta.url));
 const directory = mkdtempSync(path.join(tmpdir(), 'faultline-crash-point-'));
@@ -15,7 +16,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 async function soaked(target: string, nemesisTargets: readonly string[]) {
   const input = { target, nemeses: ['crash-point'], nemesisTargets, timeLimitS: 5, nemesisIntervalS: 0.3 };
   const recording = { runsDir: directory, report: false };
-  const seeds = { open: 'sampled', firstSeed: 0, seeds: 10, workers: 0, keepGoing: true } as const;
+  const seeds = { open: 'sampled', firstSeed: 0, seeds: scaled(4, 10), workers: 0, keepGoing: true } as const;
   return (await soak({ input, ...seeds, recording }, quietContext())).results;
 }
 

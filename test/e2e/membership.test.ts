@@ -17,7 +17,13 @@ const FIXED = fileURLToPath(new URL('../fixtures/my-target.ts', import.meta.url)
 const catalog = new Catalog();
 
 function scenarioOf(input: Partial<ScenarioInput>) {
-  const defaults = { target: ROSTER, nemeses: ['membership'], nemesisIntervalS: 0.5, timeLimitS: 15 };
+  const defaults = {
+    target: ROSTER,
+    nemeses: ['membership'],
+    nemesisIntervalS: 0.5,
+    timeLimitS: 15,
+    ...scaled({ rate: 30 }, {}),
+  };
   return resolveScenario({ ...defaults, ...input }, catalog);
 }
 

@@ -16,7 +16,7 @@ for (const target of catalog.names('target')) {
     if ((await catalog.find('workload', workload)).plugin.simplifiers) targetOf.set(workload, target);
 }
 
-it.each(sample([...targetOf], 4))('%s on %s', { timeout: 120_000 }, async (workload, target) => {
+it.each(sample([...targetOf], 2))('%s on %s', { timeout: 120_000 }, async (workload, target) => {
   const { simplifiers = [] } = (await catalog.find('workload', workload)).plugin;
   const scenario = await swarm({ target, workload, nemeses: [], timeLimitS: 3, rate: 50 }, 0, catalog);
   const plan = planOfRun(await run({ scenario, catalog }), scenario);

@@ -1,23 +1,26 @@
 /** The invariants of `operator` and `lab`: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
-import { violationsOf, violationsUntil } from './violations.ts';
+import { SHORT_WAIT, violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 const SHORT = { nodes: 3, rate: 10, timeLimitS: 1, recoveryS: 1, seed: 1 };
 
 function violations(target: string, settings: object = {}): Promise<string[]> {
-  return violationsOf({ target, settings, ...SHORT });
+  return violationsOf({ target, settings, ...SHORT }, SHORT_WAIT);
 }
 
 function prototypeOf(target: string, file: string, type: string) {
   return compiled.load(`../targets/${target}/${file}.js`)[type].prototype;
 }
 
-it.each(['conformance', 'database'])('the operator is correct with background=%s', async (background) => {
-  expect(await violations('operator', { background })).toEqual([]);
-});
+it.each(['none', 'conformance', 'database'])(
+  'the operator is correct with background=%s',
+  async (background) => {
+    expect(await violations('operator', { background })).toEqual([]);
+  },
+);
 
 it.each([
   ['api/watch-cache WatchCache push', undefined, 'object-rules'],
@@ -28,7 +31,7 @@ it.each([
   vi.spyOn(prototypeOf('operator', file!, type!), name!).mockReturnValue(result);
   const background = invariant === 'client-error' ? 'conformance' : 'none';
   const input = { target: 'operator', settings: { background }, ...SHORT };
-  expect(await violationsUntil(invariant, input)).toContain(invariant);
+  expect(await violationsUntil(invariant, input, SHORT_WAIT)).toContain(invariant);
 });
 
 it('an operator that deletes a volume in use violates justified-step', async () => {

@@ -4,7 +4,7 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { register } from '../cli/faulty-register.ts';
-import { cases } from '../tiers.ts';
+import { sample, scaled } from '../tiers.ts';
 import { codesOf, SERVICE, serviceUser } from './service.ts';
 
 const KILLS = '--nemesis kill --nemesis-interval 0.5';
@@ -54,9 +54,14 @@ describe.each(RUNS)('test $args', ({ args, valid, code }) => {
       const mustNotice = valid !== true || ['history.jsonl', 'result.json'].includes(file);
       if (mustNotice) expect([checked.valid, ...others], label).not.toContain(true);
     };
-    for (const file of files) await verdictsAfter(file, 'remove');
+    // The verdict comes from `result.json`. The runs take turns to lose the other files.
+    const turn = RUNS.findIndex((each) => each.args === args);
+    const removed = valid === true ? files : new Set(['result.json', ...sample(files, 2, turn)]);
+    for (const file of removed) await verdictsAfter(file, 'remove');
     const cuts = fc.record({ ratio: fc.integer({ min: 0, max: 95 }), isAtLineEnd: fc.boolean() });
-    await fc.assert(fc.asyncProperty(fc.constantFrom(...files), cuts, verdictsAfter), { numRuns: cases(30) });
+    await fc.assert(fc.asyncProperty(fc.constantFrom(...files), cuts, verdictsAfter), {
+      numRuns: scaled(2, 30),
+    });
   });
 });
 

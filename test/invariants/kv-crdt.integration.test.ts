@@ -1,7 +1,7 @@
 /** The invariants of the components of `kv` and `crdt`: each reports a method that does nothing, or lies. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
-import { violationsUntil } from './violations.ts';
+import { SHORT_WAIT, violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -27,8 +27,7 @@ function inputOf(name: string) {
 }
 
 it.each(Object.keys(RUNS))('the invariants hold for %s', async (name) => {
-  const { results } = await compiled.run({ scenario: await compiled.resolveScenario(inputOf(name)) });
-  expect(results.find(({ checker }) => checker === 'invariants')).toMatchObject({ valid: true });
+  expect(await violationsOf(inputOf(name), SHORT_WAIT)).toEqual([]);
 });
 
 it.each([
@@ -51,5 +50,5 @@ it.each([
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${RUNS[run].target}/${file}.js`);
   vi.spyOn(module[type].prototype, name).mockReturnValue(result);
-  expect(await violationsUntil(invariant, inputOf(run))).toContain(invariant);
+  expect(await violationsUntil(invariant, inputOf(run), SHORT_WAIT)).toContain(invariant);
 });

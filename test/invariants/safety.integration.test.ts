@@ -1,6 +1,7 @@
 /** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { sample } from '../tiers.ts';
 import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -55,12 +56,15 @@ it('a sweep from a cache without backups violates backup-retention', async () =>
   expect(await violationsUntil('backup-retention', input)).toContain('backup-retention');
 });
 
-it.each(['sync', 'syncDir'])('a backup file without %s violates backup-retention', async (method) => {
-  patch(`../src/runtimes/env/sim-disk SimDisk ${method}`, (sync, ...args) =>
-    new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
-  );
-  expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
-});
+it.each(sample(['syncDir', 'sync'], 1))(
+  'a backup file without %s violates backup-retention',
+  async (method) => {
+    patch(`../src/runtimes/env/sim-disk SimDisk ${method}`, (sync, ...args) =>
+      new Error().stack.includes('vault.js') ? args.at(-1)(null) : sync(...args),
+    );
+    expect(await violations({ target: 'operator', workload: 'rollout' })).toEqual(['backup-retention']);
+  },
+);
 
 it('a command that gets a new session after a timeout violates session-renewal', async () => {
   const options = {

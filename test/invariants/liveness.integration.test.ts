@@ -1,7 +1,7 @@
 /** Invariants of the bundled targets, mostly of liveness: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
-import { violationsOf, violationsUntil } from './violations.ts';
+import { SHORT_WAIT, violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -54,10 +54,10 @@ it.each([
     ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
     ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, seed: 1 },
   };
-  if (!passed.has(JSON.stringify(input))) expect(await violationsOf(input)).toEqual([]);
+  if (!passed.has(JSON.stringify(input))) expect(await violationsOf(input, SHORT_WAIT)).toEqual([]);
   passed.add(JSON.stringify(input));
   const [file, type, name] = method.split(' ');
   const module = compiled.load(`../targets/${target}/${file}.js`);
   vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
-  expect(await violationsUntil(invariant, input, { mutesOthers: true })).toContain(invariant);
+  expect(await violationsUntil(invariant, input, { ...SHORT_WAIT, mutesOthers: true })).toContain(invariant);
 });

@@ -95,8 +95,9 @@ it('a run without a recovery period is valid', async () => {
 
 it('nodes that never talk to each other need not feel a sampled network fault', async () => {
   const target = fileURLToPath(new URL('../fixtures/node-mistakes/id-blocks.ts', import.meta.url));
-  const soak = `soak ${target} --on sim --set bug=false -t 3 -r 5 --recovery 1 -j 1`;
-  const { stdout, exitCode } = await serviceUser().run(`${soak} --seeds 36`);
+  const soak = `soak ${target} --on sim --set bug=false --nodes 2 -t 3 -r 5 --recovery 1 -j 1`;
+  // An idle nemesis counts against a soak after ten attempts; these seeds try `partition` eleven times.
+  const { stdout, exitCode } = await serviceUser().run(`${soak} --seeds 15`);
   expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/no traffic between nodes for .*partition/)]);
   expect((await serviceUser().run(`${soak} --seeds 2 --nemesis partition`)).exitCode).toBe(2);
 });
