@@ -1,6 +1,7 @@
 /** The paths that only a soak reaches: each passes when intact, and reports a broken method. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../../test/contract/compiled.ts';
+import { scaled } from '../../test/tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -22,7 +23,7 @@ async function violations(settings, faults = {}) {
       nodes: 3,
       concurrency: '6',
       rate: 30,
-      timeLimitS: 6,
+      timeLimitS: scaled(4, 6),
       recoveryS: 1,
       seed: 2,
     },

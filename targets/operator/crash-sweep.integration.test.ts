@@ -3,7 +3,7 @@
  * before the call is sent, or after it took effect but before the operator sees the response.
  */
 import { expect, it } from 'vitest';
-import { scaled } from '../../test/tiers.ts';
+import { EXHAUSTIVE, sample } from '../../test/tiers.ts';
 import type { AdminTask } from './controller/admin.ts';
 import { Jobs } from './controller/jobs.ts';
 import { Operator } from './controller/operator.ts';
@@ -11,8 +11,6 @@ import type { Observed } from './controller/steps.ts';
 import { KIND } from './databases.ts';
 import { TestKubernetes } from './testing/test-kubernetes.ts';
 
-/** Every 71st call by default, and every call under `npm run test:all`. */
-const STRIDE = scaled(71, 1);
 const RESTART_MS = 500;
 
 /** Crashes at call number `fatal`, counting from 1. Returns the number of calls. */
@@ -72,10 +70,11 @@ it('completes the lifecycle of a database, wherever the operator crashes', {
 }, async () => {
   const calls = await runLifecycle(0, 'before');
   expect(calls).toBeGreaterThan(80);
-  for (let at = calls; at > 0; at -= STRIDE)
+  const everyCall = Array.from({ length: calls }, (_, i) => i + 1);
+  for (const at of sample(everyCall, 1, calls >> 1))
     for (const when of ['before', 'after'] as const)
       await expect(runLifecycle(at, when), `${when} call ${at} of ${calls}`).resolves.toBeGreaterThanOrEqual(
         at,
       );
-  if (STRIDE === 1) console.info(`${2 * calls} crashes at ${calls} calls`);
+  if (EXHAUSTIVE) console.info(`${2 * calls} crashes at ${calls} calls`);
 });
