@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import append from './append.ts';
-import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, type Responder, runAgainst, SHORT_RUN } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, value: unknown];
 /** The lists are immutable, so a copy of the map is a snapshot. */
@@ -66,7 +66,7 @@ function snapshots(txns: number): Responder {
   };
 }
 
-function checkRun(respond: Responder, options = OPTIONS) {
+function checkRun(respond: Responder, options = SHORT_RUN) {
   const { valid, results } = checkHistory(append, runAgainst(append, respond, options), options);
   const list = results['list-append']!;
   return { valid, types: new Set(list.anomalies.map(({ type }) => type)), not: list.stats!.not, list };
@@ -83,7 +83,7 @@ describe('append', () => {
     const { types, not } = checkRun(lagging(20));
     expect([...types]).toEqual(['G-single-item-process']);
     expect(not).toEqual(['strong-session-snapshot-isolation']);
-    const weaker = { ...OPTIONS, consistencyModels: ['serializable'] };
+    const weaker = { ...SHORT_RUN, consistencyModels: ['serializable'] };
     expect(checkRun(lagging(20), weaker).valid).toBe(true);
   });
 
@@ -92,7 +92,7 @@ describe('append', () => {
   });
 
   it('finds write skew, unless only snapshot isolation is promised', () => {
-    const promised = (model: string) => checkRun(snapshots(6), { ...OPTIONS, consistencyModels: [model] });
+    const promised = (model: string) => checkRun(snapshots(6), { ...SHORT_RUN, consistencyModels: [model] });
     const { valid, types } = promised('serializable');
     expect(valid).toBe(false);
     expect([...types]).toEqual(['G2-item']);
@@ -100,7 +100,7 @@ describe('append', () => {
   });
 
   it('appends each element once, and rereads retired keys', () => {
-    const history = runAgainst(append, correct());
+    const history = runAgainst(append, correct(), SHORT_RUN);
     const seen = new Set<string>();
     const lastAppend = new Map<number, number>();
     const lastRead = new Map<number, number>();

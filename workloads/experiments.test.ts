@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Experiment, Report } from '../checkers/testimony/index.ts';
 import type { Invocation } from '../src/index.ts';
 import { Harness } from '../targets/lab/harness.ts';
+import { scaled } from '../test/tiers.ts';
 import experiments from './experiments.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
@@ -20,7 +21,8 @@ function lab(forgets: boolean) {
 }
 
 it('passes a correct lab, and finds one that loses reports', () => {
-  const of = (forgets: boolean) => checkHistory(experiments, runAgainst(experiments, lab(forgets), OPTIONS));
+  const options = { ...OPTIONS, opCount: scaled(200, 2000) };
+  const of = (forgets: boolean) => checkHistory(experiments, runAgainst(experiments, lab(forgets), options));
   expect(of(false).valid).toBe(true);
   expect(of(true).results.testimony!.anomalies[0]!.type).toBe('record-lost');
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import log from './log.ts';
 import { type LogBug, LogService } from './testing/log-service.ts';
-import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, runAgainst, SHORT_RUN } from './testing/run-workload.ts';
 
-function played(bug?: LogBug, options = OPTIONS) {
+function played(bug?: LogBug, options = SHORT_RUN) {
   const service = new LogService(bug);
   return runAgainst(log, (op, process) => service.respond(op, process), options);
 }
@@ -25,7 +25,7 @@ describe('workload log', () => {
   });
 
   it('has consumers that read from the beginning until their polls are empty', () => {
-    const history = [...played(undefined, { ...OPTIONS, keyCount: 2 })].filter(({ type }) => type === 'ok');
+    const history = [...played(undefined, { ...SHORT_RUN, keyCount: 2 })].filter(({ type }) => type === 'ok');
     const seeks = history.filter(({ value }) => (value as { seek?: string }).seek === 'beginning');
     expect(seeks).toMatchObject([{ value: { keys: [0, 1] } }, { value: { keys: [0, 1] } }]);
     for (const { process } of seeks) {

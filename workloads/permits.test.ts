@@ -13,10 +13,12 @@ import {
   stagger,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { scaled } from '../test/tiers.ts';
 import permits from './permits.ts';
 
 const OPTIONS: WorkloadOptions = { concurrency: 10, nodeCount: 5, opsPerKey: 100, keyCount: 0, recoveryS: 1 };
 const FAULTLESS = { faults: [], stepsMax: 1_000_000 };
+const REQUESTS = scaled(1500, 3000);
 
 interface TakeValue {
   readonly permits: number;
@@ -87,7 +89,7 @@ function history(buckets: Buckets, endings: 'all-answered' | 'some-lost' = 'some
     const completion: Completion = lost ? { type: 'info', error: 'timeout' } : { type: 'ok', value: granted };
     return { ...completion, latencyNs: 1_000_000 };
   };
-  const load = stagger(5e6, limit(3000, permits.generator(OPTIONS)));
+  const load = stagger(5e6, limit(REQUESTS, permits.generator(OPTIONS)));
   return play(clients(load), { concurrency: 10, nodes: ['n1', 'n2'], seed: 3, end });
 }
 
@@ -99,7 +101,7 @@ function verdict(buckets: Buckets) {
 describe('permits', () => {
   it('passes token buckets, with or without lost responses', () => {
     const { valid, rate } = verdict(new Buckets());
-    expect(rate.summary).toMatch(/^3000 requests to 4 limiters: never more granted/);
+    expect(rate.summary).toMatch(new RegExp(`^${REQUESTS} requests to 4 limiters: never more granted`));
     expect(valid).toBe(true);
     const exact = rateBound({ exact: true }).check(history(new Buckets(), 'all-answered'), FAULTLESS);
     expect(exact.valid, exact.summary).toBe(true);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Completion, Invocation } from '../src/index.ts';
 import predicate from './predicate.ts';
-import { checkHistory, OPTIONS, type Responder, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, OPTIONS, type Responder, runAgainst, SHORT_RUN } from './testing/run-workload.ts';
 
 type Micro = readonly [f: string, key: number, row: number];
 /** The lists are immutable, so a copy of the map is a snapshot. */
@@ -101,14 +101,14 @@ function withPhantoms(): Responder {
   };
 }
 
-function checkRun(respond: Responder, options = OPTIONS) {
+function checkRun(respond: Responder, options = SHORT_RUN) {
   const { valid, results } = checkHistory(predicate, runAgainst(predicate, respond, options), options);
   const result = results.predicate!;
   return { valid, types: new Set(result.anomalies.map(({ type }) => type)), not: result.stats!.not, result };
 }
 
 function promised(respond: Responder, model: string) {
-  return checkRun(respond, { ...OPTIONS, consistencyModels: [model] });
+  return checkRun(respond, { ...SHORT_RUN, consistencyModels: [model] });
 }
 
 describe('workload predicate', () => {
@@ -127,7 +127,7 @@ describe('workload predicate', () => {
   });
 
   it('finds lost transactions', () => {
-    const { valid, types } = checkRun(forgetful());
+    const { valid, types } = checkRun(forgetful(), OPTIONS);
     expect(valid).toBe(false);
     expect([...types].filter((type) => type.startsWith('G-single'))).not.toEqual([]);
   });
@@ -154,7 +154,7 @@ describe('workload predicate', () => {
     const seen = new Set<string>();
     const lastInsert = new Map<number, number>();
     const lastRead = new Map<number, number>();
-    for (const { type, value, index } of runAgainst(predicate, lagging(1))) {
+    for (const { type, value, index } of runAgainst(predicate, lagging(1), SHORT_RUN)) {
       if (type !== 'invoke') continue;
       for (const [f, key, row] of value as readonly Micro[]) {
         if (f === 'rp') lastRead.set(key, index);

@@ -15,6 +15,7 @@ import { isLinearizable } from './testing/wgl.ts';
 const STEPS_MAX = 1_000_000;
 /** A property that met only one verdict would prove little. */
 const EACH_VERDICT_MIN = scaled(5, 50);
+const BATCHES_MAX = 10;
 
 interface Comparison {
   readonly engine: string;
@@ -53,15 +54,15 @@ describe('the engine against the reference', () => {
     it(`agrees on random histories of ${name}, legal and illegal ones, by effect and by step`, () => {
       const seen = { legal: 0, illegal: 0 };
       const byStep = withoutEffects(model);
-      fc.assert(
-        fc.property(randomHistory({ model, opsMax: 10 }), (history) => {
-          const { engine, reference } = check(model, history, failObserves);
-          expect(engine).toBe(reference ? 'legal' : 'illegal');
-          expect(check(byStep, history, failObserves)).toEqual({ engine, reference });
-          seen[reference ? 'legal' : 'illegal']++;
-        }),
-        { numRuns: cases(1500), seed },
-      );
+      const agreement = fc.property(randomHistory({ model, opsMax: 10 }), (history) => {
+        const { engine, reference } = check(model, history, failObserves);
+        expect(engine).toBe(reference ? 'legal' : 'illegal');
+        expect(check(byStep, history, failObserves)).toEqual({ engine, reference });
+        seen[reference ? 'legal' : 'illegal']++;
+      });
+      // Illegal histories are rare for some models, which therefore need several batches.
+      for (let batch = 0; batch < BATCHES_MAX && seen.illegal <= EACH_VERDICT_MIN; batch++)
+        fc.assert(agreement, { numRuns: scaled(100, 1500), seed: seed + batch * VARIANTS.length });
       expect(seen.legal).toBeGreaterThan(EACH_VERDICT_MIN);
       expect(seen.illegal).toBeGreaterThan(EACH_VERDICT_MIN);
     });

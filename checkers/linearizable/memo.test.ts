@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../test/tiers.ts';
 import { type Config, Memo } from './memo.ts';
 import { NO_GROUP } from './problem.ts';
 
@@ -50,10 +51,10 @@ it('prunes exactly the configurations dominated by a failed one', () => {
       expect(memo.covers(config)).toBe(expected);
       seen[expected ? 'covered' : 'open']++;
     }),
-    { numRuns: 5000, seed: 1 },
+    { numRuns: cases(5000), seed: 1 },
   );
-  expect(seen.covered).toBeGreaterThan(500);
-  expect(seen.open).toBeGreaterThan(500);
+  expect(seen.covered).toBeGreaterThan(cases(500));
+  expect(seen.open).toBeGreaterThan(cases(500));
 });
 
 it('keeps all of many entries', () => {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cases } from '../../test/tiers.ts';
+import { cases, scaled } from '../../test/tiers.ts';
 import { MODELS } from '../lib/models/by-name.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf, lines } from '../testing/history.ts';
@@ -70,7 +70,7 @@ describe('shapes', () => {
             expect(shape.kind).toBe('contradiction');
           }
         }),
-        { numRuns: cases(1500), seed: 5 },
+        { numRuns: scaled(80, 1500), seed: 5 },
       );
     }
   });

@@ -1,6 +1,6 @@
 /** Runs a fuzzer as a unit test, and reports the smallest case on which it finds a disagreement. */
 import fc from 'fast-check';
-import { cases } from '../../test/tiers.ts';
+import { scaled } from '../../test/tiers.ts';
 import type { Fuzzer } from './fuzzer.ts';
 
 export function expectAgreement(fuzzer: Fuzzer, { runs }: { readonly runs: number }): void {
@@ -8,5 +8,5 @@ export function expectAgreement(fuzzer: Fuzzer, { runs }: { readonly runs: numbe
     const disagreement = fuzzer.disagreement(sample);
     if (disagreement !== undefined) throw new Error(disagreement);
   });
-  fc.assert(property, { numRuns: cases(runs) });
+  fc.assert(property, { numRuns: scaled(Math.ceil(runs / 10), runs) });
 }

@@ -11,11 +11,17 @@ beforeAll(async () => {
   explain = await loadViews();
 });
 
-function explained(name: ExhibitName) {
+const explanations = new Map<ExhibitName, ReturnType<Explain>>();
+
+/** Checks the history of each exhibit only once. */
+function explained(name: ExhibitName): ReturnType<Explain> {
+  if (explanations.has(name)) return explanations.get(name)!;
   const { result, history } = exhibit(name);
   const [check] = result.results;
   const [anomaly] = check!.anomalies;
-  return explain({ anomaly: anomaly!, check: check!, history });
+  const explanation = explain({ anomaly: anomaly!, check: check!, history });
+  explanations.set(name, explanation);
+  return explanation;
 }
 
 function wrongTexts(name: ExhibitName): string[] {

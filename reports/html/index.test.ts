@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { D3Node, type Element } from 'd3-node';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { History, type ReportInput } from '../../src/index.ts';
-import { EXHAUSTIVE } from '../../test/tiers.ts';
+import { EXHAUSTIVE, scaled } from '../../test/tiers.ts';
 import { type SampleOptions, sampleRun } from '../testing/sample-run.ts';
 import html from './index.ts';
 import type { Timeline } from './views/timeline.ts';
@@ -17,7 +17,7 @@ interface Page {
 }
 
 async function pageFor(options: SampleOptions): Promise<Page> {
-  return openPage(sampleRun(options));
+  return openPage(sampleRun({ opCount: scaled(300, 2000), ...options }));
 }
 
 async function openPage(run: ReportInput): Promise<Page> {
@@ -46,7 +46,7 @@ function misnested(text: string): string | null {
 describe('the page of an invalid run', () => {
   let page: Page;
   beforeAll(async () => {
-    page = await pageFor({ valid: false });
+    page = await pageFor({ valid: false, opCount: 2000 });
   });
 
   it('opens with the verdict, as text and colour', () => {
@@ -75,7 +75,7 @@ describe('the page of an invalid run', () => {
   });
 
   it('suggests the next command for a stored run, and collapses everything but the anomaly', async () => {
-    const text = await html.render({ ...sampleRun({ valid: false }), dir: 'runs/my run' });
+    const text = await html.render({ ...sampleRun({ valid: false, opCount: 300 }), dir: 'runs/my run' });
     expect(text.replaceAll(/<[^>]*>/g, '')).toContain(
       'npx --no-install faultline explain &#x27;runs/my run&#x27;',
     );
@@ -157,9 +157,9 @@ describe('the page of an invalid run', () => {
 
 describe('the page of other runs', () => {
   it('says that a valid run is valid, what was checked, and under which faults', async () => {
-    const page = await pageFor({ valid: true });
+    const page = await pageFor({ valid: true, opCount: 1000 });
     expect(page.textOf('.badge')).toContain('Valid');
-    expect(page.textOf('h1')).toMatch(/^All checks pass: 2,010 operations under 4 faults/);
+    expect(page.textOf('h1')).toMatch(/^All checks pass: 1,005 operations under 4 faults/);
     expect(page.all('.lead .checks li')).toHaveLength(3);
     expect(page.all('.witness')).toHaveLength(0);
     expect(page.data.anomalies).toEqual([]);
@@ -185,7 +185,7 @@ describe('the page of other runs', () => {
   });
 
   it('marks a fault that never took effect, or was never healed', async () => {
-    const run = sampleRun({ valid: true });
+    const run = sampleRun({ valid: true, opCount: 300 });
     const [first, ...rest] = run.result.faults;
     const faults = [{ ...first!, effectCount: 0, untilMs: null }, ...rest];
     const page = await openPage({ ...run, result: { ...run.result, faults } });

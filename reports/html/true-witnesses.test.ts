@@ -19,14 +19,43 @@ import { loadViews } from './explained.ts';
 import { witnessOf } from './views/witness.ts';
 
 /** Cases per source. More are drawn, up to the maximum, until every type has been seen. */
-const CASES_MIN = scaled(20, 300);
+const CASES_MIN = scaled(8, 300);
 const CASES_MAX = 3000;
 /** Witnesses that are checked per type and headline, so that the common types do not take all the time. */
-const WITNESSES_MAX = scaled(8, 100);
+const WITNESSES_MAX = scaled(3, 100);
+
+/** The seeds that reach a checker's rare types. They only shorten the search, so a stale one is harmless. */
+const RARE_SEEDS: Readonly<Record<string, readonly number[]>> = {
+  backup: [22],
+  causal: [29, 62, 281],
+  crdt: [35],
+  jobs: [26],
+  linearizable: [20, 32, 35, 112],
+  'list-append': [8, 10, 11, 13, 15, 16, 18, 20, 35, 59, 89, 101, 267],
+  log: [17, 22, 34, 168, 283],
+  'long-fork': [293],
+  monotonic: [30],
+  predicate: [8, 10, 12, 16, 17, 18, 20, 21, 24, 31, 35, 58, 59, 64, 101, 125],
+  'rate-bound': [124],
+  'read-atomic': [11, 20, 45],
+  'rw-register': [10, 11, 16, 18, 35, 38, 59, 101],
+  sessions: [11, 13, 20, 46, 222],
+  set: [58],
+  'set-full': [58, 63],
+  siblings: [45],
+  staleness: [9, 24],
+  watch: [83, 87, 227],
+};
 
 const explain = await loadViews();
 const checkers = await new Catalog().all('checker');
 const usedOracles = new Set<string>();
+
+/** The first `CASES_MIN` seeds, then the checker's rare ones, then all the others. */
+function seedsFor(checker: string): number[] {
+  const seeds = Array.from({ length: CASES_MAX }, (_, seed) => seed);
+  return [...new Set([...seeds.slice(0, CASES_MIN), ...(RARE_SEEDS[checker] ?? []), ...seeds])];
+}
 
 function withNodes(history: History): History {
   return History.of(
@@ -55,7 +84,8 @@ it.each(checkers)('the witnesses of $name are true, for every type', async ({ na
   const sources = await sourcesOf(name);
   const unseen = new Set([...Object.keys(anomalies), ...headlinesOnlyOf(name)]);
   const checked = new Map<string, number>();
-  for (let seed = 0; seed < (unseen.size > 0 ? CASES_MAX : CASES_MIN); seed++) {
+  for (const [count, seed] of seedsFor(name).entries()) {
+    if (count >= CASES_MIN && unseen.size === 0) break;
     for (const [i, source] of sources.entries()) {
       const random = new KeyedRandom(seed, `source ${i}`);
       const { options = {}, logs = [], ...given } = source(random);

@@ -302,9 +302,9 @@ function scenarioOf({ valid, seconds, concurrency, poison }: Resolved): Scenario
   };
 }
 
-function logsOf({ seconds, poison }: Resolved): LogLine[] {
+function logsOf({ opCount, seconds, poison }: Resolved): LogLine[] {
   const random = new KeyedRandom(7, 'logs');
-  const lines = Array.from({ length: 1200 }, () => ({
+  const lines = Array.from({ length: Math.min(1200, 0.6 * opCount) }, () => ({
     node: random.pick(NODES),
     timeNs: random.int(seconds * 1e9),
     text:

@@ -1,11 +1,11 @@
 /**
  * Fuzzes every format with changed, deleted, inserted and duplicated bytes, and with one token repeated
- * 100,000 times. The result must be a history or an error with a position, for any chunking: never a crash, a
+ * many times. The result must be a history or an error with a position, for any chunking: never a crash, a
  * stack overflow or a hang.
  */
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { cases, sample as sampleOf, scaled } from '../../test/tiers.ts';
+import { sample as sampleOf, scaled } from '../../test/tiers.ts';
 import { BadInputError } from '../core/errors.ts';
 import { FORMAT_NAMES, type FormatName, type ReadOptions, readHistory } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
@@ -117,7 +117,7 @@ describe.each(FORMAT_NAMES)('a damaged text in the format %s', (name) => {
         const asked = readOptions(chosen, name);
         expect(outcome(file, { ...asked, chunkBytes })).toBe(outcome(file, asked));
       }),
-      { numRuns: cases(250) },
+      { numRuns: scaled(30, 250) },
     );
   });
 
@@ -128,9 +128,10 @@ describe.each(FORMAT_NAMES)('a damaged text in the format %s', (name) => {
   });
 });
 
-describe('100,000 repetitions of', () => {
-  const REPEATS = 100_000;
+// Even 20,000 levels of recursion overflow the stack.
+const REPEATS = scaled(20_000, 100_000);
 
+describe(`${REPEATS} repetitions of`, () => {
   it.each(sampleOf(PIECES, 8).map((piece) => [JSON.stringify(piece.toString()), piece] as const))(
     '%s cause neither a stack overflow nor a hang',
     (_, piece) => {

@@ -1,7 +1,7 @@
 /** The fast path for EDN must read exactly what the general reader does. */
 import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
-import { cases } from '../../test/tiers.ts';
+import { cases, scaled } from '../../test/tiers.ts';
 import { Texts } from './testing/texts.ts';
 
 const texts = new Texts();
@@ -55,7 +55,7 @@ it('reads what the general reader reads, in chunks of any size', () => {
       const general = lines.map((line) => line.replace('{', '{#_0 '));
       expect(outcome(lines.join(''), chunkBytes)).toEqual(outcome(general.join(''), 4096));
     }),
-    { numRuns: cases(1000) },
+    { numRuns: scaled(100, 1000) },
   );
 });
 
@@ -123,7 +123,7 @@ it('treats the fields of a transaction as the general reader does', () => {
       };
       expect(read('{')).toEqual(read('{#_0 '));
     }),
-    { numRuns: cases(1500) },
+    { numRuns: scaled(150, 1500) },
   );
 });
 

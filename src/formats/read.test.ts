@@ -1,5 +1,6 @@
 /** Every format: its detection, its parsed history, and its independence of chunking. */
 import { afterAll, describe, expect, it } from 'vitest';
+import { sample } from '../../test/tiers.ts';
 import { FORMAT_NAMES, FORMATS, formatNamed } from './read.ts';
 import { SAMPLES } from './testing/samples.ts';
 import { eventLines, Texts } from './testing/texts.ts';
@@ -24,7 +25,9 @@ describe.each(FORMAT_NAMES)('a text in the format %s', (name) => {
 
   it('reads the same in chunks of any size', () => {
     const whole = { history: [...history], notes, realtime, durations, format: name };
-    for (let chunkBytes = 1; chunkBytes <= Buffer.byteLength(text) + 1; chunkBytes++) {
+    const sizes = Array.from({ length: Buffer.byteLength(text) + 1 }, (_, i) => i + 1);
+    // Chunks of one byte end at every position of the text.
+    for (const chunkBytes of [...sizes.slice(0, 16), ...sample(sizes.slice(16), 24)]) {
       const read = texts.read(text, { chunkBytes });
       expect({ ...read, history: [...read.history] }).toEqual(whole);
     }

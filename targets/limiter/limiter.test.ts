@@ -1,6 +1,7 @@
 /** Properties that the workloads do not check: accuracy, fairness, input validation and memory use. */
 import { expect, it } from 'vitest';
 import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { scaled } from '../../test/tiers.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { Budgets } from './budget/budgets.ts';
 import { Coordinator } from './budget/coordinator.ts';
@@ -30,17 +31,22 @@ function requester({ cluster }: TestCluster, process: number): () => number {
 it('grants 99.9% of an ideal bucket, and a busy node does not starve the others', async () => {
   const sim = await startCluster();
   const requesters = [0, 1, 2].map((process) => requester(sim, process));
-  const seconds = 200;
+  const seconds = scaled(11, 200);
   let granted: number[] = [];
+  const total = () => granted.reduce((sum, each) => sum + each);
+  let inFirstSecond = 0;
   for (let round = 0; round < seconds * 100; round++) {
     requesters[0]!();
     granted = requesters.map((request) => request());
     await sim.advance(10);
+    if (round === 99) inFirstSecond = total();
   }
   const ideal = BUCKET.burst + BUCKET.ratePerS * seconds;
-  const all = granted.reduce((sum, each) => sum + each);
+  const all = total();
   expect(all).toBeLessThanOrEqual(ideal);
-  expect(all / ideal).toBeGreaterThan(0.999);
+  // The few permits that the nodes hold are a constant shortfall, which the rate after the start excludes.
+  expect(ideal - all).toBeLessThan(2 * BUCKET.burst);
+  expect((all - inFirstSecond) / (BUCKET.ratePerS * (seconds - 1))).toBeGreaterThan(0.999);
   expect(Math.min(...granted) / ideal).toBeGreaterThan(0.1);
 });
 

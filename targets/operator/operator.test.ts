@@ -1,10 +1,14 @@
 /** The operator's behaviour as its users see it, including invalid specs. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { scaled } from '../../test/tiers.ts';
 import { type DatabaseCluster, KIND } from './databases.ts';
 import { keysIn } from './keys.ts';
 import { leaderOf, votersOf } from './members.ts';
 import { keysOfTable } from './schema/tables.ts';
-import { TestKubernetes } from './testing/test-kubernetes.ts';
+import { FAST, TestKubernetes } from './testing/test-kubernetes.ts';
+
+/** Divides the default size of a backup's files, and the size of the values that fill them. */
+const SHRINK = scaled(16, 1);
 
 let kube: TestKubernetes;
 
@@ -17,7 +21,7 @@ const chunksOn = (node: string) =>
     .filter((file) => file.startsWith('backup-'));
 
 beforeEach(async () => {
-  kube = new TestKubernetes();
+  kube = new TestKubernetes(undefined, { ...FAST, backupChunkBytes: (1 << 20) / SHRINK });
   await kube.declare({ size: 3, version: '2', replaceAfterSeconds: 2, rollBackAfterSeconds: 1 });
   await kube.transact([{ f: 'put', key: 'rows/bills/0', value: { euros: 3 } }]);
 });
@@ -112,7 +116,7 @@ describe('backups', () => {
     [5, 'RestoreFailed', 'monday: piece 2 of 3 is missing or damaged; delete this database'],
   ])('with %i of 5 replicas corrupted: %s', async (corrupted, reason, message) => {
     for (let i = 0; i < 25; i++)
-      await kube.transact([{ f: 'put', key: `big/${i}`, value: 'x'.repeat(100_000) }]);
+      await kube.transact([{ f: 'put', key: `big/${i}`, value: 'x'.repeat(100_000 / SHRINK) }]);
     await kube.request(KIND.backup, { name: 'monday' });
     await kube.destroy();
     for (const node of kube.cluster.nodes.slice(0, corrupted))

@@ -4,6 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { type ClientProgram, type Env, type NodeId, scopedEnv, type Target } from '../../src/index.ts';
+import { scaled } from '../../test/tiers.ts';
 import { BrokerClient, type LogMessage } from '../log/system.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { EffectsClient } from './clients/effects.ts';
@@ -12,7 +13,7 @@ import stream from './index.ts';
 import { effects } from './jobs/effects.ts';
 import type { Message } from './messages.ts';
 
-const EVENTS = 20;
+const EVENTS = scaled(8, 20);
 const DELIVERERS = 2;
 const LIFE_MS = 400;
 

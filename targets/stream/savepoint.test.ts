@@ -1,6 +1,7 @@
 /** A savepoint is immutable, and another job can resume from it. */
 import { expect, it } from 'vitest';
 import type { Env, NodeId, Target } from '../../src/index.ts';
+import { sample } from '../../test/tiers.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import type { Job } from './api/job.ts';
 import { CounterClient } from './clients/counter.ts';
@@ -29,7 +30,8 @@ function clientOf(job: Job): NewClient {
   return (env: Env<Message>, node: NodeId) => new CounterClient(env, node, job);
 }
 
-it.each(['memory', 'disk'])(
+// disk-state/disk-backend.integration.test.ts also takes a savepoint of the disk backend.
+it.each(sample(['memory', 'disk'], 1))(
   'a job that starts from a savepoint counts each event once: %s',
   async (backend) => {
     const again: Job = { ...counter, name: 'again', from: { job: 'counter', name: 'monday' } };

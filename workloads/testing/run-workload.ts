@@ -2,6 +2,7 @@
  * Runs a workload, load and final reads, against an in-memory object. Some operations are rejected, some
  * responses are lost after the operation took effect, and every operation takes effect at its invocation.
  */
+
 import {
   type CheckResult,
   type Completion,
@@ -19,6 +20,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../../src/index.ts';
+import { scaled } from '../../test/tiers.ts';
 
 export const OPTIONS: WorkloadOptions = {
   concurrency: 10,
@@ -39,12 +41,21 @@ const LOST_RATIO = 0.03;
 const REJECTED_RATIO = 0.03;
 const LATENCY_NS = 1_000_000;
 
+interface RunOptions extends WorkloadOptions {
+  readonly gapNs?: number;
+  /** The number of operations of the load. */
+  readonly opCount?: number;
+}
+
+/** The options for workloads whose histories are costly to generate or to check. */
+export const SHORT_RUN: RunOptions = { ...OPTIONS, opCount: scaled(700, OPS) };
+
 export function runAgainst(
   workload: Workload,
   respond: Responder,
-  { gapNs = GAP_NS, ...options }: WorkloadOptions & { readonly gapNs?: number } = OPTIONS,
+  { gapNs = GAP_NS, opCount = OPS, ...options }: RunOptions = OPTIONS,
 ): History {
-  const load = stagger(gapNs, limit(OPS, workload.generator(options)));
+  const load = stagger(gapNs, limit(opCount, workload.generator(options)));
   const final = workload.finalGenerator?.(options) ?? null;
   const random = new KeyedRandom(11, 'endings');
   let ops = 0;
@@ -55,7 +66,7 @@ export function runAgainst(
     end(op, { process, timeNs }) {
       const draw = random.at(timeNs + ops++);
       // After the load every operation gets a response, as after the last heal.
-      const isLoad = ops <= OPS;
+      const isLoad = ops <= opCount;
       const latencyNs = LATENCY_NS + draw.int(LATENCY_NS);
       if (isLoad && draw.chance(REJECTED_RATIO)) return { type: 'fail', error: 'unavailable', latencyNs };
       const completion = respond(op, process, timeNs);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cases } from '../../../test/tiers.ts';
+import { cases, scaled } from '../../../test/tiers.ts';
 import { OBJECTS } from '../../testing/objects.ts';
 import { sameValue } from '../canonical.ts';
 import { MODELS, modelByName } from './by-name.ts';
@@ -64,7 +64,7 @@ describe('every model', () => {
           expect(model.describe(op).noun).not.toBe('');
           expect(model.describeState(state)).not.toBe('');
         }),
-        { numRuns: cases(2000), seed: 3 },
+        { numRuns: scaled(150, 2000), seed: 3 },
       );
       expect(known).toBeGreaterThan(cases(300));
       expect(model.kind({ f: 'no-such', value: 1, output: 1, outcome: 'ok' })).toBe(undefined);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../../test/tiers.ts';
+import { cases, scaled } from '../../../test/tiers.ts';
 import { CheckpointProgram, ExpectedCheckpoint } from './testing/checkpoint-program.ts';
 import { Machine } from './testing/machine.ts';
 
@@ -62,7 +62,7 @@ it('retains the old or the new checkpoint after a crash or power failure at any 
       expect(last.isReady).toBe(true);
       expect(machine.files().size).toBeLessThanOrEqual(2);
     }),
-    { numRuns: cases(150) },
+    { numRuns: scaled(15, 150) },
   );
   expect(Math.min(captures.full, captures.partial)).toBeGreaterThan(cases(100));
 });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { scaled } from '../../../test/tiers.ts';
 import { KeyedRandom } from '../../core/random.ts';
 import { textOfUtf8, utf8Of } from '../wire/utf8.ts';
 import { LsmStore } from './lsm-store.ts';
@@ -97,7 +98,7 @@ const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed
 
 it('agrees with a map, and after a power failure, kill or close is as of its position', () => {
   let compactions = 0;
-  for (const seed of seeds(25)) {
+  for (const seed of seeds(scaled(10, 25))) {
     const subject = new Subject(seed);
     const { machine, random } = subject;
     for (let round = 0; round < 5; round++) {
@@ -113,7 +114,7 @@ it('agrees with a map, and after a power failure, kill or close is as of its pos
     }
     compactions += machine.events.filter(({ name }) => name === 'tables-compacted').length;
   }
-  expect(compactions).toBeGreaterThan(50);
+  expect(compactions).toBeGreaterThan(scaled(20, 50));
 });
 
 it('once idle, loses at most a memtable, and has few files, whose size follows the live data', () => {

@@ -29,11 +29,12 @@ function successRatio({ history, scenario }) {
 
 describe('on a Node server with a leader', () => {
   const input = { target: CONSENSUS, nemeses: ['partition', 'kill'], timeLimitS: 10, recoveryRate: 5 };
-  const light = scaled({ rate: 10, timeLimitS: 6, recoveryS: 4 }, {});
+  const light = scaled({ nodes: 3, rate: 10, timeLimitS: 6, recoveryS: 2 }, {});
 
   it('gets more operations through than random times do', async () => {
-    const adaptive = await test({ ...input, pace: 'adaptive' });
-    expect(successRatio(adaptive)).toBeGreaterThan(1.5 * successRatio(await test(input)));
+    const random = { ...input, ...scaled({ nodes: 3, rate: 15, recoveryS: 0 }, {}) };
+    const adaptive = await test({ ...random, pace: 'adaptive' });
+    expect(successRatio(adaptive)).toBeGreaterThan(1.5 * successRatio(await test(random)));
   });
 
   it('is valid, and replays from its plan, with triggers too', async () => {
@@ -43,7 +44,14 @@ describe('on a Node server with a leader', () => {
 
   it('aims at elections, and combines faults in one instant', async () => {
     const nemeses = ['partition', 'kill', 'clock'];
-    const { history } = await test({ ...input, nemeses, pace: 'adaptive', timeLimitS: 25, rate: 10 });
+    const { history } = await test({
+      ...input,
+      nemeses,
+      pace: 'adaptive',
+      timeLimitS: 25,
+      rate: 10,
+      ...scaled({ nodes: 3, timeLimitS: 15, recoveryS: 0 }, {}),
+    });
     const faults = [...history].filter(({ process, type }) => process === 'nemesis' && type === 'invoke');
     const following = (f) =>
       faults.filter(
@@ -77,7 +85,7 @@ it.each([{}, { pace: 'adaptive' }])(
 
 const { clients } = (await catalog.target('raft')).plugin;
 
-it.each(sample(Object.keys(clients), 3))('the workload %s is valid, and replays', async (workload) => {
+it.each(sample(Object.keys(clients), 1))('the workload %s is valid, and replays', async (workload) => {
   const nemeses = ['partition', 'power', 'clock'];
   const outcome = await test({
     target: 'raft',

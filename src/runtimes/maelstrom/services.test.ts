@@ -1,3 +1,4 @@
+import { deepStrictEqual } from 'node:assert';
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../target/maelstrom/json.ts';
 import { Message } from '../../target/maelstrom/message.ts';
@@ -12,7 +13,8 @@ function open(name: string, seed = 0) {
   return (request: JsonObject, src = 'n0'): JsonObject => {
     service.onMessage(src, Message.of(src, name, { ...request, msg_id: 7 }));
     const reply = sent.pop()!;
-    expect(reply).toMatchObject({ src: name, dest: src, body: { in_reply_to: 7 } });
+    // `expect` is too slow for the 20,000 calls of this file.
+    deepStrictEqual([reply.src, reply.dest, reply.body.in_reply_to], [name, src, 7]);
     return reply.body;
   };
 }

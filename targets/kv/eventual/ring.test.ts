@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hash3, hashString, nodeIds, Writer } from '../../../src/index.ts';
+import { cases } from '../../../test/tiers.ts';
 import { PARTITIONS } from './merkle-tree.ts';
 import { Ring } from './ring.ts';
 import { RingMachine, ringStep } from './ring-machine.ts';
@@ -39,6 +40,7 @@ it('places partitions by consistent hashing, with old and new owners during a ch
         expect(new Set(ring.ownersOf(partition))).toEqual(new Set(groups.flat()));
       }
     }),
+    { numRuns: cases(100) },
   );
 });
 
@@ -54,6 +56,7 @@ it('chooses one reachable fallback for each unreachable owner, as far as there a
         expect(spare.filter((node) => fallbacks.includes(node))).toHaveLength(fallbacks.length);
       }
     }),
+    { numRuns: cases(100) },
   );
 });
 
@@ -94,6 +97,7 @@ it('changes one member at a time, on request, and only after all new owners are 
         [before, ready] = [after, new Set()];
       }
     }),
+    { numRuns: cases(100) },
   );
   reached.delete('join: out member');
   expect([...reached].sort()).toEqual([

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hashString, Reader, Writer, wire } from '../../../src/index.ts';
-import { cases } from '../../../test/tiers.ts';
+import { cases, scaled } from '../../../test/tiers.ts';
 import { keyState } from '../requests.ts';
 import { type KeyState, UNWRITTEN } from './key-state.ts';
 import { LEAVES, PARTITIONS } from './merkle-tree.ts';
@@ -87,7 +87,7 @@ it('finds, lists and removes every key while its tables grow', () => {
   for (const [i, key] of keys.entries()) {
     set(store, key, model.set(key, stateOf(i + 1, 1)).get(key)!);
     if (i % 3 === 2 && model.delete(keys[i >> 1]!)) store.remove(keys[i >> 1]!, i);
-    if (i % 100 !== 0) continue;
+    if (i % scaled(300, 100) !== 0) continue;
     expect(contentOf(store)).toEqual(model);
     for (const [each, { seen }] of model) expect(store.seenOf(each)).toEqual(seen);
   }

@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Machine } from '../../../src/env/durable/testing/machine.ts';
-import { cases } from '../../../test/tiers.ts';
+import { cases, scaled } from '../../../test/tiers.ts';
 import {
   assignOffset,
   type BatchKind,
@@ -235,7 +235,7 @@ it('keeps the last value of each key despite concurrent writes, truncation and c
         topic.check(0);
       }
     }),
-    { numRuns: cases(120) },
+    { numRuns: scaled(12, 120) },
   );
   expect(compactions).toBeGreaterThan(cases(60));
 });

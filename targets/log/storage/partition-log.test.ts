@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Machine } from '../../../src/env/durable/testing/machine.ts';
-import { cases } from '../../../test/tiers.ts';
+import { scaled } from '../../../test/tiers.ts';
 import { checkLayout } from './testing/layout.ts';
 import { LogModel } from './testing/log-model.ts';
 import { type NewBatch, Replica, SMALL } from './testing/replica.ts';
@@ -83,11 +83,11 @@ function liveAll(flush: 'before-ack' | 'background') {
 }
 
 it('keeps everything reported as synced across process crashes and power failures', () => {
-  fc.assert(liveAll('before-ack'), { numRuns: cases(200) });
+  fc.assert(liveAll('before-ack'), { numRuns: scaled(20, 200) });
 });
 
 it('with background syncs, keeps everything across process crashes and a prefix across power failures', () => {
-  fc.assert(liveAll('background'), { numRuns: cases(200) });
+  fc.assert(liveAll('background'), { numRuns: scaled(20, 200) });
 });
 
 it('a search by time passes a segment whose latest batch was truncated', () => {

@@ -16,7 +16,7 @@ import { type Member, memberOf, type Pod } from '../members.ts';
 import type { Message } from '../messages.ts';
 import { OperatorNode } from '../node.ts';
 
-const FAST = { leaseMs: 900, podStartMs: 10, nodeGraceMs: 500 } as const;
+export const FAST = { leaseMs: 900, podStartMs: 10, nodeGraceMs: 500 } as const;
 const POLL_MS = 200;
 const POLLS_MAX = 200;
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Capture } from '../../../src/index.ts';
-import { cases } from '../../../test/tiers.ts';
+import { scaled } from '../../../test/tiers.ts';
 import { ReferenceStore } from '../invariants/store/reference-store.ts';
 import type { KeyRange, ReadOperation, Transaction } from './protocol.ts';
 import { batch, changes, compaction, reads, transaction } from './requests.ts';
@@ -156,7 +156,7 @@ it('matches the reference implementation across captures, restores and compactio
       for (const run of steps) run(fixture);
       fixture.readAll();
     }),
-    { numRuns: cases(100) },
+    { numRuns: scaled(10, 100) },
   );
 });
 

@@ -1,5 +1,6 @@
 import { constants } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { scaled } from '../../../../test/tiers.ts';
 import type { FileStep } from '../../../core/cluster.ts';
 import type { NodeEvent } from '../../../core/node-event.ts';
 import { KeyedRandom } from '../../../core/random.ts';
@@ -37,7 +38,7 @@ function listing(fs: Fs): string {
 /** Every state that a power failure leaves after `act`, over many seeds. */
 function outcomes(act: (fs: Fs) => void, files: Record<string, string> = {}): string[] {
   const states = new Set<string>();
-  for (let seed = 0; seed < 100; seed++) {
+  for (let seed = 0; seed < scaled(30, 100); seed++) {
     const { fs, machine, restart } = start({ seed });
     seedDataDirectory(machine, files);
     act(fs);
