@@ -3,6 +3,7 @@
  * `new Function('return this')()`, to the real clock, randomness, timers, network or disk.
  */
 import { createHook } from 'node:async_hooks';
+import fs from 'node:fs';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { captureStack } from '../../core/stack.ts';
 import type { Patches } from './patches.ts';
@@ -27,6 +28,9 @@ const TRAPS: readonly (readonly [object, string, string])[] = [
   [globalThis, '', 'setInterval'],
   [globalThis, '', 'setImmediate'],
 ];
+
+/** graceful-fs wraps the real `fs.closeSync`, and stores the original function under this key. */
+const UNWRAPPED = Symbol.for('graceful-fs.previous');
 
 export interface LeakObserver {
   /** Whether a program is running. */
@@ -56,6 +60,10 @@ export class LeakDetector {
       };
       patches.set(holder, name, Object.setPrototypeOf(trap, real));
     }
+    // The target's module may have loaded graceful-fs, whose wrapper reads the clock whenever faultline
+    // reads a real file for a program.
+    const closeSync: unknown = Reflect.get(fs.closeSync, UNWRAPPED);
+    if (closeSync !== undefined) patches.set(fs, 'closeSync', closeSync);
     this.#hook.enable();
   }
 
