@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { History } from '../../src/index.ts';
-import { cases, scaled } from '../../test/tiers.ts';
+import { cases, sample, scaled } from '../../test/tiers.ts';
 import { MODELS } from '../lib/models/by-name.ts';
 import { casRegister } from '../lib/models/cas-register.ts';
 import type { Model } from '../lib/models/model.ts';
@@ -41,8 +41,9 @@ function withoutEffects(model: Model): Model {
   return rest;
 }
 
-const VARIANTS = MODELS.flatMap((model) =>
-  [false, true].map((failObserves) => ({
+/** By default only `cas-register` has both treatments of failures, and the other models alternate. */
+const VARIANTS = MODELS.flatMap((model, i) =>
+  sample([false, true], model.name === casRegister.name ? 2 : 1, i).map((failObserves) => ({
     name: `${model.name}, failures ${failObserves ? 'observed' : 'dropped'}`,
     model,
     failObserves,
