@@ -1,6 +1,6 @@
 /**
- * Divides `npm run test:all` for `--shard`. vitest would deal out files by the hashes of their names, but a
- * few files take most of the time. See docs/reference/tests.md.
+ * Orders the test files, and divides `npm run test:all` for `--shard`. vitest would deal out files by the
+ * hashes of their names, but a few files take most of the time. See docs/reference/tests.md.
  */
 import path from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
@@ -24,6 +24,16 @@ export const SHARDS: readonly (readonly RegExp[])[] = [
   [/./],
 ];
 
+/**
+ * The longest files of the tiers of `.ci/run`. They start first, so that no core is idle at the end of a
+ * tier. A fresh clone has no recorded durations, and vitest would order the files by size.
+ */
+const LONGEST: readonly RegExp[] = [
+  /^test\/(cli\/commands|contract\/(target-runs|bugs)|architecture\/tidy)\.test\./,
+  /^test\/(package\/install|invariants\/\w+)\.integration\./,
+  /^test\/(compose\/[\w-]+|deployments\/(docker|netns|ssh|laptop)[\w-]*|cli\/hangs)\.realtime\./,
+];
+
 function placeOf(file: string): { readonly shard: number; readonly rank: number } {
   const index = SHARDS.findIndex((patterns) => patterns.some((pattern) => pattern.test(file)));
   return { shard: index + 1, rank: SHARDS[index]!.findIndex((pattern) => pattern.test(file)) };
@@ -33,16 +43,21 @@ export class ShardSequencer extends BaseSequencer {
   override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
     const { index, count } = this.ctx.config.shard!;
     if (count !== SHARDS.length) throw new Error(`the tests have ${SHARDS.length} shards, not ${count}`);
-    return files.filter((file) => this.#placeOf(file).shard === index);
+    return files.filter((file) => placeOf(this.#nameOf(file)).shard === index);
   }
 
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    if (this.ctx.config.shard === undefined) return sorted;
-    return sorted.sort((a, b) => this.#placeOf(a).rank - this.#placeOf(b).rank);
+    return sorted.sort((a, b) => this.#rankOf(a) - this.#rankOf(b));
   }
 
-  #placeOf({ moduleId }: TestSpecification) {
-    return placeOf(path.relative(this.ctx.config.root, moduleId).replaceAll(path.sep, '/'));
+  #rankOf(file: TestSpecification): number {
+    const name = this.#nameOf(file);
+    if (this.ctx.config.shard !== undefined) return placeOf(name).rank;
+    return LONGEST.some((pattern) => pattern.test(name)) ? 0 : 1;
+  }
+
+  #nameOf({ moduleId }: TestSpecification): string {
+    return path.relative(this.ctx.config.root, moduleId).replaceAll(path.sep, '/');
   }
 }
