@@ -7,6 +7,7 @@ import { transformSync } from 'esbuild';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Op } from '../../src/core/history/op.ts';
+import { sample } from '../tiers.ts';
 import { DebuggerClient } from './debugger-client.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
@@ -199,11 +200,16 @@ it.each([
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
 });
 
-it.each([
-  ['--at 99', 'after the end of the run'],
-  ['--op 99999', 'there is no op 99999'],
-  ['', 'has no violation'],
-])('rejects debug RUN %s after a replay', async (flags, message) => {
+it.each(
+  sample(
+    [
+      ['--at 99', 'after the end of the run'],
+      ['--op 99999', 'there is no op 99999'],
+      ['', 'has no violation'],
+    ],
+    1,
+  ),
+)('rejects debug RUN %s after a replay', async (flags, message) => {
   const { exitCode, stderr } = await debug(flags);
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
 });

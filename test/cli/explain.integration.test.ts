@@ -1,6 +1,7 @@
 /** `faultline explain` on a user's own target. Planted bugs are explained in the nightly tier. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { scaled } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -42,7 +43,8 @@ it('leads with a violated assertion, and finds the bug in an unmodified Node ser
   expect(await user.runJson('test ./target.ts --on sim -t 1 --rate 50 --seed 1 --no-report')).toMatchObject({
     valid: false,
   });
-  const { stdout } = await user.run(`explain latest -j 1 ${NO_HURRY}`);
+  // The sample has a budget of 40 trials. Patches of the program do not count.
+  const { stdout } = await user.runHere(`explain latest -j 1 ${NO_HURRY}`, { jobMs: scaled(90_000, 0) });
   expect(stdout).toMatch(/^First violated assertion: always "compared" was false on n1/);
   expect(stdout).toMatch(
     /1\. server\.mjs:\d+ .*\n +With `String\(registers\[key\]\) === expected` in line \d+ negated/,

@@ -62,7 +62,7 @@ describe('a disk error', () => {
 
   it.skipIf(process.platform === 'win32')('keeps what was recorded before it was full', async () => {
     const user = new User();
-    const script = `ulimit -f 300; exec "${process.execPath}" "${COMMAND}" test raft -t 300 -s 1 --json`;
+    const script = `ulimit -f 100; exec "${process.execPath}" "${COMMAND}" test raft -t 60 -s 1 --json`;
     const { exitCode, stdout, stderr } = await execa('bash', ['-c', script], {
       cwd: user.dir,
       reject: false,

@@ -9,6 +9,7 @@ import { withShrunk } from '../../src/engine/shrink.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { inlineWorkers } from '../inline-workers.ts';
+import { scaled } from '../tiers.ts';
 import { CAN_TRACE, isInstalled, withTracer } from '../tracer.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
@@ -120,10 +121,10 @@ describe.runIf(canRun)(
 
     it('gives the shrunk run the fingerprint of the host that shrank it', async () => {
       const stored = readRun(path.join(user.dir, copy('shrunk', { 'result.json': onOldKernel })));
-      // The command would also measure a baseline.
+      // The command would also measure a baseline. The sample has a budget of ten trials.
       const { file } = await withShrunk(
         { stored, budgetMs: 250_000, jobs: 1 },
-        { ...quietContext(), ...inlineWorkers() },
+        { ...quietContext(), ...inlineWorkers({ jobMs: scaled(25_000, 0) }) },
         async (each) => each,
       );
       expect(readReproduction(file).fingerprint).toEqual(readRun(original).result.fingerprint);

@@ -38,6 +38,16 @@ async function listen(name: string, server: Server | RawServer): Promise<string>
   return socket;
 }
 
+/** A client that sends only the Dockerfile. The mocks ignore the build context, which is slow to pack. */
+function clientWithoutContext(socketPath: string): Dockerode {
+  const client = new Dockerode({ socketPath });
+  const buildImage = client.buildImage.bind(client);
+  vi.spyOn(client, 'buildImage').mockImplementation((files, options) =>
+    buildImage({ ...files, src: [options.dockerfile] }, options),
+  );
+  return client;
+}
+
 function mockEngine(name: string, respond?: RequestListener): Promise<string> {
   const identify: RequestListener = (_, response) => response.end(JSON.stringify({ Name: name }));
   return listen(name, createServer(respond ?? identify));
@@ -132,7 +142,7 @@ test('a build error is read from errorDetail', async () => {
     if (request.url!.startsWith('/images')) response.writeHead(404).end('{}');
     else response.end(`${JSON.stringify({ errorDetail: { message: 'no space left on device' } })}\n`);
   });
-  await expect(nodeImage(new Dockerode({ socketPath }), () => {})).rejects.toThrow(
+  await expect(nodeImage(clientWithoutContext(socketPath), () => {})).rejects.toThrow(
     'cannot build the node image: no space left on device',
   );
 });
@@ -157,7 +167,7 @@ describe('the image of a server', () => {
       if (pathname.endsWith('/tag')) images.add(`${searchParams.get('repo')}:${searchParams.get('tag')}`);
       return response.writeHead(images.has(name) ? 200 : 404).end('{"Id":"1"}');
     });
-    return { builds, build: () => nodeImage(new Dockerode({ socketPath }), () => {}, install) };
+    return { builds, build: () => nodeImage(clientWithoutContext(socketPath), () => {}, install) };
   }
 
   test('is built once, with the login for its registry and no other', async () => {
@@ -248,7 +258,7 @@ test("a build removes faultline's old tags, and no image of the user that carrie
       else response.writeHead(request.method === 'GET' ? 404 : 200).end('{}\n');
     });
   });
-  await nodeImage(new Dockerode({ socketPath }), () => {});
+  await nodeImage(clientWithoutContext(socketPath), () => {});
   expect(removed).toEqual([`/images/${own(2)}`]);
 });
 

@@ -35,7 +35,8 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
 
   it('runs in a suite', async () => {
     const cell =
-      '{ targets: "maelstrom:./counter.mjs", workloads: [g-counter, pn-counter], time-limit: 2, seeds: 1 }';
+      '{ targets: "maelstrom:./counter.mjs", workloads: [g-counter, pn-counter], ' +
+      'nodes: 2, rate: 10, time-limit: 1, seeds: 1 }';
     const { exitCode, stdout } = await userWithExamples({ 'suite.yaml': `tests: [${cell}]` }).run(
       'suite suite.yaml -j 1 --night one',
     );

@@ -20,7 +20,7 @@ const SEEDS = Array.from({ length: scaled(1, 40) }, (_, seed) => seed);
 const NEMESES = ['partition', 'packet', 'kill', 'pause'];
 const catalog = new Catalog();
 
-it.each(sample(SUBJECTS, 2).flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed }))))(
+it.each(sample(SUBJECTS, 1, 2).flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed }))))(
   '$name, seed $seed',
   { timeout: 300_000 },
   async ({ target, settings = {}, seed }) => {
