@@ -20,10 +20,13 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { EXHAUSTIVE } from '../tiers.ts';
 import { CAN_TRACE, withTracer } from '../tracer.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const INSTALLED_BYTES_MAX = 70e6;
+/** Otherwise the README's main command is shortened, because `npm test` runs it at full length. */
+const IS_FULL = EXHAUSTIVE || process.env.FAULTLINE_TARBALL !== undefined;
 
 const project = mkdtempSync(path.join(tmpdir(), 'faultline-install-'));
 const inProject = execa({ cwd: project, reject: false });
@@ -142,7 +145,7 @@ it("runs the README's main command, and writes its report", async () => {
   const { exitCode, stdout, stderr } = await inProject('npx', [
     '--no-install',
     'faultline',
-    ...args!.split(' '),
+    ...(IS_FULL ? args! : args!.replace(/--time-limit \d+/, '--time-limit 2 --recovery 2')).split(' '),
     '--json',
   ]);
   expect(exitCode, stderr).toBe(0);
@@ -160,12 +163,13 @@ it('runs the workflow of init with the installed action, and keeps the history o
   expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given)));
   const suite = readFileSync(own(given.suite), 'utf8')
     .replace('budget: 120', 'shrink: 0')
-    .replace(/nemeses: .*/, 'nemeses: kill\n    seeds: 2\n    time-limit: 3\n    nemesis-interval: 0.5');
-  writeFileSync(own(given.suite), `${suite}    rate: 50\n    recovery: 1\n    set: { storage: memory }\n`);
+    .replace(/nemeses: .*/, 'nemeses: kill\n    seeds: 2\n    time-limit: 1\n    nemesis-interval: 0.2');
+  writeFileSync(own(given.suite), `${suite}    rate: 30\n    recovery: 0.5\n    set: { storage: memory }\n`);
   const step = async (settings: object) => {
     rmSync(own('faultline-night'), { recursive: true, force: true });
     const env = {
-      COMMAND: inputs.command.default,
+      // One worker process costs less than one for each core. `merge` has none.
+      COMMAND: `${inputs.command.default}${'SUITE' in settings ? ' --jobs 1' : ''}`,
       GITHUB_OUTPUT: 'output',
       GITHUB_STEP_SUMMARY: 'summary.md',
     };
