@@ -15,6 +15,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { linuxTest } from '../../test/platform.ts';
+import { nightly } from '../../test/tiers.ts';
 import { bundleWhole } from '../catalog/module.ts';
 import type { Client } from '../core/client.ts';
 import type { LogLine } from '../core/cluster.ts';
@@ -154,43 +155,49 @@ describe('a local cluster', () => {
     expect(hello.map(({ node }) => node).sort()).toEqual(NODES);
   });
 
-  test('a partition is one-way, and healing it returns the evidence and restores the link', async () => {
-    const { faults } = await start();
-    const client = clientOf('n1');
-    await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
-    for (let i = 0; i < 5; i++) await invoke(client, 'add');
-    await invoke(clientOf('n2'), 'add');
-    await until(async () => (await ask('n3')).told.n1 === 5 && (await ask('n1')).told.n2 === 1);
-    expect((await ask('n2')).told.n1).toBeUndefined();
-    const effect = await faults.net!.mend();
-    expect(effect.count).toBeGreaterThanOrEqual(5);
-    expect(effect.evidence).toEqual({ messagesStopped: effect.count });
-    await until(async () => {
-      await invoke(client, 'add');
-      return (await ask('n2')).told.n1 !== undefined;
+  // In CI, the deployment conformance suite covers this.
+  nightly(() => {
+    test('a partition is one-way, and healing it returns the evidence and restores the link', async () => {
+      const { faults } = await start();
+      const client = clientOf('n1');
+      await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
+      for (let i = 0; i < 5; i++) await invoke(client, 'add');
+      await invoke(clientOf('n2'), 'add');
+      await until(async () => (await ask('n3')).told.n1 === 5 && (await ask('n1')).told.n2 === 1);
+      expect((await ask('n2')).told.n1).toBeUndefined();
+      const effect = await faults.net!.mend();
+      expect(effect.count).toBeGreaterThanOrEqual(5);
+      expect(effect.evidence).toEqual({ messagesStopped: effect.count });
+      await until(async () => {
+        await invoke(client, 'add');
+        return (await ask('n2')).told.n1 !== undefined;
+      });
     });
   });
 
-  test('kill sends SIGKILL, and a restart recovers synced data', async () => {
-    const { faults, view } = await start();
-    const client = clientOf('n1');
-    for (let i = 0; i < 3; i++) await invoke(client, 'add');
-    const ref = refOf(pidOf('n1'))!;
-    expect(await faults.process.kill(['n1'])).toEqual({
-      count: 1,
-      evidence: { killed: ['n1'], pids: [ref.pid], signal: 'SIGKILL' },
-    });
-    expect(isAlive(ref)).toBe(false);
-    expect(view.nodes[0]).toEqual({ id: 'n1', state: 'down', role: 'unknown' });
-    expect((await faults.process.kill(['n1'])).count).toBe(0);
+  // In CI, the deployment conformance suite covers this.
+  nightly(() => {
+    test('kill sends SIGKILL, and a restart recovers synced data', async () => {
+      const { faults, view } = await start();
+      const client = clientOf('n1');
+      for (let i = 0; i < 3; i++) await invoke(client, 'add');
+      const ref = refOf(pidOf('n1'))!;
+      expect(await faults.process.kill(['n1'])).toEqual({
+        count: 1,
+        evidence: { killed: ['n1'], pids: [ref.pid], signal: 'SIGKILL' },
+      });
+      expect(isAlive(ref)).toBe(false);
+      expect(view.nodes[0]).toEqual({ id: 'n1', state: 'down', role: 'unknown' });
+      expect((await faults.process.kill(['n1'])).count).toBe(0);
 
-    const { count, evidence } = await faults.process.start(NODES);
-    expect([count, evidence.started]).toEqual([0, ['n1']]);
-    expect(pidOf('n1')).not.toBe(ref.pid);
-    expect((await ask('n1')).count).toBe(3);
-    await invoke(clientOf('n2'), 'add');
-    await until(async () => (await ask('n1')).told.n2 === 1);
-    expect(cluster!.exits).toEqual([]);
+      const { count, evidence } = await faults.process.start(NODES);
+      expect([count, evidence.started]).toEqual([0, ['n1']]);
+      expect(pidOf('n1')).not.toBe(ref.pid);
+      expect((await ask('n1')).count).toBe(3);
+      await invoke(clientOf('n2'), 'add');
+      await until(async () => (await ask('n1')).told.n2 === 1);
+      expect(cluster!.exits).toEqual([]);
+    });
   });
 
   test('a pause stops the process until it is resumed, or killed', async () => {
@@ -246,17 +253,20 @@ describe('a local cluster', () => {
     expect(cluster!.exits).toEqual([]);
   });
 
-  test('heal removes every fault, whichever nemesis injected it', async () => {
-    const { faults, view } = await start();
-    await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
-    await faults.net!.shape!([{ from: 'n1', to: 'n3' }], { delayMs: 60_000 });
-    await faults.process.kill(['n2']);
-    await faults.process.pause!(['n3']);
-    await cluster!.heal();
-    expect(view.nodes.map(({ state }) => state)).toEqual(['up', 'up', 'up']);
-    await until(async () => {
-      await invoke(clientOf('n1'), 'add');
-      return (await ask('n2')).told.n1 !== undefined && (await ask('n3')).told.n1 !== undefined;
+  // In CI, the deployment conformance suite covers this.
+  nightly(() => {
+    test('heal removes every fault, whichever nemesis injected it', async () => {
+      const { faults, view } = await start();
+      await faults.net!.cut([{ from: 'n1', to: 'n2' }]);
+      await faults.net!.shape!([{ from: 'n1', to: 'n3' }], { delayMs: 60_000 });
+      await faults.process.kill(['n2']);
+      await faults.process.pause!(['n3']);
+      await cluster!.heal();
+      expect(view.nodes.map(({ state }) => state)).toEqual(['up', 'up', 'up']);
+      await until(async () => {
+        await invoke(clientOf('n1'), 'add');
+        return (await ask('n2')).told.n1 !== undefined && (await ask('n3')).told.n1 !== undefined;
+      });
     });
   });
 

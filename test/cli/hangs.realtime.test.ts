@@ -7,7 +7,7 @@ import { stateOf } from '../../src/deployments/linux/proc.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { suite } from '../../src/engine/suite.ts';
 import { ManualClock } from '../inline-workers.ts';
-import { sample } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { faultline, LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
 import { User } from './user.ts';
 
@@ -34,7 +34,7 @@ describe('the watchdog', () => {
         ['a loop after an await', '(async () => { await null; for (;;); })();'],
         ['a blocking wait', BLOCK],
       ],
-      2,
+      1,
     ),
   )('ends %s', async (_, mistake) => {
     const user = new User({ 't.mjs': register(mistake) });
@@ -53,14 +53,16 @@ describe('the watchdog', () => {
     expect(await user.runJson('check latest')).toMatchObject({ valid: 'unknown' });
   });
 
-  it('works in a worker thread, as in the thread pool of a test runner', async () => {
-    const user = new User({
-      't.mjs': register(SPIN),
-      'thread.mjs': `import { run } from '${LIBRARY}';
-        console.log((await run({ target: './t.mjs', timeLimitS: 3 })).reasons[0]);`,
+  nightly(() => {
+    it('works in a worker thread, as in the thread pool of a test runner', async () => {
+      const user = new User({
+        't.mjs': register(SPIN),
+        'thread.mjs': `import { run } from '${LIBRARY}';
+          console.log((await run({ target: './t.mjs', timeLimitS: 3 })).reasons[0]);`,
+      });
+      const { stdout, stderr } = await node(user, ['-e', "new worker_threads.Worker('./thread.mjs')"]);
+      expect(stdout, stderr).toMatch(/^hang: the target hung .*t\.mjs/);
     });
-    const { stdout, stderr } = await node(user, ['-e', "new worker_threads.Worker('./thread.mjs')"]);
-    expect(stdout, stderr).toMatch(/^hang: the target hung .*t\.mjs/);
   });
 
   it('does not let the budget of a suite drop a seed that hangs', async () => {

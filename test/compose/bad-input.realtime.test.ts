@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { User } from '../cli/user.ts';
-import { sample } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { CAN_RUN, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 const TESTER = { ...IDLE, volumes: ['./test:/opt/antithesis/test/v1/main'] };
@@ -46,7 +46,7 @@ async function test({
 
 type Case = readonly [name: string, project: Project, exitCode: number, message: RegExp];
 
-const REJECTED_AT_ONCE: readonly Case[] = [
+const UNUSABLE_FILES: readonly Case[] = [
   [
     'an invalid file',
     { services: { db: { imagee: 'x' } } },
@@ -65,6 +65,9 @@ const REJECTED_AT_ONCE: readonly Case[] = [
     254,
     /service "db" has "pid: host"; service "db" mounts \.\/none\.sock.*--set share=db\.pid:\.\/none\.sock /,
   ],
+];
+
+const SETUP_MISTAKES: readonly Case[] = [
   [
     'a misspelled option',
     { extension: { job: [] } },
@@ -159,23 +162,25 @@ const FOUND_IN_THE_ENGINE: readonly Case[] = [
 ];
 
 describe.runIf(CAN_RUN)(title('a Compose project with'), { timeout: RUN_MS_MAX }, () => {
-  it.each([...REJECTED_AT_ONCE, ...sample(FOUND_IN_THE_ENGINE, 1)])(
+  it.each([...UNUSABLE_FILES, ...sample(SETUP_MISTAKES, 1), ...sample(FOUND_IN_THE_ENGINE, 1)])(
     '%s',
     async (_, project, exitCode, message) => {
       expect(await test(project)).toEqual({ exitCode, messages: [expect.stringMatching(message)] });
     },
   );
 
-  it('a shared port in use', async () => {
-    const server = createServer();
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    onTestFinished(() => void server.close());
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    expect(
-      await test({ services: { db: { ...IDLE, ports: [`${address}:80`] } }, words: '--set share=ports' }),
-    ).toEqual({
-      exitCode: 254,
-      messages: [expect.stringContaining(`publishes ${address}, which is in use`)],
+  nightly(() => {
+    it('a shared port in use', async () => {
+      const server = createServer();
+      await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+      onTestFinished(() => void server.close());
+      const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+      expect(
+        await test({ services: { db: { ...IDLE, ports: [`${address}:80`] } }, words: '--set share=ports' }),
+      ).toEqual({
+        exitCode: 254,
+        messages: [expect.stringContaining(`publishes ${address}, which is in use`)],
+      });
     });
   });
 });

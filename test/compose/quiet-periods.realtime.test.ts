@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
 import { gates } from '../deployments/gates.ts';
+import { nightly } from '../tiers.ts';
 import {
   CAN_RUN,
   DRIVER_TIME_LIMIT,
@@ -79,42 +80,47 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     await expectValid(user, `compose.yaml --schedule kill.yaml ${DRIVER_TIME_LIMIT} --set startTimeoutS=60`);
   });
 
-  it('gets a quiet period when it asks for one, and names the service that ran a command', async () => {
-    const server = {
-      ...IDLE,
-      command: ['node', '-e', 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)'],
-      // The driver would take a server that is still starting for one that a fault has hit.
-      healthcheck: { test: 'bash -c ": </dev/tcp/127.0.0.1/7000"', interval: '1s', start_period: '60s' },
-    };
-    const user = new User({
-      'compose.yaml': JSON.stringify({
-        services: { a: server, b: server, tester: { ...IDLE, volumes: [TEST_VOLUME] } },
-      }),
-      'faults.yaml': [
-        '- { at: 0, fault: partition, on: [a], for: 0.2 }',
-        '- { at: 0, fault: kill, on: [b], for: 0.2 }',
-        '- { at: 0.1, fault: pause, on: [a], for: 0.05 }',
-      ].join('\n'),
-      ...gates({ before: 'pause', match: DRIVER_ENDED }),
+  // In CI, the tests above ask for a quiet period during a kill.
+  nightly(() => {
+    it('gets a quiet period when it asks for one, and names the service that ran a command', async () => {
+      const server = {
+        ...IDLE,
+        command: ['node', '-e', 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)'],
+        // The driver would take a server that is still starting for one that a fault has hit.
+        healthcheck: { test: 'bash -c ": </dev/tcp/127.0.0.1/7000"', interval: '1s', start_period: '60s' },
+      };
+      const user = new User({
+        'compose.yaml': JSON.stringify({
+          services: { a: server, b: server, tester: { ...IDLE, volumes: [TEST_VOLUME] } },
+        }),
+        'faults.yaml': [
+          '- { at: 0, fault: partition, on: [a], for: 0.2 }',
+          '- { at: 0, fault: kill, on: [b], for: 0.2 }',
+          '- { at: 0.1, fault: pause, on: [a], for: 0.05 }',
+        ].join('\n'),
+        ...gates({ before: 'pause', match: DRIVER_ENDED }),
+      });
+      const driver = [
+        'reach() { timeout $2 bash -c ": </dev/tcp/$1/7000"; }',
+        'while reach a 1; do :; done; while reach b 10; do :; done; ! reach a 1 || exit 1',
+        '"$ANTITHESIS_STOP_FAULTS" 60 && reach a 10 || exit 1',
+        'until reach b 1; do sleep 0.1; done',
+      ];
+      writeCommand(user, 'singleton_driver_quiet', driver.join('\n'));
+      await start(user, `test . --schedule faults.yaml ${DRIVER_TIME_LIMIT} --recovery 0 --no-report`);
+      const read = (file: string) => user.read('runs', user.runs()[0], file);
+      const ops = read('history.jsonl')
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+      const ran = ops.findIndex(({ f, type }) => f === 'run' && type !== 'invoke');
+      expect(ops[ran]).toMatchObject({ node: 'tester', value: { exitCode: 0 } });
+      expect(ran).toBeLessThan(ops.findIndex(({ f }) => f === 'stop-partition'));
+      const { faults } = JSON.parse(read('result.json'));
+      const effects = Object.fromEntries(
+        faults.map(({ nemesis, effectCount }) => [nemesis, effectCount > 0]),
+      );
+      expect(effects).toEqual({ partition: true, kill: true, pause: false });
     });
-    const driver = [
-      'reach() { timeout $2 bash -c ": </dev/tcp/$1/7000"; }',
-      'while reach a 1; do :; done; while reach b 10; do :; done; ! reach a 1 || exit 1',
-      '"$ANTITHESIS_STOP_FAULTS" 60 && reach a 10 || exit 1',
-      'until reach b 1; do sleep 0.1; done',
-    ];
-    writeCommand(user, 'singleton_driver_quiet', driver.join('\n'));
-    await start(user, `test . --schedule faults.yaml ${DRIVER_TIME_LIMIT} --recovery 0 --no-report`);
-    const read = (file: string) => user.read('runs', user.runs()[0], file);
-    const ops = read('history.jsonl')
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line));
-    const ran = ops.findIndex(({ f, type }) => f === 'run' && type !== 'invoke');
-    expect(ops[ran]).toMatchObject({ node: 'tester', value: { exitCode: 0 } });
-    expect(ran).toBeLessThan(ops.findIndex(({ f }) => f === 'stop-partition'));
-    const { faults } = JSON.parse(read('result.json'));
-    const effects = Object.fromEntries(faults.map(({ nemesis, effectCount }) => [nemesis, effectCount > 0]));
-    expect(effects).toEqual({ partition: true, kill: true, pause: false });
   });
 });

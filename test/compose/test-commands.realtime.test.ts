@@ -1,7 +1,7 @@
 /** When the test commands of a Compose project count: under faults, after its setup, and in a suite. */
 import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
-import { nightly } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import {
   CAN_RUN,
   DRIVER_TIME_LIMIT,
@@ -34,15 +34,20 @@ describe.runIf(CAN_RUN)(title('test commands'), { timeout: RUN_MS_MAX }, () => {
     });
   });
 
-  it.each([
-    [
-      'that precede the setup signal make the run unknown',
-      {},
-      'until [ -e /state/tried ]; do sleep 0.1; done',
-      2,
-    ],
-    ['wait for the setup signal on request', { waitForSetup: true }, 'sleep 3', 0],
-  ])('%s', async (_, extension, delay, code) => {
+  it.each(
+    sample(
+      [
+        [
+          'that precede the setup signal make the run unknown',
+          {},
+          'until [ -e /state/tried ]; do sleep 0.1; done',
+          2,
+        ],
+        ['wait for the setup signal on request', { waitForSetup: true }, 'sleep 3', 0],
+      ],
+      1,
+    ),
+  )('%s', async (_, extension, delay, code) => {
     const signal = `echo '{"antithesis_setup":{"status":"complete"}}' >> $$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`;
     const script = `${delay}; touch /state/ready; ${signal}; touch /state/signalled; exec sleep infinity`;
     const db = { ...IDLE, command: ['sh', '-c', script], volumes: ['./state:/state'] };

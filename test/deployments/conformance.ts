@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import { type Capability, FaultlineError } from '../../src/index.ts';
+import { EXHAUSTIVE } from '../tiers.ts';
 import { EchoCluster, NODES, until } from './echo-cluster.ts';
 
 /** Faults whose prerequisites a machine may lack, by error code. */
@@ -47,6 +48,8 @@ export async function conformance(deployment: Deployment): Promise<void> {
   }
   const { echo, needs } = await start(deployment);
   const has = (capability: Capability) => needs.includes(capability);
+  // In CI, containers and hosts get fewer cases of each fault family than local processes and namespaces.
+  const runsEveryCase = EXHAUSTIVE || ['local', 'netns'].includes(deployment.name);
   afterAll(() => echo.close());
 
   describe(`deployment ${deployment.name}`, () => {
@@ -72,7 +75,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await echo.hears('n1', 'n2');
     });
 
-    test('a one-way partition does not block the other direction', async () => {
+    test.runIf(runsEveryCase)('a one-way partition does not block the other direction', async () => {
       const net = echo.cluster.faults.net!;
       await net.cut([{ from: 'n1', to: 'n2' }]);
       expect(await echo.isDeaf('n2', 'n1')).toBe(true);
@@ -94,7 +97,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await echo.travelMs('n2', 'n1')) < delayMs);
     });
 
-    test.runIf(has('net.shape'))('a lossy link drops messages, others do not', async () => {
+    test.runIf(runsEveryCase && has('net.shape'))('a lossy link drops messages, others do not', async () => {
       const net = echo.cluster.faults.net!;
       await net.shape!([{ from: 'n1', to: 'n2' }], { lossRatio: 1 });
       expect(await echo.isDeaf('n2', 'n1')).toBe(true);
@@ -104,19 +107,22 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await net.unshape!()).count).toBe(0);
     });
 
-    test.runIf(has('net.shape'))('a duplicating link delivers messages twice, others once', async () => {
-      const net = echo.cluster.faults.net!;
-      await net.shape!([{ from: 'n1', to: 'n2' }], { duplicateRatio: 1 });
-      const [before, other] = [await echo.told('n2', 'n1'), await echo.told('n3', 'n1')];
-      let sent = 0;
-      await until(async () => {
-        await echo.ask('n1', 'add');
-        sent++;
-        return (await echo.told('n2', 'n1')) - before > sent;
-      });
-      expect((await echo.told('n3', 'n1')) - other).toBeLessThanOrEqual(sent);
-      expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
-    });
+    test.runIf(runsEveryCase && has('net.shape'))(
+      'a duplicating link delivers messages twice, others once',
+      async () => {
+        const net = echo.cluster.faults.net!;
+        await net.shape!([{ from: 'n1', to: 'n2' }], { duplicateRatio: 1 });
+        const [before, other] = [await echo.told('n2', 'n1'), await echo.told('n3', 'n1')];
+        let sent = 0;
+        await until(async () => {
+          await echo.ask('n1', 'add');
+          sent++;
+          return (await echo.told('n2', 'n1')) - before > sent;
+        });
+        expect((await echo.told('n3', 'n1')) - other).toBeLessThanOrEqual(sent);
+        expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
+      },
+    );
 
     test.runIf(has('net.reset'))('nodes reconnect after their connections are reset', async () => {
       await echo.hears('n2', 'n1');
@@ -125,14 +131,17 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await echo.hears('n2', 'n1');
     });
 
-    test.runIf(has('net.drop'))('nodes reconnect after their connections were dropped', async () => {
-      const connections = echo.cluster.faults.connections!;
-      await echo.hears('n2', 'n1');
-      expect((await connections.drop([{ from: 'n1', to: 'n2' }])).count).toBeGreaterThan(0);
-      expect(await echo.isDeaf('n2', 'n1')).toBe(true);
-      await connections.stopDrops();
-      await echo.hears('n2', 'n1');
-    });
+    test.runIf(runsEveryCase && has('net.drop'))(
+      'nodes reconnect after their connections were dropped',
+      async () => {
+        const connections = echo.cluster.faults.connections!;
+        await echo.hears('n2', 'n1');
+        expect((await connections.drop([{ from: 'n1', to: 'n2' }])).count).toBeGreaterThan(0);
+        expect(await echo.isDeaf('n2', 'n1')).toBe(true);
+        await connections.stopDrops();
+        await echo.hears('n2', 'n1');
+      },
+    );
 
     test.runIf(has('net.clients'))('the clients of one node can be delayed, and cut off', async () => {
       const net = echo.cluster.faults.net!;
@@ -210,7 +219,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       },
     );
 
-    test.runIf(has('clock.skew'))('a clock drifts, and strobes', async () => {
+    test.runIf(runsEveryCase && has('clock.skew'))('a clock drifts, and strobes', async () => {
       const clock = echo.cluster.faults.clock!;
       await clock.drift(['n2'], 9);
       const start = await echo.ask('n2');

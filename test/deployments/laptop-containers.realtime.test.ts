@@ -5,7 +5,7 @@ import { DIRECTORY_LABEL } from '../../src/deployments/docker/labels.ts';
 import { findMade } from '../../src/deployments/docker/removal.ts';
 import { treeOf } from '../../src/deployments/linux/process-tree.ts';
 import { buildRedisImage, CAN_RUN, historyText, RUN_MS_MAX } from '../compose/compose-user.ts';
-import { EXHAUSTIVE } from '../tiers.ts';
+import { EXHAUSTIVE, nightly } from '../tiers.ts';
 import { LONG_BOUND, succeedsAfter } from './gates.ts';
 import { effective, Laptop, NO_LAPTOP, titled } from './laptop.ts';
 
@@ -19,21 +19,24 @@ async function leftovers({ home }: Laptop): Promise<string[]> {
 }
 
 describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeout: RUN_MS_MAX }, () => {
-  it('raft passes under partitions and kills, and its logs and files come back', async () => {
-    const laptop = new Laptop('darwin');
-    const faults = laptop.schedule(
-      ['at: 0.1, fault: partition, on: [n1], for: 0.3', 'at: 0.2, fault: kill, on: [n2], for: 0.1'],
-      { after: 'start-partition', match: /"ok"/, times: 10, isNew: true },
-      succeedsAfter('stop-partition', 'cas'),
-    );
-    // No fault comes unless a leader is elected within the time limit.
-    const load = `--rate 50 -t 8 --recovery 1 ${LONG_BOUND}`;
-    const run = await laptop.pass(`test raft --on docker --nodes 3 ${load} ${faults}`);
-    expect(run.output).toContain(TUNNEL);
-    expect(effective(run)).toEqual(['kill', 'partition']);
-    expect(run.read('logs', 'n2.log')).not.toBe('');
-    expect(run.read('data', 'n2.tar.gz')).not.toBe('');
-    expect(await leftovers(laptop)).toEqual([]);
+  // In CI, the tests below inject the same faults from a laptop.
+  nightly(() => {
+    it('raft passes under partitions and kills, and its logs and files come back', async () => {
+      const laptop = new Laptop('darwin');
+      const faults = laptop.schedule(
+        ['at: 0.1, fault: partition, on: [n1], for: 0.3', 'at: 0.2, fault: kill, on: [n2], for: 0.1'],
+        { after: 'start-partition', match: /"ok"/, times: 10, isNew: true },
+        succeedsAfter('stop-partition', 'cas'),
+      );
+      // No fault comes unless a leader is elected within the time limit.
+      const load = `--rate 50 -t 8 --recovery 1 ${LONG_BOUND}`;
+      const run = await laptop.pass(`test raft --on docker --nodes 3 ${load} ${faults}`);
+      expect(run.output).toContain(TUNNEL);
+      expect(effective(run)).toEqual(['kill', 'partition']);
+      expect(run.read('logs', 'n2.log')).not.toBe('');
+      expect(run.read('data', 'n2.tar.gz')).not.toBe('');
+      expect(await leftovers(laptop)).toEqual([]);
+    });
   });
 
   it.each(EXHAUSTIVE ? ['target.ts', 'compose.yaml'] : ['target.ts'])(

@@ -4,21 +4,25 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isAlive, refOf, stateOf } from '../../src/deployments/linux/proc.ts';
 import { historyText } from '../compose/compose-user.ts';
+import { nightly } from '../tiers.ts';
 import { LONG_BOUND, succeedsAfter } from './gates.ts';
 import { effective, Laptop, NO_LAPTOP, titled } from './laptop.ts';
 
 describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), () => {
-  it('raft is killed and paused', async () => {
-    const laptop = new Laptop('darwin');
-    const faults = laptop.schedule(
-      ['at: 0.1, fault: pause, on: [n1], for: 0.3', 'at: 0.2, fault: kill, on: [n2], for: 0.1'],
-      succeedsAfter('resume', 'cas'),
-    );
-    // No fault comes unless a leader is elected within the time limit.
-    const run = await laptop.pass(
-      `test raft --on local --nodes 3 --rate 50 -t 6 --recovery 1 ${LONG_BOUND} ${faults}`,
-    );
-    expect(effective(run)).toEqual(['kill', 'pause']);
+  // In CI, the next test injects the same faults.
+  nightly(() => {
+    it('raft is killed and paused', async () => {
+      const laptop = new Laptop('darwin');
+      const faults = laptop.schedule(
+        ['at: 0.1, fault: pause, on: [n1], for: 0.3', 'at: 0.2, fault: kill, on: [n2], for: 0.1'],
+        succeedsAfter('resume', 'cas'),
+      );
+      // No fault comes unless a leader is elected within the time limit.
+      const run = await laptop.pass(
+        `test raft --on local --nodes 3 --rate 50 -t 6 --recovery 1 ${LONG_BOUND} ${faults}`,
+      );
+      expect(effective(run)).toEqual(['kill', 'pause']);
+    });
   });
 
   it('Maelstrom nodes are killed and paused', async () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { EXHAUSTIVE } from '../tiers.ts';
 
 const FIXTURE = path.join(import.meta.dirname, '../fixtures/life-cycle/target.mjs');
 
@@ -72,6 +73,9 @@ export function lifeCycleTests(on: string) {
 
 /** The cases that depend on how a deployment reports the starts and exits of its processes. */
 export function exitTests(on: string) {
+  // In CI, local processes stand for every real deployment in the tests of restart policies.
+  const testsPolicies = EXHAUSTIVE || on !== 'netns';
+
   it('nodes that restart together keep their order, and no kill is an exit', async () => {
     const { valid, reasons, exits, health } = await runLifeCycle({
       on,
@@ -85,7 +89,7 @@ export function exitTests(on: string) {
     ]);
   });
 
-  it('a policy restarts a node that fails fast during the first start', async () => {
+  it.runIf(testsPolicies)('a policy restarts a node that fails fast during the first start', async () => {
     const { counts, exits, problems } = await runLifeCycle({
       on,
       // Otherwise the front end would fail only if it were the faster one to start.
@@ -108,7 +112,7 @@ export function exitTests(on: string) {
     expect(problems).toEqual([expect.stringMatching(/^front-1 is not running: .*TypeError/)]);
   });
 
-  it('on-failure does not restart a node after exit code 0', async () => {
+  it.runIf(testsPolicies)('on-failure does not restart a node after exit code 0', async () => {
     const front = { restart: 'on-failure' };
     const { exits } = await runLifeCycle({ on, mode: 'quits', front, timeLimitS: 2 });
     expect(exits.map(({ isRestarted }) => isRestarted)).toEqual([undefined]);

@@ -26,6 +26,8 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
     return;
   }
   const needs = deployment.serverCapabilities!.filter((each) => /^net\.|kill|power/.test(each));
+  // In CI, only netns runs the further cases of each fault family, and the test that outlasts the lease.
+  const runsEveryCase = EXHAUSTIVE || deployment.name === 'netns';
 
   describe(`network faults of servers on ${deployment.name}`, () => {
     let probes: ProbeCluster;
@@ -55,7 +57,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       expect((await faults.net.unshape()).count).toBe(0);
     });
 
-    test('a delay can be limited to a port, and to the clients', async () => {
+    test.runIf(runsEveryCase)('a delay can be limited to a port, and to the clients', async () => {
       const [slow, fast] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n2', OTHER_PORT)];
       const [client, peer] = [await probes.openClient('n3'), await probes.open('n1', 'n3')];
       const links = [
@@ -69,16 +71,19 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       client.close();
     });
 
-    test('jitter varies the delay, and a bandwidth limit slows a transfer down', async () => {
-      const connection = await probes.open('n1', 'n2');
-      await faults.net.shape(N1_TO_N2, { jitterMs: 100 });
-      await until(async () => (await connection.echoMs()) > 60);
-      await until(async () => (await connection.echoMs()) < 40);
-      await faults.net.shape(N1_TO_N2, { bytesPerSecond: 400_000 });
-      await expectMs(() => connection.echoMs(200_000), 500);
-    });
+    test.runIf(runsEveryCase)(
+      'jitter varies the delay, and a bandwidth limit slows a transfer down',
+      async () => {
+        const connection = await probes.open('n1', 'n2');
+        await faults.net.shape(N1_TO_N2, { jitterMs: 100 });
+        await until(async () => (await connection.echoMs()) > 60);
+        await until(async () => (await connection.echoMs()) < 40);
+        await faults.net.shape(N1_TO_N2, { bytesPerSecond: 400_000 });
+        await expectMs(() => connection.echoMs(200_000), 500);
+      },
+    );
 
-    test('a lossy link loses packets, and TCP recovers', async () => {
+    test.runIf(runsEveryCase)('a lossy link loses packets, and TCP recovers', async () => {
       const [lossy, other] = [await probes.open('n1', 'n2'), await probes.open('n3', 'n2')];
       await faults.net.shape(N1_TO_N2, { lossRatio: 1 });
       await lossy.send('late');
@@ -137,7 +142,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       spared[1].close();
     });
 
-    test('a reset ends a busy connection on a slow link', async () => {
+    test.runIf(runsEveryCase)('a reset ends a busy connection on a slow link', async () => {
       const busy = await probes.open('n1', 'n2');
       await faults.net.shape(N1_TO_N2, { delayMs: 100, bytesPerSecond: 100_000 });
       const transfer = busy.echoMs(50_000_000);
@@ -147,23 +152,26 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       expect(await eventsOf(busy.ofAcceptor)).toEqual(['ECONNRESET']);
     });
 
-    test('a request is processed, and its connection is reset instead of the response', async () => {
-      const hit = [
-        await probes.open('n1', 'n2'),
-        await probes.open('n2', 'n1'),
-        await probes.openClient('n3'),
-      ];
-      const idle = await probes.open('n1', 'n2');
-      await faults.connections.resetResponses([...N1_TO_N2, { from: CLIENTS, to: 'n3', port: PORT }]);
-      for (const { send, ofOpener, ofAcceptor } of hit) {
-        await send('request');
-        expect(await eventsOf(ofOpener)).toEqual(['ECONNRESET']);
-        expect(await eventsOf(ofAcceptor, 2)).toEqual(['request', 'ECONNRESET']);
-      }
-      expect((await probes.open('n1', 'n2')).seenAs).toBe('ECONNRESET');
-      expect((await faults.connections.stopResets()).count).toBe(4);
-      await expectMs(idle.echoMs, 0);
-    });
+    test.runIf(runsEveryCase)(
+      'a request is processed, and its connection is reset instead of the response',
+      async () => {
+        const hit = [
+          await probes.open('n1', 'n2'),
+          await probes.open('n2', 'n1'),
+          await probes.openClient('n3'),
+        ];
+        const idle = await probes.open('n1', 'n2');
+        await faults.connections.resetResponses([...N1_TO_N2, { from: CLIENTS, to: 'n3', port: PORT }]);
+        for (const { send, ofOpener, ofAcceptor } of hit) {
+          await send('request');
+          expect(await eventsOf(ofOpener)).toEqual(['ECONNRESET']);
+          expect(await eventsOf(ofAcceptor, 2)).toEqual(['request', 'ECONNRESET']);
+        }
+        expect((await probes.open('n1', 'n2')).seenAs).toBe('ECONNRESET');
+        expect((await faults.connections.stopResets()).count).toBe(4);
+        await expectMs(idle.echoMs, 0);
+      },
+    );
 
     test('a dropped connection is silent; afterwards only an end that sends finds out', async () => {
       const [early, late] = [await probes.open('n1', 'n2'), await probes.open('n2', 'n1')];
@@ -181,8 +189,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       for (const { ofAcceptor } of dropped) expect(await ofAcceptor()).toEqual([]);
     });
 
-    // It takes as long as the lease, so one deployment stands for all.
-    test.runIf(EXHAUSTIVE || deployment.name === 'netns')(
+    test.runIf(runsEveryCase)(
       'faults heal by themselves if the control process stops responding',
       async () => {
         const [slow, dropped] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n3')];
@@ -195,7 +202,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       },
     );
 
-    test.runIf(needs.includes('net.dns'))('the lookups of one node fail', async () => {
+    test.runIf(runsEveryCase && needs.includes('net.dns'))('the lookups of one node fail', async () => {
       const resolve = (node, timeoutMs = 30_000) => probes.ask(node, 'resolve', probes.hosts.n3, timeoutMs);
       const codes = { servfail: 'ESERVFAIL', nxdomain: 'ENOTFOUND', timeout: 'ETIMEOUT' };
       for (const [failure, code] of Object.entries(codes)) {

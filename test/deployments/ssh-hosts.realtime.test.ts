@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { healHosts } from '../../src/deployments/ssh.ts';
 import type { Hosts } from '../../src/index.ts';
 import { User } from '../cli/user.ts';
+import { nightly } from '../tiers.ts';
 import { EchoCluster, NODES, until } from './echo-cluster.ts';
 import { GUEST, SshHosts, sshOn, whyNoHosts } from './ssh-hosts.ts';
 
@@ -68,11 +69,13 @@ describe.runIf(here !== null)('hosts over SSH', () => {
     expect(here!.installed(hosts.names[2]!).sort()).toEqual([expect.stringMatching(/^node-v/), ...kept]);
   });
 
-  it('are reached through a jump host, and their nodes through a tunnel', async () => {
-    const echo = await EchoCluster.start(sshOn({ ...hosts, jumpHost: `root@${n1}` }), ['net.partition']);
-    await echo.hears('n1', 'n2');
-    await echo.close();
-    expect(here!.leftovers()).toEqual([]);
+  nightly(() => {
+    it('are reached through a jump host, and their nodes through a tunnel', async () => {
+      const echo = await EchoCluster.start(sshOn({ ...hosts, jumpHost: `root@${n1}` }), ['net.partition']);
+      await echo.hears('n1', 'n2');
+      await echo.close();
+      expect(here!.leftovers()).toEqual([]);
+    });
   });
 
   /** A CLI run that is killed during a partition. */

@@ -16,8 +16,6 @@ import { EXHAUSTIVE } from '../tiers.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RUN_MS_MAX = 240_000;
-/** CI reproduces one finding that depends little on timing. `test:all` runs every file. */
-const SAMPLE = /\/redis\/findings\//;
 
 const catalog = new Catalog();
 const workloads = new Set(catalog.names('workload'));
@@ -63,8 +61,8 @@ describe.each(servers.map((server) => [server.name, server] as const))('server %
     for (const [file] of files) expect(page).toContain(path.basename(file));
   });
 
-  const selected = files.filter(([file]) => EXHAUSTIVE || SAMPLE.test(file));
-  if (selected.length === 0) return;
+  // Only `test:all` and `test:findings` run the option files.
+  if (!EXHAUSTIVE) return;
 
   const reason = reasonAgainst(server.install ?? {});
   if (reason !== undefined) {
@@ -73,12 +71,12 @@ describe.each(servers.map((server) => [server.name, server] as const))('server %
     return;
   }
 
-  for (const [file] of selected.filter(([each]) => obstacleOf(each) !== undefined)) {
+  for (const [file] of files.filter(([each]) => obstacleOf(each) !== undefined)) {
     console.log(`${file}: NOT TESTED (${obstacleOf(file)})`);
     it.skip(`${file}: NOT TESTED, ${obstacleOf(file)}`, () => {});
   }
 
-  const possible = selected.filter(([file]) => obstacleOf(file) === undefined);
+  const possible = files.filter(([file]) => obstacleOf(file) === undefined);
   it.each(possible)('%s ends with %i', { timeout: RUN_MS_MAX }, async (file, exitCode) => {
     const answer = await faultline(['test', '--config', file, '--seed', '1', '--no-report']);
     expect(answer.exitCode, `${answer.stdout}${answer.stderr}`).toBe(exitCode);

@@ -9,6 +9,7 @@ import netns from '../../src/deployments/netns.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
+import { nightly } from '../tiers.ts';
 
 const TARGET = fileURLToPath(new URL('../fixtures/roles/target.ts', import.meta.url));
 const OPTIONS = `--rate 100 --recovery 1 ${LONG_BOUND} --seed 1 --no-report`;
@@ -92,14 +93,17 @@ describe('a target with roles', () => {
     expect(valid).toBe('unknown');
   });
 
-  it.skipIf(noNetns !== undefined)(
-    `partitions a node that only sends UDP to an undeclared port${noNetns ? ` (NOT TESTED, ${noNetns})` : ''}`,
-    async () => {
-      const faults = '--nemesis partition --nemesis-targets background-worker,one --nemesis-interval 0.5';
-      const result = await tested(`--on netns ${faults} -t 3`);
-      expect(result.valid, result.reasons.join('\n')).toBe(true);
-      expect(Math.max(...result.faults.map(({ effectCount }) => effectCount))).toBeGreaterThan(0);
-      expect(daemonsOf(result.user).map(isRunning)).toEqual([false]);
-    },
-  );
+  nightly(() => {
+    it.skipIf(noNetns !== undefined)(
+      'partitions a node that only sends UDP to an undeclared port' +
+        (noNetns ? ` (NOT TESTED, ${noNetns})` : ''),
+      async () => {
+        const faults = '--nemesis partition --nemesis-targets background-worker,one --nemesis-interval 0.5';
+        const result = await tested(`--on netns ${faults} -t 3`);
+        expect(result.valid, result.reasons.join('\n')).toBe(true);
+        expect(Math.max(...result.faults.map(({ effectCount }) => effectCount))).toBeGreaterThan(0);
+        expect(daemonsOf(result.user).map(isRunning)).toEqual([false]);
+      },
+    );
+  });
 });

@@ -15,7 +15,7 @@ import etcd from '../../targets/external/etcd/index.ts';
 import { faultline } from '../contract/faultline.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
 import { SshHosts, whyNoHosts } from '../deployments/ssh-hosts.ts';
-import { EXHAUSTIVE, nightly } from '../tiers.ts';
+import { nightly } from '../tiers.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../fixtures/http-kv', import.meta.url));
 /** These tests build images. */
@@ -64,19 +64,19 @@ describe('on this machine', () => {
   });
 });
 
-describe.skipIf(noEngine !== undefined)('in containers', () => {
-  it('a server runs from an archive, in the image that it names', TIMEOUT, async () => {
-    expect(await outputOf(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker')).toMatch(
-      /^VALID/,
-    );
-  });
+// Each test builds an image. In CI, other tests install a server in containers from a directory.
+nightly(() => {
+  describe.skipIf(noEngine !== undefined)('in containers', () => {
+    it('a server runs from an archive, in the image that it names', TIMEOUT, async () => {
+      expect(
+        await outputOf(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker'),
+      ).toMatch(/^VALID/);
+    });
 
-  // Builds an image with apt.
-  if (EXHAUSTIVE) {
     it('Redis comes from its package, and can write to the files that it was given', TIMEOUT, async () => {
       expect(await outputOf('redis-sentinel', '--on docker', 4)).toMatch(/^VALID/);
     });
-  }
+  });
 });
 
 /** Starts the hosts of a test. `on` is the options that select them. */

@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { missingPrograms } from '../../src/deployments/linux/programs.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { type Gate, gates, LONG_BOUND, startGated, succeedsAfter } from '../deployments/gates.ts';
+import { nightly, sample } from '../tiers.ts';
 import { tutorial } from './tutorial.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../fixtures/http-kv', import.meta.url));
@@ -50,16 +51,19 @@ function killed(target: string, server: string) {
 }
 
 describe('the example', () => {
-  it('is caught losing its data when it is killed', async () => {
-    const { exitCode, reasons } = await killed('my-server.ts', tutorial.inMemory());
-    expect(exitCode, reasons.join('\n')).toBe(1);
-    expect(reasons[0]).toMatch(/^linearizable: /);
-  });
+  // In CI, the starter project loses its data in a kill, and the next test kills the fixed server.
+  nightly(() => {
+    it('is caught losing its data when it is killed', async () => {
+      const { exitCode, reasons } = await killed('my-server.ts', tutorial.inMemory());
+      expect(exitCode, reasons.join('\n')).toBe(1);
+      expect(reasons[0]).toMatch(/^linearizable: /);
+    });
 
-  it('survives a kill with the fix that the page shows', async () => {
-    const { exitCode, reasons, counts } = await killed('my-server.ts', tutorial.unsynced());
-    expect(exitCode, reasons.join('\n')).toBe(0);
-    expect(counts.ok).toBeGreaterThan(50);
+    it('survives a kill with the fix that the page shows', async () => {
+      const { exitCode, reasons, counts } = await killed('my-server.ts', tutorial.unsynced());
+      expect(exitCode, reasons.join('\n')).toBe(0);
+      expect(counts.ok).toBeGreaterThan(50);
+    });
   });
 
   const missing = missingPrograms(['python3']);
@@ -88,10 +92,15 @@ describe('a server that', () => {
     expect(exitCode).toBe(2);
   });
 
-  it.each([
-    ['dies', /exited unexpectedly.*exit code 4/],
-    ['fills-its-disk', /exited unexpectedly.*ENOSPC/],
-  ])('%s is invalid, and its crash leads', async (defect, reason) => {
+  it.each(
+    sample(
+      [
+        ['dies', /exited unexpectedly.*exit code 4/],
+        ['fills-its-disk', /exited unexpectedly.*ENOSPC/],
+      ],
+      1,
+    ),
+  )('%s is invalid, and its crash leads', async (defect, reason) => {
     const words = `troubled-server.ts --set trouble=${defect} --time-limit 3 --recovery 20`;
     const { exitCode, reasons } = await tested(words);
     expect(reasons[0]).toMatch(reason);

@@ -47,13 +47,13 @@ describe('real nodes', () => {
     ['txn-list-append', 'txn.py'],
     ['txn-rw-register', 'txn.py'],
   ];
-  if (has('python3'))
-    it.each(sample(python, 1, 3))('Python passes %s', (workload, file) =>
-      expectValid(workload, `${EXAMPLES}/python/${file}`),
-    );
-  else it.skip('Python: NOT TESTED, python3 is not installed', () => {});
-
   nightly(() => {
+    if (has('python3'))
+      it.each(python)('Python passes %s', (workload, file) =>
+        expectValid(workload, `${EXAMPLES}/python/${file}`),
+      );
+    else it.skip('Python: NOT TESTED, python3 is not installed', () => {});
+
     if (has('rustc'))
       describe('Rust', () => {
         const program = path.join(new User().dir, 'node');
