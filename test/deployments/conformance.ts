@@ -75,14 +75,15 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await echo.hears('n1', 'n2');
     });
 
-    test.runIf(runsEveryCase)('a one-way partition does not block the other direction', async () => {
-      const net = echo.cluster.faults.net!;
-      await net.cut([{ from: 'n1', to: 'n2' }]);
-      expect(await echo.isDeaf('n2', 'n1')).toBe(true);
-      await echo.hears('n1', 'n2');
-      await net.mend();
-      await echo.hears('n2', 'n1');
-    });
+    if (runsEveryCase)
+      test('a one-way partition does not block the other direction', async () => {
+        const net = echo.cluster.faults.net!;
+        await net.cut([{ from: 'n1', to: 'n2' }]);
+        expect(await echo.isDeaf('n2', 'n1')).toBe(true);
+        await echo.hears('n1', 'n2');
+        await net.mend();
+        await echo.hears('n2', 'n1');
+      });
 
     test.runIf(has('net.shape'))('a delayed link is slower, others are not', async () => {
       const net = echo.cluster.faults.net!;
@@ -97,19 +98,19 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await echo.travelMs('n2', 'n1')) < delayMs);
     });
 
-    test.runIf(runsEveryCase && has('net.shape'))('a lossy link drops messages, others do not', async () => {
-      const net = echo.cluster.faults.net!;
-      await net.shape!([{ from: 'n1', to: 'n2' }], { lossRatio: 1 });
-      expect(await echo.isDeaf('n2', 'n1')).toBe(true);
-      await echo.hears('n1', 'n2');
-      expect((await net.unshape!()).evidence).toMatchObject({ lost: expect.toSatisfy((n) => n > 0) });
-      await echo.hears('n2', 'n1');
-      expect((await net.unshape!()).count).toBe(0);
-    });
+    if (runsEveryCase)
+      test.runIf(has('net.shape'))('a lossy link drops messages, others do not', async () => {
+        const net = echo.cluster.faults.net!;
+        await net.shape!([{ from: 'n1', to: 'n2' }], { lossRatio: 1 });
+        expect(await echo.isDeaf('n2', 'n1')).toBe(true);
+        await echo.hears('n1', 'n2');
+        expect((await net.unshape!()).evidence).toMatchObject({ lost: expect.toSatisfy((n) => n > 0) });
+        await echo.hears('n2', 'n1');
+        expect((await net.unshape!()).count).toBe(0);
+      });
 
-    test.runIf(runsEveryCase && has('net.shape'))(
-      'a duplicating link delivers messages twice, others once',
-      async () => {
+    if (runsEveryCase)
+      test.runIf(has('net.shape'))('a duplicating link delivers messages twice, others once', async () => {
         const net = echo.cluster.faults.net!;
         await net.shape!([{ from: 'n1', to: 'n2' }], { duplicateRatio: 1 });
         const [before, other] = [await echo.told('n2', 'n1'), await echo.told('n3', 'n1')];
@@ -121,8 +122,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         });
         expect((await echo.told('n3', 'n1')) - other).toBeLessThanOrEqual(sent);
         expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
-      },
-    );
+      });
 
     test.runIf(has('net.reset'))('nodes reconnect after their connections are reset', async () => {
       await echo.hears('n2', 'n1');
@@ -131,17 +131,15 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await echo.hears('n2', 'n1');
     });
 
-    test.runIf(runsEveryCase && has('net.drop'))(
-      'nodes reconnect after their connections were dropped',
-      async () => {
+    if (runsEveryCase)
+      test.runIf(has('net.drop'))('nodes reconnect after their connections were dropped', async () => {
         const connections = echo.cluster.faults.connections!;
         await echo.hears('n2', 'n1');
         expect((await connections.drop([{ from: 'n1', to: 'n2' }])).count).toBeGreaterThan(0);
         expect(await echo.isDeaf('n2', 'n1')).toBe(true);
         await connections.stopDrops();
         await echo.hears('n2', 'n1');
-      },
-    );
+      });
 
     test.runIf(has('net.clients'))('the clients of one node can be delayed, and cut off', async () => {
       const net = echo.cluster.faults.net!;
@@ -219,24 +217,25 @@ export async function conformance(deployment: Deployment): Promise<void> {
       },
     );
 
-    test.runIf(runsEveryCase && has('clock.skew'))('a clock drifts, and strobes', async () => {
-      const clock = echo.cluster.faults.clock!;
-      await clock.drift(['n2'], 9);
-      const start = await echo.ask('n2');
-      await until(async () => {
-        const { nowMs, monotonicMs } = await echo.ask('n2');
-        return nowMs - start.nowMs - (monotonicMs - start.monotonicMs) > 1000;
+    if (runsEveryCase)
+      test.runIf(has('clock.skew'))('a clock drifts, and strobes', async () => {
+        const clock = echo.cluster.faults.clock!;
+        await clock.drift(['n2'], 9);
+        const start = await echo.ask('n2');
+        await until(async () => {
+          const { nowMs, monotonicMs } = await echo.ask('n2');
+          return nowMs - start.nowMs - (monotonicMs - start.monotonicMs) > 1000;
+        });
+        expect((await clock.reset()).count).toBe(1);
+        expect((await clock.bump(['n2'], 1)).count).toBe(1);
+        const dayMs = 86_400_000;
+        expect((await clock.strobe(['n3'], { offsetMs: -dayMs, periodMs: 20 })).count).toBe(1);
+        const isBehind = async () => (await echo.ask('n3')).nowMs < Date.now() - dayMs / 2;
+        await until(async () => !(await isBehind()));
+        await until(isBehind);
+        await clock.reset();
+        expect(await isBehind()).toBe(false);
       });
-      expect((await clock.reset()).count).toBe(1);
-      expect((await clock.bump(['n2'], 1)).count).toBe(1);
-      const dayMs = 86_400_000;
-      expect((await clock.strobe(['n3'], { offsetMs: -dayMs, periodMs: 20 })).count).toBe(1);
-      const isBehind = async () => (await echo.ask('n3')).nowMs < Date.now() - dayMs / 2;
-      await until(async () => !(await isBehind()));
-      await until(isBehind);
-      await clock.reset();
-      expect(await isBehind()).toBe(false);
-    });
 
     test.runIf(has('disk.power-failure'))('a power failure loses only unsynced data', async () => {
       const { faults, view } = echo.cluster;

@@ -89,19 +89,20 @@ export function exitTests(on: string) {
     ]);
   });
 
-  it.runIf(testsPolicies)('a policy restarts a node that fails fast during the first start', async () => {
-    const { counts, exits, problems } = await runLifeCycle({
-      on,
-      // Otherwise the front end would fail only if it were the faster one to start.
-      mode: 'rejects-once',
-      front: { after: [], restart: 'on-failure' },
-      timeLimitS: 1,
+  if (testsPolicies)
+    it('a policy restarts a node that fails fast during the first start', async () => {
+      const { counts, exits, problems } = await runLifeCycle({
+        on,
+        // Otherwise the front end would fail only if it were the faster one to start.
+        mode: 'rejects-once',
+        front: { after: [], restart: 'on-failure' },
+        timeLimitS: 1,
+      });
+      expect(counts.ok).toBeGreaterThan(0);
+      expect(exits.length).toBeGreaterThan(0);
+      expect(exits.every(({ isRestarted }) => isRestarted)).toBe(true);
+      expect(problems).toEqual([]);
     });
-    expect(counts.ok).toBeGreaterThan(0);
-    expect(exits.length).toBeGreaterThan(0);
-    expect(exits.every(({ isRestarted }) => isRestarted)).toBe(true);
-    expect(problems).toEqual([]);
-  });
 
   it("a crash leads with the program's error, and the final heal does not hide it", async () => {
     const faults = [fault('kill', ['back'], 2, 0.2)];
@@ -112,11 +113,12 @@ export function exitTests(on: string) {
     expect(problems).toEqual([expect.stringMatching(/^front-1 is not running: .*TypeError/)]);
   });
 
-  it.runIf(testsPolicies)('on-failure does not restart a node after exit code 0', async () => {
-    const front = { restart: 'on-failure' };
-    const { exits } = await runLifeCycle({ on, mode: 'quits', front, timeLimitS: 2 });
-    expect(exits.map(({ isRestarted }) => isRestarted)).toEqual([undefined]);
-  });
+  if (testsPolicies)
+    it('on-failure does not restart a node after exit code 0', async () => {
+      const front = { restart: 'on-failure' };
+      const { exits } = await runLifeCycle({ on, mode: 'quits', front, timeLimitS: 2 });
+      expect(exits.map(({ isRestarted }) => isRestarted)).toEqual([undefined]);
+    });
 }
 
 /** Further decisions of the supervisor, which all deployments share. */

@@ -57,41 +57,41 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       expect((await faults.net.unshape()).count).toBe(0);
     });
 
-    test.runIf(runsEveryCase)('a delay can be limited to a port, and to the clients', async () => {
-      const [slow, fast] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n2', OTHER_PORT)];
-      const [client, peer] = [await probes.openClient('n3'), await probes.open('n1', 'n3')];
-      const links = [
-        { from: 'n1', to: 'n2', port: PORT },
-        { from: CLIENTS, to: 'n3', port: PORT },
-        { from: 'n3', to: CLIENTS, port: PORT },
-      ];
-      await faults.net.shape(links, { delayMs: DELAY_MS });
-      await Promise.all([expectMs(slow.echoMs, DELAY_MS), expectMs(client.echoMs, 2 * DELAY_MS)]);
-      await Promise.all([expectMs(fast.echoMs, 0), expectMs(peer.echoMs, 0)]);
-      client.close();
-    });
+    if (runsEveryCase)
+      test('a delay can be limited to a port, and to the clients', async () => {
+        const [slow, fast] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n2', OTHER_PORT)];
+        const [client, peer] = [await probes.openClient('n3'), await probes.open('n1', 'n3')];
+        const links = [
+          { from: 'n1', to: 'n2', port: PORT },
+          { from: CLIENTS, to: 'n3', port: PORT },
+          { from: 'n3', to: CLIENTS, port: PORT },
+        ];
+        await faults.net.shape(links, { delayMs: DELAY_MS });
+        await Promise.all([expectMs(slow.echoMs, DELAY_MS), expectMs(client.echoMs, 2 * DELAY_MS)]);
+        await Promise.all([expectMs(fast.echoMs, 0), expectMs(peer.echoMs, 0)]);
+        client.close();
+      });
 
-    test.runIf(runsEveryCase)(
-      'jitter varies the delay, and a bandwidth limit slows a transfer down',
-      async () => {
+    if (runsEveryCase)
+      test('jitter varies the delay, and a bandwidth limit slows a transfer down', async () => {
         const connection = await probes.open('n1', 'n2');
         await faults.net.shape(N1_TO_N2, { jitterMs: 100 });
         await until(async () => (await connection.echoMs()) > 60);
         await until(async () => (await connection.echoMs()) < 40);
         await faults.net.shape(N1_TO_N2, { bytesPerSecond: 400_000 });
         await expectMs(() => connection.echoMs(200_000), 500);
-      },
-    );
+      });
 
-    test.runIf(runsEveryCase)('a lossy link loses packets, and TCP recovers', async () => {
-      const [lossy, other] = [await probes.open('n1', 'n2'), await probes.open('n3', 'n2')];
-      await faults.net.shape(N1_TO_N2, { lossRatio: 1 });
-      await lossy.send('late');
-      await other.echoMs();
-      expect(await lossy.ofAcceptor()).toEqual([]);
-      expect((await faults.net.unshape()).evidence.lost).toBeGreaterThan(0);
-      expect(await eventsOf(lossy.ofAcceptor)).toEqual(['late']);
-    });
+    if (runsEveryCase)
+      test('a lossy link loses packets, and TCP recovers', async () => {
+        const [lossy, other] = [await probes.open('n1', 'n2'), await probes.open('n3', 'n2')];
+        await faults.net.shape(N1_TO_N2, { lossRatio: 1 });
+        await lossy.send('late');
+        await other.echoMs();
+        expect(await lossy.ofAcceptor()).toEqual([]);
+        expect((await faults.net.unshape()).evidence.lost).toBeGreaterThan(0);
+        expect(await eventsOf(lossy.ofAcceptor)).toEqual(['late']);
+      });
 
     test('a partition can be limited to a port, and to the clients', async () => {
       const cut = [await probes.open('n1', 'n2'), await probes.openClient('n3')];
@@ -142,19 +142,19 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       spared[1].close();
     });
 
-    test.runIf(runsEveryCase)('a reset ends a busy connection on a slow link', async () => {
-      const busy = await probes.open('n1', 'n2');
-      await faults.net.shape(N1_TO_N2, { delayMs: 100, bytesPerSecond: 100_000 });
-      const transfer = busy.echoMs(50_000_000);
-      await expect.poll(busy.bytesArrived).toBeGreaterThan(1000);
-      expect((await faults.connections.reset(N1_TO_N2)).count).toBe(1);
-      expect(await transfer).toBe('ECONNRESET');
-      expect(await eventsOf(busy.ofAcceptor)).toEqual(['ECONNRESET']);
-    });
+    if (runsEveryCase)
+      test('a reset ends a busy connection on a slow link', async () => {
+        const busy = await probes.open('n1', 'n2');
+        await faults.net.shape(N1_TO_N2, { delayMs: 100, bytesPerSecond: 100_000 });
+        const transfer = busy.echoMs(50_000_000);
+        await expect.poll(busy.bytesArrived).toBeGreaterThan(1000);
+        expect((await faults.connections.reset(N1_TO_N2)).count).toBe(1);
+        expect(await transfer).toBe('ECONNRESET');
+        expect(await eventsOf(busy.ofAcceptor)).toEqual(['ECONNRESET']);
+      });
 
-    test.runIf(runsEveryCase)(
-      'a request is processed, and its connection is reset instead of the response',
-      async () => {
+    if (runsEveryCase)
+      test('a request is processed, and its connection is reset instead of the response', async () => {
         const hit = [
           await probes.open('n1', 'n2'),
           await probes.open('n2', 'n1'),
@@ -170,8 +170,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
         expect((await probes.open('n1', 'n2')).seenAs).toBe('ECONNRESET');
         expect((await faults.connections.stopResets()).count).toBe(4);
         await expectMs(idle.echoMs, 0);
-      },
-    );
+      });
 
     test('a dropped connection is silent; afterwards only an end that sends finds out', async () => {
       const [early, late] = [await probes.open('n1', 'n2'), await probes.open('n2', 'n1')];
@@ -189,9 +188,8 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       for (const { ofAcceptor } of dropped) expect(await ofAcceptor()).toEqual([]);
     });
 
-    test.runIf(runsEveryCase)(
-      'faults heal by themselves if the control process stops responding',
-      async () => {
+    if (runsEveryCase)
+      test('faults heal by themselves if the control process stops responding', async () => {
         const [slow, dropped] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n3')];
         await faults.connections.drop([{ from: 'n1', to: 'n3' }]);
         await faults.connections.resetResponses(N1_TO_N2);
@@ -199,21 +197,21 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LEASE_MS * 1.5);
         await expectMs(slow.echoMs, 0);
         expect(await dropped.echoMs()).toBe('ECONNRESET');
-      },
-    );
+      });
 
-    test.runIf(runsEveryCase && needs.includes('net.dns'))('the lookups of one node fail', async () => {
-      const resolve = (node, timeoutMs = 30_000) => probes.ask(node, 'resolve', probes.hosts.n3, timeoutMs);
-      const codes = { servfail: 'ESERVFAIL', nxdomain: 'ENOTFOUND', timeout: 'ETIMEOUT' };
-      for (const [failure, code] of Object.entries(codes)) {
-        await faults.dns.fail(['n1'], failure);
-        const failed = await (failure === 'timeout' ? resolve('n1', 1000) : resolve('n1'));
-        expect([failed, await resolve('n2')]).toEqual([code, '192.0.2.1']);
-        expect((await faults.dns.heal(NODES)).count).toBeGreaterThan(0);
-        expect(await resolve('n1')).toBe('192.0.2.1');
-      }
-      expect((await faults.dns.heal(NODES)).count).toBe(0);
-    });
+    if (runsEveryCase)
+      test.runIf(needs.includes('net.dns'))('the lookups of one node fail', async () => {
+        const resolve = (node, timeoutMs = 30_000) => probes.ask(node, 'resolve', probes.hosts.n3, timeoutMs);
+        const codes = { servfail: 'ESERVFAIL', nxdomain: 'ENOTFOUND', timeout: 'ETIMEOUT' };
+        for (const [failure, code] of Object.entries(codes)) {
+          await faults.dns.fail(['n1'], failure);
+          const failed = await (failure === 'timeout' ? resolve('n1', 1000) : resolve('n1'));
+          expect([failed, await resolve('n2')]).toEqual([code, '192.0.2.1']);
+          expect((await faults.dns.heal(NODES)).count).toBeGreaterThan(0);
+          expect(await resolve('n1')).toBe('192.0.2.1');
+        }
+        expect((await faults.dns.heal(NODES)).count).toBe(0);
+      });
 
     test.runIf(deployment.runsComposeFiles)("lookups of services in the engine's resolver fail", async () => {
       const codes = { servfail: 'EAI_AGAIN', nxdomain: 'ENOTFOUND', timeout: 'EAI_AGAIN' };

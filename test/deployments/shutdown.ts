@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { EXHAUSTIVE } from '../tiers.ts';
 
 const target = path.join(import.meta.dirname, '../fixtures/shutdown/target.mjs');
 const TIMEOUT_MS = 180_000;
@@ -77,24 +78,26 @@ export function shutdownTests(on: string, modes = Object.keys(CASES), more = () 
     },
   );
 
-  it('upgrades and rolls back the nodes whose command differs', { timeout: TIMEOUT_MS }, async () => {
-    const schedule = scheduled(
-      ...['rollback', 'upgrade', 'upgrade', 'upgrade', 'rollback'].map((fault, i) => ({
-        fault,
-        atS: 0.2 + i / 10,
-      })),
-    );
-    const seen = await runShutdown({ on, schedule, ...more() });
-    expect(seen.valid, seen.reasons.join()).toBe(true);
-    expect(seen.server.flatMap((line) => /v\d/.exec(line) ?? [])).toEqual(['v1', 'v2', 'v3', 'v2']);
-    expect(seen.faults.map(({ evidence }) => evidence.version?.['server-1'])).toEqual([
-      undefined,
-      'v1 to v2',
-      'v2 to v3',
-      undefined,
-      'v3 to v2',
-    ]);
-  });
+  // In CI, `installationTest` upgrades local processes.
+  if (EXHAUSTIVE || on !== 'local')
+    it('upgrades and rolls back the nodes whose command differs', { timeout: TIMEOUT_MS }, async () => {
+      const schedule = scheduled(
+        ...['rollback', 'upgrade', 'upgrade', 'upgrade', 'rollback'].map((fault, i) => ({
+          fault,
+          atS: 0.2 + i / 10,
+        })),
+      );
+      const seen = await runShutdown({ on, schedule, ...more() });
+      expect(seen.valid, seen.reasons.join()).toBe(true);
+      expect(seen.server.flatMap((line) => /v\d/.exec(line) ?? [])).toEqual(['v1', 'v2', 'v3', 'v2']);
+      expect(seen.faults.map(({ evidence }) => evidence.version?.['server-1'])).toEqual([
+        undefined,
+        'v1 to v2',
+        'v2 to v3',
+        undefined,
+        'v3 to v2',
+      ]);
+    });
 }
 
 /** The other installation is this one, with an entry point that logs a line. */

@@ -5,9 +5,10 @@ import { stallingRegister } from './stalling-register.ts';
 
 it('a local node that spins forever makes the run invalid', async () => {
   const user = new User({ 'spinning.mjs': stallingRegister('for (;;);') });
+  // A slow node must still serve its first requests, and start to spin well before the end of the run.
   const { reasons, exitCode } = await user.runJson(
-    'test ./spinning.mjs --on local -t 4 --recovery 2 --op-timeout 0.5 --seed 1 --no-report',
+    'test ./spinning.mjs --on local -t 7 --recovery 2 --op-timeout 1 --seed 1 --no-report',
   );
   expect(reasons).toContainEqual(expect.stringMatching(/availability: no response/));
-  expect(exitCode).toBe(1);
+  expect(exitCode, reasons.join('\n')).toBe(1);
 });
