@@ -31,7 +31,7 @@ export const SHARDS: readonly (readonly RegExp[])[] = [
 const LONGEST: readonly RegExp[] = [
   /^test\/(cli\/commands|contract\/(target-runs|bugs)|architecture\/tidy)\.test\./,
   /^test\/(package\/install|invariants\/\w+)\.integration\./,
-  /^test\/(compose\/[\w-]+|deployments\/(docker|netns|ssh|laptop)[\w-]*|cli\/hangs)\.realtime\./,
+  /^test\/(compose\/[\w-]+|deployments\/[\w-]+|cli\/hangs|e2e\/(life-cycle|servers|roles))\.realtime\./,
 ];
 
 function placeOf(file: string): { readonly shard: number; readonly rank: number } {
