@@ -13,7 +13,7 @@ import type { Turn } from '../core/turn.ts';
 import { assemble } from '../run/assemble.ts';
 import { isOptIn } from '../run/capabilities.ts';
 import { type RunOutcome, run } from '../run.ts';
-import { compileForStepping } from '../runtimes/node/loader/compile.ts';
+import { compiledForStepping } from '../runtimes/node/loader/compile.ts';
 import type { Context } from './context.ts';
 import { Breakpoints, type Statement } from './debug/breakpoints.ts';
 import { hooksFor, type Moment, type MomentListener, type MomentQuery, momentOf } from './debug/moment.ts';
@@ -35,6 +35,8 @@ export interface Stop extends Statement {
   readonly turn: Turn;
 }
 
+const runForStepping: typeof run = (request) => compiledForStepping(() => run(request));
+
 export class DebuggedRun {
   readonly moment: Moment;
   /** Of the first replay. */
@@ -54,13 +56,17 @@ export class DebuggedRun {
       throw new BadInputError('bad-option', `the run has no node "${node}", only ${nodes.join(', ')}`);
     // An inspector that Node's flags have opened would pause the earlier replays, and hide their hangs.
     if (inspector.url() !== undefined) inspector.close();
-    compileForStepping();
     const native = new Set<NodeId>();
     const onAction = (action: ProgramAction) => void (action.kind === 'native' && native.add(action.node));
     // Recording actions slows a replay down.
     const mayBeNative =
       request.needsSource === true && isOptIn({ target: target.plugin, deployment, workload: workload.name });
-    const outcome = await run({ scenario, plan, catalog: context.catalog, ...(mayBeNative && { onAction }) });
+    const outcome = await runForStepping({
+      scenario,
+      plan,
+      catalog: context.catalog,
+      ...(mayBeNative && { onAction }),
+    });
     const chosen = node === undefined ? nodes : [node];
     if (chosen.every((each) => native.has(each))) {
       const message =
@@ -147,7 +153,7 @@ export class DebuggedRun {
   async #replay(listener: MomentListener, signal?: AbortSignal): Promise<RunOutcome> {
     const { scenario, plan } = this.#request;
     const { finish, ...hooks } = hooksFor(this.moment, listener);
-    const outcome = await run({
+    const outcome = await runForStepping({
       scenario,
       plan,
       catalog: this.#context.catalog,

@@ -104,8 +104,10 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     expect(JSON.parse(user.read('kept.json')).failure.checker).toBe('linearizable');
   },
 
-  /** Up to its first replay, which would change how this process compiles programs from then on. */
+  /** With --disk, because a debugger needs a socket. */
   async debug() {
+    const { disks } = await user.runJson(`debug ${valid} --at 2 --node n1 --disk disk-of-n1`);
+    expect(disks).toMatchObject([{ node: 'n1' }]);
     const { error, exitCode } = await user.runJson(`debug ${valid} --at 2 --node n9 --disk disks`);
     expect([exitCode, error?.message]).toEqual([254, 'the run has no node "n9", only n1, n2, n3, n4, n5']);
   },

@@ -83,7 +83,7 @@ beforeAll(async () => {
   write = history.findLast((op, i) => op.f === 'write' && isInvoke(op) && isInvoke(history[i - 1]));
 });
 
-/** `debug` changes how its process compiles modules, so it never runs in the test's process. */
+/** `debug` opens the inspector of its process, so it gets a process of its own. */
 const debug = (flags) => user.start(`debug ${run} ${flags}`);
 
 async function attach(args, nodeFlags = []) {
@@ -195,7 +195,7 @@ it.each([
   ['--at 0.01 --disk server.ts', 'needs a new or empty directory'],
   ['--at 0.01 --op 1', 'not both'],
   ['--op 1 --node n9', 'has no node "n9", only n1'],
-])('rejects debug RUN %s before it compiles anything', async (flags, message) => {
+])('rejects debug RUN %s before a replay', async (flags, message) => {
   const { exitCode, stderr } = await user.run(`debug ${run} ${flags}`);
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
 });

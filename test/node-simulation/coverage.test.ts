@@ -72,3 +72,11 @@ console.log(String(double), new Function('return ' + double)()(2), /:\\d+:\\d+/.
   await user.run('test ./ids.ts --on sim -t 0.2 --nemesis none --no-report');
   expect(user.read('runs/latest/logs/n1.log')).toContain('(n) => { if (n) return 2 * n; } 4 :2:42');
 });
+
+it('a soak has code coverage after a debug command in the same process', async () => {
+  const user = userOf('server.cjs');
+  const { run } = await user.runJson('test ./ids.ts --on sim -t 2 --rate 10 --recovery 1 -s 1 --no-report');
+  expect((await user.run(`debug ${run} --at 1 --disk disks`)).exitCode).toBe(0);
+  const { coverage } = await user.runJson(`${SOAK} --seeds 1`);
+  expect(coverage.functions.total).toBeGreaterThan(0);
+});

@@ -77,9 +77,14 @@ interface Entry {
 const cache = new Map<string, Entry>();
 let isForStepping = false;
 
-/** From now on, modules get source maps, and no probes: in a debugger, each would be a step. */
-export function compileForStepping(): void {
+/** While `replay` runs, modules get source maps, and no probes: in a debugger, each would be a step. */
+export async function compiledForStepping<T>(replay: () => Promise<T>): Promise<T> {
   isForStepping = true;
+  try {
+    return await replay();
+  } finally {
+    isForStepping = false;
+  }
 }
 
 /** Compiles the file, unless it is unchanged since the last time. */
