@@ -75,6 +75,8 @@ export interface CheckResult {
   /** One sentence: what was found, or why it is unknown. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
+  /** Sentences that limit what a valid verdict means. They are shown beside the verdict. */
+  readonly warnings?: readonly string[];
   /** Statistics of the check. Must be JSON-serializable. */
   readonly stats?: Readonly<Record<string, unknown>>;
   readonly plots?: readonly Plot[];
