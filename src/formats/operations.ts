@@ -137,11 +137,12 @@ export class Operations {
     const isPlain = outcome.isAssumed || !isRecord(fields.output);
     if (outcome.type === 'ok' && isPlain) outcome = { ...outcome, type: this.typeOfSuccess(fields, f) };
     if (outcome.type === 'ok') this.#inspectResult(fields, request, returned);
-    if (outcome.type !== 'ok' || WRITES.includes(f)) return { ...outcome, result: argument };
-    if (outcome.isAbsent) return { ...outcome, result: null };
-    if (!isRead(f)) return { ...outcome, result: returned ?? argument };
+    const response = (result: unknown): Response => ({ type: outcome.type, result, error: outcome.error });
+    if (outcome.type !== 'ok' || WRITES.includes(f)) return response(argument);
+    if (outcome.isAbsent) return response(null);
+    if (!isRead(f)) return response(returned ?? argument);
     // A flat record has one value column, for what is written and for what is read.
-    return { ...outcome, result: returned === undefined && !request.isStructure ? fields.value : returned };
+    return response(returned === undefined && !request.isStructure ? fields.value : returned);
   }
 
   /**

@@ -221,7 +221,9 @@ export class Records implements RecordSink {
     // Jepsen's Kafka workload keeps this argument beside the value.
     if (record['seek-to-beginning?'] === true && Array.isArray(value))
       value = { keys: value, seek: 'beginning' };
-    this.#addEvent(type, { ...fields, f, key, value, error }, record);
+    // Adding fields to a spread copy would give every record its own hidden class in V8, which is very slow.
+    const { index, process, time } = fields;
+    this.#addEvent(type, { index, process, time, f, key, value, error }, record);
   }
 
   /** The invocation that a completion belongs to, which may have taken a fast path. */
