@@ -122,6 +122,8 @@ export function readHistory(path: string | readonly string[], options: ReadOptio
     if (!(thrown instanceof AmbiguityError)) throw thrown;
     const { read, choice } = literalReading(readingsIn(files, options).readings, thrown);
     return { ...read, notes: [...read.notes, ambiguityNote(thrown, choice)] };
+  } finally {
+    files.close();
   }
 }
 
@@ -141,7 +143,12 @@ export function ambiguityNote({ message }: BadInputError, choice: string): strin
 
 /** Like `readHistory`, but returns every plausible reading of an ambiguous file. */
 export function readingsOf(path: string | readonly string[], options: ReadOptions): Readings {
-  return readingsIn(new Files(path, options), options);
+  const files = new Files(path, options);
+  try {
+    return readingsIn(files, options);
+  } finally {
+    files.close();
+  }
 }
 
 function readingsIn(files: Files, options: ReadOptions): Readings {
@@ -319,6 +326,10 @@ class Files {
         [{ sortByTime: true }, '--sort-by-time'],
       ]);
     }
+  }
+
+  close(): void {
+    for (const source of this.#sources) source.close?.();
   }
 
   #locate(line: number): { path: string; line: number } {

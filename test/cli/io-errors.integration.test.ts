@@ -99,19 +99,22 @@ describe('a closed pipe', () => {
   });
 });
 
-describe.skipIf(process.platform !== 'linux')('a gzip file that does not fit in memory is rejected', () => {
-  const MEMBERS = 24;
-  it.each([
-    ['its true size', MEMBERS * 2 ** 26],
-    ['the size of its last member', 2 ** 26],
-  ])('if its trailer states %s', async (_, stated) => {
-    const user = new User();
-    const bytes = Buffer.concat(new Array(MEMBERS).fill(gzipSync(Buffer.alloc(2 ** 26), { level: 1 })));
-    bytes.writeUInt32LE(stated, bytes.length - 4);
-    writeFileSync(path.join(user.dir, 'h.jsonl.gz'), bytes);
-    const script = `ulimit -d 800000; exec "${process.execPath}" "${COMMAND}" check h.jsonl.gz`;
-    const { exitCode, stderr } = await execa('bash', ['-c', script], { cwd: user.dir, reject: false });
-    expect(stderr).toContain('h.jsonl.gz does not fit in memory when unpacked');
-    expect(exitCode).toBe(254);
-  });
-});
+describe.skipIf(process.platform !== 'linux')(
+  'an endless line is rejected without being held in memory',
+  () => {
+    const start = '{"type":"invoke","value":"';
+    const check = `"${process.execPath}" "${COMMAND}" check`;
+    it.each([
+      ['a gzip file of 3 GiB', `${check} h.jsonl.gz`],
+      ['a pipe', `{ printf '${start}'; yes | tr -d '\\n'; } | ${check} -`],
+    ])('in %s', async (_, command) => {
+      const user = new User();
+      const members = new Array(768).fill(gzipSync(Buffer.alloc(2 ** 22, 'x')));
+      writeFileSync(path.join(user.dir, 'h.jsonl.gz'), Buffer.concat([gzipSync(start), ...members]));
+      const script = `ulimit -d 800000; ${command}`;
+      const { exitCode, stderr } = await execa('bash', ['-c', script], { cwd: user.dir, reject: false });
+      expect(stderr).toContain('line 1: one operation, or one line, is longer than');
+      expect(exitCode).toBe(254);
+    });
+  },
+);
