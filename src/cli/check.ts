@@ -23,6 +23,9 @@ import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { historyRequestOf } from './history-input.ts';
 import { runsDirOf, withModules } from './inputs.ts';
+import { mayExhaustHeap } from './isolation/memory.ts';
+import { checkInChild } from './isolation/parent.ts';
+import type { CheckOutcome, CheckTask } from './isolation/protocol.ts';
 import type { Options } from './option.ts';
 
 /** The first of these that occurs gives the exit code for several histories. */
@@ -41,12 +44,13 @@ const MERGE_HINT =
 export const check: Command = async (options, session) => {
   const names = options.list('history') ?? [];
   const checking = { ...session, context: contextOf(session) };
+  if (session.isolation?.role === 'child') return checkOne(session.isolation.task, options, checking);
   await validateNames(requestOf(options), checking.context.catalog);
   if (names.length > 1 && !options.flag('merge')) return checkAll(names, options, checking);
   const out = options.text('out');
   // Before the check, which may take long.
   if (out !== undefined && !options.flag('no-report')) checkOutput(out, 'report', names);
-  return checkOne(names, load(names, options, session), options, checking);
+  return checkOne({ names, stem: reportStems([names[0] ?? ''])[0]! }, options, checking);
 };
 
 interface Checking extends Session {
@@ -77,11 +81,9 @@ async function checkAll(
   if (names.every(isSmallFile)) tuneForSmallTasks();
   for (const [i, name] of names.entries()) {
     try {
-      const readings = load([name], options, session);
-      const [first] = readings;
-      // Only files with times can be merged.
-      if (first?.clients !== undefined && first.durations !== 'absent') clients.push(first.clients);
-      outcomes.push(await checkOne([name], readings, options, session, stems[i]));
+      const outcome = await checkOne({ names: [name], stem: stems[i]! }, options, session);
+      if (outcome.clients !== undefined) clients.push(outcome.clients);
+      outcomes.push(outcome);
     } catch (thrown) {
       if (!(thrown instanceof BadInputError)) throw thrown;
       const { code, message } = thrown;
@@ -137,13 +139,14 @@ function load(names: readonly string[], options: Options, { terminal }: Session)
   );
 }
 
-async function checkOne(
-  names: readonly string[],
-  readings: readonly LoadedHistory[],
-  options: Options,
-  { terminal, context }: Checking,
-  stem = reportStems([names[0] ?? ''])[0]!,
-): Promise<CommandOutcome> {
+async function checkOne(task: CheckTask, options: Options, session: Checking): Promise<CheckOutcome> {
+  const { names, stem } = task;
+  const { terminal, context, isolation } = session;
+  if (isolation?.role === 'parent' && mayExhaustHeap(names, runsDirOf(options)))
+    return checkInChild(task, isolation.argv, terminal);
+  const notifyParent = isolation?.role === 'child' ? isolation.send : undefined;
+  const readings = load(names, options, session);
+  notifyParent?.({ type: 'checking' });
   const request = requestOf(options);
   const previewCount = options.whole('preview', 1);
   const preview = previewCount === undefined ? undefined : previewOf(readings[0]!.history, previewCount);
@@ -154,18 +157,14 @@ async function checkOne(
   const { valid, results, reasons } = found;
   const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.run === undefined ? names : [subject.name], options);
-  const report = options.flag('no-report')
-    ? null
-    : await writeCheckReport({ subject, found, elapsedMs, reproduce, ...destination }, context.catalog);
   terminal.print([
     `${terminal.paint.verdict(verdictWord(valid), valid)}  ${subject.name}`,
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
     labelled('checked', `${plural(subject.history.length, 'line')} in ${duration(elapsedMs)}`),
-    ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),
   ]);
-  return {
+  const outcomeWith = (report: string | null): CheckOutcome => ({
     exitCode: exitCodeOf(valid),
     json: {
       valid,
@@ -184,7 +183,17 @@ async function checkOne(
       ...(preview && { preview }),
     },
     cases: [checkCase(subject, found, report)],
-  };
+    // Only files with times can be merged.
+    clients: readings[0]!.durations === 'absent' ? undefined : readings[0]!.clients,
+  });
+  if (options.flag('no-report')) return outcomeWith(null);
+  notifyParent?.({ type: 'outcome', outcome: outcomeWith(null) });
+  const report = await writeCheckReport(
+    { subject, found, elapsedMs, reproduce, ...destination },
+    context.catalog,
+  );
+  if (report !== null) terminal.print([labelled('report', quoted(displayPath(report)))]);
+  return outcomeWith(report);
 }
 
 function checkCase(subject: LoadedHistory, { valid, reasons }: CheckVerdict, report: string | null): Case {

@@ -6,8 +6,9 @@
 import type { Catalog } from '../catalog.ts';
 import type { WorkerLauncher } from '../engine/pool/launcher.ts';
 import type { BudgetClock } from '../engine/time-budget.ts';
-import type { Case } from '../text/results/case.ts';
+import type { CommandOutcome } from './command-outcome.ts';
 import type { Interrupt } from './interrupt.ts';
+import type { Isolation } from './isolation/protocol.ts';
 import type { OptionSpecs, Options } from './option.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -21,18 +22,11 @@ export interface Session {
   readonly clock?: BudgetClock;
   /** Default: child processes. */
   readonly launcher?: WorkerLauncher;
+  /** Default: `check` starts no child process. */
+  readonly isolation?: Isolation;
 }
 
-/** The result of a command. It prints its text itself; the JSON is printed for `--json`. */
-export interface CommandOutcome {
-  readonly exitCode: number;
-  /** Documented in docs/reference/json.md; `version` and `command` are prepended. */
-  readonly json: Readonly<Record<string, unknown>>;
-  /** What was checked, for `--results`. */
-  readonly cases?: readonly Case[];
-  /** Replaces the list of cases in Markdown results. */
-  readonly markdown?: string;
-}
+export type { CommandOutcome };
 
 export type Command = (options: Options, session: Session) => Promise<CommandOutcome>;
 

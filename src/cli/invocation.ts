@@ -19,7 +19,7 @@ const HELP_COLUMNS = 100;
 export type Parser = (argv: readonly string[]) => Promise<Parsed>;
 
 /** Loaded late: help and version need no parser. */
-const parseLazily: Parser = async (argv) => (await import('./parse.ts')).parse(argv);
+export const parseLazily: Parser = async (argv) => (await import('./parse.ts')).parse(argv);
 
 export class Invocation {
   readonly #argv: readonly string[];

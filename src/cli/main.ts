@@ -3,7 +3,9 @@ import { isTrapped } from '../catalog/error-trap.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
 import { Interrupt } from './interrupt.ts';
-import { Invocation, type Parser } from './invocation.ts';
+import { Invocation, type Parser, parseLazily } from './invocation.ts';
+import { runAssignment } from './isolation/child.ts';
+import { ASSIGNMENT_VARIABLE } from './isolation/protocol.ts';
 import { onTermination } from './signals.ts';
 import { Terminal } from './terminal.ts';
 
@@ -11,11 +13,20 @@ import { Terminal } from './terminal.ts';
 const CLEANUP_MS = 3000;
 
 /** Runs faultline with the arguments of the command line, and ends the process. */
-export async function main(argv: readonly string[], parse?: Parser): Promise<never> {
+export async function main(argv: readonly string[], parse: Parser = parseLazily): Promise<never> {
   const { stdout, stderr, env } = process;
+  const assignment = env[ASSIGNMENT_VARIABLE];
+  if (assignment !== undefined) {
+    delete env[ASSIGNMENT_VARIABLE];
+    return runAssignment(JSON.parse(assignment), argv, parse);
+  }
   const terminal = new Terminal({ json: argv.includes('--json'), stdout, stderr, env });
   const interrupt = new Interrupt();
-  const invocation = new Invocation(argv, { terminal, interrupt }, parse);
+  const invocation = new Invocation(
+    argv,
+    { terminal, interrupt, isolation: { role: 'parent', argv } },
+    parse,
+  );
 
   const onEarlyExit = (code: number) => {
     const message = `the code under test ended the process (exit code ${code}) before there was a verdict`;

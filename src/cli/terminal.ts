@@ -83,6 +83,13 @@ export class Terminal {
     this.#writeToStderr(line);
   }
 
+  /** Prints text that the `Terminal` of a child process has already escaped. */
+  relay(stream: 'stdout' | 'stderr', text: string): void {
+    if (this.#isOver) return;
+    if (stream === 'stderr') this.#stderr.write(text);
+    else if (!this.#json) this.#print(text);
+  }
+
   #writeToStderr(line: string): void {
     if (this.#isOver) return;
     const live = this.#line;

@@ -9,12 +9,12 @@ const NAMES_SHOWN_MAX = 8;
 export interface Clients {
   readonly lowest: number;
   readonly highest: number;
-  readonly names: ReadonlySet<string>;
+  readonly names: readonly string[];
 }
 
 /** Whether no two of the files can have a client in common. */
 export function areDistinct(files: readonly Clients[]): boolean {
-  const names = files.flatMap((file) => [...file.names]);
+  const names = files.flatMap((file) => file.names);
   const ranges = files.filter(({ highest }) => highest >= 0).sort((a, b) => a.lowest - b.lowest);
   const areApart = ranges.slice(1).every(({ lowest }, i) => lowest > ranges[i]!.highest);
   return areApart && new Set(names).size === names.length;
@@ -55,7 +55,7 @@ export class Processes {
 
   /** Call it before `fresh`. */
   clients(): Clients {
-    const names = new Set(this.#style === 'name' ? this.#names.values() : []);
+    const names = this.#style === 'name' ? [...new Set(this.#names.values())] : [];
     return { lowest: this.#lowest, highest: this.areNumbers ? this.#highest : -1, names };
   }
 

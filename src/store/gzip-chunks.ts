@@ -1,4 +1,4 @@
-/** Unpacks gzip data piece by piece. Node's own zlib can stream only asynchronously, and readers are synchronous. */
+/** Unpacks gzip data piece by piece. Readers are synchronous, and Node's own zlib streams are not. */
 import { createRequire } from 'node:module';
 import { BadInputError, messageOf } from '../core/errors.ts';
 

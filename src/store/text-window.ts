@@ -4,6 +4,7 @@
  * are dropped; a line number is computed only for an error message.
  */
 import { LineError } from './line-error.ts';
+import { publishReadProgress } from './read-progress.ts';
 
 /** Length limit for one operation, so that a file without structure is rejected early. */
 const ITEM_CHARS_MAX = 16 * 1024 * 1024;
@@ -22,6 +23,7 @@ export class TextWindow {
   /** Line feeds before an offset, so that asking for the line of every item stays linear. */
   #counted = 0;
   #countedTo = 0;
+  #droppedChars = 0;
 
   readonly #itemCharsMax: number;
 
@@ -41,6 +43,8 @@ export class TextWindow {
       throw new LineError(`one operation, or one line, is longer than ${this.#itemCharsMax} characters`);
     }
     this.#line = this.lineAt(this.at);
+    this.#droppedChars += this.at;
+    publishReadProgress({ lineCount: this.#line - 1, charCount: this.#droppedChars + left });
     [this.#countedTo, this.#counted] = [0, 0];
     const parts = [this.text.slice(this.at)];
     let added = 0;

@@ -24,6 +24,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   handlebars: { home: /^reports\//, heavy: true },
   'd3-node': { home: /^reports\//, heavy: true },
   '@resvg/resvg-js': { home: /^reports\//, heavy: true },
+  minizlib: { home: /^src\/store\//, heavy: true },
   yazl: { home: /^src\/serve\//, heavy: true },
   esbuild: { home: /^src\/(catalog[./]|runtimes\/node\/loader\/)/, heavy: true },
   '@jridgewell/sourcemap-codec': { home: /^src\/runtimes\/node\/loader\//, heavy: true },

@@ -311,6 +311,7 @@ export function limitsPage(): string {
 
 The ranges of the options also apply to configuration files, suites and [stored scenarios](formats.md).
 The length of a history is limited only by memory: files are streamed, and the parsed history is held whole.
+See [large histories](history-formats.md#large-histories).
 Rejected input gives exit code 254.
 
 | What | Limit | Beyond the limit |
