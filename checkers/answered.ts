@@ -38,6 +38,7 @@ export interface AnsweredOptions {
 export function answered(options: AnsweredOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['unanswered', 'refused'],
     needsFaultFreeRuns: true,
     ...configurable(answered, options),
     check: (history, context) => check(history, context, options.strict ?? false),

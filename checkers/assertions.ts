@@ -25,7 +25,12 @@ const WITNESSES_MAX = 100;
 const DETAILS_CHARS_MAX = 2000;
 
 export function assertions(): Checker {
-  return { name: NAME, readsLogs: true, check: (_history, context) => check(context) };
+  return {
+    name: NAME,
+    curableByWaiting: ['always-violated', 'unreachable-reached'],
+    readsLogs: true,
+    check: (_history, context) => check(context),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -47,6 +47,7 @@ export function clientErrors(options: ClientErrorsOptions = {}): Checker {
   const { strict = true, recoveryMs = DEFAULT_RECOVERY_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['unexpected-error'],
     ...configurable(clientErrors, options),
     check: (history, context) => check(history, context, { strict, recoveryMs }),
   };

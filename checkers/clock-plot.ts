@@ -36,6 +36,7 @@ export function clockPlot(options: ClockPlotOptions = {}): Checker {
   const { toleranceMs = TOLERANCE_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['clock-not-healed'],
     ...configurable(clockPlot, options),
     check: (history, context) => check(history, context, toleranceMs),
   };

@@ -22,7 +22,7 @@ const SPAN_MAX = 1 << 22;
 const LISTED_ADDS_MAX = 12;
 
 export function convergence(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: ['lost-element', 'wrong-sum'], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -12,7 +12,7 @@ import { counted } from './lib/wording.ts';
 const NAME = 'echo';
 
 export function echo(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: ['no-echo'], check };
 }
 
 const plugin: CheckerPlugin = {

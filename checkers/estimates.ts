@@ -39,7 +39,12 @@ export interface EstimatesOptions {
 }
 
 export function estimates(options: EstimatesOptions = {}): Checker {
-  return { name: NAME, ...configurable(estimates, options), check: (history) => check(history, options) };
+  return {
+    name: NAME,
+    curableByWaiting: [],
+    ...configurable(estimates, options),
+    check: (history) => check(history, options),
+  };
 }
 
 const plugin: CheckerPlugin = {

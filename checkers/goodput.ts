@@ -51,6 +51,7 @@ export function goodput(options: GoodputOptions = {}): Checker {
   const { vainRatio = WASTED_RATIO } = options;
   return {
     name: NAME,
+    curableByWaiting: ['work-in-vain', 'turned-away-without-need', 'urgent-turned-away'],
     ...configurable(goodput, options),
     check: (history, context) => check(history, context, vainRatio),
   };

@@ -56,6 +56,7 @@ interface Stop {
 export function gracefulShutdown(options: GracefulShutdownOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(gracefulShutdown, options),
     check: (history, context) => check(history, context, options),
   };

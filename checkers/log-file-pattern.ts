@@ -49,6 +49,7 @@ export function logFilePattern(options: LogFilePatternOptions = {}): Checker {
   };
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(logFilePattern, options),
     readsLogs: true,
     check: (_: History, context) => check(context, patterns),

@@ -14,7 +14,7 @@ import { observationOf } from './rollout/index.ts';
 const NAME = 'migration';
 
 export function migration(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

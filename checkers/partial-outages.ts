@@ -38,6 +38,7 @@ export function partialOutages(options: PartialOutagesOptions = {}): Checker {
   const { boundMs = DEFAULT_BOUND_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['partial-outage'],
     ...configurable(partialOutages, options),
     check(history, { faults, isCutShort, mayBeOverloaded }) {
       const requests = requestsOf(history).filter(({ error }) => error !== 'run-ended');

@@ -29,7 +29,7 @@ export interface StatsOptions {
 }
 
 export function stats({ allowsUnsupported = false }: StatsOptions = {}): Checker {
-  return { name: NAME, check: (history) => check(history, allowsUnsupported) };
+  return { name: NAME, curableByWaiting: [], check: (history) => check(history, allowsUnsupported) };
 }
 
 const plugin: CheckerPlugin = {

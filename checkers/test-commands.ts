@@ -21,7 +21,7 @@ const NAME = 'test-commands';
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
 
 export function testCommands(): Checker {
-  return { name: NAME, readsLogs: true, check };
+  return { name: NAME, curableByWaiting: ['command-failed'], readsLogs: true, check };
 }
 
 const plugin: CheckerPlugin = {

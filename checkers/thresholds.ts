@@ -33,6 +33,7 @@ export interface ThresholdsOptions {
 export function thresholds(options: ThresholdsOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['low-availability', 'high-latency'],
     ...configurable(thresholds, options),
     check: (history, context) => check(history, context, options),
   };

@@ -33,6 +33,7 @@ export interface UnbrokenOptions {
 export function unbroken(options: UnbrokenOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['interrupted'],
     ...configurable(unbroken, options),
     check: (history, context) => check(history, context, options),
   };

@@ -38,6 +38,7 @@ export function unhandledExceptions(options: UnhandledExceptionsOptions = {}): C
   const { strict = false } = options;
   return {
     name: NAME,
+    curableByWaiting: ['unhandled-exception'],
     ...configurable(unhandledExceptions, options),
     check: (history) => check(history, strict),
   };

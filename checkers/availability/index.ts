@@ -31,6 +31,7 @@ export function availability(options: AvailabilityOptions = {}): Checker {
   };
   return {
     name: NAME,
+    curableByWaiting: ['unavailable', 'partly-unavailable'],
     ...configurable(availability, options),
     check: (history, context) => check(history, context, limits),
   };

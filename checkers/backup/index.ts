@@ -20,7 +20,7 @@ import { checkRestores } from './restores.ts';
 const NAME = 'backup';
 
 export function backup(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -23,7 +23,12 @@ const NAME = 'bank';
 export type { BankOptions };
 
 export function bank(options: BankOptions = {}): Checker {
-  return { name: NAME, ...configurable(bank, options), check: (history) => check(history, options) };
+  return {
+    name: NAME,
+    curableByWaiting: [],
+    ...configurable(bank, options),
+    check: (history) => check(history, options),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -17,7 +17,7 @@ import { ReadChecker } from './read-checker.ts';
 const NAME = 'causal-reverse';
 
 export function causalReverse(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -46,6 +46,7 @@ export function causal(options: CausalOptions = {}): Checker {
   const { level = 'ccv' } = options;
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(causal, options),
     check: (history, context) => check(history, context, level),
   };

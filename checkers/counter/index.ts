@@ -45,6 +45,7 @@ export function counter(options: CounterOptions = {}): Checker {
   const { reads = 'every', fromIndex = 0 } = options;
   return {
     name: NAME,
+    curableByWaiting: reads === 'final' ? Object.keys(plugin.anomalies) : [],
     ...configurable(counter, options),
     check: (history, context) => check(history, context, { reads, fromIndex }),
   };

@@ -56,6 +56,7 @@ export interface CrdtOptions {
 export function crdt(options: CrdtOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['lost-update', 'resurrected', 'counter-out-of-bounds', 'divergent'],
     ...configurable(crdt, options),
     check: (history, context) => check(history, context, options),
   };

@@ -25,7 +25,7 @@ import { type Ledger, ledgersOf } from './ledgers.ts';
 const NAME = 'exactly-once';
 
 export function exactlyOnce(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: ['lost-effect'], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -43,6 +43,7 @@ export function fairShare(options: FairShareOptions = {}): Checker {
   const { boundMs = BOUND_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['unfair-share'],
     ...configurable(fairShare, options),
     check: (history, context) => check(history, context, boundMs),
   };

@@ -40,6 +40,7 @@ export function jobs(options: JobsOptions = {}): Checker {
   const { boundMs = BOUND_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['lost-job', 'unfinished-job'],
     ...configurable(jobs, options),
     readsLogs: true,
     check: (history, context) => check(history, context, boundMs),

@@ -64,6 +64,7 @@ export function linearizable(options: LinearizableOptions): Checker {
   const { fast = true } = options;
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(linearizable, options),
     check: (history, context) => check({ history, context, model, partition, fast }),
   };

@@ -50,6 +50,7 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
   const models = modelsOption(NAME, { ...options });
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(listAppend, options),
     check: (history, context) => check(history, context, models),
   };

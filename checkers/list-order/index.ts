@@ -19,7 +19,7 @@ import { Precedence } from './precedence.ts';
 const NAME = 'list-order';
 
 export function listOrder(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -82,6 +82,7 @@ export interface LogOptions {
 export function log(options: LogOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['lost-write', 'unseen'],
     ...configurable(log, options),
     check: (history, context) => check(history, context, options),
   };

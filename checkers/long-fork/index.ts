@@ -28,7 +28,7 @@ export { isOfLongFork } from './suggestion.ts';
 const NAME = 'long-fork';
 
 export function longFork(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

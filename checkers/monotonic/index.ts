@@ -41,6 +41,7 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
   const { order = 'process' } = options;
   return {
     name: NAME,
+    curableByWaiting: ['lost-row'],
     ...configurable(monotonic, options),
     check: (history, context) => check(history, context, order),
   };

@@ -44,6 +44,7 @@ export interface MutualExclusionOptions {
 export function mutualExclusion(options: MutualExclusionOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(mutualExclusion, options),
     check: (history, context) => check(history, context, options),
   };

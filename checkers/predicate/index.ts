@@ -67,6 +67,7 @@ export function predicate(options: PredicateOptions = {}): Checker {
   const models = modelsOption(NAME, { ...options });
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(predicate, options),
     check: (history, context) => check(history, context, models),
   };

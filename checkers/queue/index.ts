@@ -40,6 +40,7 @@ export function queue(options: QueueOptions = {}): Checker {
   const { order = 'any', duplicates = false } = options;
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(queue, options),
     check: (history, context) => check(history, context, { order, duplicates }),
   };

@@ -48,6 +48,7 @@ export interface RateBoundOptions {
 export function rateBound(options: RateBoundOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(rateBound, options),
     check: (history, context) => check(history, context, options),
   };

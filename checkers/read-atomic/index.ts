@@ -19,7 +19,7 @@ import { byReadOrSession } from '../lib/weak-isolation/visibility.ts';
 const NAME = 'read-atomic';
 
 export function readAtomic(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

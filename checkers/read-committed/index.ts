@@ -20,7 +20,7 @@ import { bySomeReadBefore } from '../lib/weak-isolation/visibility.ts';
 const NAME = 'read-committed';
 
 export function readCommitted(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

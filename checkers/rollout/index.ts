@@ -38,6 +38,7 @@ export function rollout(options: RolloutOptions = {}): Checker {
   const { convergenceMs = CONVERGENCE_MS } = options;
   return {
     name: NAME,
+    curableByWaiting: ['not-settled', 'untrue-status'],
     ...configurable(rollout, options),
     check: (history, context) => check(history, context, convergenceMs),
   };

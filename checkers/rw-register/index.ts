@@ -89,6 +89,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
   const settings = settingsOf(options);
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(rwRegister, options),
     check: (history, context) => check(history, context, settings),
   };

@@ -39,6 +39,7 @@ export function schedules(options: SchedulesOptions = {}): Checker {
   const { nodeCount = 1 } = options;
   return {
     name: NAME,
+    curableByWaiting: ['skipped-run', 'late-run'],
     ...configurable(schedules, options),
     check: (history, context) => check(history, context, nodeCount),
   };

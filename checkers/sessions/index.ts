@@ -47,6 +47,7 @@ export function sessions(options: SessionsOptions = {}): Checker {
   const { guarantees = GUARANTEES } = options;
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(sessions, options),
     check: (history, context) => check(history, context, new Set(guarantees)),
   };

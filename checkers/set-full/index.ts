@@ -38,6 +38,7 @@ export function setFull(options: SetFullOptions = {}): Checker {
   const { linearizable = false } = options;
   return {
     name: NAME,
+    curableByWaiting: linearizable ? [] : ['lost'],
     ...configurable(setFull, options),
     check: (history, context) => check({ history, context, linearizable }),
   };

@@ -25,7 +25,7 @@ import { counted } from '../lib/wording.ts';
 const NAME = 'set';
 
 export function set(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: ['lost'], check };
 }
 
 const plugin: CheckerPlugin = {

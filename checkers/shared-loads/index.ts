@@ -35,7 +35,12 @@ export interface SharedLoadsOptions {
 
 export function sharedLoads(options: SharedLoadsOptions = {}): Checker {
   const { loadsMax = LOADS_MAX } = options;
-  return { name: NAME, ...configurable(sharedLoads, options), check: (history) => check(history, loadsMax) };
+  return {
+    name: NAME,
+    curableByWaiting: ['nothing-kept'],
+    ...configurable(sharedLoads, options),
+    check: (history) => check(history, loadsMax),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -47,6 +47,7 @@ export interface SiblingsOptions {
 export function siblings(options: SiblingsOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['lost-update', 'resurrected'],
     ...configurable(siblings, options),
     check: (history, context) => check(history, context, options),
   };

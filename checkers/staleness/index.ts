@@ -40,6 +40,7 @@ export interface StalenessOptions {
 export function staleness(options: StalenessOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: [],
     ...configurable(staleness, options),
     check: (history, context) => check(history, context, options),
   };

@@ -16,7 +16,7 @@ export { CUT, type Experiment, type ObservedFault, type Report, type SeenRequest
 const NAME = 'testimony';
 
 export function testimony(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

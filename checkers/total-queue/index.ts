@@ -46,6 +46,7 @@ export function totalQueue(options: TotalQueueOptions = {}): Checker {
   const rules = { duplicates, unknownDequeues };
   return {
     name: NAME,
+    curableByWaiting: ['lost'],
     ...configurable(totalQueue, options),
     check: (history, context) => check(history, context, rules),
   };

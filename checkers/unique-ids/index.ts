@@ -23,7 +23,7 @@ import { counted, listed } from '../lib/wording.ts';
 const NAME = 'unique-ids';
 
 export function uniqueIds(): Checker {
-  return { name: NAME, check };
+  return { name: NAME, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

@@ -41,6 +41,7 @@ export interface WatchOptions {
 export function watch(options: WatchOptions = {}): Checker {
   return {
     name: NAME,
+    curableByWaiting: ['stalled-watch'],
     ...configurable(watch, options),
     check: (history, context) => check(history, context, options),
   };

@@ -135,6 +135,12 @@ describe.each(found)('checker %s', (name, file) => {
     }
   });
 
+  it('says which of its anomalies waiting can cure', async () => {
+    const plugin = await load();
+    const { curableByWaiting } = plugin.create({});
+    expect(curableByWaiting?.filter((type) => !(type in plugin.anomalies))).toEqual([]);
+  });
+
   it('returns unknown for an empty history', async () => {
     const result = (await load()).create({}).check(new History(), { ...context, faults: [] });
     expect(result).toMatchObject({ checker: name, valid: 'unknown', anomalies: [] });

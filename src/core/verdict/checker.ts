@@ -28,6 +28,11 @@ export interface Checker {
   readonly readsLogs?: true;
   /** It checks only runs without faults, so a guided soak must include some. */
   readonly needsFaultFreeRuns?: true;
+  /**
+   * The types of its anomalies that a longer recovery period may remove, such as an element that a final read
+   * lacks. A soak reports any other type at once. Default: every type, so a slow system gets no false alarm.
+   */
+  readonly curableByWaiting?: readonly string[];
   /** Lets `--checker-option` change the options that a workload chose. Use `configurable` to set it. */
   readonly configuration?: {
     readonly options: CheckerOptions;
