@@ -46,6 +46,14 @@ export class LogService {
     return { type: 'ok', value: this.#txn(value as readonly Micro[], consumer) };
   }
 
+  /** Acknowledges the operation, and then truncates the messages that it sent. */
+  respondAndRollBack(op: Invocation, process: number): Completion {
+    const lengths = new Map([...this.#logs].map(([key, log]) => [key, log.length]));
+    const completion = this.respond(op, process);
+    for (const [key, log] of this.#logs) log.length = lengths.get(key) ?? 0;
+    return completion;
+  }
+
   #reassign(consumer: Consumer, f: string, asked: readonly number[] | Seek): void {
     const isSeek = 'seek' in asked;
     consumer.keys = isSeek ? asked.keys : asked;

@@ -61,6 +61,15 @@ export class RevisionStore {
     }
   }
 
+  /** Acknowledges the operation, and then returns to the previous revision. */
+  respondAndRollBack(op: Invocation, process: number): Completion {
+    const [state, changeCount] = [this.#state, this.#changes.length];
+    const completion = this.respond(op, process);
+    this.#state = state;
+    this.#changes.length = changeCount;
+    return completion;
+  }
+
   #change(pairs: readonly (readonly [number, number | null])[]): number {
     this.#past = [...this.#past, this.#state].slice(-PAST_MAX);
     const revision = this.#state.revision + 1;

@@ -76,7 +76,11 @@ function playCluster(time: PlayTime, options: PlayOptions): Cluster {
 
 /** The history of a finite generator. */
 export function play(generator: GeneratorLike, options: PlayOptions = {}): History {
-  const history = new History();
+  return playInto(new History(), generator, options);
+}
+
+/** Like `play`, for a generator that reads the history while it is recorded. */
+export function playInto(history: History, generator: GeneratorLike, options: PlayOptions): History {
   const time = new PlayTime();
   const interpreter = new Interpreter({
     generator,

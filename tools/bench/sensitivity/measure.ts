@@ -1,0 +1,77 @@
+/** Runs a workload once without a defect and once with each kind of defect, for each of a soak's seeds. */
+import { isDeepStrictEqual } from 'node:util';
+import { Catalog } from '../../../src/catalog.ts';
+import type { Scenario } from '../../../src/core/scenario.ts';
+import { swarm } from '../../../src/engine/seeds/swarm.ts';
+import { KeyedRandom } from '../../../src/index.ts';
+import { workloadOptionsOf } from '../../../src/run/checkers.ts';
+import { DEFECT_KINDS, type DefectKind } from './faulty-service.ts';
+import { type Run, run } from './run.ts';
+import { SYSTEMS } from './systems.ts';
+
+export interface Detections {
+  runs: number;
+  /** Runs in which some response differs from the control's. No checker can find the defect in the others. */
+  visible: number;
+  invalid: number;
+}
+
+export interface Sensitivity {
+  /** The mean fraction of the load that was indeterminate. */
+  readonly indeterminateRatio: number;
+  readonly unknownControls: number;
+  /** Lacks the kinds of defect that the workload's system cannot have. */
+  readonly defects: Partial<Record<DefectKind, Detections>>;
+}
+
+/** Only the target's node count, which is five, affects the loads that a soak samples. */
+const TARGET = 'raft';
+const catalog = new Catalog();
+
+/** Throws if a run without a defect is invalid. */
+export async function sensitivityOf(
+  name: string,
+  seeds: number,
+  kinds: readonly DefectKind[] = DEFECT_KINDS,
+  overrides: Partial<Pick<Scenario, 'rate'>> = {},
+): Promise<Sensitivity> {
+  const create = SYSTEMS[name];
+  if (create === undefined)
+    throw new RangeError(`the workload "${name}" is not one of ${Object.keys(SYSTEMS).join(', ')}`);
+  const { plugin: workload } = await catalog.find('workload', name);
+  const defects: Sensitivity['defects'] = {};
+  let indeterminateRatio = 0;
+  let unknownControls = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const scenario = await swarm({ target: TARGET, nemeses: ['partition'], ...overrides }, seed, catalog);
+    const options = workloadOptionsOf(scenario);
+    const control = run(workload, scenario, create(options));
+    const alarm = control.results.find(({ valid }) => valid === false);
+    if (alarm !== undefined)
+      throw new Error(`${name} is INVALID without a defect in seed ${seed}: ${alarm.anomalies[0]?.message}`);
+    if (control.results.some(({ valid }) => valid === 'unknown')) unknownControls++;
+    const { acknowledged, load } = control.service;
+    indeterminateRatio += load.indeterminate / load.requests / seeds;
+    for (const kind of kinds) {
+      const system = create(options);
+      const victims = acknowledged[kind === 'stale' ? 'read' : 'update'];
+      if (victims.length === 0 || (kind === 'stale' && system.readStale === undefined)) continue;
+      // Runs are deterministic, so this one equals the control until it reaches the victim.
+      const victim = new KeyedRandom(seed, kind).at(0).pick(victims);
+      const defective = run(workload, scenario, system, { kind, victim });
+      const isInvalid = defective.results.some(({ valid }) => valid === false);
+      defects[kind] ??= { runs: 0, visible: 0, invalid: 0 };
+      defects[kind].runs++;
+      if (isInvalid) defects[kind].invalid++;
+      if (isInvalid || differ(control, defective)) defects[kind].visible++;
+    }
+  }
+  return { indeterminateRatio, unknownControls, defects };
+}
+
+function differ({ history: a }: Run, { history: b }: Run): boolean {
+  if (a.length !== b.length) return true;
+  for (let i = 0; i < a.length; i++)
+    if (a.typeAt(i) !== b.typeAt(i) || !isDeepStrictEqual(a.valueAt(i), b.valueAt(i))) return true;
+  return false;
+}
