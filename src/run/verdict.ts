@@ -58,16 +58,21 @@ function noResponse({ scenario, history, faults, results, evidence }: RunRecord)
     return isSlowStart ? [{ code: 'no-response', message }] : [];
   }
   const isNeverServed = lastTimes(history).servedNs === undefined;
-  if (!isSlowStart && !(isNeverServed && hasTimeout(history))) return [];
+  if (!isSlowStart && !(isNeverServed && errorCounts(history).has('timeout'))) return [];
   const message =
     `the system ${isNeverServed ? 'never responded' : 'responded too late'}, with no fault injected; ` +
     'if the machine is busy, lower --rate and --concurrency, or raise --recovery and --op-timeout';
   return [{ code: 'no-response', message }];
 }
 
-function hasTimeout(history: History): boolean {
-  for (let i = 0; i < history.length; i++) if (history.errorAt(i) === 'timeout') return true;
-  return false;
+/** How many client operations ended with each error, apart from those that the end of the run cut off. */
+function errorCounts(history: History): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (let i = 0; i < history.length; i++) {
+    const error = history.isClient(i) ? history.errorAt(i) : undefined;
+    if (error !== undefined && error !== 'run-ended') counts.set(error, (counts.get(error) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** A shrunk run that ends with its faults does not ask whether the system recovers. */
@@ -183,11 +188,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
 
 /** The errors of a run in which nothing succeeded. A client that returns an error code logs nothing. */
 function commonErrors({ history, evidence }: RunRecord, isCutShort: boolean): Reason[] {
-  const counts = new Map<string, number>();
-  for (let i = 0; i < history.length; i++) {
-    const error = history.isClient(i) ? history.errorAt(i) : undefined;
-    if (error !== undefined && error !== 'run-ended') counts.set(error, (counts.get(error) ?? 0) + 1);
-  }
+  const counts = errorCounts(history);
   if (counts.size === 0) return [];
   const common = [...counts].sort(([, a], [, b]) => b - a).slice(0, ERRORS_SHOWN_MAX);
   const listed = common.map(([error, count]) => `${count} × ${error}`).join(', ');
