@@ -256,6 +256,7 @@ export {
   type ServedOp,
   type Verdict,
 } from './core/verdict/verdict.ts';
+export { isLivenessOnly, LIVENESS_ONLY } from './core/verdict/warnings.ts';
 export {
   defineWorkload,
   KEY_DISTRIBUTIONS,

@@ -10,6 +10,7 @@ import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
+import { checkerWarnings } from '../core/verdict/warnings.ts';
 import { quietContext } from '../engine/context.ts';
 import { readShrunk } from '../engine/fix/known-failure.ts';
 import { verdictOfCheck } from '../engine/fix/search.ts';
@@ -21,6 +22,7 @@ import { RUNS_DIR } from '../store/run-directory.ts';
 import { labelled, plural, verdictWord } from '../text/format.ts';
 import { Painter } from '../text/painter.ts';
 import { runLines } from '../text/run.ts';
+import { soakWarnings, warningLines } from '../text/warnings.ts';
 import { anomaliesOf } from '../views/seed.ts';
 
 const SEEDS = 20;
@@ -58,6 +60,8 @@ export interface TestOutcome {
   readonly reasons: readonly string[];
   /** The reasons of the verdict with their codes. */
   readonly causes: readonly Reason[];
+  /** What limits the meaning of a verdict that is not invalid. */
+  readonly warnings?: readonly string[];
   readonly anomalies: readonly (Anomaly & { readonly checker: string })[];
   readonly counts: Counts;
   readonly scenario: Scenario;
@@ -110,6 +114,7 @@ export async function checkFix(
     valid,
     reasons,
     causes,
+    warnings: checkerWarnings(valid, outcome.results),
     anomalies: anomaliesOf(outcome.results),
     counts: outcome.counts,
     scenario: outcome.scenario,
@@ -140,7 +145,12 @@ async function execute(
   const gaps = range.open === 'sampled' ? soaked.gaps : [];
   const reasons = valid === true ? [] : [...new Set([...shown.reasons, ...gaps])];
   const stored = soaked.runs.get(shown.seed);
-  const summary = [`${verdictWord(valid)}  ${reasons.join('\n')}`, `reproduce  ${reproduce}`];
+  const warnings = soakWarnings(soaked);
+  const summary = [
+    `${verdictWord(valid)}  ${reasons.join('\n')}`,
+    ...warningLines(warnings, new Painter(false)),
+    `reproduce  ${reproduce}`,
+  ];
   const text = [
     ...(results.length > 1 ? [`after ${plural(results.length, 'seed')}:`] : []),
     ...(stored?.result.valid === valid ? runLines(stored, new Painter(false)) : summary),
@@ -153,6 +163,7 @@ async function execute(
     valid,
     reasons,
     causes,
+    warnings,
     anomalies,
     counts,
     scenario,

@@ -7,17 +7,18 @@ import { EXIT, exitCodeOf, mergeVerdicts, type Verdict } from '../core/verdict/v
 import type { CheckVerdict } from '../engine/check/check-verdict.ts';
 import { type CheckerRequest, validateNames } from '../engine/check/checker-selection.ts';
 import { checkReadings } from '../engine/check/readings.ts';
-import { notesOf, writeCheckReport } from '../engine/check/report.ts';
+import { notesOf, warningsOf, writeCheckReport } from '../engine/check/report.ts';
 import type { Context } from '../engine/context.ts';
 import { type LoadedHistory, loadReadings } from '../engine/history-source.ts';
 import { tuneForSmallTasks } from '../engine/pool/v8-flags.ts';
 import { areDistinct, type Clients } from '../formats/processes.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import { checkOutput } from '../store/output-file.ts';
-import { displayPath, duration, labelled, plural, verdictWord } from '../text/format.ts';
+import { displayPath, duration, labelled, plural } from '../text/format.ts';
 import { previewLines, previewOf } from '../text/preview.ts';
 import { type Case, caseOf } from '../text/results/case.ts';
 import { checkLines, reasonLines } from '../text/run.ts';
+import { qualifiedVerdict, warningLines } from '../text/warnings.ts';
 import { anomaliesOf } from '../views/seed.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
@@ -155,10 +156,12 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   const { subject, found } = await checkReadings(readings, request, context);
   const elapsedMs = Math.round(performance.now() - startMs);
   const { valid, results, reasons } = found;
+  const warnings = warningsOf({ subject, found });
   const destination = { runsDir: runsDirOf(options), out: options.text('out'), stem };
   const reproduce = commandOf(subject.run === undefined ? names : [subject.name], options);
   terminal.print([
-    `${terminal.paint.verdict(verdictWord(valid), valid)}  ${subject.name}`,
+    `${terminal.paint.verdict(qualifiedVerdict(valid, [{ warnings }]), valid)}  ${subject.name}`,
+    ...warningLines(warnings, terminal.paint),
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
@@ -169,6 +172,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
     json: {
       valid,
       reasons,
+      warnings,
       ...(found.causes && { causes: found.causes }),
       checker: results.map(({ checker }) => checker).join(','),
       checkers: results.map(({ checker, valid, summary, stats }) => ({ checker, valid, summary, stats })),
@@ -182,7 +186,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
       complete: subject.complete,
       ...(preview && { preview }),
     },
-    cases: [checkCase(subject, found, report)],
+    cases: [{ ...checkCase(subject, found, report), warnings }],
     // Only files with times can be merged.
     clients: readings[0]!.durations === 'absent' ? undefined : readings[0]!.clients,
   });

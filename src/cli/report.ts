@@ -42,6 +42,7 @@ export const report: Command = async (options, { terminal }) => {
       report: resolve(file),
       valid: result.valid,
       causes: result.causes,
+      warnings: result.warnings,
       charts: charts.map((each) => resolve(each)),
     },
     cases: [caseOf(result, { run: stored.dir, report: file })],

@@ -6,6 +6,7 @@ import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { soak as runSoak } from '../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../text/soak.ts';
+import { outageWarnings } from '../text/warnings.ts';
 import type { SoakResult } from '../views/seed.ts';
 import { soakInput } from './bug-hints.ts';
 import type { Command } from './command.ts';
@@ -47,10 +48,16 @@ function budgetMsOf(given: string | undefined): number | undefined {
   throw new BadInputError('bad-option', `--budget must be a duration such as 90s or 10m, not "${given}"`);
 }
 
-function casesOf({ subject, results, runs, gaps, skippedSeeds }: SoakResult): Case[] {
+function casesOf({ subject, results, runs, gaps, skippedSeeds, coverage }: SoakResult): Case[] {
+  const outage = outageWarnings(coverage, subject.workload).map((text) => `over all seeds, ${text}`);
   const cases = results.map((result) => {
     const { dir = null, report = null } = runs.get(result.seed) ?? {};
-    return { ...caseOf(result, { run: dir, report }), isSkipped: skippedSeeds.includes(result.seed) };
+    const warnings = [...(result.warnings ?? []), ...outage];
+    return {
+      ...caseOf(result, { run: dir, report }),
+      warnings,
+      isSkipped: skippedSeeds.includes(result.seed),
+    };
   });
   const { target, workload, on } = subject;
   return gaps.length === 0

@@ -92,7 +92,15 @@ function casesOf({ outcome, dir }: FinishedSuite): Case[] {
   const ofCells = cells.map(({ row, column, valid, reason, reproduce = null, ownMs, ...cell }): Case => {
     const failure = failures.find(({ id }) => id === cell.failure);
     const result = failure ? failed(reason!, failure) : { valid, reasons: reason === null ? [] : [reason] };
-    return { subject: row, name: column, ...result, durationMs: ownMs, reproduce, ...filesOf(cell.report) };
+    return {
+      subject: row,
+      name: column,
+      ...result,
+      warnings: cell.warnings,
+      durationMs: ownMs,
+      reproduce,
+      ...filesOf(cell.report),
+    };
   });
   // A failure that only its retry found, or that shares its cells with a newer one.
   const others = failures

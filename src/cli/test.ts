@@ -123,6 +123,6 @@ async function testFile(file: string, options: Options, session: Session): Promi
   };
 }
 
-function testJson({ dir, result: { scenario, valid, traceHash } }: RecordedRun): object {
-  return { seed: scenario.seed, valid, run: path.resolve(dir), traceHash };
+function testJson({ dir, result: { scenario, valid, warnings = [], traceHash } }: RecordedRun): object {
+  return { seed: scenario.seed, valid, warnings, run: path.resolve(dir), traceHash };
 }

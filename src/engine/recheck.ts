@@ -21,6 +21,7 @@ import { reproduceCommand } from '../run/reproduce.ts';
 import { type RunRecord, verdictOfRun } from '../run/verdict.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
+import { warningsOfRun } from './run-warnings.ts';
 import { evidenceOf } from './stored-evidence.ts';
 import { faultlineVersion } from './version.ts';
 
@@ -57,7 +58,9 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
 
 /** The stored result of a whole run, with the verdict that the current rule gives it. */
 export function currentResult(stored: StoredRun, result: RunResult): RunResult {
-  return { ...result, ...verdictOfRun({ ...stored, ...result, evidence: evidenceOf(stored) }) };
+  const record = { ...stored, ...result, evidence: evidenceOf(stored) };
+  const verdict = verdictOfRun(record);
+  return { ...result, ...verdict, warnings: warningsOfRun(verdict.valid, record) };
 }
 
 export async function nemesesOf(scenario: Scenario, catalog: Catalog): Promise<Nemesis[]> {
@@ -72,6 +75,7 @@ export function partialResult({ dir, scenario, history }: StoredRun, rechecked: 
     valid,
     reasons,
     causes,
+    warnings: warningsOfRun(valid, rechecked),
     scenario,
     traceHash: null,
     counts: countOutcomes(history),

@@ -8,6 +8,7 @@ import type { Replayed } from '../views/seed.ts';
 import { afterReplay } from './determinism-check.ts';
 import { fingerprintField } from './fingerprint.ts';
 import { provenanceOf } from './provenance.ts';
+import { warningsOfRun } from './run-warnings.ts';
 
 export interface FinishedRun {
   readonly scenario: Scenario;
@@ -26,6 +27,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     reasons,
     causes,
     evidence,
+    warnings: warningsOfRun(valid, outcome),
     scenario,
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,

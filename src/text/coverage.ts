@@ -1,7 +1,8 @@
 /** The console text and the JSON of what a soak covered. */
 import { neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
-import { displayName, displayPath, duration, grouped, LABEL_COLUMNS, labelled } from './format.ts';
+import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
+import { outageText } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
@@ -38,14 +39,10 @@ function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
 
 function outageLines({ isMostlyDown, downMs, underFaultsMs }: SoakCoverage, isSingleNode: boolean): string[] {
   if (!isMostlyDown) return [];
-  const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
   const advice = isSingleNode
     ? 'a single node serves nobody while it is stopped or cut off; also soak with a milder --nemesis'
     : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
-  return [
-    labelled('warning', `the system was down for ${share}, when clients could observe little;`),
-    labelled('', advice),
-  ];
+  return [labelled('warning', `${outageText({ downMs, underFaultsMs })};`), labelled('', advice)];
 }
 
 function codeLines({ files }: SoakCoverage, kind: 'functions' | 'catches', label: string): string[] {

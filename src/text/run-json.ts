@@ -10,6 +10,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     valid,
     reasons,
     causes: result.causes ?? [],
+    warnings: result.warnings ?? [],
     run: path.resolve(dir),
     report: report === null ? null : path.resolve(report),
     traceHash,

@@ -12,8 +12,9 @@ import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
-import { displayPath, duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
+import { displayPath, duration, grouped, labelled, plural, speed } from './format.ts';
 import type { Painter } from './painter.ts';
+import { qualifiedVerdict, warningLines } from './warnings.ts';
 
 const ANOMALIES_MAX = 3;
 const SERVED_MAX = 4;
@@ -38,6 +39,7 @@ export function runLines(run: RecordedRun, paint: Painter): string[] {
 export function findingLines(result: RunResult, paint: Painter): string[] {
   return [
     headline(result, paint),
+    ...warningLines(result.warnings ?? [], paint),
     ...checkLines(result.results, paint),
     ...reasonLines(result, paint),
     ...activityLines(result),
@@ -49,7 +51,7 @@ export function headline(result: RunResult, paint: Painter): string {
   const { scenario } = result;
   const bug = scenario.bug === null ? '' : ` with bug ${scenario.bug}`;
   const what = `${scenario.target} ${scenario.workload}${bug} on ${scenario.on}, seed ${scenario.seed}`;
-  return `${paint.verdict(verdictWord(result.valid), result.valid)}  ${what}`;
+  return `${paint.verdict(qualifiedVerdict(result.valid, [result]), result.valid)}  ${what}`;
 }
 
 /** A line for each checker, followed by its witnesses. The most severe failure comes first. */

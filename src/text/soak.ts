@@ -16,6 +16,7 @@ import { duration, grouped, labelled, plural, speed, verdictWord } from './forma
 import type { Painter } from './painter.ts';
 import { runLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
+import { qualifiedVerdict, seedWarnings, soakWarnings, warningLines } from './warnings.ts';
 
 const SEEDS_SHOWN_MAX = 8;
 
@@ -43,7 +44,8 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
   return [
     ...(failure === null ? [] : [...runLines(failure, paint), '']),
-    `${paint.verdict(verdictWord(valid), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
+    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
+    ...warningLines(valid === false ? [] : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),
@@ -104,16 +106,8 @@ function seedLines(results: readonly SeedResult[], verdict: Verdict): string[] {
 }
 
 /** The first failure as a run, or empty fields in its place; the totals; and every seed. */
-export function soakJson({
-  results,
-  failure,
-  totals,
-  coverage,
-  wallMs,
-  valid,
-  reasons,
-  causes,
-}: SoakResult): JsonObject {
+export function soakJson(soak: SoakResult): JsonObject {
+  const { results, failure, totals, coverage, wallMs, valid, reasons, causes } = soak;
   const invalid = results.find((each) => each.valid === false);
   const unstored = {
     run: null,
@@ -130,6 +124,7 @@ export function soakJson({
     valid,
     reasons,
     causes,
+    warnings: soakWarnings(soak),
     counts,
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
@@ -141,7 +136,19 @@ export function soakJson({
 function seedJson(result: SeedResult): JsonObject {
   const { seed, valid, reasons, traceHash, verified, counts, faultCount, anomalies, durationMs, reproduce } =
     result;
-  return { seed, valid, reasons, traceHash, verified, counts, faultCount, anomalies, durationMs, reproduce };
+  return {
+    seed,
+    valid,
+    reasons,
+    warnings: result.warnings ?? [],
+    traceHash,
+    verified,
+    counts,
+    faultCount,
+    anomalies,
+    durationMs,
+    reproduce,
+  };
 }
 
 function skippedLines(skipped: readonly SeedResult[]): string[] {

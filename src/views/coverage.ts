@@ -74,3 +74,11 @@ export function neverRan(
 export function pairsOf(names: readonly string[]): NemesisPair[] {
   return names.flatMap((first, i) => names.slice(i + 1).map((second) => [first, second] as const));
 }
+
+/** The system was down for more than half of the time under faults. */
+export function isMostlyDown({
+  downMs,
+  underFaultsMs,
+}: Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>): boolean {
+  return 2 * downMs > underFaultsMs;
+}

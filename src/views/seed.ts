@@ -39,6 +39,8 @@ export interface SeedResult {
   readonly reasons: readonly string[];
   /** The same reasons with their codes; missing in suites of older releases. */
   readonly causes?: readonly Reason[];
+  /** The warnings of its checkers; omitted if there are none. */
+  readonly warnings?: readonly string[];
   readonly scenario: Scenario;
   readonly traceHash: string | null;
   readonly counts: Counts;

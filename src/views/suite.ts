@@ -33,6 +33,8 @@ export interface CellOutcome extends SuiteCell {
   readonly valid: Verdict;
   /** Why it is not valid. */
   readonly reason: string | null;
+  /** What limits the meaning of its verdict; omitted if nothing does. */
+  readonly warnings?: readonly string[];
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
   /** Total length of those runs; virtual time in the simulator. */

@@ -13,6 +13,7 @@ import {
   bySeverity,
   evidenceTotals,
   invalidBySeverity,
+  isLivenessOnly,
   NEMESIS_PROCESS,
   quoted,
   TYPE,
@@ -57,6 +58,7 @@ export function heroOf(input: ReportInput, witness: Witness | null) {
     verdict: verdictLabel(result.valid),
     headline,
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
+    warnings: (result.warnings ?? []).map((warning) => capitalised(clip(warning, SENTENCE_CHARS_MAX))),
     longSentence: sentence.length > SENTENCE_LARGE_CHARS_MAX,
     // If the verdict does not rest on the witness, the witness gets its own sentence.
     witnessMessage: witness === null || sentence === witness.message ? null : capitalised(witness.message),
@@ -98,6 +100,8 @@ function sentenceOf(result: RunResult, witness: Witness | null): string {
   const done = plural(ok + fail + info, 'operation');
   const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
   const under = injected === 0 ? 'without faults' : `under ${plural(injected, 'fault')}`;
+  if (result.valid === true && isLivenessOnly(result.warnings))
+    return `Liveness only: the services are up after ${done} ${under}.`;
   return result.valid === true
     ? `All checks pass: ${done} ${under}, and no anomaly.`
     : `The run is inconclusive: ${done} ${under}.`;

@@ -38,6 +38,8 @@ export interface RunResult {
   /** The same reasons with their codes. This and `evidence` are missing in runs of older releases. */
   readonly causes?: readonly Reason[];
   readonly evidence?: RunEvidence;
+  /** What limits the meaning of a verdict that is not invalid. Missing in runs of older releases. */
+  readonly warnings?: readonly string[];
   readonly scenario: Scenario;
   /** Sixteen hex digits; null unless the deployment is deterministic. */
   readonly traceHash: string | null;

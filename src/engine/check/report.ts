@@ -8,12 +8,14 @@ import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../../core/verdict/run-result.ts';
+import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { countOutcomes } from '../../run/analysis.ts';
 import { guarded } from '../../store/file-errors.ts';
 import { checkOutput } from '../../store/output-file.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { provenanceOf } from '../provenance.ts';
 import { renderReport } from '../report.ts';
+import { warningsOfRun } from '../run-warnings.ts';
 import type { CheckVerdict } from './check-verdict.ts';
 
 export interface CheckReportRequest {
@@ -53,10 +55,28 @@ export function notesOf({ subject, found }: Pick<CheckReportRequest, 'subject' |
   return [...subject.notes, ...[found.note, found.hint].filter((note) => note !== undefined)];
 }
 
+export function warningsOf({
+  subject: { run },
+  found,
+}: Pick<CheckReportRequest, 'subject' | 'found'>): string[] {
+  const { valid, results, faults } = found;
+  return run === undefined
+    ? checkerWarnings(valid, results)
+    : warningsOfRun(valid, { ...run, results, faults });
+}
+
 async function resultOf({ subject, found, reproduce, elapsedMs }: CheckReportRequest): Promise<RunResult> {
   const { history, run } = subject;
   const { valid, reasons, results, faults } = found;
-  const verdict = { valid, reasons, ...(found.causes && { causes: found.causes }), results, faults };
+  const warnings = warningsOf({ subject, found });
+  const verdict = {
+    valid,
+    reasons,
+    warnings,
+    ...(found.causes && { causes: found.causes }),
+    results,
+    faults,
+  };
   if (run?.result) return { ...run.result, ...verdict };
   return {
     version: RESULT_VERSION,

@@ -2,14 +2,13 @@
 import { type FileCoverage, type FileSites, NEVER } from '../../core/code-coverage.ts';
 import {
   type CoveredFile,
+  isMostlyDown,
   type NemesisCoverage,
   pairsOf,
   type SeedCoverage,
   type SoakCoverage,
 } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
-
-const MOSTLY = 0.5;
 
 interface Counted {
   readonly sites: FileSites;
@@ -67,7 +66,7 @@ export class CoverageTotals {
       missedPairs: pairs.filter((pair) => !this.#pairs.has(JSON.stringify(pair))),
       underFaultsMs: this.#underFaultsMs,
       downMs: this.#downMs,
-      isMostlyDown: this.#downMs > MOSTLY * this.#underFaultsMs,
+      isMostlyDown: isMostlyDown({ downMs: this.#downMs, underFaultsMs: this.#underFaultsMs }),
       files: paths.map((file) => coveredFile(counted.filter(({ sites }) => sites.file === file))),
     };
   }

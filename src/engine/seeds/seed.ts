@@ -4,6 +4,7 @@ import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
+import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
@@ -137,6 +138,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
+  const warnings = checkerWarnings(valid, results);
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
@@ -144,6 +146,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     reasons,
     causes,
     idleNemeses,
+    ...(warnings.length > 0 && { warnings }),
     ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),

@@ -8,6 +8,7 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import { mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { displayPath, plural } from '../../text/format.ts';
+import { mergedWarnings } from '../../text/warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {
@@ -21,6 +22,7 @@ import {
   type SuiteOutcome,
 } from '../../views/suite.ts';
 import type { TrackedFailure } from '../../views/suite-history.ts';
+import { warningsOfCell } from '../run-warnings.ts';
 import { type Baseline, isCleanCommit } from './baseline.ts';
 import { type CellVerdict, cellVerdicts, resultsIn, type StoredResults } from './cell-outcome.ts';
 import { coverageOf } from './coverage.ts';
@@ -103,7 +105,11 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     cells,
     failures: failures.toSorted((a, b) => rank(a) - rank(b)),
     troubles: [...errors, ...all.filter(isError).map(errorOf)],
-    warnings: [...warningsOf(stored, verdicts, remembered), ...(wasStopped ? [] : budgetWarning(verdicts))],
+    warnings: [
+      ...warningsOf(stored, verdicts, remembered),
+      ...(wasStopped ? [] : budgetWarning(verdicts)),
+      ...mergedWarnings(cells.map(({ id, warnings }) => ({ name: id, warnings }))),
+    ],
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
     changes: changesOf(cells),
@@ -221,6 +227,7 @@ function cellOutcome(
   const [lead] = valid === 'unknown' ? [] : own.toSorted((a, b) => rank(a) - rank(b));
   const results = resultsIn(lines);
   const before = previous?.cells.find((each) => each.id === id);
+  const warnings = lead || isRegression ? [] : warningsOfCell(results);
   const evidence = lead
     ? {
         valid: false,
@@ -239,6 +246,7 @@ function cellOutcome(
   return {
     ...{ id, row, column, isRegression, seeds },
     ...evidence,
+    ...(warnings.length > 0 && { warnings }),
     isNew: lead?.isNew === true && lead.failure.acknowledged === null,
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),

@@ -110,6 +110,7 @@ const resultLine = v.pipe(
     scenario: SCENARIO_FORMAT.schema,
     valid: verdict,
     reasons: strings,
+    warnings: v.optional(strings),
     causes,
     reproduce: string,
     anomalies: v.array(v.object({ checker: string, type: string })),

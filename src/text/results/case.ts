@@ -10,6 +10,8 @@ export interface Case {
   readonly name: string;
   readonly valid: Verdict;
   readonly reasons: readonly string[];
+  /** What limits the meaning of the verdict. */
+  readonly warnings?: readonly string[] | undefined;
   /** It does not count towards the verdict of the command. */
   readonly isSkipped?: boolean;
   /** Virtual time in the simulator. */
@@ -23,13 +25,16 @@ export interface Case {
 
 export type CaseFiles = Pick<Case, 'run' | 'report'>;
 
-type Checked = Pick<RunResult | SeedResult, 'scenario' | 'valid' | 'reasons' | 'durationMs' | 'reproduce'>;
+type Checked = Pick<
+  RunResult | SeedResult,
+  'scenario' | 'valid' | 'reasons' | 'warnings' | 'durationMs' | 'reproduce'
+>;
 
 export function caseOf(checked: Checked, files: CaseFiles = { run: null, report: null }): Case {
-  const { scenario, valid, reasons, durationMs, reproduce } = checked;
+  const { scenario, valid, reasons, warnings, durationMs, reproduce } = checked;
   const { target, workload, bug, on, seed } = scenario;
   const subject = `${target} ${workload}${bug === null ? '' : ` with bug ${bug}`} on ${on}`;
-  return { subject, name: `seed ${seed}`, valid, reasons, durationMs, reproduce, ...files };
+  return { subject, name: `seed ${seed}`, valid, reasons, warnings, durationMs, reproduce, ...files };
 }
 
 export function caseOfRun({ result, dir, report }: RecordedRun): Case {

@@ -45,13 +45,25 @@ function countsOf(cases: readonly Case[]): string {
 }
 
 function caseElement(each: Case): string {
-  const { subject, name, valid, durationMs } = each;
+  const { subject, name, durationMs } = each;
   const head = `<testcase classname="${xmlText(subject)}" name="${xmlText(name)}" time="${secondsOf(durationMs)}"`;
-  if (valid === true) return `${head}/>`;
-  if (each.isSkipped) return `${head}><skipped message="${xmlText(whyOf(each))}"/></testcase>`;
+  const body = outcomeElement(each) + warningsElement(each);
+  return body === '' ? `${head}/>` : `${head}>${body}</testcase>`;
+}
+
+/** JUnit has no element for a warning, and CI systems show the output of a test. */
+function warningsElement({ warnings = [] }: Case): string {
+  const text = warnings.map((warning) => `warning: ${warning}`).join('\n');
+  return text === '' ? '' : `<system-out>${xmlText(text)}</system-out>`;
+}
+
+function outcomeElement(each: Case): string {
+  const { valid } = each;
+  if (valid === true) return '';
+  if (each.isSkipped) return `<skipped message="${xmlText(whyOf(each))}"/>`;
   const [tag, type] = valid === false ? ['failure', 'invalid'] : ['error', 'unknown'];
   const text = xmlText(linesOf(each).join('\n'));
-  return `${head}><${tag} type="${type}" message="${xmlText(whyOf(each))}">${text}</${tag}></testcase>`;
+  return `<${tag} type="${type}" message="${xmlText(whyOf(each))}">${text}</${tag}>`;
 }
 
 function secondsOf(ms: number): string {

@@ -1,5 +1,6 @@
 /** Results as Markdown: failures first, each with its reproduce command. */
 import { grouped, plural, verdictWord } from '../format.ts';
+import { mergedWarnings, qualifiedVerdict } from '../warnings.ts';
 import { type Case, whyOf } from './case.ts';
 import { fenced, inert } from './markdown-text.ts';
 
@@ -15,8 +16,11 @@ export function markdownOf(cases: readonly Case[]): string {
   const shown = [...failed, ...unknown].slice(0, SHOWN_MAX);
   const left = failed.length + unknown.length - shown.length;
   const parts = [
-    `### ${markOf(worst)} ${verdictWord(worst.valid)}: ${inert(worst.subject)}`,
+    `### ${markOf(worst)} ${qualifiedVerdict(worst.valid, cases)}: ${inert(worst.subject)}`,
     sumOf(cases),
+    ...mergedWarnings(cases)
+      .slice(0, SHOWN_MAX)
+      .map((warning) => `⚠️ **Warning**: ${inert(warning)}`),
     ...shown.map(detailsOf),
     ...(left === 0 ? [] : [`and ${grouped(left)} more`]),
   ];

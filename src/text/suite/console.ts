@@ -10,9 +10,10 @@ import {
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
-import { displayPath, labelled, plural, verdictWord } from '../format.ts';
+import { displayPath, labelled, plural } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
+import { qualifiedVerdict } from '../warnings.ts';
 import { titleOf } from './markdown.ts';
 import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
 
@@ -38,7 +39,7 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     ...(cell.report ? [labelled('    report', pathIn(dir, cell.report))] : []),
   ];
   return [
-    `${paint.verdict(verdictWord(valid), valid)}  ${headlineOf(outcome)}`,
+    `${paint.verdict(qualifiedVerdict(valid, cells), valid)}  ${headlineOf(outcome)}`,
     sumOf(outcome),
     ...warnings.map((warning) => `  warning: ${warning}`),
     ...failures.flatMap((failure) => [

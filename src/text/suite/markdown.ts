@@ -10,9 +10,9 @@ import {
   type SuiteOutcome,
 } from '../../views/suite.ts';
 import type { SuiteHistory } from '../../views/suite-history.ts';
-import { verdictWord } from '../format.ts';
 import { markOf } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
+import { qualifiedVerdict } from '../warnings.ts';
 import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
 
 /** A longer reproduction is not embedded. */
@@ -32,7 +32,7 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
       .filter(({ wasTested }) => wasTested === isFixed)
       .map(({ subject, reason, evidence }) => `${subject}: ${reason} (${evidence})`);
   const parts = [
-    `### ${markOf({ valid })} ${verdictWord(valid)}: ${inert(headlineOf(outcome))}`,
+    `### ${markOf({ valid })} ${qualifiedVerdict(valid, outcome.cells)}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...section('Warnings', warnings),
     ...listed(failures, (failure) => [`#### ${headingOf(failure)}`, ...details(failure, outcome)]),

@@ -1,5 +1,11 @@
 /** The page of one run: progress or verdict, reproduce command, files, and links to related runs. */
-import { isSimulated, type RunProgress, type RunResult, type SitePage } from '../../../../src/index.ts';
+import {
+  isLivenessOnly,
+  isSimulated,
+  type RunProgress,
+  type RunResult,
+  type SitePage,
+} from '../../../../src/index.ts';
 import {
   capitalised,
   countText,
@@ -21,6 +27,7 @@ export function runView(page: Extract<SitePage, { kind: 'run' }>, links: Links) 
     title: `${status.word}: ${subjectOf(run)}, seed ${run.seed}`,
     ...introOf(run),
     sentence: headlineOf(page),
+    warnings: (result?.warnings ?? []).map(capitalised),
     name: run.name,
     report: run.hasReport ? links.file(run, 'report.html') : null,
     command: commandView(run),
@@ -45,8 +52,11 @@ export function runView(page: Extract<SitePage, { kind: 'run' }>, links: Links) 
   };
 }
 
-function headlineOf({ run, progress }: Extract<SitePage, { kind: 'run' }>): string {
-  if (run.valid === true) return 'All checkers passed';
+function headlineOf({ run, result, progress }: Extract<SitePage, { kind: 'run' }>): string {
+  if (run.valid === true)
+    return isLivenessOnly(result?.warnings)
+      ? 'Liveness only: the services are up at the end'
+      : 'All checkers passed';
   if (run.valid !== null) return reasonText(run) ?? 'No reason was given';
   if (run.isRunning) return 'This run is in progress';
   const last = progress === null ? '' : `; its history ends at ${durationText(progress.atMs)}`;

@@ -1,0 +1,14 @@
+/** Warnings limit what a verdict without an anomaly means. They never change the verdict. */
+import type { CheckResult, Verdict } from './verdict.ts';
+
+/** A warning with this phrase also qualifies the headline. Stored runs contain the phrase. */
+export const LIVENESS_ONLY = 'only liveness was checked';
+
+export function isLivenessOnly(warnings: readonly string[] = []): boolean {
+  return warnings.some((warning) => warning.includes(LIVENESS_ONLY));
+}
+
+/** An invalid verdict has no warnings, because a weak test does not weaken a proven anomaly. */
+export function checkerWarnings(valid: Verdict, results: readonly CheckResult[]): string[] {
+  return valid === false ? [] : [...new Set(results.flatMap(({ warnings = [] }) => warnings))];
+}

@@ -1,0 +1,36 @@
+/** The warnings of a run or a suite's cell: those of the checkers, and one if the system was mostly down. */
+import type { Verdict } from '../core/verdict/verdict.ts';
+import { checkerWarnings } from '../core/verdict/warnings.ts';
+import type { RunRecord } from '../run/verdict.ts';
+import { outageWarnings, seedWarnings } from '../text/warnings.ts';
+import type { FaultCoverage } from '../views/coverage.ts';
+import type { SeedResult } from '../views/seed.ts';
+import { faultCoverageOf } from './coverage/fault-coverage.ts';
+
+type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings'> & {
+  readonly faultCoverage?: FaultCoverage;
+};
+
+export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>): string[] {
+  const { scenario, history, faults, results } = run;
+  const ofCheckers = checkerWarnings(valid, results);
+  // A shrunk run has too little load to show whether the system was up.
+  if (valid === false || faults.length === 0 || history.length === 0 || scenario.file !== undefined)
+    return ofCheckers;
+  const durationMs = history.timeNsAt(history.length - 1) / 1e6;
+  const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
+  const advice =
+    scenario.nodes === 1
+      ? 'also test with a --nemesis that leaves the only node running'
+      : 'also test with fewer nemeses, fewer --nemesis-targets or a longer --nemesis-interval';
+  return [...ofCheckers, ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${advice}`)];
+}
+
+export function warningsOfCell(seeds: readonly CellSeed[]): string[] {
+  const [first] = seeds;
+  if (first === undefined) return [];
+  const totalMs = (field: 'downMs' | 'underFaultsMs'): number =>
+    seeds.reduce((sum, { faultCoverage }) => sum + (faultCoverage?.[field] ?? 0), 0);
+  const downtime = { downMs: totalMs('downMs'), underFaultsMs: totalMs('underFaultsMs') };
+  return [...seedWarnings(seeds), ...outageWarnings(downtime, first.scenario.workload)];
+}

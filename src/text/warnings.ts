@@ -1,0 +1,67 @@
+/** The text of warnings, for one run and for many. */
+import { TEST_COMMANDS } from '../core/test-command.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
+import { isLivenessOnly } from '../core/verdict/warnings.ts';
+import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
+import type { SeedResult, SoakResult } from '../views/seed.ts';
+import { duration, grouped, verdictWord } from './format.ts';
+import type { Painter } from './painter.ts';
+
+type Downtime = Pick<FaultCoverage, 'downMs' | 'underFaultsMs'>;
+
+interface Warned {
+  readonly warnings?: readonly string[] | undefined;
+}
+
+/** `VALID`, or `VALID (liveness only)` if none of the runs checked more than that. */
+export function qualifiedVerdict(valid: Verdict, runs: readonly Warned[]): string {
+  const isLimited =
+    valid === true && runs.length > 0 && runs.every(({ warnings }) => isLivenessOnly(warnings));
+  return `${verdictWord(valid)}${isLimited ? ' (liveness only)' : ''}`;
+}
+
+export function warningLines(warnings: readonly string[], paint: Painter): string[] {
+  return warnings.map((warning) => `  ${paint.verdict('warning', 'unknown')}: ${warning}`);
+}
+
+export function outageText({ downMs, underFaultsMs }: Downtime): string {
+  const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
+  return `the system was down for ${share}, when clients could observe little`;
+}
+
+/** A test command may run for long and tolerates errors, so its completions do not show an outage. */
+export function outageWarnings(downtime: Downtime, workload: string): string[] {
+  return workload !== TEST_COMMANDS && isMostlyDown(downtime) ? [outageText(downtime)] : [];
+}
+
+/**
+ * Merges warnings that differ only in their numbers. The first of each kind is quoted with the name of its
+ * run, unless every run has exactly that warning.
+ */
+export function mergedWarnings(runs: readonly (Warned & { readonly name: string })[]): string[] {
+  const kinds = new Map<string, { name: string; text: string; owners: Set<number>; isUniform: boolean }>();
+  for (const [index, { name, warnings = [] }] of runs.entries()) {
+    for (const text of warnings) {
+      const key = text
+        .replace(/^seed \d+( and \S+ more)?: /, '')
+        .replace(/(\d[\d,.]*( (ms|s|min|h)\b)? ?)+/g, '#');
+      const kind = kinds.get(key) ?? { name, text, owners: new Set(), isUniform: true };
+      kind.owners.add(index);
+      kind.isUniform &&= text === kind.text;
+      kinds.set(key, kind);
+    }
+  }
+  return [...kinds.values()].map(({ name, text, owners: { size }, isUniform }) => {
+    if (isUniform && size === runs.length) return text;
+    return `${name}${size === 1 ? '' : ` and ${grouped(size - 1)} more`}: ${text}`;
+  });
+}
+
+export function seedWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'warnings'>[]): string[] {
+  return mergedWarnings(seeds.map(({ seed, warnings }) => ({ name: `seed ${seed}`, warnings })));
+}
+
+/** Downtime counts over all seeds, because a soak samples some harsh seeds on purpose. */
+export function soakWarnings({ valid, results, coverage, subject }: SoakResult): string[] {
+  return valid === false ? [] : [...seedWarnings(results), ...outageWarnings(coverage, subject.workload)];
+}
