@@ -48,7 +48,12 @@ const SHARED_PROCESS: Options = {
   // Files share a process, because loading and warming up the modules takes longer than most tests.
   isolate: false,
   // The options that make simulations cheaper to compile and to collect.
-  execArgv: workerExecArgv([]),
+  // A test process holds the whole product, so it starts with a larger heap than a worker.
+  execArgv: workerExecArgv([
+    '--min-semi-space-size=32',
+    '--max-semi-space-size=32',
+    '--initial-old-space-size=512',
+  ]),
   // These tests use no TLS, and Node parses extra certificates again in each process they start.
   env: { NODE_EXTRA_CA_CERTS: '' },
 };

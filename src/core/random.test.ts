@@ -1,10 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { unicodeText } from '../../test/unicode-text.ts';
 import { hashString, hashWords } from './random.ts';
 
 it('hashes words as it would their joined text', () => {
   fc.assert(
-    fc.property(fc.array(fc.string({ unit: 'binary' })), (words) => {
+    fc.property(fc.array(unicodeText()), (words) => {
       expect(hashWords(words)).toBe(hashString(words.join(' ')));
     }),
   );

@@ -1,11 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MalformedError, Reader, Writer } from '../../src/index.ts';
+import { unicodeText } from '../../test/unicode-text.ts';
 import { ENTRY, type Entry } from './consensus/entry.ts';
 import { type Message, protocol } from './messages.ts';
 
 const index = fc.oneof(fc.nat(300), fc.maxSafeNat());
-const name = fc.oneof(fc.constantFrom('n1', 'c17', ''), fc.string({ unit: 'grapheme', maxLength: 40 }));
+const name = fc.oneof(fc.constantFrom('n1', 'c17', ''), unicodeText({ maxLength: 40 }));
 const bytes = fc.uint8Array({ maxLength: 300 });
 
 const entry: fc.Arbitrary<Entry> = fc.oneof(

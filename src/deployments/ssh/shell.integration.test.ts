@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { unicodeText } from '../../../test/unicode-text.ts';
 import { shellCommand, shellScript, shellWord } from './shell.ts';
 
 /** The arguments that a program receives through a login shell. */
@@ -28,7 +29,7 @@ const SIGNS = fc.constantFrom(
   '#',
 );
 const WORD = fc
-  .array(fc.oneof(SIGNS, fc.string({ unit: 'binary', maxLength: 3 })), { maxLength: 8 })
+  .array(fc.oneof(SIGNS, unicodeText({ maxLength: 3 })), { maxLength: 8 })
   .map((parts) => parts.join('').replaceAll('\0', ''));
 
 it('every argument arrives unchanged, whatever it contains', () => {

@@ -1,15 +1,12 @@
 /** `utf8Of` agrees with `TextEncoder`. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { unicodeText } from '../../../test/unicode-text.ts';
 import { textOfUtf8, utf8Of } from './utf8.ts';
 import { Writer } from './writer.ts';
 
 it('encodes any text like TextEncoder', () => {
-  const text = fc.oneof(
-    fc.string(),
-    fc.string({ unit: 'binary' }),
-    fc.string({ minLength: 190, maxLength: 210 }),
-  );
+  const text = fc.oneof(fc.string(), unicodeText(), fc.string({ minLength: 190, maxLength: 210 }));
   fc.assert(
     fc.property(text, (each) => {
       expect([...utf8Of(each)]).toEqual([...new TextEncoder().encode(each)]);
@@ -18,7 +15,7 @@ it('encodes any text like TextEncoder', () => {
 });
 
 it('a text is decoded from the middle of a buffer', () => {
-  const texts = fc.oneof(fc.string({ maxLength: 50, size: 'max' }), fc.string({ unit: 'grapheme' }));
+  const texts = fc.oneof(fc.string({ maxLength: 50, size: 'max' }), unicodeText());
   fc.assert(
     fc.property(texts, (text) => {
       const { buffer, length } = new Writer(8).u8(0xff).rawString(text).u8(0xff);

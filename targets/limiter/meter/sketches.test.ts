@@ -10,12 +10,9 @@ describe('sketches of 50,000 keys', () => {
     const counts = new CountMin();
     for (let i = 0; i < KEYS; i++) counts.add(`k${i}`, 1 + (i % 10));
     const most = (Math.E / WIDTH) * KEYS * 5.5;
-    let tooHigh = 0;
-    for (let i = 0; i < KEYS; i++) {
-      const beyond = counts.estimate(`k${i}`) - (1 + (i % 10));
-      expect(beyond).toBeGreaterThanOrEqual(0);
-      if (beyond > most) tooHigh++;
-    }
+    const errors = Array.from({ length: KEYS }, (_, i) => counts.estimate(`k${i}`) - (1 + (i % 10)));
+    expect(errors.filter((error) => !(error >= 0))).toEqual([]);
+    const tooHigh = errors.filter((error) => error > most).length;
     expect(tooHigh / KEYS).toBeLessThan(Math.exp(-5));
   });
 

@@ -3,7 +3,7 @@
  * rationale, and is itself tested there with samples that violate it.
  */
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { comments } from './comments.ts';
 import { cycles } from './cycles.ts';
 import { deadFiles, testOnlyFiles } from './dead-files.ts';
@@ -19,7 +19,12 @@ import { quotes } from './quotes.ts';
 import { targetKinds } from './target-kinds.ts';
 import { brokenLinks, machineTexts } from './texts.ts';
 
-const project = Project.read(fileURLToPath(new URL('../..', import.meta.url)));
+let project = Project.read(fileURLToPath(new URL('../..', import.meta.url)));
+
+// Later files share this process, and the syntax trees would slow down each of their garbage collections.
+afterAll(() => {
+  project = undefined;
+});
 
 const RULES: Readonly<Record<string, Rule>> = {
   'layers import only what the architecture allows': layering,
