@@ -6,6 +6,7 @@
 import {
   aboutEvery,
   type Context,
+  type FaultRecord,
   type Invocation,
   type Nemesis,
   type NemesisOptions,
@@ -33,6 +34,12 @@ const STROBE_DOUBLINGS = 15;
 const TRIGGERED_OFFSETS_MS = [-3_600_000, -10_000, -1000, 1000, 10_000, 3_600_000] as const;
 const PERIODS_MS = [10, 50, 200, 1000] as const;
 const DRIFT_RATIOS = [-0.5, -0.1, -0.01, -0.001, 0.001, 0.01, 0.1, 1, 5] as const;
+/** Clocks that NTP keeps in sync differ by several milliseconds, so a smaller skew tests nothing. */
+const SKEW_MS_MIN = 10;
+/** The smallest sizes of a fault that must count, even if it is brief or its measurement is coarse. */
+const SURE = { offsetMs: 100, ratio: 0.5 } as const;
+/** The fields of the evidence in which a real deployment reports the offset of each node. */
+const MEASURED_OFFSETS = /\boffsets(Before)?Ms$/;
 
 /** Log-uniform, because each order of magnitude breaks something different. */
 function offsetMs(random: Random, doublings: number): number {
@@ -54,14 +61,27 @@ function begin(options: NemesisOptions, { cluster, random }: Context): Invocatio
   const kind = random.pick(kindsOf(options));
   const target = random.pick(selectorsFrom(targets, VICTIMS));
   const value = { nodes: victims(target, cluster, random), target };
+  const mustCount = options.isMakeUp || options.isScheduled;
+  const sized = (field: keyof typeof SURE, sampled: number): number =>
+    mustCount ? Math.sign(sampled) * Math.max(Math.abs(sampled), SURE[field]) : sampled;
   if (kind === 'drift')
-    return { f: 'drift-clock', value: { ...value, ratio: given.ratio ?? random.pick(DRIFT_RATIOS) } };
+    return {
+      f: 'drift-clock',
+      value: { ...value, ratio: given.ratio ?? sized('ratio', random.pick(DRIFT_RATIOS)) },
+    };
   if (kind === 'bump')
-    return { f: 'bump-clock', value: { ...value, offsetMs: given.offsetMs ?? offsetMs(random, DOUBLINGS) } };
+    return {
+      f: 'bump-clock',
+      value: { ...value, offsetMs: given.offsetMs ?? sized('offsetMs', offsetMs(random, DOUBLINGS)) },
+    };
   const periodMs = given.periodMs ?? random.pick(PERIODS_MS);
   return {
     f: 'strobe-clock',
-    value: { ...value, offsetMs: given.offsetMs ?? offsetMs(random, STROBE_DOUBLINGS), periodMs },
+    value: {
+      ...value,
+      offsetMs: given.offsetMs ?? sized('offsetMs', offsetMs(random, STROBE_DOUBLINGS)),
+      periodMs,
+    },
   };
 }
 
@@ -78,6 +98,20 @@ interface ClockValue {
   readonly offsetMs: number;
   readonly periodMs: number;
   readonly ratio: number;
+}
+
+/** The skew is the requested one, or the largest measured one if that is smaller. */
+function whyNegligible(
+  { f, atMs, untilMs, evidence }: FaultRecord,
+  value: Partial<ClockValue>,
+): string | undefined {
+  const requestedMs = f === 'drift-clock' ? value.ratio! * ((untilMs ?? Infinity) - atMs) : value.offsetMs!;
+  const measuredMs = Object.entries(evidence).flatMap(([name, offsets]) =>
+    MEASURED_OFFSETS.test(name) ? Object.values(offsets ?? {}).map(Number) : [],
+  );
+  const isSmall = (skewMs: number): boolean => Math.abs(skewMs) < SKEW_MS_MIN;
+  const isNegligible = isSmall(requestedMs) || (measuredMs.length > 0 && measuredMs.every(isSmall));
+  return isNegligible ? `the skew stayed below ${SKEW_MS_MIN} ms` : undefined;
 }
 
 const clock: Nemesis = {
@@ -101,6 +135,7 @@ const clock: Nemesis = {
       doc: 'drift rate; 1% makes the clock run one percent fast',
     },
   },
+  whyNegligible,
   triggered: (_, random) => ({ offsetMs: random.pick(TRIGGERED_OFFSETS_MS) }),
   generator: (options) => aboutEvery(options.intervalMs, next(options)),
   finalGenerator: () => END,

@@ -116,7 +116,11 @@ function beginFault(
     .map(({ begin }) => begin)
     .filter((f) => request.fault === nemesis.name || request.fault === f);
   const targets = request.fault === nemesis.name ? request.on : [...request.on, request.fault];
-  const step = firstOf(wanted, nemesis.generator({ ...options, intervalMs: 0, targets }), context);
+  const step = firstOf(
+    wanted,
+    nemesis.generator({ ...options, intervalMs: 0, targets, isScheduled: true }),
+    context,
+  );
   if (typeof step !== 'object' || step === null) return step;
   const [op] = step;
   const settings = Object.entries(request.settings).filter(([name]) => name in (nemesis.settings ?? {}));

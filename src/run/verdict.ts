@@ -232,7 +232,8 @@ function missedAims({ scenario: { schedule }, faults }: RunRecord): Reason[] {
     // A line may stand for several faults, such as the steps of a rollout.
     const record = records.length === peers.length ? records[peers.indexOf(each)] : undefined;
     if (record === undefined || record.effectCount > 0) return [];
-    const message = `${schedule!.file}, line ${line}: the ${fault} fault had no effect; check its nodes and port`;
+    const why = record.isNegligible ? record.evidence.reason : 'check its nodes and port';
+    const message = `${schedule!.file}, line ${line}: the ${fault} fault had no effect; ${why}`;
     return [{ code: 'missed-aim', subject: record.nemesis, message }];
   });
 }
@@ -240,7 +241,12 @@ function missedAims({ scenario: { schedule }, faults }: RunRecord): Reason[] {
 function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   const own = run.faults.filter((fault) => fault.nemesis === nemesis);
   if (own.length === 0) return 'injected no fault';
+  const negligible = own.find(({ isNegligible }) => isNegligible);
+  // Shrinking makes a fault as small as the failure allows.
+  if (negligible !== undefined && isShrunk(run)) return undefined;
   const effective = own.filter(({ effectCount }) => effectCount > 0);
+  if (effective.length === 0 && negligible !== undefined)
+    return `had too small an effect (${negligible.evidence.reason})`;
   if (effective.length === 0) return 'injected faults, but none is proven to have taken effect';
   if (isShrunk(run) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;
   return 'injected faults only while no client was active';

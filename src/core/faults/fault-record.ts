@@ -12,6 +12,8 @@ export interface FaultRecord {
   readonly untilMs: number | null;
   /** The number of observed effects, such as dropped messages or killed processes. 0 means no effect. */
   readonly effectCount: number;
+  /** An effect was observed, but was too small to count. `evidence.reason` says why. */
+  readonly isNegligible?: true;
   readonly evidence: Readonly<Record<string, unknown>>;
   /** The fields of `evidence` that an earlier fault has too, because one heal ended both. */
   readonly repeatedEvidence?: readonly string[];

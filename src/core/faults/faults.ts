@@ -13,7 +13,7 @@ import type { Nemesis } from './nemesis.ts';
 export type { FaultRecord };
 
 /** The part of a nemesis that is needed to derive its faults. */
-export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether'>;
+export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether' | 'whyNegligible'>;
 
 type Evidence = Record<string, unknown>;
 
@@ -30,6 +30,8 @@ interface Draft {
   effectCount: number;
   evidence: Evidence;
   repeatedEvidence?: string[];
+  isNegligible?: true;
+  readonly whyNegligible: (fault: FaultRecord) => string | undefined;
 }
 
 /** The nodes of a completed nemesis operation, and the effect that the interpreter added to it. */
@@ -71,7 +73,16 @@ export function faultsOf(history: History, nemeses: readonly FaultSource[]): Fau
       if (begins !== undefined) end(history, index, drafts, begins);
     }
   }
-  return drafts.map(({ left: _, isHealedByName: __, ...record }) => record);
+  for (const draft of drafts) if (draft.untilMs === null) discountIfNegligible(draft);
+  return drafts.map(({ left: _, isHealedByName: __, whyNegligible: ___, ...record }) => record);
+}
+
+function discountIfNegligible(draft: Draft): void {
+  const reason = draft.effectCount > 0 ? draft.whyNegligible(draft) : undefined;
+  if (reason === undefined) return;
+  draft.effectCount = 0;
+  draft.isNegligible = true;
+  draft.evidence = { ...draft.evidence, reason };
 }
 
 /** False if the heal of a triggered fault with this value ends all faults of its nemesis. */
@@ -87,6 +98,7 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
   return {
     nemesis: nemesis.name,
     isHealedByName: 'trigger' in value && isHealedByName(nemesis, value),
+    whyNegligible: (fault) => nemesis.whyNegligible?.(fault, value),
     f: history.fAt(invocation),
     nodes: outcome.nodes,
     left: new Set(outcome.nodes),
@@ -116,8 +128,11 @@ function end(history: History, completion: number, drafts: readonly Draft[], beg
     const added = Object.keys(draft.evidence).filter((name) => !(name in before));
     if (isAccounted && added.length > 0)
       draft.repeatedEvidence = [...(draft.repeatedEvidence ?? []), ...added];
+    if (draft.left.size === 0) {
+      draft.untilMs = history.timeNsAt(completion) / NS_PER_MS;
+      discountIfNegligible(draft);
+    }
     isAccounted ||= draft.effectCount > 0;
-    if (draft.left.size === 0) draft.untilMs = history.timeNsAt(completion) / NS_PER_MS;
   }
 }
 

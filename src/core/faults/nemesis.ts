@@ -12,6 +12,7 @@ import type { Invocation } from '../history/op.ts';
 import type { MaybePromise } from '../maybe-promise.ts';
 import type { NodeId } from '../node.ts';
 import type { Random } from '../random.ts';
+import type { FaultRecord } from './fault-record.ts';
 import type { FaultParameter, FaultParameters } from './parameters.ts';
 
 /** How often a nemesis injects faults, and into which nodes. */
@@ -32,6 +33,8 @@ export interface NemesisOptions {
   readonly clientNodes?: readonly NodeId[];
   /** Its faults have had no proven effect so far, so it should choose one that is sure to have some. */
   readonly isMakeUp?: boolean;
+  /** The fault is a line of a schedule, so no make-up fault follows if it is too small to count. */
+  readonly isScheduled?: boolean;
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
@@ -89,6 +92,11 @@ export interface Nemesis {
   readonly parameters?: Readonly<Record<string, FaultParameter>>;
   /** Why it cannot be run with these parameters, such as one that is missing. */
   problemWith?(parameters: FaultParameters): string | undefined;
+  /**
+   * Why a fault was too small to count, whatever the deployment observed; undefined if it was not.
+   * `value` is that of the operation that injected it.
+   */
+  whyNegligible?(fault: FaultRecord, value: Readonly<Record<string, unknown>>): string | undefined;
   /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
   aimedAt?(
     nodes: readonly NodeId[],

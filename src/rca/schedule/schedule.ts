@@ -43,7 +43,8 @@ export function scheduleOfRun(run: FinishedRun, nemeses: readonly Nemesis[]): Sc
     return { faults: scenario.schedule.faults.toSorted((a, b) => a.atS - b.atS), ...rest };
   const startMs = history.length === 0 ? 0 : history.timeNsAt(0) / 1e6;
   const secondsOf = (ms: number) => rounded(Math.max(0, ms - startMs) / 1000);
-  const effective = run.faults.filter(({ effectCount }) => effectCount > 0);
+  // A fault that is too small to count as a test may still have caused the failure.
+  const effective = run.faults.filter(({ effectCount, isNegligible }) => effectCount > 0 || isNegligible);
   const faults = effective.flatMap((fault, i): ScheduledFault[] => {
     const nemesis = nemeses.find(({ name }) => name === fault.nemesis)!;
     const atS = secondsOf(fault.atMs);
