@@ -106,9 +106,24 @@ it('says what the probes of a project without commands cover', () => {
   expect(check(ops)).toMatchObject({
     valid: true,
     summary: expect.stringMatching(
-      /covers only exits, health checks and assertions.*no health check in api$/,
+      /covers only exits, health checks, ports and assertions.*no health check or .* port in api$/,
     ),
+    stats: { probeCounts: { ok: 2, fail: 0, info: 0 } },
+    warnings: [expect.stringContaining('only liveness was checked')],
   });
+  expect(check([setup, probe('api', 'listening'), probe('db', 'running')]).valid).toBe(true);
+  const bare = [setup, probe('api', 'running'), probe('db', 'finished')];
+  const assertion = (hit: boolean) =>
+    JSON.stringify({
+      antithesis_assert: { message: 'a', assert_type: 'always', must_hit: true, hit, condition: hit },
+    });
+  for (const logs of [[], [assertion(false)]])
+    expect(check(bare, logs)).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringMatching(/^nothing was tested.*add a test command.*healthcheck/),
+    });
+  const asserted = check(bare, [assertion(true)]);
+  expect([asserted.valid, asserted.warnings]).toEqual([true, undefined]);
   expect(check(ops.slice(0, 2))).toMatchObject({ valid: 'unknown', summary: 'no probe of db succeeded' });
   expect(check([setup, probe('api', 'finished'), probe('db', 'finished')]).valid).toBe('unknown');
   expect(check(ops, [SETUP], { logMs: 3, faults: [faultOf(2, 4)] }).valid).toBe('unknown');

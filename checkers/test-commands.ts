@@ -6,9 +6,11 @@ import {
   type CheckResult,
   type CommandListing,
   type CommandResult,
+  type Counts,
   commandKind,
   type FaultRecord,
   type History,
+  LIVENESS_ONLY,
   type LogLine,
   parseAssertionLine,
   type TestCommand,
@@ -19,6 +21,12 @@ import { counted, listed as inWords } from './lib/wording.ts';
 
 const NAME = 'test-commands';
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
+const ADD_COMMAND =
+  'add a test command, such as /opt/antithesis/test/v1/main/parallel_driver_NAME, to a service';
+const NOTHING_TESTED =
+  'nothing was tested: the project has no test command, client, assertion, health check or open published ' +
+  `TCP port; to check its data, ${ADD_COMMAND}; to check that a service recovers, give it a \`healthcheck\``;
+const NO_DATA_CHECKED = `${LIVENESS_ONLY}, so wrong responses and lost data would go unnoticed; ${ADD_COMMAND}`;
 
 export function testCommands(): Checker {
   return { name: NAME, curableByWaiting: ['command-failed'], readsLogs: true, check };
@@ -45,7 +53,14 @@ interface Execution extends CommandResult {
 function check(history: History, { logs = [], faults }: CheckContext): CheckResult {
   const { executions, listed, skipped, services } = read(history);
   const effective = faults.filter(({ effectCount }) => effectCount > 0);
-  if (services.size > 0) return checkProbes(services, lateSetup(logs, effective[0]?.atMs, 'first fault'));
+  if (services.size > 0) {
+    const result = checkProbes(
+      services,
+      reportsAssertions(logs),
+      lateSetup(logs, effective[0]?.atMs, 'first fault'),
+    );
+    return { ...result, stats: { ...result.stats, probeCounts: countProbes(history) } };
+  }
   if (executions.length === 0) return unknownResult(NAME, 'no test command ran');
   // A first_ command that succeeds may itself be what completes the setup.
   const early = executions.filter((each) => !isOf(each, 'first') || each.exitCode !== 0);
@@ -71,14 +86,18 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
   const killed = executions.filter(({ exitCode }) => exitCode === null).length;
   const scope = `${counted(executions.length, 'execution')}${killed === 0 ? '' : `, ${killed} killed`}`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  const hasAssertions = logs.some(({ text }) => {
-    const parsed = parseAssertionLine(text);
-    return parsed !== undefined && 'hit' in parsed && parsed.hit;
-  });
-  const gap = gapOf({ executions, listed, skipped }, hasAssertions) ?? missedFaults(executions, effective);
+  const gap =
+    gapOf({ executions, listed, skipped }, reportsAssertions(logs)) ?? missedFaults(executions, effective);
   if (gap !== undefined) return { ...unknownResult(NAME, gap), stats };
   const note = skipped.length === 0 ? '' : `; ${counted(skipped.length, 'finally_ command')} skipped`;
   return { checker: NAME, valid: true, summary: `${scope}: none failed${note}`, anomalies: [], stats };
+}
+
+function reportsAssertions(logs: readonly LogLine[]): boolean {
+  return logs.some(({ text }) => {
+    const parsed = parseAssertionLine(text);
+    return parsed !== undefined && 'hit' in parsed && parsed.hit;
+  });
 }
 
 interface Commands {
@@ -141,18 +160,34 @@ function lateSetup(logs: readonly LogLine[], startMs: number | undefined, what: 
 type Probed = ReadonlyMap<string, string | null>;
 
 /** A probe may fail under faults. Exits, the final health and assertions have results of their own. */
-function checkProbes(services: Probed, lateReason: string | undefined): CheckResult {
+function checkProbes(services: Probed, hasAssertions: boolean, lateReason: string | undefined): CheckResult {
   const where = (found: string | null) => [...services.keys()].filter((name) => services.get(name) === found);
   const [unseen, unchecked, finished] = [where(null), where('running'), where('finished')];
   if (lateReason !== undefined) return unknownResult(NAME, lateReason);
   if (unseen.length > 0) return unknownResult(NAME, `no probe of ${inWords(unseen)} succeeded`);
   if (finished.length === services.size) return unknownResult(NAME, 'every service has exited');
+  if (!hasAssertions && unchecked.length + finished.length === services.size)
+    return { ...unknownResult(NAME, NOTHING_TESTED), stats: { isUntested: true } };
   const summary = [
-    'no test commands, so the verdict covers only exits, health checks and assertions, not responses or data',
-    ...(unchecked.length > 0 ? [`no health check in ${inWords(unchecked)}`] : []),
+    'no test commands, so the verdict covers only exits, health checks, ports and assertions',
+    ...(unchecked.length > 0 ? [`no health check or open published port in ${inWords(unchecked)}`] : []),
     ...(finished.length > 0 ? [`${inWords(finished)} ran to completion`] : []),
   ].join('; ');
-  return { checker: NAME, valid: true, summary, anomalies: [], stats: Object.fromEntries(services) };
+  return {
+    checker: NAME,
+    valid: true,
+    summary,
+    anomalies: [],
+    ...(!hasAssertions && { warnings: [NO_DATA_CHECKED] }),
+    stats: Object.fromEntries(services),
+  };
+}
+
+function countProbes(history: History): Counts {
+  const counts = { ok: 0, fail: 0, info: 0 };
+  for (const { index, type, f } of history)
+    if (type === 'invoke' && f === 'probe') counts[history.outcomeOf(index)]++;
+  return counts;
 }
 
 function read(history: History): Commands & { readonly services: Probed } {

@@ -329,6 +329,7 @@ export {
   serverTarget,
 } from './target/unloaded.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
+export { probesOf } from './views/probes.ts';
 export type {
   Cause,
   ChartFile,

@@ -189,7 +189,7 @@ const workload: Workload = {
       f: 'probe',
       takes: '{ service }',
       gives: '{ service, found }',
-      doc: 'Replaces `run` if `setup` finds no command. `ok`: the service runs and passes its health check.',
+      doc: 'Replaces `run` if `setup` finds no command. `ok`: the service passes its health check or port probe.',
     },
     {
       f: 'list-final',

@@ -47,8 +47,11 @@ export interface CommandListing {
 /** The value of the operation `probe`. */
 export interface ServiceProbe {
   readonly service: NodeId;
-  /** In the result. `running`: it has no health check. `finished`: it is a one-shot service. */
-  readonly found?: 'healthy' | 'running' | 'finished';
+  /**
+   * In the result. `listening`: it has no health check, but an open port. `running`: it has neither.
+   * `finished`: it is a one-shot service.
+   */
+  readonly found?: 'healthy' | 'listening' | 'running' | 'finished';
 }
 
 /** Undefined for a file that is not a test command, such as `helper_lib.sh`. */

@@ -23,6 +23,8 @@ export async function freeCheckResults(
   input: CheckInput,
   catalog: Catalog,
 ): Promise<CheckResult[]> {
+  // A probe has no unexpected errors, and the result of test-commands counts those that failed.
+  if (results.length === 1 && results[0]!.stats?.probeCounts !== undefined) return [];
   const due = freeChecksOf(scenario, recordedKind(scenario, evidence), catalog);
   const run = async (name: FreeCheck, options: Record<string, number | boolean>, findings: string) => {
     if (!due.includes(name)) return [];

@@ -9,6 +9,7 @@ import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/ano
 import { isFinding } from '../core/verdict/reason.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
+import { probesOf } from '../views/probes.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
@@ -120,17 +121,18 @@ export function reasonLines(
 
 /** The run's statistics: operations, faults with their evidence, and time. */
 export function activityLines(result: RunResult): string[] {
-  const { ok, fail, info } = result.counts;
+  const probes = probesOf(result);
+  const { ok, fail, info } = probes ?? result.counts;
   const { durationMs, wallMs, scenario } = result;
   const total = ok + fail + info;
   const rate = grouped(total / Math.max(durationMs / 1000, 0.001));
-  const counts = `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}; ${rate} ops/s`;
+  const counts = `ok ${grouped(ok)}, fail ${grouped(fail)}, info ${grouped(info)}`;
   const time = isSimulated(scenario)
     ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`
     : `${duration(durationMs)} on ${scenario.on}`;
   const faults = faultSummaries(result.faults);
   return [
-    labelled('operations', counts),
+    probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),
     ...(faults.length === 0 ? [labelled('faults', 'none')] : []),
     ...faults.map(({ nemesis, text }) => labelled(nemesis, text)),
     labelled('time', time),

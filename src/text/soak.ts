@@ -2,6 +2,7 @@
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
+import { probesOfAll } from '../views/probes.ts';
 import {
   isOnlyUntested,
   neverEffective,
@@ -33,7 +34,9 @@ export function soakAnnouncement(subject: SoakSubject): string {
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
   const { target, workload, bug, on } = subject;
-  const { counts, faults, ownMs } = totals;
+  const { faults, ownMs } = totals;
+  const probes = probesOfAll(results);
+  const counts = probes ?? totals.counts;
   const shownInFull = failure === null ? undefined : results.find((each) => each.valid === false);
   const listed = results.filter((each) => each !== shownInFull && !skippedSeeds.includes(each.seed));
   const silent = neverEffective(results).flatMap(({ name, isSilent }) => (isSilent ? name : []));
@@ -54,7 +57,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...(bug !== null && totals.invalid === 0 ? [missed] : []),
     ...(subject.otherWorkloads > 0 && totals.invalid === 0 ? [untested] : []),
     labelled(
-      'operations',
+      probes ? 'probes' : 'operations',
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),

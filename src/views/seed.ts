@@ -44,6 +44,8 @@ export interface SeedResult {
   readonly scenario: Scenario;
   readonly traceHash: string | null;
   readonly counts: Counts;
+  /** Set if its only load was probes of Compose services. */
+  readonly probes?: Counts;
   readonly faultCount: number;
   /** The number of events of a simulated seed, as a measure of its cost. */
   readonly events?: number;

@@ -252,6 +252,8 @@ export interface SuiteTotals {
   readonly seeds: number;
   /** Client operations. */
   readonly operations: number;
+  /** Set if the only load of every seed was probes of Compose services. */
+  readonly probes?: number;
   readonly faults: number;
   /** Total length of all runs; virtual time in the simulator. */
   readonly ownMs: number;

@@ -8,6 +8,8 @@ import { CAN_RUN, evidenceOf, IDLE, leftovers, RUN_MS_MAX, start, title } from '
 const BUSY = {
   ...IDLE,
   command: ['node', '-e', readFileSync(new URL('../fixtures/resource-user.mjs', import.meta.url), 'utf8')],
+  // Without a health check the run would test nothing.
+  healthcheck: { test: ['CMD', 'true'], interval: '1s', retries: 100 },
 };
 const OWN = { cpus: 0.9, mem_limit: '300m', restart: 'always' };
 const TEST = 'test compose.yaml --schedule faults.yaml --recovery 1 --no-report';

@@ -29,6 +29,16 @@ const endsWithKill = (more = {}) => ({
   ...more,
 });
 
+/** Logs `running` at the second request, by which time the probe has seen the first response. */
+const FAILS_AFTER_RESTART = `
+  const status = fs.existsSync('/lock') ? 500 : 200;
+  fs.writeFileSync('/lock', '');
+  let requests = 0;
+  http.createServer((_, response) => {
+    if (++requests === 2) console.log('running');
+    response.writeHead(status).end();
+  }).listen(80);`;
+
 const isRunning = (log: string): Gate => ({ before: 'kill', log, match: /running/ });
 const hasEnded = (log: string): Gate => ({ after: 'kill', log, match: /"finished"|"exited"/ });
 
@@ -58,8 +68,10 @@ describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN
       ],
     );
     expect(stdout).toMatch(
-      /covers only exits.*no health check in api; init ran to completion.*; init exited with code 0/s,
+      /covers only exits.*published port in api; init ran to completion.*; init exited with code 0/s,
     );
+    expect(stdout).toMatch(/^VALID \(liveness only\).*warning: only liveness.*probes +ok \d/ms);
+    expect(stdout).not.toContain('operations');
     expect(exitCode, stdout).toBe(0);
   });
 
@@ -71,6 +83,7 @@ describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN
     );
     expect(stdout).toMatch(/node late exited with code 0 after a fault.*--set\s+jobs=late/s);
     expect(stdout).toMatch(/node\s+worker\s+exited\s+with\s+code\s+0\s+after\s+a\s+fault/);
+    expect(stdout).toContain('nothing was tested');
     expect(exitCode, stdout).toBe(2);
   });
 
@@ -80,11 +93,16 @@ describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN
       server: endsWithKill(healthcheck('true')),
       looping: running('mkdir /lock || exit 3', { restart: 'always' }),
       broken: running('mkdir /lock || touch /broken', healthcheck('test ! -e /broken')),
+      web: {
+        ...IDLE,
+        command: ['node', '-e', FAILS_AFTER_RESTART],
+        ports: ['9229', '53/udp', '80'],
+      },
       // A later process, of another user, would overwrite the violation.
       asserting: running('sh /assert a true; setpriv --reuid 1000 sh /assert b false; sh /assert c true'),
     };
     const waits = [...Object.keys(services).map(isRunning), hasEnded('server')];
-    const { exitCode, stdout, results } = await tested(services, 'db, looping, broken', waits);
+    const { exitCode, stdout, results } = await tested(services, 'db, looping, broken, web', waits);
     const messages = results
       .filter(({ valid }) => valid === false)
       .flatMap(({ anomalies }) => anomalies.map(({ message }) => message))
@@ -92,6 +110,7 @@ describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN
     expect(messages).toMatch(/node server exited unexpectedly/);
     expect(messages).toMatch(/node looping keeps exiting and being restarted.*exit code 3/);
     expect(messages).toMatch(/node broken fails its health check/);
+    expect(messages).toMatch(/node web responds to GET \/ on port 80 with status 500/);
     expect(messages).toMatch(/always "b" was false on asserting/);
     expect(exitCode, stdout).toBe(1);
   });

@@ -15,6 +15,7 @@ import {
   invalidBySeverity,
   isLivenessOnly,
   NEMESIS_PROCESS,
+  probesOf,
   quoted,
   TYPE,
 } from '../../../src/index.ts';
@@ -96,8 +97,9 @@ function sentenceOf(result: RunResult, witness: Witness | null): string {
   if (result.valid === false && witness !== null) return witness.message;
   const reason = result.reasons[0];
   if (result.valid !== true && reason !== undefined) return reason;
-  const { ok, fail, info } = result.counts;
-  const done = plural(ok + fail + info, 'operation');
+  const probes = probesOf(result);
+  const { ok, fail, info } = probes ?? result.counts;
+  const done = plural(ok + fail + info, probes ? 'probe' : 'operation');
   const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
   const under = injected === 0 ? 'without faults' : `under ${plural(injected, 'fault')}`;
   if (result.valid === true && isLivenessOnly(result.warnings))
@@ -163,10 +165,13 @@ function seenText(faults: readonly FaultRecord[]): string {
 }
 
 function metricsOf(result: RunResult, history: History) {
-  const { ok, fail, info } = result.counts;
+  const probes = probesOf(result);
+  const { ok, fail, info } = probes ?? result.counts;
   const injected = result.faults.filter((fault) => fault.effectCount > 0).length;
   return [
-    { name: 'operations', value: countText(invocationCount(history)), kind: '' },
+    probes
+      ? { name: 'probes', value: countText(ok + fail + info), kind: '' }
+      : { name: 'operations', value: countText(invocationCount(history)), kind: '' },
     { name: 'ok', value: countText(ok), kind: 'ok' },
     { name: 'fail', value: countText(fail), kind: 'fail' },
     { name: 'info', value: countText(info), kind: 'info' },

@@ -19,6 +19,7 @@ import { type Replica, unsupported } from './model.ts';
 import { type Addresses, peersOf, type SidecarAgent } from './network.ts';
 import { holdPauseLease } from './pause-lease.ts';
 import { outputDirectory } from './project.ts';
+import { PublishedPorts } from './published-ports.ts';
 import { QuietPeriods, quietRequestIn } from './quiet-periods.ts';
 import { RunningProject } from './running-project.ts';
 import { ServiceFaults } from './service-faults.ts';
@@ -26,7 +27,7 @@ import { ServiceNode } from './service-node.ts';
 import { ServiceProber } from './service-prober.ts';
 import { listIn } from './sharing.ts';
 import { composeTarget, type Stack } from './stack.ts';
-import { untilReady } from './startup.ts';
+import { untilPortsOpen, untilReady } from './startup.ts';
 import { ServiceUpgrades } from './upgrades.ts';
 
 const SETUP_COMPLETE = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;
@@ -143,7 +144,9 @@ export class ComposeBackend implements NodeBackend {
   #commandRunner(found: readonly FoundCommand[]): CommandRunner | ServiceProber {
     const { seed, settings, loadMs = 0, onNote } = this.#spec;
     if (found.length === 0 && settings.template === '') {
-      onNote?.('no service has test commands, so only exits, health checks and assertions are checked');
+      onNote?.(
+        'no service has test commands, so only exits, health checks, ports and assertions are checked',
+      );
       return new ServiceProber(this.nodes);
     }
     return new CommandRunner({
@@ -170,14 +173,18 @@ export class ComposeBackend implements NodeBackend {
     const container = this.#project.container(id);
     const info = await container.inspect();
     const service = this.#stack.model.services![replica.service]!;
-    const isServer =
-      hasCommands || service.ports !== undefined || HealthCheck.of(container, info) !== undefined;
+    const hasHealthCheck = HealthCheck.of(container, info) !== undefined;
+    const isServer = hasCommands || service.ports !== undefined || hasHealthCheck;
     const awaited = this.#stack.replicas
       .filter((other) => !other.isJob && service.depends_on?.[other.service]?.condition === 'service_healthy')
       .map((other) => other.id);
     const isJob = this.#jobs.includes(replica.service);
+    const ports =
+      this.commands instanceof ServiceProber && !hasHealthCheck && !isJob
+        ? new PublishedPorts(service.ports ?? [], (queries) => agent.call('portStates', queries))
+        : undefined;
     const node = new ServiceNode({
-      ...{ replica, service, container, info, agent, events, awaited, isSpared },
+      ...{ replica, service, container, info, agent, events, awaited, ports, isSpared },
       mayFinish: isJob || !isServer,
       // `restart: "no"` proves nothing: it is the default, and workers have it too.
       isOneShot: isJob,
@@ -270,6 +277,7 @@ export class ComposeBackend implements NodeBackend {
     }).finally(() => this.#serviceFaults.checkClashes());
     await Promise.all([...this.nodes.values()].map((node) => node.onReady()));
     await this.#serviceFaults.checkClocks();
+    await untilPortsOpen([...this.nodes.values()], this.#project.signal);
   }
 
   /** Before the services are stopped, nothing may start them or run in them any more. */

@@ -27,6 +27,7 @@ export interface ComposeService extends Fields {
   readonly links?: readonly string[];
   readonly network_mode?: string;
   readonly networks?: Readonly<Record<string, ComposeAttachment | null>>;
+  readonly ports?: readonly ComposePort[];
   readonly sysctls?: Fields;
   readonly volumes?: readonly ComposeMount[];
   readonly volumes_from?: readonly string[];
@@ -44,6 +45,13 @@ export interface ComposeAttachment extends Fields {
   readonly aliases?: readonly string[];
   readonly ipv4_address?: string;
   readonly ipv6_address?: string;
+}
+
+export interface ComposePort extends Fields {
+  /** The port in the container. */
+  readonly target: number;
+  readonly protocol?: string;
+  readonly app_protocol?: string;
 }
 
 export interface ComposeMount extends Fields {

@@ -12,6 +12,7 @@ import { execIn } from './exec.ts';
 import { HealthCheck } from './health-check.ts';
 import { type ComposeHook, type ComposeService, type Replica, unescaped } from './model.ts';
 import type { SidecarAgent } from './network.ts';
+import type { PublishedPorts } from './published-ports.ts';
 import type { QuietPeriods } from './quiet-periods.ts';
 import { stopContainer } from './stop-container.ts';
 import type { ServiceUpgrades } from './upgrades.ts';
@@ -32,6 +33,8 @@ export interface ServiceNodeOptions {
   readonly events: BackendEvents;
   /** The nodes on which it depends with the condition `service_healthy`. */
   readonly awaited: readonly NodeId[];
+  /** Set if its ports are probed in place of a health check. */
+  readonly ports: PublishedPorts | undefined;
   /** Nemeses must not select it. */
   readonly isSpared: boolean;
   /** An exit with code 0 is not a crash, because it may be a one-shot service. */
@@ -110,6 +113,10 @@ export class ServiceNode implements ManagedNode {
     return this.#options.mayFinish;
   }
 
+  get ports(): PublishedPorts | undefined {
+    return this.#options.ports;
+  }
+
   get pid(): number | null {
     return this.#pid;
   }
@@ -143,8 +150,13 @@ export class ServiceNode implements ManagedNode {
     }
     if (Paused) return { ...health, problem: 'is paused' };
     if (trustsEngine && Health?.Status === 'healthy' && Health.FailingStreak === 0) return health;
-    const problem = await this.#healthCheck?.run();
-    return problem === undefined ? health : { ...health, problem };
+    const ports = this.#healthCheck === undefined ? this.ports : undefined;
+    const problem = await (this.#healthCheck?.run() ?? ports?.probe());
+    return {
+      ...health,
+      ...(ports?.haveListened && { probe: 'port' }),
+      ...(problem !== undefined && { problem }),
+    };
   }
 
   /** Startup is over; from here on an exit that no nemesis caused is reported. */

@@ -41,6 +41,12 @@ export class ServiceProber {
 async function probeOf(node: ServiceNode): Promise<Completion> {
   const { probe, problem } = await node.probe({ trustsEngine: true });
   if (problem !== undefined) return { type: 'fail', error: 'unavailable' };
-  const found = node.hasFinished ? 'finished' : probe === 'healthcheck' ? 'healthy' : 'running';
+  const found = node.hasFinished
+    ? 'finished'
+    : probe === 'healthcheck'
+      ? 'healthy'
+      : probe === 'port'
+        ? 'listening'
+        : 'running';
   return { type: 'ok', value: { service: node.id, found } satisfies ServiceProbe };
 }

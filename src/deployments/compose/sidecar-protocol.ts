@@ -6,10 +6,23 @@ export interface SidecarSetup {
   readonly network: NetworkSetup;
 }
 
+export interface PortQuery {
+  readonly port: number;
+  /** The port also gets the request `GET /`. */
+  readonly isHttp: boolean;
+}
+
+export interface PortState {
+  readonly isListening: boolean;
+  /** The status of the HTTP response; null if there was none. */
+  readonly status: number | null;
+}
+
 export interface SidecarCalls extends NetworkCalls {
   prepare(setup: SidecarSetup): null;
   /** The incoming connections with data that the pod has not read. */
   unreadRequests(): number | null;
+  portStates(queries: readonly PortQuery[]): PortState[];
   /** Drops all traffic, as a machine without power does. Returns false if it cannot. */
   powerOff(): boolean;
   powerOn(): null;

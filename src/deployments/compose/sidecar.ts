@@ -5,6 +5,7 @@ import { NodeNetwork, networkHandlers } from '../linux/network/node-network.ts';
 import type { Handlers } from '../linux/protocol.ts';
 import { unreadRequests } from '../linux/unread-requests.ts';
 import { AssertionOutput } from './assertion-output.ts';
+import { portStates } from './port-state.ts';
 import type { SidecarCalls } from './sidecar-protocol.ts';
 
 let output: AssertionOutput | undefined;
@@ -24,6 +25,7 @@ const handlers: Handlers<SidecarCalls> = {
     return network;
   }),
   unreadRequests: () => unreadRequests() ?? null,
+  portStates,
   powerOff: () => network!.powerOff(),
   powerOn: () => network!.powerOn().then(() => null),
   reply(file) {

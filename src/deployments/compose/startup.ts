@@ -5,6 +5,7 @@ import { excerptOf } from './exec.ts';
 import { jobHint, type ServiceNode } from './service-node.ts';
 
 const POLL_MS = 250;
+const PORTS_MS_MAX = 10_000;
 /** Compose gives up on an unhealthy service, however long faultline would wait. */
 const UNHEALTHY_ADVICE =
   'if it is only slow to start, raise `start_period` or `retries` of its health check, not --start-timeout';
@@ -62,6 +63,17 @@ export async function untilReady({ nodes, jobs, up, timeoutS, isSetUp, signal }:
     await sleep(POLL_MS);
   }
   throw new FaultlineError('start-timeout', 'the run ended before the project was ready');
+}
+
+/** Lets the probes see what the ports do before the first fault. A port that stays closed is not an error. */
+export async function untilPortsOpen(nodes: readonly ServiceNode[], signal: AbortSignal): Promise<void> {
+  const endMs = performance.now() + PORTS_MS_MAX;
+  while (!signal.aborted && performance.now() < endMs) {
+    const starting = nodes.filter(({ ports, view }) => ports?.mayBeStarting && view.state === 'up');
+    if (starting.length === 0) return;
+    await Promise.all(starting.map((node) => node.probe()));
+    await sleep(POLL_MS);
+  }
 }
 
 async function pendingOf(node: ServiceNode, jobs: readonly string[]): Promise<Pending | null> {

@@ -10,6 +10,7 @@ import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
 import { metricsOf } from '../../views/metrics.ts';
+import { probesOf } from '../../views/probes.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
@@ -139,6 +140,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const warnings = checkerWarnings(valid, results);
+  const probes = probesOf(outcome);
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
@@ -153,6 +155,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     scenario,
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
+    ...(probes && { probes }),
     faultCount: outcome.faults.length,
     durationMs: outcome.durationMs,
     ...(outcome.trace?.length !== undefined && { events: outcome.trace.length }),

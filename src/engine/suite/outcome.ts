@@ -10,6 +10,7 @@ import { FILES } from '../../store/run-directory.ts';
 import { displayPath, plural } from '../../text/format.ts';
 import { mergedWarnings } from '../../text/warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
+import { probesOfAll } from '../../views/probes.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {
   bisectableOf,
@@ -85,6 +86,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   );
   const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
+  const probes = probesOfAll(results);
   // Or it may have been, by `fail-fast`.
   const wasStopped =
     interrupted || errors.length > 0 || failures.some(({ acknowledged }) => acknowledged === null);
@@ -113,7 +115,13 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
     changes: changesOf(cells),
-    totals: { seeds: all.length, operations: counts.ok + counts.fail + counts.info, faults, ownMs },
+    totals: {
+      seeds: all.length,
+      operations: counts.ok + counts.fail + counts.info,
+      ...(probes && { probes: probes.ok + probes.fail + probes.info }),
+      faults,
+      ownMs,
+    },
     coverage: coverageOf(results, resultsIn(stored.lines)),
     history: {
       nights: [...own.nights, tonight.night].slice(-NIGHTS_MAX),

@@ -115,6 +115,7 @@ const resultLine = v.pipe(
     reproduce: string,
     anomalies: v.array(v.object({ checker: string, type: string })),
     counts: v.object({ ok: count, fail: count, info: count }),
+    probes: v.optional(v.object({ ok: count, fail: count, info: count })),
     durationMs: number,
     wallMs: number,
     figures: metrics,

@@ -28,8 +28,9 @@ export function sumOf({ cells, totals }: SuiteOutcome): string {
     .map((word) => [words.filter((each) => each === word).length, word] as const)
     .filter(([count]) => count > 0)
     .map((pair) => pair.join(' '));
-  const { seeds, operations, faults, ownMs } = totals;
-  const sums = [plural(seeds, 'seed'), plural(operations, 'operation'), plural(faults, 'fault')];
+  const { seeds, operations, probes, faults, ownMs } = totals;
+  const load = probes === undefined ? plural(operations, 'operation') : plural(probes, 'probe');
+  const sums = [plural(seeds, 'seed'), load, plural(faults, 'fault')];
   const own = `in ${duration(ownMs)} of run time`;
   return `${plural(cells.length, 'cell')} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
 }

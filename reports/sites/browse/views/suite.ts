@@ -73,7 +73,10 @@ export function suiteView(outcome: SuiteOutcome) {
     unknownCells: ownRuns.filter((cell) => cell.valid === 'unknown'),
     figures: [
       { name: 'seeds', value: countText(totals.seeds) },
-      { name: 'operations', value: countText(totals.operations) },
+      {
+        name: totals.probes === undefined ? 'operations' : 'probes',
+        value: countText(totals.probes ?? totals.operations),
+      },
       { name: 'faults', value: countText(totals.faults) },
       { name: 'total run time', value: longDurationText(totals.ownMs) },
     ],
