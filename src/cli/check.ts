@@ -165,7 +165,7 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
     ...checkLines(results, terminal.paint),
     ...reasonLines(found, terminal.paint),
     ...(found.hint === undefined ? [] : [labelled('hint', found.hint)]),
-    labelled('checked', `${plural(subject.history.length, 'line')} in ${duration(elapsedMs)}`),
+    labelled('checked', `${plural(operationCount(subject), 'operation')} in ${duration(elapsedMs)}`),
   ]);
   const outcomeWith = (report: string | null): CheckOutcome => ({
     exitCode: exitCodeOf(valid),
@@ -200,6 +200,12 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   return outcomeWith(report);
 }
 
+function operationCount({ history }: LoadedHistory): number {
+  let count = 0;
+  for (let i = 0; i < history.length; i++) if (history.typeAt(i) === 'invoke' && history.isClient(i)) count++;
+  return count;
+}
+
 function checkCase(subject: LoadedHistory, { valid, reasons }: CheckVerdict, report: string | null): Case {
   const { name, run, history } = subject;
   const durationMs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1) / 1e6;
@@ -218,6 +224,7 @@ function commandOf(files: readonly string[], options: Options): string {
     'outcomes',
     'key-tuples',
     'time-unit',
+    'time-points',
     'checker',
     'model',
     'consistency-models',

@@ -30,13 +30,14 @@ const READING_OPTIONS = {
   outcomes: {
     list: true,
     takes: 'WORD=OUTCOME',
-    doc: "What the file's statuses and errors mean: ok, fail, info, absent or value",
+    doc: "What the file's words mean: ok, fail, info, absent, value, invoke or return",
   },
   'key-tuples': {
     takes: 'auto|yes|no',
     doc: 'Whether values are [key value] tuples (default: auto, if that is unambiguous)',
   },
   'time-unit': { takes: 'ns|us|ms|s', doc: 'The unit of numeric times (default: inferred)' },
+  'time-points': { takes: 'MEANING', doc: 'The point in a CSV time such as 1.100: decimal or thousands' },
   'ignore-times': { doc: 'Use the order of the operations and ignore their times' },
   'sort-by-time': { doc: 'Use the times of the operations and ignore their order' },
 } as const satisfies OptionSpecs;

@@ -12,6 +12,7 @@ const READING_OPTION_NAMES = [
   'outcomes',
   'key-tuples',
   'time-unit',
+  'time-points',
   'ignore-times',
   'sort-by-time',
 ] as const;
@@ -43,6 +44,7 @@ export function historyRequestOf(
     outcomes: options.pairs('outcomes'),
     keyTuples: options.text('key-tuples'),
     timeUnit: options.text('time-unit'),
+    timePoints: options.text('time-points'),
     ignoreTimes: options.flag('ignore-times'),
     sortByTime: options.flag('sort-by-time'),
     fileOption: fileOption && `--${fileOption}`,

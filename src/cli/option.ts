@@ -72,9 +72,8 @@ export class Options {
   list(name: string): string[] | undefined {
     const given = this.#values.get(name)?.items;
     if (given !== undefined) return [...given];
-    const items = this.text(name)
-      ?.split(',')
-      .map((item) => item.trim());
+    const text = this.text(name);
+    const items = text === undefined ? undefined : itemsOf(text).map((item) => item.trim());
     if (items?.includes('')) throw bad(this.#values.get(name)!, `has an empty name in "${this.text(name)}"`);
     return items;
   }
@@ -87,6 +86,28 @@ export class Options {
       return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
     });
     return pairs === undefined ? undefined : Object.fromEntries(pairs);
+  }
+}
+
+/** Splits at commas, except within a JSON value, as in `init={"a":0,"b":0}`. */
+function itemsOf(text: string): string[] {
+  const parts = text.split(',');
+  const items: string[] = [];
+  while (parts.length > 0) {
+    const valueAt = /^[^=]+=\s*(?=[{[])/.exec(parts[0]!)?.[0].length;
+    const endsValue = (last: number) => isJson(parts.slice(0, last + 1).join(',').slice(valueAt));
+    const last = valueAt === undefined ? 0 : parts.findIndex((part, i) => /[}\]]\s*$/.test(part) && endsValue(i));
+    items.push(parts.splice(0, Math.max(0, last) + 1).join(','));
+  }
+  return items;
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
   }
 }
 

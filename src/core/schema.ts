@@ -106,12 +106,16 @@ function isUnknownField(issue: Issue): boolean {
   return issue.type === 'strict_object' && issue.expected === 'never';
 }
 
+function isQuotedNumber({ type, input }: Issue): boolean {
+  return type === 'number' && typeof input === 'string' && /^-?\d+(?:\.\d+)?$/.test(input);
+}
+
 function describe(issue: Issue, nameOf: FieldNamer): Problem {
   const path = (issue.path ?? []).map(({ key }) => key as string | number);
   const last = issue.path?.at(-1);
   const mustBe = (at: Path, expected: string, actual: unknown): Problem => ({
     path: at,
-    message: `${nameOf(at) || 'the content'} must be ${expected}, not ${quote(actual)}`,
+    message: `${nameOf(at) || 'the content'} must be ${expected}, not ${quote(actual)}${isQuotedNumber(issue) ? '; remove the quotes' : ''}`,
   });
   if (last?.origin !== 'key' || last.type !== 'object') return mustBe(path, issue.message, issue.input);
   const parent = path.slice(0, -1);

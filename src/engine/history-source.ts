@@ -16,6 +16,7 @@ import {
   readingsOf,
 } from '../formats/read.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
+import { TIME_POINTS } from '../formats/time-points.ts';
 import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
@@ -44,6 +45,8 @@ export interface LoadedHistory {
   readonly clients?: Clients;
   /** The position of a file's first operation without a key, if others have one. */
   readonly keylessAt?: string | undefined;
+  /** The file and line of the event at this index. */
+  positionOf?(index: number): string;
   /** For one of several readings of a file: the options that select it. */
   readonly choice?: string;
   readonly isLiteral?: boolean;
@@ -63,6 +66,7 @@ export interface HistoryRequest {
   readonly ignoreFields?: readonly string[] | undefined;
   readonly outcomes?: Readonly<Record<string, string>> | undefined;
   readonly timeUnit?: string | undefined;
+  readonly timePoints?: string | undefined;
   readonly ignoreTimes?: boolean;
   readonly sortByTime?: boolean;
   /** The first of the options above that was given, as the user typed it; a stored run takes none. */
@@ -146,6 +150,7 @@ function loadFile(request: HistoryRequest): LoadedHistory[] {
     outcomes = {},
     keyTuples = 'auto',
     timeUnit,
+    timePoints,
     ignoreTimes = false,
     sortByTime = false,
   } = request;
@@ -153,6 +158,7 @@ function loadFile(request: HistoryRequest): LoadedHistory[] {
   const { readings, ambiguity } = readingsOf(paths, {
     ...(format === undefined ? {} : { format: formatNamed(format) }),
     ...(timeUnit === undefined ? {} : { timeUnit: choiceOf('--time-unit', timeUnit, TIME_UNITS) }),
+    ...(timePoints === undefined ? {} : { timePoints: choiceOf('--time-points', timePoints, TIME_POINTS) }),
     keyTuples: choiceOf('--key-tuples', keyTuples, KEY_TUPLES),
     fields,
     ignoreFields,

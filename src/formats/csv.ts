@@ -10,6 +10,7 @@ import { EdnReader, NOTHING } from './edn-reader.ts';
 import { fieldNamed } from './field-names.ts';
 import { type HistoryFormat, UNENDED } from './format.ts';
 import type { Lessons } from './lessons.ts';
+import { TimePoints } from './time-points.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'] as const;
 /** A row is the header if it names this many fields of an operation. */
@@ -47,12 +48,13 @@ export const csv: HistoryFormat = {
     for (let line = 0; line <= header.line; line++) nextLine(window);
     const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
     if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
-    const columns = names.map((name) => new Column(name, sink.lessons));
+    const points = new TimePoints(sink.timePoints ?? (delimiter === ',' ? 'decimal' : undefined));
+    const columns = names.map((name) => new Column(name, sink.lessons, sink.isTime?.(name) ? points : undefined));
     for (let row = nextRow(window, delimiter); row !== undefined; row = nextRow(window, delimiter)) {
       if (row.every((cell) => cell === '') || row.every((cell, i) => cell === names[i])) continue;
       if (row.length < names.length || row.slice(names.length).some((cell) => cell !== '')) {
         const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
-        throw new LineError(`the row has ${row.length} cells, and the header ${names.length}${hint}`);
+        throw new LineError(`the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and the header ${names.length}${hint}`);
       }
       sink.add(
         Object.fromEntries(
@@ -142,6 +144,8 @@ class Column {
   readonly #lessons: Lessons;
   /** Times and indices are quantities, however they are written. */
   readonly #isNumeric: boolean;
+  /** Set for a column of times. */
+  readonly #points: TimePoints | undefined;
   #hasIntegers = false;
   #hasWholeFloats = false;
   #hasJsonStrings = false;
@@ -149,7 +153,8 @@ class Column {
   /** The first spelling of null, true and false. */
   readonly #spellings = new Map<unknown, string>();
 
-  constructor(name: string, lessons: Lessons) {
+  constructor(name: string, lessons: Lessons, points: TimePoints | undefined) {
+    this.#points = points;
     this.#name = name;
     this.#lessons = lessons;
     this.#isNumeric = ['time', 'start', 'end', 'index'].includes(fieldNamed(name) ?? '');
@@ -158,7 +163,7 @@ class Column {
   valueOf(cell: string): unknown {
     if (cell === '') return null;
     if (WORDS.has(cell)) return this.#wordOf(cell);
-    if (/^[-\d]/.test(cell)) return this.#numberOf(cell);
+    if (/^[-\d]/.test(cell)) return this.#numberOf(this.#points?.ungrouped(cell) ?? cell);
     if (!/^[[{(]/.test(cell)) return this.#textOf(cell);
     try {
       return exactJson(cell);

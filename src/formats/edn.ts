@@ -10,6 +10,8 @@ import { EdnReader, NOTHING } from './edn-reader.ts';
 import type { HistoryFormat, RecordSink } from './format.ts';
 
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
+const DEFINITION = /^(?:\(def\s+[\w-]+\s+)?(?:\((?:[\w.]+\/)?history\s+)?(?=\[)/;
+const DEFINITION_CHARS_MAX = 200;
 
 export const edn: HistoryFormat = {
   title: "Jepsen's EDN",
@@ -49,6 +51,7 @@ function withoutComments(head: string): string {
 
 function readEdnItems(window: TextWindow, sink: RecordSink): void {
   const reader = new EdnReader(window);
+  const openForms = reader.peek() === '(' ? skipDefinition(window) : 0;
   const closing = CLOSING[reader.peek()];
   if (closing !== undefined) reader.skip();
   const fast = new EdnOpReader(window);
@@ -61,8 +64,17 @@ function readEdnItems(window: TextWindow, sink: RecordSink): void {
     sink.add(recordOf(reader.next()));
   }
   reader.skip();
+  for (let i = 0; i < openForms && reader.peek() === ')'; i++) reader.skip();
   const more = reader.next();
   if (more !== NOTHING) throw new LineError(`there is more after the end of the list: ${valueExcerpt(more)}`);
+}
+
+/** Skips Clojure code such as `(def h (h/history` before a vector. Returns the number of forms left open. */
+function skipDefinition(window: TextWindow): number {
+  while (window.text.length - window.at < DEFINITION_CHARS_MAX && window.more());
+  const [code = ''] = DEFINITION.exec(window.text.slice(window.at, window.at + DEFINITION_CHARS_MAX)) ?? [];
+  window.at += code.length;
+  return code.split('(').length - 1;
 }
 
 function recordOf(value: unknown): OpFields {

@@ -40,6 +40,8 @@ export interface Cell {
   /** By default, what its name suggests. */
   readonly role?: Role;
   readonly isType?: boolean;
+  /** The field is the type of an event, so an unknown word in it may mean an invocation. */
+  readonly isEventType?: boolean;
   readonly isOutput?: boolean;
 }
 
@@ -121,6 +123,11 @@ export class FieldNames {
 
   isGiven(field: Field): boolean {
     return this.#given.some(([each]) => each === field);
+  }
+
+  isTime(name: string): boolean {
+    const field = this.#given.find(([, given]) => given === name)?.[0] ?? this.#meaningOf(name)?.field;
+    return field !== undefined && TIME_FIELDS.includes(field);
   }
 
   /** The names that have been ignored, as a list for a message; empty if there are none. */

@@ -3,6 +3,7 @@ import type { TxnBuffer } from '../core/history/txn-buffer.ts';
 import type { OpFields, ParsedOp } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import type { Lessons } from './lessons.ts';
+import type { TimePointsOption } from './time-points.ts';
 
 /** For formats in which a truncated line can look complete. */
 export const UNENDED = 'the last line has no end: if the file was cut off there, its value may be too';
@@ -28,6 +29,10 @@ export interface RecordSink {
   /** The records that follow are final reads, made after the system had time to converge. */
   startFinalPhase(): void;
   readonly lessons: Lessons;
+  /** What a point in a time means, if the user has said so. */
+  readonly timePoints?: TimePointsOption | undefined;
+  /** Whether the field with this name in the file holds a time. */
+  isTime?(name: string): boolean;
   /** Reports an assumption. */
   note(message: string): void;
 }
@@ -45,6 +50,8 @@ export interface HistoryFormat {
   readonly isInOrder?: boolean;
   /** Only Jepsen's checkers read this format, and they go by the lines even without indices. */
   readonly isJepsenOnly?: boolean;
+  /** A file holds only a part of a history, so it can prove an anomaly but not the absence of one. */
+  readonly isExcerpt?: boolean;
   /** Whether a text with this prefix has the format. Formats are tried in table order. */
   detect(head: string): boolean;
   /** Passes every operation to the sink. Throws `LineError`; `window.line` is the position. */

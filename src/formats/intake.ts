@@ -56,6 +56,10 @@ export class Intake {
     return this.#tuples.isRuledOut;
   }
 
+  get tuples(): Pick<KeyTuples, 'hasMisfit' | 'problem'> {
+    return this.#tuples;
+  }
+
   get hasKeys(): boolean {
     return this.#builder.history.keys.length > 0;
   }

@@ -34,7 +34,7 @@ const COLOURS = /\x1B\[[\d;]*m/g;
 const ELLIPSIS = /^[[(]?(?:\.{3,}|…)[\])]?$/;
 const ELIDED_VALUE = /(?:\s|^)(?:\.{3}|…)\s*(?:[\])}]|$)/;
 const TEST_STARTS = /jepsen\.core\W+(?:Running test|Relative time begins now)/;
-const TEST_ENDS = /jepsen\.core\W+(?:Run complete|Analyzing)|^Everything looks good|^Analysis invalid/;
+const TEST_ENDS = /jepsen\.core\W+(?:Run complete|Analyzing|Analysis complete)|^Not linearizable|^Everything looks good|^Analysis invalid/;
 /** Jepsen does not print `:final?`, but Maelstrom logs this before its final reads. */
 const FINAL_PHASE = /jepsen\.generator\.interpreter\W+Waiting for recovery/;
 /** The placeholder that the etcd test client logged instead of a value on a timeout. */
@@ -68,6 +68,7 @@ class Log {
   readonly #sink: RecordSink;
   readonly #names = new NameTable();
   #skipped = 0;
+  #repeated = 0;
   #failedCas = 0;
   /** The last line that held an operation. */
   #last: string | undefined;
@@ -89,6 +90,14 @@ class Log {
       return;
     }
     if (this.#gap !== undefined) throw new LineError(this.#gap);
+    // The report of a failed test repeats operations, without the prefix of the logger.
+    if (this.#hasEnded && this.#last !== undefined && match[1] === undefined) {
+      this.#repeated++;
+      return;
+    }
+    if (this.#hasEnded && this.#last !== undefined)
+      throw new LineError('an operation is logged after the end of the run; check each test on its own');
+    this.#hasEnded = false;
     const [, prefix = '', process, type, rest] = match;
     const { f, value, error } = (process!.startsWith('nemesis') ? faultColumnsOf : columnsOf)(
       rest!,
@@ -142,6 +151,8 @@ class Log {
       this.#sink.note(
         'a failed cas only had no effect; with -o failObserves=true it also found another value',
       );
+    if (this.#repeated > 0)
+      this.#sink.note(`operations in the report after the run were skipped: ${this.#repeated}`);
     if (this.#skipped > 0) this.#sink.note(`lines without an operation were skipped: ${this.#skipped}`);
     if (window.isUnended && !this.#hasEnded) this.#sink.note(UNENDED);
   }

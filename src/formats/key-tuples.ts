@@ -16,6 +16,9 @@ export type KeyTuplesOption = 'auto' | 'yes' | 'no';
 
 type Tuple = readonly [Key, unknown];
 
+/** The search for tuples ends when the other values outnumber them by this many. */
+const MISFITS_MAX = 100;
+
 export class KeyTuples {
   readonly #option: KeyTuplesOption;
   /** Every client operation so far could be a tuple. */
@@ -27,6 +30,10 @@ export class KeyTuples {
   /** A read was invoked without a key, as for a single register that holds pairs. */
   #hasBareReads = false;
   #count = 0;
+  /** A read was invoked as `[key nil]`, or a cas as `[key [old new]]`. Only tuples have these forms. */
+  #isCertain = false;
+  #firstMisfit: string | undefined;
+  #misfits = 0;
 
   constructor(option: KeyTuplesOption) {
     this.#option = option;
@@ -35,8 +42,10 @@ export class KeyTuples {
 
   /** Inspects a client operation before it enters the history. Throws `LineError`. */
   see(op: ParsedOp, builder: HistoryBuilder): void {
+    // An operation that did not succeed may have its error as the value. Its invocation has the key.
+    if (op.type === 'fail' || op.type === 'info') return;
     if (this.#option === 'yes') this.#require(op, builder);
-    else if (this.#fits) this.#look(op, builder);
+    else if (!this.isRuledOut) this.#look(op, builder);
   }
 
   #require({ type, process, f, value }: ParsedOp, builder: HistoryBuilder): void {
@@ -61,15 +70,32 @@ export class KeyTuples {
     const argument = open === undefined ? null : builder.history.valueAt(open);
     const invoked = argument === null ? tuple : tupleOf(f, argument);
     this.#hasBareReads ||= open !== undefined && argument === null;
-    this.#fits = tuple !== undefined && tuple[0] === invoked?.[0];
-    if (tuple === undefined || !this.#fits) return;
+    if (tuple === undefined || tuple[0] !== invoked?.[0]) {
+      this.#fits = false;
+      this.#firstMisfit ??= `the value of ${excerpt(f)} is ${excerpt(JSON.stringify(value))}`;
+      // Transactions take a faster path once tuples are ruled out.
+      this.#misfits += f === 'txn' ? Number.POSITIVE_INFINITY : 1;
+      return;
+    }
+    if (type === 'invoke') this.#isCertain ||= isRead(f) ? tuple[1] === null : f === 'cas' && Array.isArray(tuple[1]);
     this.#hasPlainCas ||= f === 'cas' && !Array.isArray(tuple[1]);
     if (Array.isArray(tuple[1]) || (type === 'invoke' && tuple[1] === null)) this.#isShown = true;
     this.#count++;
   }
 
   get isRuledOut(): boolean {
-    return this.#option !== 'yes' && !this.#fits;
+    return this.#option === 'no' || this.#misfits > this.#count + MISFITS_MAX;
+  }
+
+  get hasMisfit(): boolean {
+    return this.#misfits > 0;
+  }
+
+  /** Describes the first misfit among values that are tuples. Taking them whole would merge all keys. */
+  get problem(): string | undefined {
+    if (!this.hasMisfit || !this.#isCertain || this.#misfits > this.#count) return undefined;
+    const others = 'other values are [key value] tuples, with one key for each operation';
+    return `${this.#firstMisfit}, but ${others}; correct the line, or pass --key-tuples no if there are no keys`;
   }
 
   /** Whether the values of the operations seen are tuples. */
@@ -119,10 +145,14 @@ function splitHistory(history: History): History {
   const split = new History();
   const keyAt = (index: number) =>
     index === NONE ? undefined : tupleOf(history.fAt(index), history.valueAt(index))?.[0];
+  const keyOf = (index: number) => {
+    const pair = history.pairOf(index);
+    return keyAt(Math.min(index, pair)) ?? keyAt(Math.max(index, pair));
+  };
   for (const op of history) {
     const tuple = tupleOf(op.f, op.value);
-    const key = op.process === 'nemesis' ? undefined : (tuple?.[0] ?? keyAt(history.pairOf(op.index)));
-    split.append(key === undefined ? op : { ...op, key, value: tuple === undefined ? op.value : tuple[1] });
+    const key = op.process === 'nemesis' ? undefined : keyOf(op.index);
+    split.append(key === undefined ? op : { ...op, key, value: tuple?.[0] === key ? tuple[1] : op.value });
   }
   return split;
 }

@@ -2,9 +2,12 @@
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 
-const OUTCOMES = ['ok', 'fail', 'info', 'absent', 'value'] as const;
+const OUTCOMES = ['ok', 'fail', 'info', 'absent', 'value', 'invoke', 'return'] as const;
 
-/** `absent`: the key does not exist. `value`: the word is what a read returned, and not an outcome. */
+/**
+ * `absent`: the key does not exist. `value`: the word is what a read returned, and not an outcome. `invoke`
+ * and `return`: the word is the type of the event that starts or ends an operation.
+ */
 export type OutcomeName = (typeof OUTCOMES)[number];
 
 /** The user's meaning of words, such as `{ busy: 'fail' }`. */
@@ -14,7 +17,7 @@ export type OutcomeMapping = Readonly<Record<string, OutcomeName>>;
  * An `error` is indefinite, so it is `info`. `refused` is a false flag such as `swapped`: `fail`, unless
  * there is also an error. `failed` is used for definite and indefinite errors alike.
  */
-export type Meaning = Exclude<OutcomeName, 'value'> | 'error' | 'refused' | 'failed';
+export type Meaning = Exclude<OutcomeName, 'value' | 'invoke' | 'return'> | 'error' | 'refused' | 'failed';
 
 const WORDS: { readonly [meaning in Meaning]?: string } = {
   ok: 'ok okay success successful succeeded found commit committed applied done completed ack acked swapped',

@@ -3,6 +3,7 @@
  * (`status`, `found`) or by its values (`ok`, `timeout`). One that may hold the outcome but cannot be
  * interpreted makes the file rejected: dropping it would turn failures into successes.
  */
+import { quoted } from '../core/escaping/shell-word.ts';
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import type { Cell, FieldNames } from './field-names.ts';
@@ -190,7 +191,7 @@ export class Outcomes {
 
   #given(word: string): Meaning | undefined {
     const given = this.#options.words.get(word);
-    return given === 'value' ? undefined : given;
+    return given === 'value' || given === 'invoke' || given === 'return' ? undefined : given;
   }
 
   #column({ path }: Cell): Column {
@@ -343,8 +344,15 @@ function described({ path, value }: Cell): string {
   return `"${excerpt(path)}" is ${excerpt(JSON.stringify(value))}`;
 }
 
+export function unknownEventType(cell: Cell): LineError {
+  const word = quoted(excerpt(String(cell.value)));
+  const choice = `pass --outcomes ${word}=invoke if it starts an operation, or ${word}=return, ok, fail or info if it ends one`;
+  return new LineError(`${described(cell)}; it must be one of invoke, ok, fail, info; ${choice}`);
+}
+
 function unknownWord(cell: Cell): LineError {
-  const word = excerpt(String(cell.value));
+  if (cell.isEventType) return unknownEventType(cell);
+  const word = quoted(excerpt(String(cell.value)));
   const choice = `pass --outcomes ${word}=ok, fail, info or absent, or --ignore-fields ${excerpt(cell.path)}`;
   return new LineError(`${described(cell)}, which is not a known outcome; ${choice}`);
 }

@@ -6,7 +6,7 @@ import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history/history.ts';
 import { unknownName } from '../core/nearest.ts';
 import { inputError } from '../store/history-file.ts';
-import { LineError } from '../store/line-error.ts';
+import { excerpt, LineError } from '../store/line-error.ts';
 import { historyFiles, openSource, type Source } from '../store/text-source.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { awdit } from './awdit.ts';
@@ -15,6 +15,8 @@ import { csv } from './csv.ts';
 import { dbcop } from './dbcop.ts';
 import { edn, porcupineKv } from './edn.ts';
 import { elleJson, porcupineJson } from './elle-json.ts';
+import { elleCycle } from './elle-cycle.ts';
+import { AmbiguousPointError, type TimePointsOption } from './time-points.ts';
 import { etcd } from './etcd.ts';
 import { type FieldMapping, fieldMappingOf } from './field-names.ts';
 import type { HistoryFormat } from './format.ts';
@@ -26,7 +28,7 @@ import { EarlierLineError, OrderConflictError } from './line-order.ts';
 import { type OutcomeMapping, outcomeMappingOf } from './outcome-words.ts';
 import { plume } from './plume.ts';
 import type { Clients } from './processes.ts';
-import { type RecordedHistory, Records } from './records.ts';
+import { type RecordedHistory, type RecordOptions, Records } from './records.ts';
 import type { Durations, TimeUnit } from './times.ts';
 
 export type { HistoryFormat } from './format.ts';
@@ -41,6 +43,7 @@ export const FORMATS = {
   plume,
   awdit,
   'jepsen-log': jepsenLog,
+  'elle-cycle': elleCycle,
   'call-log': callLog,
   csv,
   'porcupine-kv': porcupineKv,
@@ -67,6 +70,8 @@ export interface ReadOptions {
   readonly sortByTime?: boolean;
   /** The unit of numeric times; inferred by default. */
   readonly timeUnit?: TimeUnit;
+  /** Whether a time such as `1.100` in a CSV file has a decimal point or a thousands separator. */
+  readonly timePoints?: TimePointsOption;
   /** The file's names for fields, such as `{ value: 'val', key: 'request.id' }`. */
   readonly fields?: FieldMapping;
   /** Fields that bear on no verdict, such as `meta.status`. */
@@ -101,6 +106,8 @@ export interface Reading {
   readonly clients: Clients;
   /** The position of the first operation without a key, if others have one. */
   readonly keylessAt: string | undefined;
+  /** The file and line of the event at this index. It reads the file again. */
+  positionOf(index: number): string;
 }
 
 export interface Readings {
@@ -173,6 +180,11 @@ function readingsIn(files: Files, options: ReadOptions): Readings {
     } catch (thrown) {
       if (!(thrown instanceof AmbiguityError) || choices.length === CHOICES_MAX) throw thrown;
       ambiguity ??= thrown;
+      if (thrown.mayRuleOut) {
+        const possible = thrown.branches.flatMap((each) => orNone(() => branch(...each)));
+        // If the file is rejected under every option, the first one shows why.
+        return possible.length > 0 ? possible : branch(...thrown.branches[0]!);
+      }
       try {
         return thrown.branches.flatMap((each) => branch(...each));
       } catch (inner) {
@@ -200,10 +212,13 @@ const CHOICES_MAX = 3;
 /** A rejection that each of several options would avoid. */
 class AmbiguityError extends BadInputError {
   readonly branches: readonly (readonly [options: ReadOptions, choice: string, isLiteral?: boolean])[];
+  /** The rest of the file may rule out a branch. */
+  readonly mayRuleOut: boolean;
 
-  constructor(message: string, branches: AmbiguityError['branches']) {
+  constructor(message: string, branches: AmbiguityError['branches'], { mayRuleOut = false } = {}) {
     super('malformed-history', message);
     this.branches = branches;
+    this.mayRuleOut = mayRuleOut;
   }
 }
 
@@ -269,11 +284,18 @@ class Files {
       format,
       ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }),
     };
-    return { read, clients, keylessAt, mayHaveTuples, keyCandidate: pass.keyCandidate };
+    const positionOf = (index: number) => {
+      let found = 1;
+      this.#pass(options, lessons, (each, line) => {
+        if (each === index) found = line;
+      });
+      return this.#position(found);
+    };
+    return { read, clients, keylessAt, positionOf, mayHaveTuples, keyCandidate: pass.keyCandidate };
   }
 
   /** Undefined if the pass has learned something that changes how the files are read. */
-  #pass(options: ReadOptions, lessons: Lessons): (RecordedHistory & { format: FormatName }) | undefined {
+  #pass(options: ReadOptions, lessons: Lessons, onEvent?: RecordOptions['onEvent']): (RecordedHistory & { format: FormatName }) | undefined {
     const isSorted = options.sortByTime || this.#isMerged || lessons.has('sort-by-time');
     const settings = {
       fields: fieldMappingOf(options.fields ?? {}),
@@ -282,6 +304,8 @@ class Files {
       keyTuples: options.keyTuples ?? 'auto',
       order: options.ignoreTimes ? 'lines' : isSorted ? 'times' : 'both',
       timeUnit: options.timeUnit,
+      timePoints: options.timePoints,
+      onEvent,
       isMerged: this.#isMerged,
       lessons,
       line: () => offset + window.line,
@@ -319,6 +343,13 @@ class Files {
     } catch (thrown) {
       if (thrown instanceof LineError && lessons.endPass()) return undefined;
       const line = thrown instanceof EarlierLineError ? thrown.line : settings.line();
+      if (thrown instanceof AmbiguousPointError)
+        throw new AmbiguityError(`${this.#position(line)}: ${thrown.message}`, [
+          [{ timePoints: 'decimal' }, '--time-points decimal', true],
+          [{ timePoints: 'thousands' }, '--time-points thousands'],
+        ], { mayRuleOut: true });
+      if (thrown instanceof LineError && FENCE.test(head.split('\n')[this.#locate(line).line - 1] ?? ''))
+        throw fenceError(head, this.#locate(line).path);
       if (!(thrown instanceof OrderConflictError))
         throw inputError(withHint(thrown, head, options.format), this.#locate(line));
       throw new AmbiguityError(`${this.#position(line)}: ${thrown.message}`, [
@@ -405,8 +436,19 @@ function recognized(head: string, path: string): FormatName {
     );
   const name = formatOf(head) ?? byName;
   if (name !== undefined) return name;
+  if (FENCE.test(head)) throw fenceError(head, path);
+  const lines = head.split('\n');
+  const first = lines.findIndex((line) => line.trim() !== '');
+  const start = `Line ${first + 1} is neither an operation nor a header: ${excerpt(lines[first]!.trim())}`;
   const formats = `${FORMAT_NAMES.join(', ')}; --format says which it is`;
-  throw notRecognized(`${path} looks like none of the formats that are read: ${formats}`);
+  throw notRecognized(`${path} looks like none of the formats that are read: ${formats}. ${start}`);
+}
+
+const FENCE = /^ {0,3}(?:```|~~~)/m;
+
+function fenceError(head: string, path: string): BadInputError {
+  const line = head.split('\n').findIndex((each) => FENCE.test(each)) + 1;
+  return notRecognized(`${path}, line ${line}: remove the Markdown code fence, and any text outside it`);
 }
 
 function formatOf(head: string): FormatName | undefined {

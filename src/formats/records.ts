@@ -22,12 +22,13 @@ import type { KeyTuplesOption } from './key-tuples.ts';
 import type { Lessons } from './lessons.ts';
 import { EarlierLineError, LineOrder, type LineRule } from './line-order.ts';
 import { Operations, type Request } from './operations.ts';
-import type { OutcomeName } from './outcome-words.ts';
-import { Outcomes, type UnclearWord } from './outcomes.ts';
+import type { TimePointsOption } from './time-points.ts';
+import { type OutcomeName, wordOf } from './outcome-words.ts';
+import { Outcomes, type UnclearWord, unknownEventType } from './outcomes.ts';
 import { type Clients, Processes } from './processes.ts';
 import { inTimeOrder, separateFiles } from './time-order.ts';
 import { type Durations, rescale, Times, type TimeUnit, unitNs } from './times.ts';
-import { checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
+import { argumentOf, checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
 
 export interface RecordOptions extends LineRule {
   readonly fields: FieldMapping;
@@ -37,6 +38,9 @@ export interface RecordOptions extends LineRule {
   /** What decides the order of events: the lines and their times together, only the lines, or only times. */
   readonly order: 'both' | 'lines' | 'times';
   readonly timeUnit: TimeUnit | undefined;
+  readonly timePoints?: TimePointsOption | undefined;
+  /** Receives the index in the history and the line of each event. */
+  readonly onEvent?: ((index: number, line: number) => void) | undefined;
   readonly realtime: boolean;
   /** The records are those of several files. */
   readonly isMerged: boolean;
@@ -106,6 +110,8 @@ export class Records implements RecordSink {
   #file = 0;
   #withoutProcess = 0;
   #keylessLine: number | undefined;
+  /** The line of the first value that is not a [key value] tuple. */
+  #misfitLine: number | undefined;
   #hasValues = false;
   #readsWithResult = 0;
   #readsWithoutResult = 0;
@@ -127,6 +133,14 @@ export class Records implements RecordSink {
 
   get lessons(): Lessons {
     return this.#options.lessons;
+  }
+
+  get timePoints(): TimePointsOption | undefined {
+    return this.#options.timePoints;
+  }
+
+  isTime(name: string): boolean {
+    return this.#names.isTime(name);
   }
 
   /** The records that follow are those of another file. */
@@ -171,10 +185,14 @@ export class Records implements RecordSink {
     this.#order.addClientEvent(process, isCompletion, time);
     const timeNs = this.#order.monotonic(time, isCompletion);
     this.#intake.addParsed(timeNs === time ? event : { ...event, timeNs });
+    this.#options.onEvent?.(this.#intake.length - 1, this.#options.line());
   }
 
   add(record: OpFields): void {
     const fields = this.#names.resolve(record);
+    const { outcomes } = this.#options;
+    const givenType = outcomes.size === 0 ? undefined : outcomes.get(wordOf(fields.type));
+    if (givenType === 'invoke' || givenType === 'return') fields.type = givenType;
     if (this.#shape === undefined && fields.type === undefined && fields.start === undefined) {
       const wrapped = wrappedRecords(record);
       if (wrapped !== undefined) {
@@ -194,8 +212,10 @@ export class Records implements RecordSink {
     if (fields.type === undefined)
       throw missingField('type', 'one of invoke, ok, fail, info, unless there are "start" and "end"', record);
     const named = typeNamed(fields.type);
-    if (named === undefined && fields.names.type === 'type' && !this.#outcomes.isWord(fields.type))
-      typeField(fields.type);
+    if (named === undefined && fields.names.type === 'type' && !this.#outcomes.isWord(String(fields.type))) {
+      if (typeof fields.type === 'object' || fields.type === '') typeField(fields.type);
+      throw unknownEventType({ path: 'type', value: fields.type });
+    }
     const invoked = named === 'invoke' ? undefined : this.#takeRequest(fields.process);
     if (/nemesis/i.test(String(fields.process))) {
       this.#outcomes.skip(fields.rest);
@@ -328,7 +348,7 @@ export class Records implements RecordSink {
   #acceptCompletion(event: Event): void {
     const own = this.#processes.areAbsent ? this.#processes.fresh() : event.process;
     const whole = { ...event, process: own, time: Number.NaN };
-    this.#accept({ ...whole, type: 'invoke', value: argumentOf(event), error: undefined });
+    this.#accept({ ...whole, type: 'invoke', value: argumentOf(event.f, event.value), error: undefined });
     this.#accept(whole);
   }
 
@@ -341,6 +361,8 @@ export class Records implements RecordSink {
     }
     if (event.isFinal && event.type === 'invoke' && isRead(event.f)) this.#finalReadsFrom ??= intake.length;
     intake.add(event);
+    this.#options.onEvent?.(intake.length - 1, event.line ?? this.#options.line());
+    if (intake.tuples.hasMisfit) this.#misfitLine ??= event.line ?? this.#options.line();
   }
 
   #addCall(fields: ResolvedRecord, record: OpFields): void {
@@ -399,6 +421,8 @@ export class Records implements RecordSink {
     if (this.#options.isMerged) this.#times.endFile();
     const outcomeNotes = this.#outcomes.finish();
     this.#addSorted();
+    const { problem } = this.#intake.tuples;
+    if (problem !== undefined) throw new EarlierLineError(problem, this.#misfitLine!);
     const { order, timeUnit } = this.#options;
     const hasOnlyCompletions = this.#shape === 'completions';
     const realtime = this.#options.realtime && !hasOnlyCompletions;
@@ -528,10 +552,4 @@ function wrappedRecords(record: OpFields): readonly OpFields[] | undefined {
 function faultName(f: unknown): unknown {
   if (Array.isArray(f)) return f.flat(2).join('-');
   return isRecord(f) ? JSON.stringify(f) : f;
-}
-
-/** What the invocation of a completion had as its value. */
-function argumentOf({ f, value }: Event): unknown {
-  if (!Array.isArray(value) || !value.every(Array.isArray)) return isRead(f) ? null : value;
-  return value.map((micro) => (micro[0] === 'r' ? ['r', micro[1], null] : micro));
 }

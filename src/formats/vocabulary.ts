@@ -29,9 +29,10 @@ const UPDATES: ReadonlySet<string> = new Set([
 const NO_ERROR = /^(ok|<?nil>?|null|none|no_?error|success|-)$/i;
 const SUCCESS_FLAG = /^(ok|success|succeeded|swapped|applied)\??$/i;
 
-/** Undefined for an unknown word. */
+/** Undefined for an unknown word. `InvokeOperation` and `CallEvent` mean what their first word does. */
 export function typeNamed(word: unknown): EventType | undefined {
-  return typeof word === 'string' ? TYPES.get(word.toLowerCase().replace(/^:/, '')) : undefined;
+  if (typeof word !== 'string') return undefined;
+  return TYPES.get(word) ?? TYPES.get(word.toLowerCase().replace(/^:|[-_]?(?:operation|op|event)$/g, ''));
 }
 
 /** Go writes an empty string, `<nil>` or `OK` where there is no error, and C a zero. */
@@ -70,4 +71,10 @@ export function checkSuccess(f: string, argument: unknown, result: unknown): voi
 export function notApplied(f: unknown, sign: string): LineError {
   const rule = 'record an operation that did not take effect with type fail';
   return new LineError(`${excerpt(String(f))} completes with type ok, but ${sign}; ${rule}`);
+}
+
+/** What the invocation of a completion had as its value. */
+export function argumentOf(f: unknown, value: unknown): unknown {
+  if (!Array.isArray(value) || !value.every(Array.isArray)) return isRead(f) ? null : value;
+  return value.map((micro) => (micro[0] === 'r' ? ['r', micro[1], null] : micro));
 }

@@ -32,6 +32,10 @@ INFO  jepsen.util - 1\t:fail\t:cas\t[4 1]
 INFO  jepsen.util - 2\t:invoke\t:read\tnil
 INFO  jepsen.util - 2\t:info\t:read\t:timed-out
 `,
+  'elle-cycle': `Let:
+  T1 = {:type :ok, :f :txn, :value [[:r 1 nil] [:r 2 [4]]], :process 0, :index 5}
+  T2 = {:type :ok, :f :txn, :value [[:append 1 3] [:append 2 4]], :process 1, :index 3}
+`,
   'call-log': `1 Call Write 4
 2 Call Read
 1 Return Write
