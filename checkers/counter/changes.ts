@@ -2,6 +2,7 @@
 import type { History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import { isIncrement } from '../lib/increments.ts';
 
 function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);
@@ -12,10 +13,10 @@ export function changeOf(history: History, index: number): number | undefined {
   const f = history.fAt(index);
   const value = history.valueAt(index);
   if (f === 'add' || f === 'add-and-get') return isNumber(value) ? value : undefined;
-  if (f !== 'increment' && f !== 'decrement') return undefined;
+  if (!isIncrement(f) && f !== 'decrement') return undefined;
   const by = value ?? 1;
   if (!isNumber(by)) return undefined;
-  return f === 'increment' ? by : -by;
+  return isIncrement(f) ? by : -by;
 }
 
 /** Returns an error message if an operation may change the counter by an unknown amount. */
@@ -29,7 +30,7 @@ export function inputErrorIn(history: History): string | undefined {
       if (!isNumber(output))
         inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
     } else if (changeOf(history, index) === undefined) {
-      const isKnown = f === 'add' || f === 'add-and-get' || f === 'increment' || f === 'decrement';
+      const isKnown = f === 'add' || f === 'add-and-get' || isIncrement(f) || f === 'decrement';
       const takes = `takes ${formatValue(history.valueAt(index))}, which is not a number`;
       inputError = malformed({ index, f }, isKnown ? takes : 'may change the counter by an unknown amount');
     }

@@ -22,6 +22,7 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { startsAboveZero } from '../lib/increments.ts';
 import { choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { changeOf, inputErrorIn } from './changes.ts';
@@ -66,7 +67,8 @@ const plugin: CheckerPlugin = {
     return counter({ reads, ...(fromIndex > 0 && { fromIndex }) });
   },
   suggest(history, { finalReadsFrom } = {}) {
-    if (!isOfCounters(history)) return undefined;
+    if (!isOfCounters(history) || (finalReadsFrom === undefined && startsAboveZero(history)))
+      return undefined;
     return finalReadsFrom === undefined ? {} : { fromIndex: finalReadsFrom };
   },
 };
@@ -77,7 +79,7 @@ const LOOKED_AT_MAX = 1000;
 /** True if adds take numbers and reads return numbers. */
 function isOfCounters(history: History): boolean {
   const fs = clientFs(history);
-  const names = ['add', 'increment', 'decrement'];
+  const names = ['add', 'inc', 'increment', 'decrement'];
   if (!fs.has('read') || !names.some((f) => fs.has(f))) return false;
   if (![...fs].every((f) => f === 'read' || names.includes(f))) return false;
   let reads = 0;

@@ -27,5 +27,9 @@ export function clientFs(history: History, opsMax = 1000): ReadonlySet<string> {
   const end = Math.min(history.length, opsMax);
   const count = history.fs.length;
   for (let i = 0; i < end && seen.size < count; i++) if (history.isClient(i)) seen.add(history.fAt(i));
+  // Many tests read or drain only once, at their end.
+  const awaitsRead = () => seen.size === 1 && (seen.has('add') || seen.has('enqueue'));
+  for (let i = end; i < history.length && awaitsRead(); i++)
+    if (history.isClient(i)) seen.add(history.fAt(i));
   return seen;
 }

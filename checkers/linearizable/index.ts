@@ -111,6 +111,7 @@ export default plugin;
 
 /** A command line has only strings and numbers, so a map is given as JSON. */
 function initOption(init: unknown): unknown {
+  if (init === 'null') return undefined;
   if (typeof init !== 'string' || !init.startsWith('{')) return init;
   try {
     return JSON.parse(init);

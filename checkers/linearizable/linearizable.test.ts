@@ -347,8 +347,8 @@ describe('linearizable', () => {
     expect(linearizable({ model: 'register' }).check(zero, contextOf()).valid).toBe(false);
     expect(linearizable({ model: 'register', init: 0 }).check(zero, contextOf()).valid).toBe(true);
     expect(plugin.create({ model: 'multi-register', init: '{"x":0}' }).name).toBe('linearizable');
-    expect(() => plugin.create({ model: 'multi-register', init: 0 })).toThrow(
-      'option "init" of checker linearizable: the model multi-register cannot start with the state 0',
+    expect(() => plugin.create({ model: 'multi-register', init: true })).toThrow(
+      'option "init" of checker linearizable: the model multi-register cannot start with the state true',
     );
     expect(() => plugin.create({ model: 'kv', init: '{' })).toThrow(/is not valid JSON: \{$/);
     expect(() => plugin.create({ nilReads: 'x' })).toThrow(/must be one of initial, unknown/);

@@ -14,7 +14,8 @@ export function registerVariant(model: Model, { init, anyInit, numbersAsText }: 
   if (!anyInit && !numbersAsText) return model;
   if (!['register', 'cas-register'].includes(model.name) || model.effect === undefined) {
     const option = anyInit ? 'anyInit' : 'numbersAsText';
-    const message = `option "${option}" is for the models register and cas-register, not for ${model.name}`;
+    const advice = anyInit && model.name === 'multi-register' ? '; give "init" one value or a JSON map' : '';
+    const message = `option "${option}" is for the models register and cas-register, not for ${model.name}${advice}`;
     throw new BadInputError('bad-argument', message);
   }
   if (anyInit && init !== undefined)

@@ -34,6 +34,7 @@ export function suggestedModel(
   // Linearizable transactions are strictly serializable, and the search needs no unique values.
   if (fs.size === 1 && fs.has('txn') && realtime !== false && writesOf(history) === 'repeated')
     return readsOnlyWritten(history) ? { model: 'multi-register' } : undefined;
+  if (fs.size === 1 && fs.has('txn') && hasKnossosTxns(history)) return { model: 'multi-register' };
   const kind = KINDS.find(
     (each) => [...fs].every((f) => each.fs.includes(f)) && each.needs.some((f) => fs.has(f)),
   );
@@ -49,6 +50,17 @@ export function suggestedModel(
   return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
 }
 
+/** Knossos names the micro-operations of a multi-register `read` and `write`. */
+function hasKnossosTxns(history: History): boolean {
+  const isAccess = (micro: unknown) => Array.isArray(micro) && (micro[0] === 'read' || micro[0] === 'write');
+  for (let i = 0; i < Math.min(history.length, LOOKED_AT_MAX); i++) {
+    if (!history.isClient(i) || history.typeAt(i) !== 'invoke') continue;
+    const value = history.valueAt(i);
+    if (!Array.isArray(value) || !value.every(isAccess)) return false;
+  }
+  return true;
+}
+
 /** False if a write may record something other than its value, such as an increment or a placeholder. */
 function readsOnlyWritten(history: History): boolean {
   const written = new Set<string>();
@@ -57,7 +69,7 @@ function readsOnlyWritten(history: History): boolean {
     for (const micro of value.filter(Array.isArray)) {
       const text = JSON.stringify(micro.slice(1));
       if (micro[0] === 'w') written.add(text);
-      else if (type === 'ok' && micro[2] !== null && !written.has(text)) return false;
+      else if (type === 'ok' && micro[2] !== null && micro[2] !== 0 && !written.has(text)) return false;
     }
   }
   return true;

@@ -1,11 +1,13 @@
 /**
- * Checks that monotonic values are never observed to decrease. Two kinds of history are supported, and may be
- * mixed:
+ * Checks that monotonic values are never observed to decrease. Three kinds of history are supported, and may
+ * be mixed:
  *
  * - Counters: `inc` (takes null, returns the new number or null) and `read` (returns a number), per key. The
  *   values that a process sees never decrease (monotonic reads, Terry et al., PDIS 1994), and its own `inc`
  *   returns more than it saw before. With `order: realtime`, what any process saw applies to all operations
  *   invoked afterwards.
+ * - Maps of counters: `inc` returns {key: new value}, and `read` returns {key: value, …}. The operations must
+ *   have an order in which no key decreases. This is Jepsen's `monotonic` test for TiDB.
  * - Rows: `add` (returns the inserted row, {value, timestamp}, or null) and `read` (returns a list of all
  *   rows). Each `add` inserts the current maximum plus one, so timestamp order matches value order, no value
  *   is duplicated, and the last read contains every row whose `add` completed before it. This is Jepsen's
@@ -20,12 +22,13 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { choiceOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { Observations, type OrderScope } from './observations.ts';
 import { scan } from './scan.ts';
+import { Snapshots } from './snapshots.ts';
+import { suggestedOrder } from './suggestion.ts';
 import { Tables } from './tables.ts';
 
 const NAME = 'monotonic';
@@ -53,6 +56,7 @@ const plugin: CheckerPlugin = {
   anomalies: {
     'nonmonotonic-read': 'A process saw a smaller number than it had seen before.',
     'stale-read': 'An operation saw a smaller number than one that had completed before it began.',
+    'nonmonotonic-cycle': 'Operations on several counters have no order in which every counter only grows.',
     'timestamp-inversion': 'A row with a later timestamp has a smaller value.',
     'duplicate-row': 'Two rows have the same value.',
     'lost-row': 'The last read lacks a row whose add had completed before it.',
@@ -64,10 +68,7 @@ const plugin: CheckerPlugin = {
       order: choiceOption({ checker: NAME, name: 'order', options, fallback: 'process', among }),
     });
   },
-  suggest(history) {
-    const fs = clientFs(history);
-    return fs.size === 2 && fs.has('inc') && fs.has('read') ? {} : undefined;
-  },
+  suggest: suggestedOrder,
 };
 export default plugin;
 
@@ -78,22 +79,27 @@ function check(history: History, { realtime = true }: CheckContext, order: Order
   const findings = new Findings();
   const observations = new Observations({ history, findings, order });
   const tables = new Tables({ history, findings, realtime });
-  const inputError = scan(history, observations, tables);
+  const snapshots = new Snapshots({ history, findings, order });
+  const inputError = scan(history, { observations, tables, snapshots });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   tables.check();
+  snapshots.check();
   const stats = {
     sightings: observations.count,
     keys: observations.keys,
     tableReads: tables.reads,
     rows: tables.rows,
   };
-  if (observations.count + tables.reads === 0) {
+  if (observations.count + tables.reads === 0 && snapshots.count < 2) {
+    if (snapshots.count === 1)
+      return unknownResult(NAME, 'only one operation returned a map, so there is nothing to compare');
     return unknownResult(
       NAME,
       'no operation returned a number or a list of rows, so there is nothing to check',
     );
   }
-  const scope = scopeText(observations, tables);
+  const scope =
+    snapshots.count > 0 ? `${counted(snapshots.count, 'map')} of counters` : scopeText(observations, tables);
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   return { checker: NAME, valid: true, summary: `${scope}: nothing goes backwards`, anomalies: [], stats };
 }

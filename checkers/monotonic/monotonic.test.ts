@@ -160,7 +160,9 @@ describe('monotonic', () => {
   });
 
   it('is suggested for increments and reads', () => {
-    expect(plugin.suggest!(historyOf([op(0, 'inc', 1, 0), op(0, 'read', 1, 10)]))).toEqual({});
+    expect(plugin.suggest!(historyOf([op(0, 'inc', 1, 0), op(0, 'read', 1, 10)]))).toEqual({
+      order: 'realtime',
+    });
     expect(plugin.suggest!(historyOf([op(0, 'read', 1, 10)]))).toBeUndefined();
     expect(() => plugin.create({ order: 'none' })).toThrow(BadInputError);
     expect(plugin.create({ order: 'realtime' }).name).toBe('monotonic');

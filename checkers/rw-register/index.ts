@@ -109,9 +109,7 @@ const plugin: CheckerPlugin = {
     'lost-update': 'Several transactions read the same value of a key and then wrote it.',
   },
   create: (options) => rwRegister(options as RwRegisterOptions),
-  // If only session order is meaningful, the weak isolation checker is the better suggestion.
-  suggest: (history, known: Pick<CheckContext, 'realtime'> = {}) =>
-    known.realtime !== false && looksLikeRegisters(history) ? {} : undefined,
+  suggest: (history) => (looksLikeRegisters(history) ? {} : undefined),
 };
 export default plugin;
 export { writesOf } from './shape.ts';

@@ -126,7 +126,7 @@ describe('rw-register and other histories', () => {
   it('is suggested only for registers with unique written values', () => {
     const registers = txnHistory([[0, 'w x 1, r y null', 0, 10]]);
     expect(plugin.suggest!(registers)).toEqual({});
-    expect(plugin.suggest!(registers, { realtime: false })).toBeUndefined();
+    expect(plugin.suggest!(registers, { realtime: false })).toEqual({});
     expect(plugin.suggest!(txnHistory([[0, 'append x 1, r x [1]', 0, 10]]))).toBeUndefined();
     expect(plugin.suggest!(txnHistory([[0, 'r x 1', 0, 10]]))).toBeUndefined();
     const equal: TxnLine[] = [

@@ -95,8 +95,15 @@ function itemsOf(text: string): string[] {
   const items: string[] = [];
   while (parts.length > 0) {
     const valueAt = /^[^=]+=\s*(?=[{[])/.exec(parts[0]!)?.[0].length;
-    const endsValue = (last: number) => isJson(parts.slice(0, last + 1).join(',').slice(valueAt));
-    const last = valueAt === undefined ? 0 : parts.findIndex((part, i) => /[}\]]\s*$/.test(part) && endsValue(i));
+    const endsValue = (last: number) =>
+      isJson(
+        parts
+          .slice(0, last + 1)
+          .join(',')
+          .slice(valueAt),
+      );
+    const last =
+      valueAt === undefined ? 0 : parts.findIndex((part, i) => /[}\]]\s*$/.test(part) && endsValue(i));
     items.push(parts.splice(0, Math.max(0, last) + 1).join(','));
   }
   return items;

@@ -15,8 +15,8 @@ import {
   literalReading,
   readingsOf,
 } from '../formats/read.ts';
-import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { TIME_POINTS } from '../formats/time-points.ts';
+import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
 import { historyFilesIn, STANDARD_INPUT } from '../store/text-source.ts';
@@ -35,6 +35,10 @@ export interface LoadedHistory {
   readonly complete: boolean;
   /** False if only the order within a process means something. */
   readonly realtime: boolean;
+  /** It has the form in which tests of weak isolation levels record their sessions. */
+  readonly isOfSessions?: boolean;
+  /** The file quotes only some operations of a history. */
+  readonly isExcerpt?: boolean;
   /** Whether its durations are real. */
   readonly durations: Durations;
   /** The index of the first read that a file marks as final. */
@@ -167,8 +171,18 @@ function loadFile(request: HistoryRequest): LoadedHistory[] {
     sortByTime,
   });
   return readings.map(({ read, ...reading }) => {
-    const notes = [`read as ${FORMATS[read.format].title} (${read.format})`, ...read.notes];
-    return { ...read, ...reading, ambiguity, name: paths.join(' + '), complete: true, notes };
+    const { title, realtime, isExcerpt = false } = FORMATS[read.format];
+    const notes = [`read as ${title} (${read.format})`, ...read.notes];
+    return {
+      ...read,
+      ...reading,
+      ambiguity,
+      name: paths.join(' + '),
+      complete: true,
+      notes,
+      isExcerpt,
+      isOfSessions: !realtime,
+    };
   });
 }
 

@@ -49,12 +49,16 @@ export const csv: HistoryFormat = {
     const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
     if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
     const points = new TimePoints(sink.timePoints ?? (delimiter === ',' ? 'decimal' : undefined));
-    const columns = names.map((name) => new Column(name, sink.lessons, sink.isTime?.(name) ? points : undefined));
+    const columns = names.map(
+      (name) => new Column(name, sink.lessons, sink.isTime?.(name) ? points : undefined),
+    );
     for (let row = nextRow(window, delimiter); row !== undefined; row = nextRow(window, delimiter)) {
       if (row.every((cell) => cell === '') || row.every((cell, i) => cell === names[i])) continue;
       if (row.length < names.length || row.slice(names.length).some((cell) => cell !== '')) {
         const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
-        throw new LineError(`the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and the header ${names.length}${hint}`);
+        throw new LineError(
+          `the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and the header ${names.length}${hint}`,
+        );
       }
       sink.add(
         Object.fromEntries(

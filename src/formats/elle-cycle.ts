@@ -49,7 +49,9 @@ export const elleCycle: HistoryFormat = {
       window.mark = offset;
       sink.addStandard(fields);
     }
-    sink.note('each operation is taken to begin as early as possible, unless the text has the index of its invocation');
+    sink.note(
+      'each operation is taken to begin as early as possible, unless the text has the index of its invocation',
+    );
     if (missing.length > 0)
       sink.note(`writes that were read but are not quoted are added as indeterminate: ${missing.length}`);
   },

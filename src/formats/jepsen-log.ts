@@ -10,6 +10,7 @@ import { TextWindow } from '../store/text-window.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
 import { type HistoryFormat, type RecordSink, UNENDED } from './format.ts';
 import { isoTimeNs } from './times.ts';
+import { NO_REASON } from './vocabulary.ts';
 
 /**
  * The prefix ends with the name of a logger, and perhaps a time in brackets. It is bounded so that matching a
@@ -34,13 +35,12 @@ const COLOURS = /\x1B\[[\d;]*m/g;
 const ELLIPSIS = /^[[(]?(?:\.{3,}|…)[\])]?$/;
 const ELIDED_VALUE = /(?:\s|^)(?:\.{3}|…)\s*(?:[\])}]|$)/;
 const TEST_STARTS = /jepsen\.core\W+(?:Running test|Relative time begins now)/;
-const TEST_ENDS = /jepsen\.core\W+(?:Run complete|Analyzing|Analysis complete)|^Not linearizable|^Everything looks good|^Analysis invalid/;
+const TEST_ENDS =
+  /jepsen\.core\W+(?:Run complete|Analyzing|Analysis complete)|^Not linearizable|^Everything looks good|^Analysis invalid/;
 /** Jepsen does not print `:final?`, but Maelstrom logs this before its final reads. */
 const FINAL_PHASE = /jepsen\.generator\.interpreter\W+Waiting for recovery/;
 /** The placeholder that the etcd test client logged instead of a value on a timeout. */
 const TIMED_OUT = 'timed-out';
-/** The error of a failed cas that has none. `failObserves` counts it as a mismatch, as Porcupine does. */
-const NO_REASON = 'no-reason';
 
 export const jepsenLog: HistoryFormat = {
   title: "Jepsen's log",

@@ -77,7 +77,8 @@ export class KeyTuples {
       this.#misfits += f === 'txn' ? Number.POSITIVE_INFINITY : 1;
       return;
     }
-    if (type === 'invoke') this.#isCertain ||= isRead(f) ? tuple[1] === null : f === 'cas' && Array.isArray(tuple[1]);
+    if (type === 'invoke')
+      this.#isCertain ||= isRead(f) ? tuple[1] === null : f === 'cas' && Array.isArray(tuple[1]);
     this.#hasPlainCas ||= f === 'cas' && !Array.isArray(tuple[1]);
     if (Array.isArray(tuple[1]) || (type === 'invoke' && tuple[1] === null)) this.#isShown = true;
     this.#count++;

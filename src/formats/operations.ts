@@ -127,7 +127,13 @@ export class Operations {
     const { returned, cells } = this.#outputOf(fields, request);
     const { type, error, names } = fields;
     if (type !== undefined && typeNamed(type) !== 'return')
-      cells.push({ path: names.type!, value: type, role: 'status', isType: true, isEventType: fields.start === undefined });
+      cells.push({
+        path: names.type!,
+        value: type,
+        role: 'status',
+        isType: true,
+        isEventType: fields.start === undefined,
+      });
     if (error !== undefined) cells.push({ path: names.error!, value: error, role: 'error' });
     let outcome = this.#outcomes.of(f, [...request.rest, ...cells]);
     if (f === 'cas' && outcome.isAssumed && this.#isThirdValue(returned, argument)) {

@@ -23,7 +23,7 @@ import {
   saysNoKey,
   wordOf,
 } from './outcome-words.ts';
-import { isError, isRead, notApplied } from './vocabulary.ts';
+import { isError, isRead, NO_REASON, notApplied } from './vocabulary.ts';
 
 export interface Outcome {
   readonly type: CompletionType;
@@ -71,6 +71,7 @@ interface Column {
 const PRECEDENCE: readonly Meaning[] = ['info', 'absent', 'fail', 'error', 'refused', 'failed', 'ok'];
 /** A file may use data as field names; the table must not grow with it. */
 const COLUMNS_MAX = 1000;
+const MISMATCH = /mismatch|casfailed|preconditionfailed|^412$/;
 
 export interface OutcomeOptions {
   readonly words: ReadonlyMap<string, OutcomeName>;
@@ -123,7 +124,13 @@ export class Outcomes {
     if (meaning === 'ok')
       return { type: 'ok', isAbsent: false, isAssumed: signal === undefined, error: undefined };
     const isDefinite = meaning === 'fail' || meaning === 'absent' || meaning === 'refused';
-    return { type: isDefinite ? 'fail' : 'info', isAbsent: false, error };
+    const isMismatch =
+      f === 'cas' && isDefinite && (meaning === 'refused' || MISMATCH.test(wordOf(signal!.cell.value)));
+    return {
+      type: isDefinite ? 'fail' : 'info',
+      isAbsent: false,
+      error: error ?? (isMismatch ? NO_REASON : undefined),
+    };
   }
 
   #decisive(signals: readonly Signal[], error: unknown): Signal | undefined {

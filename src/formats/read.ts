@@ -14,9 +14,8 @@ import { callLog } from './call-log.ts';
 import { csv } from './csv.ts';
 import { dbcop } from './dbcop.ts';
 import { edn, porcupineKv } from './edn.ts';
-import { elleJson, porcupineJson } from './elle-json.ts';
 import { elleCycle } from './elle-cycle.ts';
-import { AmbiguousPointError, type TimePointsOption } from './time-points.ts';
+import { elleJson, porcupineJson } from './elle-json.ts';
 import { etcd } from './etcd.ts';
 import { type FieldMapping, fieldMappingOf } from './field-names.ts';
 import type { HistoryFormat } from './format.ts';
@@ -29,6 +28,7 @@ import { type OutcomeMapping, outcomeMappingOf } from './outcome-words.ts';
 import { plume } from './plume.ts';
 import type { Clients } from './processes.ts';
 import { type RecordedHistory, type RecordOptions, Records } from './records.ts';
+import { AmbiguousPointError, type TimePointsOption } from './time-points.ts';
 import type { Durations, TimeUnit } from './times.ts';
 
 export type { HistoryFormat } from './format.ts';
@@ -295,7 +295,11 @@ class Files {
   }
 
   /** Undefined if the pass has learned something that changes how the files are read. */
-  #pass(options: ReadOptions, lessons: Lessons, onEvent?: RecordOptions['onEvent']): (RecordedHistory & { format: FormatName }) | undefined {
+  #pass(
+    options: ReadOptions,
+    lessons: Lessons,
+    onEvent?: RecordOptions['onEvent'],
+  ): (RecordedHistory & { format: FormatName }) | undefined {
     const isSorted = options.sortByTime || this.#isMerged || lessons.has('sort-by-time');
     const settings = {
       fields: fieldMappingOf(options.fields ?? {}),
@@ -344,10 +348,14 @@ class Files {
       if (thrown instanceof LineError && lessons.endPass()) return undefined;
       const line = thrown instanceof EarlierLineError ? thrown.line : settings.line();
       if (thrown instanceof AmbiguousPointError)
-        throw new AmbiguityError(`${this.#position(line)}: ${thrown.message}`, [
-          [{ timePoints: 'decimal' }, '--time-points decimal', true],
-          [{ timePoints: 'thousands' }, '--time-points thousands'],
-        ], { mayRuleOut: true });
+        throw new AmbiguityError(
+          `${this.#position(line)}: ${thrown.message}`,
+          [
+            [{ timePoints: 'decimal' }, '--time-points decimal', true],
+            [{ timePoints: 'thousands' }, '--time-points thousands'],
+          ],
+          { mayRuleOut: true },
+        );
       if (thrown instanceof LineError && FENCE.test(head.split('\n')[this.#locate(line).line - 1] ?? ''))
         throw fenceError(head, this.#locate(line).path);
       if (!(thrown instanceof OrderConflictError))
@@ -439,7 +447,7 @@ function recognized(head: string, path: string): FormatName {
   if (FENCE.test(head)) throw fenceError(head, path);
   const lines = head.split('\n');
   const first = lines.findIndex((line) => line.trim() !== '');
-  const start = `Line ${first + 1} is neither an operation nor a header: ${excerpt(lines[first]!.trim())}`;
+  const start = `Line ${first + 1} is neither an operation nor a header: ${excerpt(lines[first]!.trim()).replace(/\p{Cc}/gu, ' ')}`;
   const formats = `${FORMAT_NAMES.join(', ')}; --format says which it is`;
   throw notRecognized(`${path} looks like none of the formats that are read: ${formats}. ${start}`);
 }

@@ -198,7 +198,7 @@ describe('call/return records', () => {
     [call(get, { Value: 'a', Err: 'OK' }), '0 ok get "a" key "k"'],
     [call(get, { value: '', found: false }), '0 ok get null key "k"'],
     [call(cas, { swapped: true }), '0 ok cas ["a","b"] key "k"'],
-    [call(cas, false), '0 fail cas ["a","b"] key "k"'],
+    [call(cas, false), '0 fail cas ["a","b"] key "k" error no-reason'],
     [{ client: 0, op: 'read', value: 3, start: 1, end: 2 }, '0 ok read 3'],
   ])('%j', (record, completion) => expect(events([record])[1]).toBe(completion));
 

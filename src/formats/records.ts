@@ -22,11 +22,11 @@ import type { KeyTuplesOption } from './key-tuples.ts';
 import type { Lessons } from './lessons.ts';
 import { EarlierLineError, LineOrder, type LineRule } from './line-order.ts';
 import { Operations, type Request } from './operations.ts';
-import type { TimePointsOption } from './time-points.ts';
 import { type OutcomeName, wordOf } from './outcome-words.ts';
 import { Outcomes, type UnclearWord, unknownEventType } from './outcomes.ts';
 import { type Clients, Processes } from './processes.ts';
 import { inTimeOrder, separateFiles } from './time-order.ts';
+import type { TimePointsOption } from './time-points.ts';
 import { type Durations, rescale, Times, type TimeUnit, unitNs } from './times.ts';
 import { argumentOf, checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
 

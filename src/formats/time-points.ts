@@ -35,6 +35,8 @@ export class TimePoints {
     const hasSeveralPoints = Number.isNaN(Number(cell));
     if (this.#firstGrouped === undefined || !(this.#hasIntegers || hasSeveralPoints)) return cell;
     const choice = 'pass --time-points thousands if it does, or --time-points decimal';
-    throw new AmbiguousPointError(`a point in the time ${excerpt(this.#firstGrouped)} may separate thousands; ${choice}`);
+    throw new AmbiguousPointError(
+      `a point in the time ${excerpt(this.#firstGrouped)} may separate thousands; ${choice}`,
+    );
   }
 }

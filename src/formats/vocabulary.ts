@@ -26,6 +26,9 @@ const UPDATES: ReadonlySet<string> = new Set([
   ...['enqueue', 'push', 'acquire', 'release'],
 ]);
 
+/** The error of a failed cas that has none. `failObserves` counts it as a mismatch, as Porcupine does. */
+export const NO_REASON = 'no-reason';
+
 const NO_ERROR = /^(ok|<?nil>?|null|none|no_?error|success|-)$/i;
 const SUCCESS_FLAG = /^(ok|success|succeeded|swapped|applied)\??$/i;
 

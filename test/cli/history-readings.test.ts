@@ -301,7 +301,7 @@ describe('check', () => {
   });
 
   it('reads a log of calls and returns, unless a word has no known meaning', async () => {
-    const log = 't1 call write 4\nt1 return write ok\nt2 call cas 4 5\nt2 return cas false\nt2 call read\n';
+    const log = 't1 call write 4\nt1 return write ok\nt2 call cas 3 5\nt2 return cas false\nt2 call read\n';
     expect(await check(`${log}t2 return read 4\n`)).toMatchObject({ valid: true, format: 'call-log' });
     expect(await check(`${log}t2 return read 5\n`)).toMatchObject({ valid: false });
     expect(texts.errorMessageOf('1 Call Write x 5\n')).toMatch(/line 1: the meaning of the values/);

@@ -2,6 +2,7 @@
  * A counter, initially 0: `add`, `increment` and `decrement` change the total, `read` returns it. If an
  * update returns the new total, as atomic counters do, that result is checked too.
  */
+import { isIncrement } from '../increments.ts';
 import { formatValue, type Model, type ModelOp, type OpKind, type Role } from './model.ts';
 
 /** An operation's delta, and the resulting total if it returned one. */
@@ -16,6 +17,7 @@ function isNumber(value: unknown): value is number {
 
 function changeOf(op: ModelOp): Change | undefined {
   const { f, value, output, outcome } = op;
+  if (f === 'read' && outcome === 'ok' && output === null) return { by: 0, total: 0 };
   if (f === 'read')
     return outcome !== 'ok' ? { by: 0 } : isNumber(output) ? { by: 0, total: output } : undefined;
   const by = amountOf(f, value);
@@ -28,10 +30,10 @@ function changeOf(op: ModelOp): Change | undefined {
 
 function amountOf(f: string, value: unknown): number | undefined {
   if (f === 'add' || f === 'add-and-get') return isNumber(value) ? value : undefined;
-  if (f !== 'increment' && f !== 'decrement') return undefined;
+  if (!isIncrement(f) && f !== 'decrement') return undefined;
   const by = value ?? 1;
   if (!isNumber(by)) return undefined;
-  return f === 'increment' ? by : -by;
+  return isIncrement(f) ? by : -by;
 }
 
 function kindOf({ by, total }: Change): OpKind {

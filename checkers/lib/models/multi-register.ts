@@ -169,6 +169,12 @@ function describe(op: ModelOp) {
 }
 
 function fromCells(init: unknown): Model | undefined {
+  // A single value is that of every register. Only a part knows the names of its registers.
+  if (isKey(init))
+    return {
+      ...multiRegister,
+      part: (names) => confined(names, Object.fromEntries(names.map((name) => [name, init]))),
+    };
   if (typeof init !== 'object' || init === null || Array.isArray(init)) return undefined;
   const start = withoutNulls(init as Cells);
   return { ...multiRegister, init: start, part: (names) => confined(names, start) };

@@ -9,9 +9,8 @@ export function isOfSets(history: History): boolean {
   const fs = clientFs(history);
   if (fs.size !== 2 || ![...fs].some(isAdd) || !fs.has('read')) return false;
   const { type } = history.columns();
-  const end = Math.min(history.length, LOOKED_AT_MAX);
   let reads = 0;
-  for (let i = 0; i < end; i++) {
+  for (let i = 0; i < history.length && (i < LOOKED_AT_MAX || reads === 0); i++) {
     if (type[i] !== TYPE.ok || !history.isClient(i) || history.fAt(i) !== 'read') continue;
     const value = history.valueAt(i) ?? null;
     if (value !== null && !Array.isArray(value)) return false;

@@ -9,21 +9,14 @@ import type { Reason } from '../../core/verdict/reason.ts';
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import { checkSafely, STEPS_MAX } from '../../run/analysis.ts';
 import { verdictOfRun } from '../../run/verdict.ts';
-import { excerpt } from '../../store/line-error.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
-import { displayName } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { nemesesOf, recheck } from '../recheck.ts';
 import { evidenceOf } from '../stored-evidence.ts';
-import {
-  type CheckerRequest,
-  type Choices,
-  choicesFor,
-  clientFs,
-  FS_SHOWN_MAX,
-} from './checker-selection.ts';
+import { type CheckerRequest, type Choice, type Choices, choicesFor, clientFs } from './checker-selection.ts';
 import { initialValueHint, isInvalidRegister } from './initial-value.ts';
+import { noCheckerError } from './misfit.ts';
 import { quotedNumberHint } from './quoted-numbers.ts';
 
 export interface CheckVerdict {
@@ -33,6 +26,8 @@ export interface CheckVerdict {
   /** For a stored run: why it is not valid, with codes. */
   readonly causes?: readonly Reason[];
   readonly faults: readonly FaultRecord[];
+  /** The checkers with their options, unless they are those of a stored run. */
+  readonly choices?: readonly Choice[];
   /** How the checkers were chosen, if the user did not name them. */
   readonly note?: string;
   /** An assumption on which an invalid verdict depends, and the option that changes it. */
@@ -41,17 +36,13 @@ export interface CheckVerdict {
   readonly isInvalidRegister?: boolean;
 }
 
-const EXAMPLES_MAX = 3;
-const TXN_NEEDS =
-  'The transaction checkers need reads, and writes whose values are unique for each key. ' +
-  'Without those, --model multi-register checks strict serializability, if each write has the value it stored';
-
 export async function check(
   subject: LoadedHistory,
   request: CheckerRequest,
   { catalog, observer }: Context,
+  stepsMax = STEPS_MAX,
 ): Promise<CheckVerdict> {
-  const { history, run, realtime, durations, finalReadsFrom } = subject;
+  const { history, run, realtime, durations, finalReadsFrom, isOfSessions = false } = subject;
   if (run !== undefined && request.checkers === undefined) {
     if (request.model !== undefined) throw optionWithoutChecker('model');
     if (request.checkerOptions !== undefined) throw optionWithoutChecker('checker-option');
@@ -61,12 +52,13 @@ export async function check(
   }
   const faults = run === undefined ? [] : faultsOf(history, await nemesesOf(run.scenario, catalog));
   const traits = { realtime, ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }) };
-  const choices = await choicesFor({ history, durations, ...traits }, request, catalog);
+  const choices = await choicesFor({ history, durations, isOfSessions, ...traits }, request, catalog);
   for (const each of subject.notes) observer.note(each);
-  if (choices === undefined) return nothingFits(history, faults);
+  if (choices === undefined && clientFs(history).length > 0) throw await noCheckerError(subject, catalog);
+  if (choices === undefined) return nothingToCheck(faults);
   if (choices.note !== undefined) observer.note(choices.note);
-  if (run === undefined) return checkWith(choices, history, { faults, realtime });
-  return asPartOf(run, checkWith(choices, history, { faults, realtime, logs: run.logs }));
+  if (run === undefined) return checkWith(choices, history, { faults, realtime, stepsMax });
+  return asPartOf(run, checkWith(choices, history, { faults, realtime, stepsMax, logs: run.logs }));
 }
 
 /** Whichever checkers the user names, a run that is incomplete or tested nothing is not valid. */
@@ -80,41 +72,13 @@ function optionWithoutChecker(name: string): BadInputError {
   return new BadInputError('bad-option', message);
 }
 
-/** Operations that no checker knows are an error; an empty history is unknown. */
-function nothingFits(history: History, faults: readonly FaultRecord[]): CheckVerdict {
-  const fs = clientFs(history);
-  if (fs.length > 0) {
-    const shownFs = fs.slice(0, FS_SHOWN_MAX).map(displayName).join(', ');
-    const examples = fs.slice(0, EXAMPLES_MAX).map((f) => exampleOf(history, f));
-    const message = `no checker is known to fit the operations ${shownFs} with values such as ${examples.join(', ')}`;
-    const needs = examples.some((each) => /^txn \[\["[rw]",/.test(each)) ? `. ${TXN_NEEDS}` : '';
-    throw new BadInputError(
-      'no-checker',
-      `${message}${needs}; name one with --checker (see "faultline list checkers")`,
-    );
-  }
+function nothingToCheck(faults: readonly FaultRecord[]): CheckVerdict {
   const reason = 'the history has no client operations, so there is nothing to check';
   return { valid: 'unknown', results: [], reasons: [reason], faults };
 }
 
-/** The function with the value of its first success, or else of its first invocation. */
-function exampleOf(history: History, f: string): string {
-  let example = -1;
-  for (let i = 0; i < history.length; i++) {
-    if (history.fAt(i) !== f || (example >= 0 && history.typeAt(i) !== 'ok')) continue;
-    example = i;
-    if (history.typeAt(i) === 'ok') break;
-  }
-  return `${displayName(f)} ${excerpt(JSON.stringify(history.valueAt(example)))}`;
-}
-
-function checkWith(
-  { choices, note }: Choices,
-  history: History,
-  known: Pick<CheckContext, 'faults' | 'logs' | 'realtime'>,
-): CheckVerdict {
-  const { faults } = known;
-  const context = { ...known, stepsMax: STEPS_MAX };
+function checkWith({ choices, note }: Choices, history: History, context: CheckContext): CheckVerdict {
+  const { faults } = context;
   const results = choices.map(({ checker }) =>
     checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
   );
@@ -128,6 +92,7 @@ function checkWith(
     results,
     reasons: [...new Set([...invalidBySeverity(results), ...results])].map(reasonOf),
     faults,
+    choices,
     ...(note && { note }),
     ...(hint && { hint }),
     isInvalidRegister: register !== undefined,

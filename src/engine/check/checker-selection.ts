@@ -33,6 +33,8 @@ export interface Choice {
 export interface CheckedHistory extends HistoryTraits {
   readonly history: History;
   readonly durations: Durations;
+  /** The weak isolation levels are the default. */
+  readonly isOfSessions?: boolean;
 }
 
 export interface Choices {
@@ -44,6 +46,14 @@ export interface Choices {
 /** The checker that `--model` is for, and those that `--consistency-models` is for. */
 const MODEL_CHECKER = 'linearizable';
 const CONSISTENCY_CHECKERS: readonly string[] = ['list-append', 'rw-register'];
+/** The checkers of transactions that read and write registers. */
+export const REGISTER_TXN_CHECKERS: readonly string[] = [
+  'rw-register',
+  'long-fork',
+  'causal',
+  'read-atomic',
+  'read-committed',
+];
 
 /** Rejects an unknown checker or model. It needs no history, which may take long to read. */
 export async function validateNames(
@@ -70,30 +80,53 @@ export async function choicesFor(
     );
     return namedChoices(plugins, checked, given);
   }
-  const plugins = await catalog.all('checker');
-  const fittingOf = (among: readonly CheckerPlugin[], known: HistoryTraits) =>
-    among.flatMap((plugin) => {
-      const suggested = plugin.suggest?.(history, known);
-      return suggested === undefined ? [] : [{ plugin, suggested }];
-    });
-  // These check a requested model without real time too, although they are not the default then.
-  const forModels = () =>
-    fittingOf(
-      plugins.filter(({ name }) => CONSISTENCY_CHECKERS.includes(name)),
-      { ...traits, realtime: true },
-    );
-  const usual = fittingOf(plugins, traits);
-  const lacksModels = !usual.some(({ plugin }) => CONSISTENCY_CHECKERS.includes(plugin.name));
-  const stronger = lacksModels && traits.realtime === false ? forModels() : [];
-  const fitting = request.consistencyModels !== undefined && stronger.length > 0 ? stronger : usual;
+  // With these options of `counter`, the user allows the stale reads that `monotonic` reports.
+  const allowsStaleReads = optionNamesOf(request).some((name) => name === 'reads' || name === 'fromIndex');
+  const all = (await suggestionsFor(history, traits, catalog)).filter(({ plugin }) => !allowsStaleReads || plugin.name !== 'monotonic');
+  const withModels = all.filter(({ plugin }) => CONSISTENCY_CHECKERS.includes(plugin.name));
+  const others = all.filter((each) => !withModels.includes(each));
+  const hasLevel = request.consistencyModels !== undefined && withModels.length > 0;
+  const isWeak = !hasLevel && checked.isOfSessions === true && withModels.length > 0 && others.length > 0;
+  const fitting = hasLevel ? withModels : isWeak ? others : [...withModels, ...others];
   if (fitting.length === 0) return undefined;
   given.checkFor(fitting.map(({ plugin }) => plugin.name));
-  const choices = fitting.map(({ plugin, suggested }) =>
-    create(plugin, { ...suggested, ...given.of(plugin.name) }, durations),
-  );
+  // The user did not name these checkers, so an option need not suit all of them.
+  const isForAnother = (plugin: CheckerPlugin, option: CheckerOptions) =>
+    fitting.length > 1 && !accepts(plugin, option) && fitting.some((each) => accepts(each.plugin, option));
+  const choices = fitting.map(({ plugin, suggested }) => {
+    const own = Object.entries(given.of(plugin.name)).filter(
+      ([name, value]) =>
+        request.checkerOptions?.[name] === undefined || !isForAnother(plugin, { [name]: value }),
+    );
+    return create(plugin, { ...suggested, ...Object.fromEntries(own) }, durations);
+  });
   const weak =
     '. These are weak isolation levels; --consistency-models checks one such as snapshot-isolation';
-  return { choices, note: noteOf(choices, history) + (fitting === usual && stronger.length > 0 ? weak : '') };
+  return { choices, note: noteOf(choices, history) + (isWeak ? weak : '') };
+}
+
+async function suggestionsFor(
+  history: History,
+  traits: HistoryTraits,
+  catalog: Catalog,
+): Promise<{ plugin: CheckerPlugin; suggested: CheckerOptions }[]> {
+  return (await catalog.all('checker')).flatMap((plugin) => {
+    const suggested = plugin.suggest?.(history, traits);
+    return suggested === undefined ? [] : [{ plugin, suggested }];
+  });
+}
+
+/** The names of the checkers that the operations suggest. */
+export async function fittingNames(
+  { history, ...traits }: CheckedHistory,
+  catalog: Catalog,
+): Promise<string[]> {
+  return (await suggestionsFor(history, traits, catalog)).map(({ plugin }) => plugin.name);
+}
+
+/** The names of the checker options that the user has set. */
+export function optionNamesOf({ checkerOptions = {} }: CheckerRequest): string[] {
+  return Object.keys(checkerOptions).map((name) => name.slice(name.indexOf('.') + 1));
 }
 
 /** Options that the user leaves open, such as the model, are inferred from the operations. */
@@ -115,6 +148,16 @@ function namedChoices(
   if (open.length === 0) return { choices };
   const taken = open.map(({ checker, suggested }) => `${checker.name}${formatOptions(suggested)}`);
   return { choices, note: `the operations suggest: ${taken.join(', ')}` };
+}
+
+function accepts(plugin: CheckerPlugin, options: CheckerOptions): boolean {
+  try {
+    plugin.create(options);
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof BadInputError) return false;
+    throw thrown;
+  }
 }
 
 function create(plugin: CheckerPlugin, options: CheckerOptions, durations: Durations): Choice {

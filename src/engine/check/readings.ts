@@ -1,16 +1,20 @@
 /**
- * Checks a file under each plausible reading: of its order, its outcomes, its keys, its model and its
- * initial state. A verdict stands only if all readings give it.
+ * Checks a file under each plausible reading: of its order, its outcomes, its keys, its model, its
+ * level and its initial state. A verdict stands only if all readings give it.
  */
 import { BadInputError } from '../../core/errors.ts';
+import { quoted } from '../../core/escaping/shell-word.ts';
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../store/op-parser.ts';
 import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
+import { adapted } from './adaptations.ts';
 import { type CheckVerdict, check } from './check-verdict.ts';
-import { type CheckerRequest, clientFs } from './checker-selection.ts';
+import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
+import { plausibleInit } from './initial-registers.ts';
 import { doubtsAbout } from './register-doubts.ts';
+import { stricterChoices } from './stricter-choices.ts';
 
 export interface CheckedReading {
   readonly subject: LoadedHistory;
@@ -24,6 +28,9 @@ interface Candidate {
   readonly choice: string;
 }
 
+/** A stricter check counts only if it finds an anomaly, so it gets a tenth of the usual budget. */
+const STRICTER_STEPS_MAX = 2_000_000;
+
 /** Returns the reading whose witnesses are shown, with the verdict of all. Throws `BadInputError`. */
 export async function checkReadings(
   subjects: readonly LoadedHistory[],
@@ -32,12 +39,14 @@ export async function checkReadings(
 ): Promise<CheckedReading> {
   const candidates = subjects.flatMap((subject) => candidatesOf(subject, request));
   if (candidates.length === 1) return checked(candidates[0]!, context);
-  const quiet = withoutNotes(context);
-  const all: (CheckedReading & Candidate)[] = [];
-  for (const candidate of candidates) all.push({ ...candidate, ...(await checked(candidate, quiet)) });
+  const all = await checkable(candidates, withoutNotes(context));
+  if (all.length === 0) return checked(candidates[0]!, context);
   const { subject, found } = all[0]!;
   const agree = all.every((each) => each.found.valid === found.valid);
-  const same = `the file has ${all.length} readings with the same verdict: ${all.map(({ choice }) => choice).join('; ')}`;
+  const same =
+    all.length === 1
+      ? `the file can be checked only as with ${all[0]!.choice}`
+      : `the file has ${all.length} readings with the same verdict: ${all.map(({ choice }) => choice).join('; ')}`;
   const notes = agree ? [...subject.notes, same] : subject.notes;
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
@@ -48,14 +57,91 @@ export async function checkReadings(
   return { subject, found: { valid: 'unknown', results: [], reasons, faults: found.faults, hint } };
 }
 
-async function checked({ subject, request }: Candidate, context: Context): Promise<CheckedReading> {
+/** Checks the candidates. A reading that no checker can interpret is not plausible, and is left out. */
+async function checkable(
+  candidates: readonly Candidate[],
+  context: Context,
+): Promise<(CheckedReading & Candidate)[]> {
+  const all: (CheckedReading & Candidate)[] = [];
+  for (const candidate of candidates) {
+    try {
+      const { subject, found } = await checked(candidate, context);
+      const needsRealTime = found.choices?.every(({ checker }) => checker.name === 'linearizable');
+      if (subject.realtime || !needsRealTime) all.push({ ...candidate, subject, found });
+    } catch (thrown) {
+      if (!(thrown instanceof BadInputError) || thrown.code !== 'no-checker') throw thrown;
+    }
+  }
+  return all;
+}
+
+async function checked(candidate: Candidate, context: Context): Promise<CheckedReading> {
+  const { subject, request } = await adapted(candidate.subject, candidate.request, context.catalog);
   const found = await check(subject, request, context);
   if (subject.keylessAt !== undefined && found.results.some(({ checker }) => checker === 'linearizable')) {
     const choice = 'give every operation its key, or check all as one object with --fields key=';
     const message = `${subject.keylessAt}: the operation has no key, but others have one; ${choice}`;
     throw new BadInputError('malformed-history', message);
   }
-  return reconsidered({ subject, found }, request, context);
+  const reading = { subject, found };
+  if (subject.run !== undefined || found.valid === 'unknown') return reading;
+  if (found.valid) return { subject, found: await confirmed(reading, request, withoutNotes(context)) };
+  if (found.isInvalidRegister) return reconsidered(reading, request, context);
+  return withOtherInit(reading, candidate, withoutNotes(context));
+}
+
+function undecided(found: CheckVerdict, reason: string, hint: string): CheckVerdict {
+  return { ...found, valid: 'unknown', results: [], reasons: [reason], hint };
+}
+
+/** A valid verdict stands only for a whole history, and only if no stricter plausible check contradicts it. */
+async function confirmed(
+  { subject, found }: CheckedReading,
+  request: CheckerRequest,
+  context: Context,
+): Promise<CheckVerdict> {
+  if (subject.isExcerpt)
+    return undecided(
+      found,
+      'the quoted operations show no anomaly, but they are only an excerpt',
+      'check the whole history of the test',
+    );
+  const { choices = [] } = found;
+  for (const stricter of stricterChoices(subject, request, choices)) {
+    const other = await check(subject, stricter.request, context, STRICTER_STEPS_MAX);
+    if (other.valid !== false) continue;
+    const verdicts = `VALID with --checker ${choices.map(({ checker }) => checker.name).join(',')}, INVALID with ${stricter.choice}`;
+    const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
+    return undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint);
+  }
+  return found;
+}
+
+/** Invalid transactions stay invalid only if they are so with the initial values that their reads suggest. */
+async function withOtherInit(
+  { subject, found }: CheckedReading,
+  candidate: Candidate,
+  context: Context,
+): Promise<CheckedReading> {
+  const { request } = candidate;
+  const init = optionNamesOf(request).includes('init')
+    ? undefined
+    : plausibleInit(subject.history, found.choices ?? []);
+  if (init === undefined) return { subject, found };
+  const checkerOptions = { ...request.checkerOptions, init };
+  const other = await checked({ ...candidate, request: { ...request, checkerOptions } }, context);
+  const choice = `-o ${quoted(`init=${init}`)}`;
+  const evidence = 'no read returns null, and some return values that had not been written';
+  if (other.found.valid === false)
+    return {
+      ...other,
+      found: { ...other.found, hint: `${evidence}; the history is invalid with ${choice} too, as shown` },
+    };
+  const verdicts = `INVALID with -o init=null, ${verdictWord(other.found.valid)} with ${choice}`;
+  return {
+    subject,
+    found: undecided(found, `the verdict depends on how the registers start: ${verdicts}`, evidence),
+  };
 }
 
 function withoutNotes(context: Context): Context {
@@ -68,8 +154,7 @@ async function reconsidered(
   request: CheckerRequest,
   context: Context,
 ): Promise<CheckedReading> {
-  const doubts =
-    subject.run === undefined && found.isInvalidRegister ? doubtsAbout(subject, optionNamesOf(request)) : [];
+  const doubts = doubtsAbout(subject, optionNamesOf(request));
   if (doubts.length === 0) return { subject, found };
   const choiceOf = (value: boolean) => `-o ${doubts.map(({ option }) => `${option}=${value}`).join(',')}`;
   const options = Object.fromEntries(doubts.map(({ option }) => [`linearizable.${option}`, 'true']));
@@ -85,10 +170,6 @@ async function reconsidered(
   const hint = (isAboutInit ? found.hint : undefined) ?? evidence;
   const reasons = [`the verdict depends on how the file is read: ${verdicts}`];
   return { subject, found: { ...found, valid: 'unknown', results: [], reasons, hint } };
-}
-
-function optionNamesOf({ checkerOptions = {} }: CheckerRequest): string[] {
-  return Object.keys(checkerOptions).map((name) => name.slice(name.indexOf('.') + 1));
 }
 
 function candidatesOf(subject: LoadedHistory, request: CheckerRequest): Candidate[] {

@@ -1,0 +1,124 @@
+/**
+ * A file does not say what its system promises. Where `check` has chosen the weaker of two plausible checks,
+ * this table has the stricter one. The history is valid only if that finds no anomaly either.
+ */
+import type { History } from '../../core/history/history.ts';
+import type { CheckerOptions } from '../../core/verdict/checker.ts';
+import { FORMATS } from '../../formats/read.ts';
+import { NO_REASON } from '../../formats/vocabulary.ts';
+import type { LoadedHistory } from '../history-source.ts';
+import { type CheckerRequest, type Choice, clientFs, optionNamesOf } from './checker-selection.ts';
+
+interface Rule {
+  /** The checker that the operations have suggested. */
+  readonly after: string;
+  /** The stricter checker, if it is another one. */
+  readonly checker?: string;
+  readonly option?: readonly [name: string, value: string];
+  /** Completes the sentence "the history is invalid if …". */
+  readonly promise: string;
+  isPlausible?(subject: LoadedHistory, chosen: CheckerOptions): boolean;
+}
+
+export interface StricterChoice {
+  readonly request: CheckerRequest;
+  /** The options that select it. */
+  readonly choice: string;
+  readonly promise: string;
+}
+
+/** The search for an order of transactions is exponential, and rarely ends on a longer history. */
+const SEARCHED_EVENTS_MAX = 2000;
+
+const RULES: readonly Rule[] = [
+  {
+    after: 'set-full',
+    option: ['linearizable', 'true'],
+    promise: 'reads must not be stale',
+    isPlausible: (subject) => !isEventual(subject),
+  },
+  { after: 'queue', option: ['order', 'fifo'], promise: 'the queue is first-in, first-out' },
+  {
+    after: 'total-queue',
+    option: ['unknownDequeues', 'take-nothing'],
+    promise: 'an indeterminate dequeue removes nothing',
+  },
+  {
+    after: 'counter',
+    checker: 'linearizable',
+    option: ['model', 'counter'],
+    promise: 'the counter is linearizable',
+    isPlausible: (subject) => !isEventual(subject),
+  },
+  { after: 'monotonic', checker: 'counter', promise: 'the counter starts at 0' },
+  {
+    after: 'monotonic',
+    checker: 'bank',
+    promise: 'the numbers are balances with a constant total',
+    isPlausible: ({ history }) => clientFs(history).length === 1,
+  },
+  {
+    after: 'linearizable',
+    option: ['failObserves', 'true'],
+    promise: 'a cas fails only when it finds another value',
+    // In Jepsen, a failure says only that the operation had no effect.
+    isPlausible: ({ history, format }, { failObserves }) =>
+      failObserves !== true && format !== 'jepsen-log' && hasRefusedCas(history),
+  },
+  { after: 'long-fork', checker: 'rw-register', promise: 'the transactions are strictly serializable' },
+  {
+    after: 'causal',
+    checker: 'rw-register',
+    promise: 'all processes must agree on one serial order',
+    // AWDIT tests only the weak levels. The tools of the other formats also test stronger ones.
+    isPlausible: ({ format }) => format !== 'awdit',
+  },
+  {
+    after: 'causal',
+    option: ['level', 'cm'],
+    promise: 'the store is a causal memory',
+    isPlausible: ({ format }) => format === undefined || FORMATS[format].realtime,
+  },
+  {
+    after: 'rw-register',
+    checker: 'linearizable',
+    option: ['model', 'multi-register'],
+    promise: 'the transactions are strictly serializable',
+    isPlausible: ({ history }) => history.length <= SEARCHED_EVENTS_MAX,
+  },
+];
+
+/** Empty if the user has named a checker, a model or a level. */
+export function stricterChoices(
+  subject: LoadedHistory,
+  request: CheckerRequest,
+  chosen: readonly Choice[],
+): StricterChoice[] {
+  if ((request.checkers ?? request.model ?? request.consistencyModels) !== undefined) return [];
+  const choiceNamed = (name: string | undefined) => chosen.find(({ checker }) => checker.name === name);
+  const given = optionNamesOf(request);
+  return RULES.flatMap(({ after, checker = after, option, promise, isPlausible }) => {
+    const weaker = choiceNamed(after);
+    if (weaker === undefined || isPlausible?.(subject, weaker.options) === false) return [];
+    const own = Object.entries(request.checkerOptions ?? {}).filter(
+      ([name]) => name in weaker.options || name.startsWith(`${after}.`),
+    );
+    // A user who gives options to a checker has accepted that checker.
+    const isDecided =
+      checker === after ? given.includes(option![0]) : own.length > 0 || choiceNamed(checker) !== undefined;
+    if (isDecided) return [];
+    const checkerOptions = Object.fromEntries(option === undefined ? own : [...own, option]);
+    const choice = `--checker ${checker}${option === undefined ? '' : ` -o ${option.join('=')}`}`;
+    return [{ request: { checkers: [checker], checkerOptions }, choice, promise }];
+  });
+}
+
+/** A broadcast, and a test that waits before its final reads, expect only eventual consistency. */
+function isEventual({ history, finalReadsFrom }: LoadedHistory): boolean {
+  return finalReadsFrom !== undefined || history.fs.includes('broadcast');
+}
+
+function hasRefusedCas(history: History): boolean {
+  for (let i = 0; i < history.length; i++) if (history.errorAt(i) === NO_REASON) return true;
+  return false;
+}
