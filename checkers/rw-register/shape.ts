@@ -66,7 +66,7 @@ export function writesOf(history: History): 'unique' | 'repeated' | undefined {
   if (isOfLongFork(history)) return undefined;
   const { type } = history.columns();
   const written = new Set<string>();
-  const count = { reads: 0, writes: 0, repeated: 0 };
+  const count = { reads: 0, writes: 0, repeated: 0, failed: 0 };
   let left = LOOKED_AT_MAX;
   for (let i = 0; i < type.length && left > 0; i++) {
     if (type[i] !== TYPE.invoke || !history.isClient(i)) continue;
@@ -74,14 +74,17 @@ export function writesOf(history: History): 'unique' | 'repeated' | undefined {
     const micros = history.valueAt(i);
     if (!Array.isArray(micros) || !micros.every(isMicro)) return undefined;
     count.reads += micros.filter(([f]) => f === READ).length;
-    if (history.outcomeOf(i) === 'fail') continue;
+    if (history.outcomeOf(i) === 'fail') {
+      count.failed += micros.filter(([f]) => f === WRITE).length;
+      continue;
+    }
     for (const text of writesIn(micros, history.keyAt(i))) {
       count.writes++;
       if (written.has(text)) count.repeated++;
       written.add(text);
     }
   }
-  if (count.writes === 0 || count.reads === 0) return undefined;
+  if (count.writes + count.failed === 0 || count.reads === 0) return undefined;
   return count.repeated <= REPEATED_RATIO_MAX * count.writes ? 'unique' : 'repeated';
 }
 

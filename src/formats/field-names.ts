@@ -54,6 +54,9 @@ export interface ResolvedRecord extends NamedFields {
 
 const TIME_FIELDS: readonly Field[] = ['time', 'start', 'end'];
 const UNIT_SUFFIX = /(ns|us|ms)$/;
+/** Names such as `invoke_ts` and `finishedAtMs`. Databases use `start_ts` for a transaction's snapshot. */
+const CALL_TIME =
+  /^(?!startts)(?:(start|call|invoke|invocation|begin)|(end|return|complete|completion|finish))(?:e?d)?(at|ts|time|timestamp)?(ns|us|ms)?$/;
 /** Jepsen adds these to operations; they never bear on a verdict. */
 const JEPSEN_EXTRAS: readonly string[] = ['node', 'exception', 'final?', 'seek-to-beginning?', 'poll-ms'];
 const NAMES_SHOWN_MAX = 40;
@@ -65,8 +68,8 @@ const NAMES_CACHED_MAX = 1000;
 
 interface Meaning {
   readonly field: Field;
-  /** Lower wins: the standard name, the same in another case, a synonym. */
-  readonly rank: 0 | 1 | 2;
+  /** Lower wins: the standard name, the same in another case, a synonym, a name that is a last resort. */
+  readonly rank: 0 | 1 | 2 | 3;
   readonly unit?: string;
 }
 
@@ -93,7 +96,11 @@ function meaningOf(name: string): Meaning | undefined {
   const unit = UNIT_SUFFIX.exec(plain)?.[0];
   const stem = plain.replace(UNIT_SUFFIX, '');
   const timed = TIME_FIELDS.find((each) => each === stem || has(each, stem));
-  return timed === undefined || unit === undefined ? undefined : { field: timed, rank: 2, unit };
+  if (timed !== undefined && unit !== undefined) return { field: timed, rank: 2, unit };
+  if (/^session(id)?$/.test(plain)) return { field: 'process', rank: 3 };
+  const [, start, end, suffix, ownUnit] = CALL_TIME.exec(plain) ?? [];
+  if ((start ?? end) === undefined || (suffix ?? ownUnit) === undefined) return undefined;
+  return { field: start === undefined ? 'end' : 'start', rank: 3, ...(ownUnit && { unit: ownUnit }) };
 }
 
 export class FieldNames {
@@ -150,6 +157,7 @@ export class FieldNames {
     }
     if (rivals !== undefined) others.push(...this.#settle(names, rivals));
     others.push(...this.#settleType(names, types, record));
+    this.#settleKind(names, others, record);
     const rest: Cell[] = [];
     for (const name of others) {
       const field = this.isMapped ? fieldNamed(name) : undefined;
@@ -212,6 +220,17 @@ export class FieldNames {
     const f = hasF ? -1 : left.findIndex((name) => rankOf(name) > 3);
     if (f >= 0) names.f = left.splice(f, 1)[0]!;
     return left;
+  }
+
+  /** `kind` may mean anything, so it counts only if it holds a function or a type that no other field has. */
+  #settleKind(names: { [field in Field]?: string }, others: string[], record: OpFields): void {
+    const name = others.find((each) => each === 'kind' || each === 'Kind');
+    if (name === undefined || this.isTaken(name)) return;
+    const field = typeNamed(record[name]) === undefined ? 'f' : 'type';
+    const isFunction = isKnownFunction(record[name]) || this.#renamed.get('f') === name;
+    if (names[field] !== undefined || this.isGiven(field) || (field === 'f' && !isFunction)) return;
+    names[field] = name;
+    others.splice(others.indexOf(name), 1);
   }
 
   /** Adds a field, or the fields nested in it, unless the user has mapped or excluded them. */

@@ -54,10 +54,11 @@ describe('[key value] tuples', () => {
     });
   });
 
-  it('are ruled out by a non-pair value, a completion with another key, or an explicit key', () => {
+  it('reject a non-pair value or a completion with another key, and are ruled out by an explicit key', () => {
     const ends = ['1 invoke read [:x nil]', '1 ok read [:y 1]'];
-    expect(read('auto', ...READ, '1 invoke write 5').eventLines[0]).toBe('0 invoke read ["x",null]');
-    expect(read('auto', ...ends).eventLines[0]).toBe('1 invoke read ["x",null]');
+    expect(() => read('auto', ...READ, '1 invoke write 5')).toThrow('line 3: the value of write is 5');
+    expect(() => read('auto', '1 invoke write 5', ...READ)).toThrow('line 1: the value of write is 5');
+    expect(() => read('auto', ...ends)).toThrow('line 2: the value of read is ["y",1]');
     const keyed = ednOf(...READ).replaceAll(':f', ':key 5, :f');
     expect(eventLines(texts.read(keyed).history)[0]).toBe('0 invoke read ["x",null] key 5');
     const micros = '0 invoke txn [[:append 1 2] [:r 1 nil]]';

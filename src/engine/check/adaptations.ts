@@ -1,4 +1,4 @@
-/** Restates the operations of a file in the form that the checkers know. Every event keeps its index. */
+/** Restates the operations of a file in the form that the checkers know. */
 import { type Catalog, isPath } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { History } from '../../core/history/history.ts';
@@ -36,11 +36,17 @@ export async function adapted(
 ): Promise<Adapted> {
   if (file.run !== undefined) return { subject: file, request };
   const renamed = await withKnownFunctions(file, request, catalog);
+  if ((request.model ?? request.checkerOptions?.model) === 'multi-register')
+    return { subject: asConcurrent(asSessions(renamed)), request };
   const mayBeTxns =
     request.model === undefined &&
     (request.checkers ?? []).every((name) => REGISTER_TXN_CHECKERS.includes(name));
   if (!mayBeTxns) return { subject: renamed, request };
   const subject = asSessions(renamed);
+  // Causal consistency is not one of Elle's models, but has its own checker.
+  const isCausal = request.checkers === undefined && request.consistencyModels?.join() === 'causal';
+  if (isCausal && (await fittingNames({ ...subject, realtime: false }, catalog)).includes('causal'))
+    return adapted(subject, { ...request, checkers: ['causal'], consistencyModels: undefined }, catalog);
   const { init, ...checkerOptions } = request.checkerOptions ?? {};
   if (init === undefined) return { subject, request };
   const names = request.checkers ?? (await fittingNames(subject, catalog));
@@ -71,11 +77,12 @@ async function withKnownFunctions(
     // Reads and writes alone are those of a register.
     if ('put' in vocabulary && new Set(names.values()).size < 3) continue;
     if ('write' in vocabulary && mayHaveKeysInValues(subject.history, names)) continue;
+    const isOfStrings = 'write' in vocabulary && names.has('get');
     const writesNull = (f: string) => names.get(f) === 'write' && /^del/i.test(f);
     const history = mapped(subject.history, (op) => ({
       ...op,
       f: names.get(op.f)!,
-      value: writesNull(op.f) ? null : op.value,
+      value: writesNull(op.f) ? null : isOfStrings ? withoutEmptyText(op.value) : op.value,
     }));
     const fitting = await fittingNames({ ...subject, history }, catalog);
     // A checker that the user has written knows the names in the file.
@@ -90,6 +97,12 @@ async function withKnownFunctions(
     };
   }
   return subject;
+}
+
+/** A key-value store returns the empty string for a missing key, as the model `kv` assumes too. */
+function withoutEmptyText(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutEmptyText);
+  return value === '' ? null : value;
 }
 
 /** A read that has an argument and no key, such as `get "x"`, is not the read of a single register. */
@@ -119,6 +132,23 @@ function asSessions(subject: LoadedHistory): LoadedHistory {
   }));
   const notes = [...subject.notes, 'each read and each write is checked as a transaction of its own'];
   return { ...subject, history, notes, isOfSessions: true };
+}
+
+/** Transactions that all overlap are linearizable exactly if they are serializable. */
+function asConcurrent(subject: LoadedHistory): LoadedHistory {
+  if (subject.realtime) return subject;
+  const events = [...subject.history].filter(({ process }) => process !== 'nemesis');
+  if (!events.every(({ type, value }) => type !== 'invoke' || Array.isArray(value))) return subject;
+  const overlapping = events.map((op) => ({
+    ...op,
+    f: 'txn',
+    process: op.type === 'invoke' ? op.index : subject.history.pairOf(op.index),
+    timeNs: op.type === 'invoke' ? 0 : 1e9,
+  }));
+  const history = History.of(overlapping.sort((a, b) => a.timeNs - b.timeNs));
+  const note =
+    'all transactions are taken as concurrent, each with its own process, so serializability is checked';
+  return { ...subject, history, realtime: true, notes: [...subject.notes, note] };
 }
 
 /** The transaction checkers know the initial value only as null. */

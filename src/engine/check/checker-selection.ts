@@ -82,7 +82,9 @@ export async function choicesFor(
   }
   // With these options of `counter`, the user allows the stale reads that `monotonic` reports.
   const allowsStaleReads = optionNamesOf(request).some((name) => name === 'reads' || name === 'fromIndex');
-  const all = (await suggestionsFor(history, traits, catalog)).filter(({ plugin }) => !allowsStaleReads || plugin.name !== 'monotonic');
+  const all = (await suggestionsFor(history, traits, catalog)).filter(
+    ({ plugin }) => !allowsStaleReads || plugin.name !== 'monotonic',
+  );
   const withModels = all.filter(({ plugin }) => CONSISTENCY_CHECKERS.includes(plugin.name));
   const others = all.filter((each) => !withModels.includes(each));
   const hasLevel = request.consistencyModels !== undefined && withModels.length > 0;

@@ -108,7 +108,8 @@ async function confirmed(
     );
   const { choices = [] } = found;
   for (const stricter of stricterChoices(subject, request, choices)) {
-    const other = await check(subject, stricter.request, context, STRICTER_STEPS_MAX);
+    const restated = await adapted(subject, stricter.request, context.catalog);
+    const other = await check(restated.subject, restated.request, context, STRICTER_STEPS_MAX);
     if (other.valid !== false) continue;
     const verdicts = `VALID with --checker ${choices.map(({ checker }) => checker.name).join(',')}, INVALID with ${stricter.choice}`;
     const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;

@@ -29,6 +29,7 @@ export interface StricterChoice {
 
 /** The search for an order of transactions is exponential, and rarely ends on a longer history. */
 const SEARCHED_EVENTS_MAX = 2000;
+const CONCURRENT_EVENTS_MAX = 200;
 
 const RULES: readonly Rule[] = [
   {
@@ -84,7 +85,14 @@ const RULES: readonly Rule[] = [
     checker: 'linearizable',
     option: ['model', 'multi-register'],
     promise: 'the transactions are strictly serializable',
-    isPlausible: ({ history }) => history.length <= SEARCHED_EVENTS_MAX,
+    isPlausible: ({ history, realtime }) => realtime && history.length <= SEARCHED_EVENTS_MAX,
+  },
+  {
+    after: 'causal',
+    checker: 'linearizable',
+    option: ['model', 'multi-register'],
+    promise: 'the transactions are serializable',
+    isPlausible: ({ history, format }) => format !== 'awdit' && history.length <= CONCURRENT_EVENTS_MAX,
   },
 ];
 
