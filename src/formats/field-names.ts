@@ -171,7 +171,7 @@ export class FieldNames {
       fields[field as Field] = record[name];
       if (name === field) continue;
       this.#renamed.set(field as Field, name);
-      this.timeUnit ??= this.#meaningOf(name)!.unit;
+      this.timeUnit ??= this.#meaningOf(name)?.unit;
     }
     for (const [field, name] of this.#given) {
       const value = name === '' ? undefined : valueAt(record, name);

@@ -175,6 +175,8 @@ function readingsIn(files: Files, options: ReadOptions): Readings {
         return [whole, ...keyed.filter(({ keylessAt }) => keylessAt === undefined)];
       }
       if (!mayHaveTuples) return [{ ...reading, choice: choices.join(' ') }];
+      // The doubt comes from reads that are invoked without a key, and a file of completions has none.
+      if (!read.read.realtime) return branch({ keyTuples: 'yes' }, '--key-tuples yes', true);
       const whole = { ...reading, choice: [...choices, '--key-tuples no'].join(' ') };
       return [whole, ...branch({ keyTuples: 'yes' }, '--key-tuples yes')];
     } catch (thrown) {

@@ -181,7 +181,11 @@ it('an option decides without --checker', async () => {
 
 describe('a rejection', () => {
   it.each([
-    ['a value that is not a tuple', serial(['read', '[1 nil]']) + event('invoke', 5, 'write', 'nil'), 3],
+    [
+      'a value that is not a tuple',
+      serial(['read', '[1 nil]'], ['write', '[1 2]']) + event('invoke', 5, 'write', 'nil'),
+      5,
+    ],
     ['an unknown function', serial(['write', 1], read(1)) + event('invoke', 5, 'compact', 'nil'), 5],
     ['a counter that reads text', serial(['add', 1], read(1), read('"x"')), 6],
     ['a code fence', `${csv(1, 2)}\`\`\`\n`, 4],

@@ -65,9 +65,7 @@ async function checkable(
   const all: (CheckedReading & Candidate)[] = [];
   for (const candidate of candidates) {
     try {
-      const { subject, found } = await checked(candidate, context);
-      const needsRealTime = found.choices?.every(({ checker }) => checker.name === 'linearizable');
-      if (subject.realtime || !needsRealTime) all.push({ ...candidate, subject, found });
+      all.push({ ...candidate, ...(await checked(candidate, context)) });
     } catch (thrown) {
       if (!(thrown instanceof BadInputError) || thrown.code !== 'no-checker') throw thrown;
     }
