@@ -8,7 +8,7 @@ export function isIncrement(f: string): boolean {
 /** A smaller excess is more likely to come from increments that were applied repeatedly. */
 const EXCESS_RATIO = 10;
 
-/** True if the first number returned far exceeds all the increments of the history, as in an excerpt of a test. */
+/** True if the first number returned far exceeds all the increments of the history, as in an excerpt. */
 export function startsAboveZero(history: History): boolean {
   let total = 0;
   let first: unknown;

@@ -113,9 +113,10 @@ function isQuotedNumber({ type, input }: Issue): boolean {
 function describe(issue: Issue, nameOf: FieldNamer): Problem {
   const path = (issue.path ?? []).map(({ key }) => key as string | number);
   const last = issue.path?.at(-1);
+  const advice = isQuotedNumber(issue) ? '; remove the quotes' : '';
   const mustBe = (at: Path, expected: string, actual: unknown): Problem => ({
     path: at,
-    message: `${nameOf(at) || 'the content'} must be ${expected}, not ${quote(actual)}${isQuotedNumber(issue) ? '; remove the quotes' : ''}`,
+    message: `${nameOf(at) || 'the content'} must be ${expected}, not ${quote(actual)}${advice}`,
   });
   if (last?.origin !== 'key' || last.type !== 'object') return mustBe(path, issue.message, issue.input);
   const parent = path.slice(0, -1);

@@ -55,8 +55,10 @@ export interface ResolvedRecord extends NamedFields {
 const TIME_FIELDS: readonly Field[] = ['time', 'start', 'end'];
 const UNIT_SUFFIX = /(ns|us|ms)$/;
 /** Names such as `invoke_ts` and `finishedAtMs`. Databases use `start_ts` for a transaction's snapshot. */
-const CALL_TIME =
-  /^(?!startts)(?:(start|call|invoke|invocation|begin)|(end|return|complete|completion|finish))(?:e?d)?(at|ts|time|timestamp)?(ns|us|ms)?$/;
+const CALL_TIME = new RegExp(
+  '^(?!startts)(?:(start|call|invoke|invocation|begin)|(end|return|complete|completion|finish))' +
+    '(?:e?d)?(at|ts|time|timestamp)?(ns|us|ms)?$',
+);
 /** Jepsen adds these to operations; they never bear on a verdict. */
 const JEPSEN_EXTRAS: readonly string[] = ['node', 'exception', 'final?', 'seek-to-beginning?', 'poll-ms'];
 const NAMES_SHOWN_MAX = 40;

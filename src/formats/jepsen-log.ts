@@ -35,8 +35,10 @@ const COLOURS = /\x1B\[[\d;]*m/g;
 const ELLIPSIS = /^[[(]?(?:\.{3,}|…)[\])]?$/;
 const ELIDED_VALUE = /(?:\s|^)(?:\.{3}|…)\s*(?:[\])}]|$)/;
 const TEST_STARTS = /jepsen\.core\W+(?:Running test|Relative time begins now)/;
-const TEST_ENDS =
-  /jepsen\.core\W+(?:Run complete|Analyzing|Analysis complete)|^Not linearizable|^Everything looks good|^Analysis invalid/;
+const TEST_ENDS = new RegExp(
+  String.raw`jepsen\.core\W+(?:Run complete|Analyzing|Analysis complete)|` +
+    '^(?:Not linearizable|Everything looks good|Analysis invalid)',
+);
 /** Jepsen does not print `:final?`, but Maelstrom logs this before its final reads. */
 const FINAL_PHASE = /jepsen\.generator\.interpreter\W+Waiting for recovery/;
 /** The placeholder that the etcd test client logged instead of a value on a timeout. */

@@ -170,7 +170,8 @@ describe('recognition', () => {
 
   it('rejects an unrecognized format', () => {
     expect(texts.errorMessageOf('once upon a time')).toBe(
-      `FILE looks like none of the formats that are read: ${FORMAT_NAMES.join(', ')}; --format says which it is. Line 1 is neither an operation nor a header: once upon a time`,
+      `FILE looks like none of the formats that are read: ${FORMAT_NAMES.join(', ')}; --format says which it is. ` +
+        'Line 1 is neither an operation nor a header: once upon a time',
     );
     expect(texts.errorMessageOf(Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0, 1, 2))).toBe('FILE is not text');
     expect(texts.errorMessageOf('JEPSEN\0\0\0')).toBe(

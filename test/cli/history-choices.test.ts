@@ -22,8 +22,9 @@ const jsonLines = (...records) => records.map((each) => `${JSON.stringify(each)}
 const read = (result) => ['read', 'nil', result];
 const csv = (start, end, more = '') =>
   `client;op;value;start;end\n1;write;5;100;200\n2;read;;${start};${end}\n${more}`;
-const quote = (...ops) =>
-  `Let:\n${ops.map(([f, value, index], i) => `  T${i + 1} = {:type :ok, :f :${f}, :value ${value}, :process ${i}, :index ${index}}\n`).join('')}\nThen:\n`;
+const definition = ([f, value, index], i) =>
+  `  T${i + 1} = {:type :ok, :f :${f}, :value ${value}, :process ${i}, :index ${index}}\n`;
+const quote = (...ops) => `Let:\n${ops.map(definition).join('')}\nThen:\n`;
 
 const SESSIONS = completions(
   [0, 'write', '[x 1]'],

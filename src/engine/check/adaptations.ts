@@ -160,8 +160,8 @@ function startingAs(subject: LoadedHistory, init: string): LoadedHistory {
   const history = mapped(subject.history, (op) => {
     if (!Array.isArray(op.value)) return op;
     if (op.value.some((micro) => isAccess(micro, 'w'))) {
-      const message = `-o init=${init}: operation ${op.index} writes that value too, so a read of it cannot be traced; add --model multi-register`;
-      throw new BadInputError('bad-option', message);
+      const message = `-o init=${init}: operation ${op.index} writes that value too, so a read of it cannot be traced`;
+      throw new BadInputError('bad-option', `${message}; add --model multi-register`);
     }
     return { ...op, value: op.value.map((micro) => (isAccess(micro, 'r') ? ['r', micro[1], null] : micro)) };
   });

@@ -1,9 +1,9 @@
-/** Infers how the registers of a history of transactions started, if its reads show that they were not empty. */
+/** Infers how the registers of transactions started, if its reads show that they were not empty. */
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../store/op-parser.ts';
 import { type Choice, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
 
-/** A plausible value of `-o init=` for these checkers. Undefined if a read of null shows how registers start. */
+/** A plausible value of `-o init=` for these checkers. Undefined if a read has returned null. */
 export function plausibleInit(history: History, chosen: readonly Choice[]): string | undefined {
   const isSearch = chosen.every(({ options }) => options.model === 'multi-register');
   if (!isSearch && !chosen.every(({ checker }) => REGISTER_TXN_CHECKERS.includes(checker.name)))

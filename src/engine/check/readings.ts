@@ -92,7 +92,7 @@ function undecided(found: CheckVerdict, reason: string, hint: string): CheckVerd
   return { ...found, valid: 'unknown', results: [], reasons: [reason], hint };
 }
 
-/** A valid verdict stands only for a whole history, and only if no stricter plausible check contradicts it. */
+/** A valid verdict stands only for a whole history, and only if no stricter check contradicts it. */
 async function confirmed(
   { subject, found }: CheckedReading,
   request: CheckerRequest,
