@@ -2,6 +2,7 @@
  * Initializes a server's empty data directory from `files` and `prepare`. A marker file records completion;
  * without it, the directory is cleared and initialized again.
  */
+
 import {
   closeSync,
   existsSync,
@@ -16,6 +17,7 @@ import { dirname, join } from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { runCommand } from '../agent/run-command.ts';
+import { spawnLogged } from './logged-program.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -47,16 +49,31 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
     writeDurably(join(dataDirectory, name), text);
   try {
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
-    for (const argv of command.prepare ?? [])
-      await runCommand([...wrapper, ...serverWrapper(spec), ...argv], {
-        cwd: dataDirectory,
-        environment: environmentOf(spec),
-        timeoutMs: prepareTimeoutMs(spec),
-      });
+    for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
   } catch (error) {
     throw new FaultlineError('node-died', `node ${id} could not be prepared: ${messageOf(error)}`, error);
   }
   writeDurably(join(dataDirectory, MARK), '');
+}
+
+/** Throws with the last line of the command's standard error. */
+async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: readonly string[]): Promise<void> {
+  let diagnostic = '';
+  const onStderr = (line: string): void => {
+    diagnostic = line.trim() || diagnostic;
+  };
+  const { child, ended } = spawnLogged(
+    [...wrapper, ...serverWrapper(spec), ...argv],
+    { cwd: spec.dataDirectory, env: { ...process.env, ...environmentOf(spec) } },
+    { onStdout: () => {}, onStderr },
+  );
+  const timeoutMs = prepareTimeoutMs(spec);
+  const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+  const { code, signal } = await ended;
+  clearTimeout(timer);
+  if (code === 0) return;
+  if (child.killed) throw new Error(`"${argv.join(' ')}" did not end within ${timeoutMs / 1000} s`);
+  throw new Error(`"${argv.join(' ')}" failed: ${diagnostic || (signal ?? `exit code ${code}`)}`);
 }
 
 /** Synced, so that a simulated power failure cannot take the server's configuration. */

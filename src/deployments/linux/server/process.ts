@@ -2,18 +2,17 @@
  * One incarnation of an external server: its programs, their descendants, and the daemons they spawned. It
  * has started when its port is open, and has ended as soon as any of its programs exits.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { connect } from 'node:net';
 import { FaultlineError } from '../../../core/errors.ts';
 import type { Address } from '../../../env/real/dialler.ts';
-import { LineSplitter } from '../../../env/real/host-protocol.ts';
 import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
-import { afterPipesDrain } from '../pipe-drain.ts';
 import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
 import { markedPids } from '../resources.ts';
+import { type LoggedProgram, spawnLogged } from './logged-program.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
@@ -25,23 +24,22 @@ export class ServerProcess implements Incarnation {
   readonly exited: Promise<ProcessExit>;
   readonly #spec: ServerSpec;
   readonly #children: readonly ChildProcess[];
-  readonly #events: IncarnationEvents;
-  readonly #lastLines: string[] = [];
+  readonly #lastLines: readonly string[];
   #isGone = false;
 
   private constructor(
     spec: ServerSpec,
-    children: readonly ChildProcess[],
+    programs: readonly LoggedProgram[],
+    lastLines: readonly string[],
     events: IncarnationEvents,
     assertions: AssertionFiles,
   ) {
     this.#spec = spec;
-    this.#children = children;
-    this.#events = events;
-    const { pid } = children[0]!;
+    this.#children = programs.map(({ child }) => child);
+    this.#lastLines = lastLines;
+    const { pid } = this.#children[0]!;
     this.ref = refOf(pid!) ?? { pid: pid!, startTicks: '' };
-    for (const child of children) this.#readLines(child);
-    this.exited = this.#end().finally(() => assertions.close());
+    this.exited = this.#end(programs).finally(() => assertions.close());
     void this.exited.then((exit) => {
       this.#isGone = true;
       events.onExit(exit);
@@ -57,24 +55,29 @@ export class ServerProcess implements Incarnation {
     // Outside the data directory, which disk faults may hit.
     const output = `${spec.dataDirectory}.assertions`;
     const assertions = new AssertionFiles(output, (line) => events.onLog(line), spec.user);
-    const children = [run, ...beside].map((argv, i) => {
-      const [program, ...args] = [...wrapper, ...serverWrapper(spec), ...argv];
-      const child = spawn(program!, args, {
+    const lastLines: string[] = [];
+    const onLine = (line: string): void => {
+      if (line.trim() === '') return;
+      if (lastLines.push(line) > EXIT_LINES) lastLines.shift();
+      events.onLog(line);
+    };
+    const programs = [run, ...beside].map((argv, i) => {
+      const options = {
         cwd: spec.dataDirectory,
         env: { ...process.env, ...assertionEnvironment(output, `program-${i}.jsonl`), ...environment },
         // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
         detached: true,
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
-      child.once('error', (error) => events.onLog(`cannot be started: ${error.message}`));
-      return child;
+      };
+      const words = [...wrapper, ...serverWrapper(spec), ...argv];
+      return spawnLogged(words, options, { onStdout: onLine, onStderr: onLine });
     });
+    const children = programs.map(({ child }) => child);
     if (children.some(({ pid }) => pid === undefined)) {
       signalTree(pidsOf(children), 'SIGKILL');
       assertions.close();
       throw new FaultlineError('node-died', `node ${spec.id} cannot be started: ${run[0]} was not found`);
     }
-    return new ServerProcess(spec, children, events, assertions);
+    return new ServerProcess(spec, programs, lastLines, events, assertions);
   }
 
   get lastWords(): string {
@@ -111,24 +114,9 @@ export class ServerProcess implements Incarnation {
     return [...new Set([...pidsOf(this.#children), ...markedPids(this.#spec.marker)])];
   }
 
-  #readLines(child: ChildProcess): void {
-    for (const stream of [child.stdout!, child.stderr!]) {
-      const lines = new LineSplitter((line) => this.#onLog(line));
-      stream.setEncoding('utf8').on('data', (text: string) => lines.push(text));
-      stream.on('close', () => lines.end());
-    }
-  }
-
-  #onLog(line: string): void {
-    if (line.trim() === '') return;
-    this.#lastLines.push(line);
-    if (this.#lastLines.length > EXIT_LINES) this.#lastLines.shift();
-    this.#events.onLog(line);
-  }
-
   /** When one program exits, kills the others. Resolves to the exit status of the first. */
-  async #end(): Promise<ProcessExit> {
-    const ends = this.#children.map(endOf);
+  async #end(programs: readonly LoggedProgram[]): Promise<ProcessExit> {
+    const ends = programs.map(({ ended }) => ended);
     const first = await Promise.race(ends);
     this.signal('SIGKILL');
     await Promise.all(ends);
@@ -156,16 +144,6 @@ function pidsOf(children: readonly ChildProcess[]): number[] {
   return children.flatMap(({ pid, exitCode, signalCode }) =>
     pid === undefined || exitCode !== null || signalCode !== null ? [] : [pid],
   );
-}
-
-function endOf(child: ChildProcess): Promise<ProcessExit> {
-  child.once('exit', () =>
-    afterPipesDrain(() => {
-      child.stdout?.destroy();
-      child.stderr?.destroy();
-    }).unref(),
-  );
-  return new Promise((resolve) => child.once('close', (code, signal) => resolve({ code, signal })));
 }
 
 /** Whether the address accepts TCP connections. */

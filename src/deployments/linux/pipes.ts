@@ -23,7 +23,8 @@ export function openPipes(): Pipes {
   const directory = mkdtempSync(path.join(tmpdir(), 'faultline-pipes-'));
   try {
     const files = ['stdin', 'stdout', 'stderr'].map((name) => path.join(directory, name));
-    execFileSync('mkfifo', files, { stdio: 'ignore' });
+    // A child that runs as another user must be able to open them again. The directory keeps others out.
+    execFileSync('mkfifo', ['-m', '666', ...files], { stdio: 'ignore' });
     const [stdin, stdout, stderr] = files.map(openEnds) as [Ends, Ends, Ends];
     return {
       childFds: [stdin.read, stdout.write, stderr.write],
