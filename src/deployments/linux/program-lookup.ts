@@ -1,8 +1,11 @@
 /** Finds programs as this process would, for the commands that it starts itself on `local`. */
+
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { wordsOf } from '../../core/escaping/shell-word.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
+const ENV_OPTION_WITH_VALUE = /^(-[uCP]|--unset|--chdir)$/;
 
 export function findInPath(program: string): string | undefined {
   const directories = program.includes('/') ? ['.'] : (process.env.PATH ?? '').split(path.delimiter);
@@ -17,11 +20,24 @@ export function isFile(file: string): boolean {
   }
 }
 
-/** The program and arguments in a script's `#!` line, without `env`. Empty for any other file. */
-export function interpreterOf(file: string): string[] {
-  const shebang = /^#!(.*)/.exec(startOf(file))?.[1];
-  const words = (shebang?.match(/\S+/g) ?? []).filter((word) => !/^\w+=/.test(word));
-  return words[0]?.endsWith('/env') ? words.slice(words[1] === '-S' ? 2 : 1) : words;
+/** A script's `#!` line. All lists are empty for any other file. */
+export interface Shebang {
+  /** What Linux puts before the script's path: a program, and the rest of the line as one argument. */
+  readonly argv: readonly string[];
+  /** The options and assignments of `env`, other than `-S`. */
+  readonly envArgs: readonly string[];
+  /** The program and its arguments, without `env`. */
+  readonly interpreter: readonly string[];
+}
+
+export function shebangOf(file: string): Shebang {
+  const [, program = '', rest = ''] = /^#![ \t]*(\S+)[ \t]*(.*)/.exec(startOf(file)) ?? [];
+  const argv = [program, rest.trim()].filter((each) => each !== '');
+  if (!program.endsWith('/env')) return { argv, envArgs: [], interpreter: argv.flatMap(wordsOf) };
+  const words = wordsOf(rest.replace(/^(-S|--split-string=)/, ''));
+  let count = 0;
+  while (/^(-|\w+=)/.test(words[count] ?? '')) count += ENV_OPTION_WITH_VALUE.test(words[count]!) ? 2 : 1;
+  return { argv, envArgs: words.slice(0, count), interpreter: words.slice(count) };
 }
 
 function startOf(file: string): string {

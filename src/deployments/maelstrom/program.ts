@@ -5,7 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { findInPath, interpreterOf, isFile } from '../linux/program-lookup.ts';
+import { findInPath, isFile, shebangOf } from '../linux/program-lookup.ts';
 
 /** The absolute path. A name without a slash is also looked up in `PATH`. Throws `BadInputError`. */
 export function locateProgram(command: MaelstromCommand): string {
@@ -37,15 +37,26 @@ export async function commandLineOf(
 ): Promise<readonly [string, ...string[]]> {
   const [file, ...args] = locatedWords(command);
   if (!isNodeProgram(command) || runsByShebang(file)) return [file, ...args];
-  if (file.endsWith('js')) return [process.execPath, file, ...args];
+  const node = nodeCommandOf(file);
+  if (file.endsWith('js')) return [...node, file, ...args];
   const compiled = path.join(directory, 'node.bundle.mjs');
   await bundle(file, compiled);
-  return [process.execPath, compiled, ...args];
+  return [...node, compiled, ...args];
+}
+
+/** Our own Node, unless the `#!` line names an installed one by its path, or passes it to `env -S`. */
+function nodeCommandOf(file: string): readonly [string, ...string[]] {
+  const { argv, interpreter } = shebangOf(file);
+  const [program = '', rest = ''] = argv;
+  const [node = ''] = interpreter;
+  const isInstalled = path.basename(node) === 'node' && isFile(program) && findInPath(node) !== undefined;
+  const isSpecific = program === node || rest.startsWith('-');
+  return isInstalled && isSpecific ? [program, ...argv.slice(1)] : [process.execPath];
 }
 
 /** Whether an executable script names an installed interpreter other than plain `node`, such as Deno. */
 function runsByShebang(file: string): boolean {
-  const [interpreter, ...args] = isExecutable(file) ? interpreterOf(file) : [];
+  const [interpreter, ...args] = isExecutable(file) ? shebangOf(file).interpreter : [];
   if (interpreter === undefined) return false;
   const name = path.basename(interpreter);
   if (name === 'node' && args.length === 0) return false;

@@ -24,8 +24,7 @@ import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { exitReason } from '../server/exit-reason.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
-import { ENVIRONMENT } from '../sim/server.ts';
-import { type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
+import { nodeScriptCommand, type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
 import type { SimSystem } from '../sim/system.ts';
 import type { SliceGuard } from '../sim/time.ts';
 import { locatedWords, locateProgram } from './program.ts';
@@ -179,6 +178,5 @@ export class MaelstromSystem implements SimSystem {
 function commandOf(command: MaelstromCommand, files: FileTree): StdioCommand {
   if (!isNodeProgram(command))
     return stdioCommand({ words: locatedWords(command), subject: 'the node' }, files);
-  const words = ['node', locateProgram(command), ...command.args];
-  return { words, context: { environment: ENVIRONMENT, cwd: process.cwd() } };
+  return nodeScriptCommand(locateProgram(command), command.args);
 }

@@ -2,12 +2,14 @@
  * A Maelstrom node or a client program: a command that the control process starts itself on `local`, and
  * talks to over its standard streams.
  */
+
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
+import { isRunner } from '../../runtimes/node/launch/node-command.ts';
 import type { CommandContext, Environment } from '../../runtimes/program-runtime.ts';
 import type { FileTree } from '../../sim/kernel/fs/file-tree.ts';
-import { findInPath, interpreterOf } from '../linux/program-lookup.ts';
+import { findInPath, shebangOf } from '../linux/program-lookup.ts';
 import { runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -45,11 +47,38 @@ export function stdioCommand(
   return { words, context };
 }
 
+/** A JavaScript or TypeScript node, with the variables and Node's options in its `#!` line. */
+export function nodeScriptCommand(file: string, args: readonly string[]): StdioCommand {
+  const { envArgs, interpreter } = shebangOf(file);
+  const reject = (reason: string): BadInputError =>
+    new BadInputError('not-simulated', `the node's #! line cannot be simulated: ${reason}; use --on local`);
+  const inherited: Environment = ENVIRONMENT;
+  const environment = { ...inherited };
+  for (const word of envArgs) {
+    const [, name, value] = /^(\w+)=(.*)/.exec(word) ?? [];
+    if (name === undefined) throw reject(`it passes the option ${word} to env`);
+    environment[name] = value!.replace(/\$\{(\w+)\}/g, (_, other: string) => inherited[other] ?? '');
+  }
+  const hasOptions = interpreter.length > 1 && isRunner(interpreter[0]!);
+  const words = [...(hasOptions ? interpreter : ['node']), file, ...args];
+  const context = { environment, cwd: process.cwd() };
+  if (hasOptions || envArgs.length > 0) {
+    const obstacle = NODE_RUNTIME.whyNot(words, {
+      ...context,
+      projects: [],
+      hostname: '',
+      hasAllFiles: true,
+    });
+    if (obstacle !== undefined) throw reject(obstacle.reason);
+  }
+  return { words, context };
+}
+
 /** The program's file and, for a script, that of its interpreter. */
 function programsOf([program = '']: readonly string[]): string[] {
   const file = findInPath(program);
   if (file === undefined) return [];
-  const [interpreter = ''] = interpreterOf(file);
+  const [interpreter = ''] = shebangOf(file).interpreter;
   return [file, findInPath(interpreter) ?? []].flat();
 }
 
