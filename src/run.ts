@@ -88,6 +88,8 @@ export interface RunRequest {
 /** A live view of a run. */
 export interface Progress {
   nowNs(): number;
+  /** See `Cluster.isStarting`. */
+  isStarting?(): boolean;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
 }
@@ -329,6 +331,7 @@ async function drive({
   if (activity !== undefined) activity.onEvent = () => interpreter.poll();
   request.onBegin?.({
     nowNs: () => cluster.time.nowNs(),
+    isStarting: () => cluster.isStarting?.() ?? false,
     counts: () => counts,
     activeFaults: () => faultsOf(history, parts.nemeses).filter((fault) => fault.untilMs === null),
   });

@@ -385,6 +385,8 @@ export interface Cluster {
   client(process: number, node: NodeId): Client;
   /** Resolves when every node responds. Rejects with a `FaultlineError` that names the node and the cause. */
   ready(): MaybePromise<void>;
+  /** Whether the nodes are still in their first start, if `ready` does not wait for that. */
+  isStarting?(): boolean;
   /** Set if the nodes are servers. */
   readonly recovery?: Recovery | undefined;
   /** The event trace, if the deployment is deterministic. */

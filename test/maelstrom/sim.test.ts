@@ -1,7 +1,9 @@
 /** The JavaScript example nodes in the simulator, and the commands that follow a failure. */
+
 import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { resolveScenario, run } from '../contract/compiled.ts';
 import { sample, scaled } from '../tiers.ts';
 import { CORRECT, EXAMPLES, FAULTY } from './examples.ts';
 
@@ -112,4 +114,19 @@ node.on('echo', async () => ({ echo: await node.read('lin-kv', '<script>', 'noth
     const section = /id="messages"[\s\S]*?<\/ol>/.exec(user.read('store/latest/report.html'))![0];
     expect(section).toMatch(/n\d → lin-kv: <\/span>.*&lt;script&gt;/);
   });
+});
+
+it('simulated nodes are reported as starting until they have replied to init', async () => {
+  const target = `maelstrom:${user.dir}/broadcast.mjs`;
+  const scenario = await resolveScenario({
+    target,
+    workload: 'broadcast',
+    on: 'sim',
+    timeLimitS: 1,
+    rate: 5,
+  });
+  const begun = [];
+  await run({ scenario, onBegin: (progress) => begun.push(progress, progress.isStarting()) });
+  const [progress, wasStarting] = begun;
+  expect([wasStarting, progress.isStarting()]).toEqual([true, false]);
 });

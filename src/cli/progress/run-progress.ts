@@ -55,7 +55,10 @@ export class RunProgress implements RunTracker {
   }
 
   #text(): string {
-    return this.#progress === null ? this.#waiting() : this.#running(this.#progress);
+    if (this.#progress !== null && !this.#progress.isStarting?.()) return this.#running(this.#progress);
+    // The time that the nodes take to start must not enter the estimate.
+    this.#loadStartMs = performance.now();
+    return this.#waiting();
   }
 
   #waiting(): string {

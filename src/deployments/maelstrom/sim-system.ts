@@ -44,6 +44,8 @@ export class MaelstromSystem implements SimSystem {
   readonly #session: Session;
   /** The nodes, the open clients, and the services that have been used. */
   readonly #machines = new Map<NodeId, Machine>();
+  /** The nodes that have completed a handshake. */
+  readonly #started = new Set<NodeId>();
 
   constructor(world: SimWorld, spec: ClusterSpec, target: MaelstromTarget, runtimes: LoadedRuntimes) {
     this.#world = world;
@@ -65,6 +67,10 @@ export class MaelstromSystem implements SimSystem {
     for (const node of this.#spec.nodes) this.boot(node);
   }
 
+  isStarting(): boolean {
+    return this.#started.size < this.#spec.nodes.length && this.#world.isFaultFree;
+  }
+
   boot(node: NodeId): void {
     const machine = this.#world.machine(node);
     if (NATIVE.accepts(this.#command.words, this.#command.context)) {
@@ -76,7 +82,7 @@ export class MaelstromSystem implements SimSystem {
     const host: BridgeEnv['host'] = {
       workload: this.#spec.workload,
       launch: (events) => this.#launch(process, events),
-      onReady() {},
+      onReady: () => void this.#started.add(node),
       onViolation: (type, what) => {
         // What a killed program prints before its stack has unwound never happened.
         if (!process.alive) return;

@@ -151,6 +151,10 @@ export class SimCluster implements Cluster {
     return this.#system.ready(this.time);
   }
 
+  isStarting(): boolean {
+    return this.#system.isStarting?.() ?? false;
+  }
+
   heal(): void {
     this.faults.net.mend();
     this.faults.net.unshape?.();

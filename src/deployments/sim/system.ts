@@ -32,6 +32,7 @@ export interface SimSystem {
   health?(time: Time): Promise<readonly NodeHealth[]>;
   /** Starts the nodes for the first time, and resolves when the load can begin. */
   ready(time: Time): MaybePromise<void>;
+  isStarting?(): boolean;
   /** Starts a new incarnation of a node that is down. */
   boot(node: NodeId): void;
   readonly versions?: NodeVersions;
