@@ -1,11 +1,11 @@
 /** The version of a Compose project that the `upgrade` nemesis moves to. */
 import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { BadInputError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import { type ComposeProgram, type ModelSource, readModel } from './cli.ts';
 import { type ComposeModel, mapValues, unsupported, without } from './model.ts';
+import { withOverrideFile } from './override-file.ts';
 
 /** An override file, or images by service. */
 export type UpgradeSource = string | Readonly<Record<string, string>>;
@@ -21,7 +21,6 @@ const CHANGEABLE: readonly string[] = [
   ...['image', 'build', 'pull_policy', 'command', 'entrypoint', 'environment', 'working_dir', 'user', 'init'],
   ...['healthcheck', 'labels', 'stop_signal', 'stop_grace_period', 'post_start', 'pre_stop'],
 ];
-const DEFAULT_NAMES = ['compose', 'docker-compose'];
 
 /** The path of an override file must be absolute. Throws `BadInputError`. */
 export async function nextVersionOf(
@@ -33,7 +32,7 @@ export async function nextVersionOf(
     throw new BadInputError('no-such-file', `there is no Compose file ${upgrade}, which "upgrade" names`);
   const model =
     typeof upgrade === 'string'
-      ? await readModel(program, { ...source, files: [...filesOf(source), upgrade] })
+      ? await readModel(program, await withOverrideFile(program, source, upgrade))
       : withImages(before, upgrade);
   const part = changedKeys(before, model).find((key) => key !== 'services' && !key.startsWith('x-'));
   if (part !== undefined) throw unsupported(`the upgrade changes the project's "${part}"`);
@@ -63,19 +62,6 @@ function withImages(model: ComposeModel, images: Readonly<Record<string, string>
       return image === undefined ? service : { ...without(service, 'build'), image };
     }),
   };
-}
-
-/** Compose no longer looks for files once one is named. */
-function filesOf({ files, directory }: ModelSource): readonly string[] {
-  if (files.length > 0) return files;
-  const named = process.env.COMPOSE_FILE?.split(path.delimiter).map((file) => path.resolve(directory, file));
-  const found = (infix: string): string[] =>
-    DEFAULT_NAMES.flatMap((name) =>
-      ['yaml', 'yml'].map((end) => path.join(directory, `${name}${infix}.${end}`)),
-    )
-      .filter((file) => existsSync(file))
-      .slice(0, 1);
-  return named ?? [...found(''), ...found('.override')];
 }
 
 function changedKeys(a: Readonly<Record<string, unknown>>, b: Readonly<Record<string, unknown>>): string[] {
