@@ -178,13 +178,13 @@ export class ServiceLimits implements Limiter {
     const stats = await this.#node.container.stats({ stream: false, 'one-shot': true });
     const throttling = stats.cpu_stats?.throttling_data;
     const memory: { usage?: number; failcnt?: number; stats?: object } = stats.memory_stats ?? {};
-    // The engine does not report `memory.events` of cgroup v2. Reclaim shows as scanned pages.
+    // On cgroup v2, `failcnt` counts only OOM events, and reclaim shows as scanned pages. v1 has no `pgscan`.
     const { pgscan } = (memory.stats ?? {}) as { pgscan?: number };
     return {
       startedAt,
       periods: throttling?.throttled_periods ?? 0,
       ms: (throttling?.throttled_time ?? 0) / 1e6,
-      limitHits: memory.failcnt ?? pgscan ?? 0,
+      limitHits: (memory.failcnt ?? 0) + (pgscan ?? 0),
       usageBytes: memory.usage ?? 0,
     };
   }
