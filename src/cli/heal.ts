@@ -20,6 +20,7 @@ import { runsDirOf } from './inputs.ts';
 const UNSTORED_PREFIX = 'faultline-';
 
 export const heal: Command = async (options, { terminal }) => {
+  const hosts = hostsOf(options);
   const named = options.text('run');
   const dirs = named === undefined ? allDirs(runsDirOf(options)) : [findRun(named, runsDirOf(options))];
   const rejected: BadInputError[] = [];
@@ -34,7 +35,6 @@ export const heal: Command = async (options, { terminal }) => {
     }
   });
   if (named === undefined) done.push(...(await healDeployments()));
-  const hosts = hostsOf(options);
   if (hosts !== undefined) done.push(...(await healHosts(hosts)));
   for (const action of done) terminal.out(action);
   if (rejected[0] !== undefined)

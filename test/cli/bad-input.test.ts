@@ -1,5 +1,7 @@
 /** Bad command lines give a one-line error with a suggestion, exit code 254, and no stack trace. */
+
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { InProcessUser } from './in-process.ts';
 import { ROT } from './modules.ts';
 
@@ -114,10 +116,13 @@ describe('a one-line error and exit code 254', () => {
   it.each(WRONG)('faultline %s', (words, sentence) => expectRejection(words, sentence));
 
   it('faultline heal --username me', async () => {
-    // `heal` first cleans up the temporary directory and the container engine, so it gets its own.
+    // If `heal` did clean up first, it must not reach the real temporary directory or container engine.
     vi.stubEnv('TMPDIR', user.dir).stubEnv('DOCKER_HOST', `unix://${user.dir}/no-engine.sock`);
     onTestFinished(() => void vi.unstubAllEnvs());
+    const deployments = vi.spyOn(Catalog.prototype, 'all').mockResolvedValue([]);
+    onTestFinished(() => deployments.mockRestore());
     await expectRejection('heal --username me', /--username: name the hosts too, as in --nodes/);
+    expect(deployments).not.toHaveBeenCalled();
   });
 });
 
