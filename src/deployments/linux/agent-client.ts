@@ -1,7 +1,9 @@
 /** The control process's connection to an agent: sends calls, receives events, and renews the lease. */
+
 import { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
+import { StartError } from '../server/start-error.ts';
 import type { AgentStreams } from './machine.ts';
 import {
   type AgentCalls,
@@ -104,6 +106,8 @@ export class AgentClient<Calls = AgentCalls> {
     else if ('gone' in message) this.#events.onGone?.();
     else if ('broke' in message) this.#events.onBroke?.(message.broke, message.isClean);
     else if ('answer' in message) this.#open.get(message.id)?.resolve(message.answer);
+    else if (message.predicate !== undefined)
+      this.#open.get(message.id)?.reject(new StartError(message.code, this.#node, message.predicate));
     else this.#open.get(message.id)?.reject(new FaultlineError(message.code, message.errorText));
   }
 

@@ -1,11 +1,13 @@
 /** Manages a node whose process runs on this machine, across restarts: starts, signals and observes it. */
+
 import { mkdirSync } from 'node:fs';
 import type { NodeView } from '../../core/context.ts';
-import { FaultlineError } from '../../core/errors.ts';
+import type { FaultlineError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostClocks, HostSpec } from '../../env/real/host-protocol.ts';
 import { DEFAULT_STOP, type NodeStop, type StopRequest, statusOf } from '../deploys/stops.ts';
+import { StartError } from '../server/start-error.ts';
 import { wipeDirectory } from './agent/own-files.ts';
 import type { ManagedNode } from './backend.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
@@ -229,7 +231,7 @@ export class NodeRunner implements ManagedNode {
     const what = isServerSpec(spec)
       ? `${timeoutMs / 1000} s (startTimeoutS or --start-timeout): nothing accepts connections on ${host}:${port}`
       : `${timeoutMs / 1000} s (--start-timeout)`;
-    return new FaultlineError('start-timeout', `node ${this.id} did not start within ${what}; ${lastWords}`);
+    return new StartError('start-timeout', this.id, `did not start within ${what}; ${lastWords}`);
   }
 
   #onExit(process: Incarnation, { code, signal }: ProcessExit): void {

@@ -127,7 +127,8 @@ export type ToAgent =
 
 export type FromAgent =
   | { readonly id: number; readonly answer: unknown }
-  | { readonly id: number; readonly code: string; readonly errorText: string }
+  /** `predicate` is that of a `StartError`. */
+  | { readonly id: number; readonly code: string; readonly errorText: string; readonly predicate?: string }
   /** A line of the node's log. */
   | { readonly log: string }
   | { readonly role: string }

@@ -1,7 +1,9 @@
 /** Checks a server after recovery: it runs, accepts connections, passes its checks, and stays up. */
+
 import type { NodeHealth } from '../../core/cluster.ts';
 import { hookCheck, poll } from './readiness.ts';
 import { STABLE_MS } from './restarts.ts';
+import { StartError } from './start-error.ts';
 import type { SupervisedNode } from './supervised-node.ts';
 import type { ControlClock } from './timeout.ts';
 
@@ -61,9 +63,8 @@ export async function healthOf(
 }
 
 /** Why its latest start failed, as a predicate: the caller puts the node's name in front. */
-function startProblem({ id, error, driver: { slowStartAdvice } }: SupervisedNode): string {
+function startProblem({ error, driver: { slowStartAdvice } }: SupervisedNode): string {
   const { code, message } = error!;
-  const subject = `node ${id} `;
-  const problem = message.startsWith(subject) ? message.slice(subject.length) : `did not start: ${message}`;
+  const problem = error instanceof StartError ? error.predicate : `did not start: ${message}`;
   return code === 'start-timeout' && slowStartAdvice ? `${problem}; ${slowStartAdvice}` : problem;
 }

@@ -1,4 +1,5 @@
 /** One node of a server target across its incarnations: its start, its readiness, and its restart policy. */
+
 import type { NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import { FaultlineError } from '../../core/errors.ts';
@@ -6,6 +7,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { LifeCycle } from './definition.ts';
 import { hookCheck, type Polling, poll } from './readiness.ts';
 import { Restarts } from './restarts.ts';
+import { StartError } from './start-error.ts';
 import type { ControlClock } from './timeout.ts';
 import { VersionStarts } from './version-starts.ts';
 
@@ -124,8 +126,8 @@ export class SupervisedNode {
     for (const check of this.checks) {
       const problem = await poll({ ...check, timeoutS, clock, isAbandoned });
       if (problem === undefined || isAbandoned()) continue;
-      const message = `node ${this.id} did not get ready within ${timeoutS} s (readyTimeoutS): ${problem}`;
-      throw new FaultlineError('start-timeout', [message, ...this.driver.lastLines()].join('; '));
+      const predicate = `did not get ready within ${timeoutS} s (readyTimeoutS): ${problem}`;
+      throw new StartError('start-timeout', this.id, [predicate, ...this.driver.lastLines()].join('; '));
     }
   }
 
@@ -138,7 +140,7 @@ export class SupervisedNode {
     const isRetried = this.phase === 'starting' && this.wasInterrupted && after.length > 0;
     if (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure))) {
       this.enter('exited');
-      this.error = new FaultlineError('node-died', `node ${this.id} exited: ${reason}`);
+      this.error = new StartError('node-died', this.id, `exited: ${reason}`);
       return false;
     }
     // It has beaten a kill to it, and stays down until that is healed.

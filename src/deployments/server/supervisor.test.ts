@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FaultlineError } from '../../core/errors.ts';
+import { StartError } from './start-error.ts';
 import { Supervisor } from './supervisor.ts';
 import { REAL_CLOCK } from './timeout.ts';
 
@@ -124,7 +125,7 @@ it('names a node once if its restart takes too long, and gives advice', async ()
     driverOf: () => ({
       state: () => state,
       start: async () => {
-        if (state === 'down') throw new FaultlineError('start-timeout', 'node n1 did not start within 5 s');
+        if (state === 'down') throw new StartError('start-timeout', 'n1', 'did not start within 5 s');
       },
       slowStartAdvice: 'raise --start-timeout',
       lastLines: () => [],

@@ -3,6 +3,7 @@
  * own module is a Node program: it is evaluated again on a machine of its own, so that its clients and hooks
  * use the simulated network and time.
  */
+
 import path from 'node:path';
 import type * as Timers from 'node:timers';
 import type { Client } from '../../core/client.ts';
@@ -33,7 +34,8 @@ import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
 import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
-import { type LifeCycle, lifeCycleOf } from '../server/definition.ts';
+import { type LifeCycle, lifeCycleOf, simulatedLimitS } from '../server/definition.ts';
+import { StartError } from '../server/start-error.ts';
 import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
@@ -270,6 +272,7 @@ export class ServerSystem implements SimSystem {
       nodes: this.#nodes,
       launchClient: this.#launchClient,
       concurrency,
+      readyTimeoutS: simulatedLimitS(target.readyTimeoutS),
       clock,
       exits: () =>
         this.exits
@@ -308,12 +311,12 @@ export class ServerSystem implements SimSystem {
           const reason =
             this.#world.exits.slice(exitCount).find((each) => each.node === id)?.reason ?? 'killed';
           const hint = reason.startsWith('exit code 0;') ? '; a server must stay in the foreground' : '';
-          const message = `node ${id} exited before it opened port ${port}: ${reason}${hint}`;
-          throw new FaultlineError('node-died', message);
+          const predicate = `exited before it opened port ${port}: ${reason}${hint}`;
+          throw new StartError('node-died', id, predicate);
         }
         if (clock.monotonicMs() >= deadlineMs) {
-          const message = `node ${id} did not open port ${port} on ${node.host} within ${startTimeoutS} s (startTimeoutS)`;
-          throw new FaultlineError('start-timeout', [message, ...this.lastWords()].join('; '));
+          const predicate = `did not open port ${port} on ${node.host} within ${startTimeoutS} s (startTimeoutS)`;
+          throw new StartError('start-timeout', id, [predicate, ...this.lastWords()].join('; '));
         }
         await sleep(PORT_POLL_MS, clock);
       }

@@ -2,8 +2,10 @@
  * The main loop of an agent: answers the calls on standard input, heals all faults when the lease expires,
  * and cleans up and exits when the input ends.
  */
+
 import { FaultlineError, messageOf } from '../../../core/errors.ts';
 import { LineSplitter } from '../../../env/real/host-protocol.ts';
+import { StartError } from '../../server/start-error.ts';
 import { type FromAgent, formatLine, type ToAgent } from '../protocol.ts';
 import { Lease } from './lease.ts';
 
@@ -47,6 +49,7 @@ async function respond(id: number, handle: () => unknown): Promise<void> {
     sendToControl({ id, answer: (await handle()) ?? null });
   } catch (error) {
     const code = error instanceof FaultlineError ? error.code : 'agent-failed';
-    sendToControl({ id, code, errorText: messageOf(error) });
+    const ofStart = error instanceof StartError && { predicate: error.predicate };
+    sendToControl({ id, code, errorText: messageOf(error), ...ofStart });
   }
 }

@@ -1,8 +1,10 @@
 /** Implements the agent's side of the protocol. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { assert, FaultlineError } from '../../../core/errors.ts';
+import { assert } from '../../../core/errors.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
+import { StartError } from '../../server/start-error.ts';
 import { RunningList } from '../leftovers.ts';
 import { NodeNetwork } from '../network/node-network.ts';
 import { NodeRunner } from '../node-runner.ts';
@@ -131,7 +133,7 @@ export class AgentHandlers {
     await runner.start();
     const { pid, address } = runner;
     if (pid === null || address === undefined)
-      throw new FaultlineError('node-died', `node ${setup.node} ended while it was starting`);
+      throw new StartError('node-died', setup.node, `ended while it was starting`);
     return { pid, port: address.port };
   }
 

@@ -8,7 +8,6 @@ import type { NodeView } from '../../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
-import { simulatedLimitS } from '../../server/definition.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
@@ -34,8 +33,8 @@ export interface ServerAccessOptions {
   readonly launchClient?: ClientLauncher | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
-  /** The limit on `setUp`, and on the start of the client programs. Default: that of the simulator. */
-  readonly readyTimeoutS?: number;
+  /** The limit on `setUp`, and on the start of the client programs. */
+  readonly readyTimeoutS: number;
   /** Default: real time. */
   readonly clock?: ControlClock;
   /** Describes each node that has exited unexpectedly. */
@@ -89,8 +88,7 @@ export class ServerAccess {
 
   /** Resolves when the load can begin. Throws a `FaultlineError` that says why it cannot. */
   async setUp(): Promise<void> {
-    const { concurrency } = this.#options;
-    const timeoutS = this.#readyTimeoutS;
+    const { concurrency, readyTimeoutS: timeoutS } = this.#options;
     await this.#runSetUp(timeoutS);
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
@@ -125,10 +123,6 @@ export class ServerAccess {
   close(): void {
     this.#isClosed = true;
     this.#programs?.close();
-  }
-
-  get #readyTimeoutS(): number {
-    return this.#options.readyTimeoutS ?? simulatedLimitS(this.#options.target.readyTimeoutS);
   }
 
   get #clientNodes(): readonly ServerNode[] {

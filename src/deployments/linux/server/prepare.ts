@@ -14,8 +14,9 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { StartError } from '../../server/start-error.ts';
 import { runCommand } from '../agent/run-command.ts';
 import { spawnLogged } from './logged-program.ts';
 import { isOpen } from './process.ts';
@@ -51,7 +52,7 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
   } catch (error) {
-    throw new FaultlineError('node-died', `node ${id} could not be prepared: ${messageOf(error)}`, error);
+    throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error);
   }
   writeDurably(join(dataDirectory, MARK), '');
 }

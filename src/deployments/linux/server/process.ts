@@ -2,11 +2,12 @@
  * One incarnation of an external server: its programs, their descendants, and the daemons they spawned. It
  * has started when its port is open, and has ended as soon as any of its programs exits.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { connect } from 'node:net';
-import { FaultlineError } from '../../../core/errors.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
+import { StartError } from '../../server/start-error.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
 import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
@@ -75,7 +76,7 @@ export class ServerProcess implements Incarnation {
     if (children.some(({ pid }) => pid === undefined)) {
       signalTree(pidsOf(children), 'SIGKILL');
       assertions.close();
-      throw new FaultlineError('node-died', `node ${spec.id} cannot be started: ${run[0]} was not found`);
+      throw new StartError('node-died', spec.id, `cannot be started: ${run[0]} was not found`);
     }
     return new ServerProcess(spec, programs, lastLines, events, assertions);
   }
@@ -131,8 +132,8 @@ export class ServerProcess implements Incarnation {
         const { code, signal } = await this.exited;
         const status =
           signal ?? `exit code ${code}${code === 0 ? '; a server must stay in the foreground' : ''}`;
-        const message = `node ${id} exited before it opened port ${listen.port} (${status}); ${this.lastWords}`;
-        throw new FaultlineError('node-died', message);
+        const predicate = `exited before it opened port ${listen.port} (${status}); ${this.lastWords}`;
+        throw new StartError('node-died', id, predicate);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
