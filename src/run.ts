@@ -35,6 +35,7 @@ import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { usedCapabilities } from './run/capabilities.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
+import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { UserErrors } from './run/user-errors.ts';
@@ -165,7 +166,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   }
   // A server that exits before it is ready may only be misconfigured.
   if ((end.notReady === undefined || !evidence.isExternal) && !end.isAborted) {
-    results.push(...exitResults(unexcused(cluster.exits, faults, parts.nemeses)));
+    results.push(...exitResults(unexcused(cluster.exits, faults, parts.nemeses), testStartNs(stage)));
     results.push(...[cluster.invariants, cluster.diskReach?.()].filter((each) => each !== undefined));
   }
   results.push(...observed);
@@ -207,7 +208,7 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
     return {
       isAborted: true,
       durationMs: (error.anomaly.atNs ?? 0) / 1e6,
-      observed: [protocolResult(error)],
+      observed: [protocolResult(error, testStartNs(stage))],
     };
   }
 }
@@ -354,7 +355,8 @@ async function drive({
 }
 
 /** Lets the system settle, and probes its nodes. Neither adds anything to the history. */
-async function afterLoad({ request, parts, cluster, userErrors }: Stage): Promise<CheckResult[]> {
+async function afterLoad(stage: Stage): Promise<CheckResult[]> {
+  const { request, parts, cluster, userErrors } = stage;
   const isDecided = parts.checkers.some(
     ({ name, readsLogs }) => name === request.soughtChecker && !readsLogs,
   );
@@ -365,13 +367,17 @@ async function afterLoad({ request, parts, cluster, userErrors }: Stage): Promis
     if (cluster.invariants?.valid === true) await cluster.settle?.();
     const nodes = await cluster.health?.();
     if (nodes === undefined) return [];
-    const result = healthResult(nodes, endNs);
+    const result = healthResult(healthAfterEarlyExits(nodes, cluster.exits, testStartNs(stage)), endNs);
     return result.valid === true && !traitsOf(parts.target.plugin).isExternal ? [] : [result];
   } catch (error) {
     if (isStandstill(error)) return [standstillResult(error)];
     if (userErrors.accept(error)) return [];
     throw error;
   }
+}
+
+function testStartNs({ history, request, parts }: Stage): number {
+  return testedFromNs(history, request.scenario, parts.target.plugin.kind);
 }
 
 function isStandstill(error: unknown): error is FaultlineError {

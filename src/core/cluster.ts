@@ -336,6 +336,11 @@ export interface NodeExit {
   readonly reason: string;
   /** The node has a restart policy that restarts it, so the exit is counted and is not a failure. */
   readonly isRestarted?: true;
+  /**
+   * The node exited soon after its full disk was freed, and was restarted. `proven`: a write of it had been
+   * refused. `possible`: the deployment cannot tell.
+   */
+  readonly afterFullDisk?: 'proven' | 'possible';
 }
 
 /** The state of a node after recovery. */

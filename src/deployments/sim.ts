@@ -70,7 +70,10 @@ async function startServers(
 async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {
   const { MaelstromSystem } = await import('./maelstrom/sim-system.ts');
   const runtimes = await loadRuntimes(isNodeProgram(target.maelstrom) ? [NODE_RUNTIME] : undefined);
-  return new SimCluster(spec, (world) => new MaelstromSystem(world, spec, target, runtimes));
+  return new SimCluster(
+    spec,
+    (world, lateExits) => new MaelstromSystem(world, spec, target, runtimes, lateExits),
+  );
 }
 
 export default sim;

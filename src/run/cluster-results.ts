@@ -6,6 +6,7 @@ import type { NodeFailure } from '../core/node-failure.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 
 export const NODE_HEALTH = 'node-health';
+const EARLY_EXIT = 'before any fault or successful operation, so its set-up may be the cause';
 
 /** What a passed probe shows, from the weakest to the strongest. */
 const PROBES: Readonly<Record<NodeHealth['probe'], string>> = {
@@ -16,18 +17,33 @@ const PROBES: Readonly<Record<NodeHealth['probe'], string>> = {
   healthcheck: 'passing the health check',
 };
 
-/** `exits` are those that no fault excuses. An exit is a failure unless a restart policy allows it. */
-export function exitResults(exits: readonly NodeExit[]): CheckResult[] {
+/**
+ * `exits` are those that no active fault excuses. An exit is a failure unless a restart policy allows it, it
+ * follows a full disk, or it comes before `testedFromNs`.
+ */
+export function exitResults(exits: readonly NodeExit[], testedFromNs = -Infinity): CheckResult[] {
   const [first] = exits;
   if (first === undefined) return [];
   const restarts: Record<string, number> = {};
   for (const { node, isRestarted } of exits) if (isRestarted) restarts[node] = (restarts[node] ?? 0) + 1;
-  const anomalies = exits.filter(({ isRestarted }) => !isRestarted).map(exitAnomaly);
+  const unplanned = exits.filter(({ isRestarted }) => !isRestarted);
+  const anomalies = unplanned
+    .filter(({ afterFullDisk, timeNs }) => afterFullDisk === undefined && timeNs >= testedFromNs)
+    .map(exitAnomaly);
+  const doubt = unplanned.map((exit) => doubtAbout(exit, testedFromNs)).find((each) => each !== undefined);
+  const late = unplanned.filter(({ afterFullDisk }) => afterFullDisk === 'proven');
+  const lateNodes = [...new Set(late.map(({ node }) => node))].join(', ');
   const byNode = Object.entries(restarts).map(([node, count]) => `${node} ${count}`);
-  const restartCount = exits.length - anomalies.length;
+  const restartCount = exits.length - unplanned.length;
   const last = exits.findLast(({ isRestarted }) => isRestarted);
   const summary = [
     ...(anomalies.length === 0 ? [] : [counted(anomalies.length, 'unexpected node exit')]),
+    ...(doubt === undefined ? [] : [doubt]),
+    ...(late.length === 0
+      ? []
+      : [
+          `${counted(late.length, 'restart')} of ${lateNodes}, which exited after a full disk had refused writes`,
+        ]),
     ...(last === undefined
       ? []
       : [
@@ -35,7 +51,20 @@ export function exitResults(exits: readonly NodeExit[]): CheckResult[] {
         ]),
   ].join('; ');
   const stats = restartCount === 0 ? {} : { stats: { restarts } };
-  return [{ checker: 'node-exits', valid: anomalies.length === 0, summary, anomalies, ...stats }];
+  const valid = anomalies.length > 0 ? false : doubt === undefined ? true : 'unknown';
+  return [{ checker: 'node-exits', valid, summary, anomalies, ...stats }];
+}
+
+/** Why the exit is neither a failure nor accounted for, if that is so. */
+function doubtAbout(
+  { node, timeNs, reason, afterFullDisk }: NodeExit,
+  testedFromNs: number,
+): string | undefined {
+  const what = `node ${node} exited at ${(timeNs / 1e9).toFixed(3)} s`;
+  if (timeNs < testedFromNs) return `${what}, ${EARLY_EXIT}: ${reason}`;
+  if (afterFullDisk !== 'possible') return undefined;
+  const advice = 'if the disk was the cause, log that error or give the node a restart policy';
+  return `${what}, soon after its disk was full, but its log shows no refused write (${advice}): ${reason}`;
 }
 
 function exitAnomaly({ node, timeNs, reason }: NodeExit): Anomaly {
@@ -85,8 +114,10 @@ export function standstillResult(error: FaultlineError): CheckResult {
   return failure(HANG, 'virtual time stood still', anomaly);
 }
 
-export function protocolResult({ anomaly }: NodeFailure): CheckResult {
-  return failure('node-protocol', 'a node ended the run', anomaly);
+export function protocolResult({ anomaly }: NodeFailure, testedFromNs = -Infinity): CheckResult {
+  const result = failure('node-protocol', 'a node ended the run', anomaly);
+  if (anomaly.type !== 'node-exit' || (anomaly.atNs ?? 0) >= testedFromNs) return result;
+  return { ...result, valid: 'unknown', summary: `${anomaly.message}, ${EARLY_EXIT}` };
 }
 
 export function isHung({ results }: { readonly results: readonly CheckResult[] }): boolean {

@@ -63,6 +63,8 @@ export interface WorldObserver {
   onMessage?(machine: Machine, from: NodeId, message: unknown): void;
   onLog?(machine: Machine, event: LogEvent): void;
   onHappening?(machine: Machine, what: NodeHappening): void;
+  /** The exit of a process has been recorded, so the machine may be started again. */
+  afterExit?(machine: Machine): void;
 }
 
 /** More events per simulated second than this are a livelock. */
@@ -510,6 +512,7 @@ export class SimWorld {
     this.emit(machine, { kind: 'exited' });
     const stack = error instanceof Error ? (error.stack ?? '') : '';
     this.#onLog?.(machine.id, this.nowNs, { name: 'exited', reason: messageOf(error), stack });
+    for (const each of this.observers) each.afterExit?.(machine);
   }
 
   #budget(nextNs: number): void {

@@ -1,9 +1,21 @@
 /** The life cycle of servers as real processes: run by the control process, and by agents. */
-import { describe } from 'vitest';
-import { exitTests, supervisorTests } from '../deployments/life-cycle.ts';
-import { nightly } from '../tiers.ts';
+import { describe, expect, it } from 'vitest';
+import { exitTests, fault, runLifeCycle, supervisorTests } from '../deployments/life-cycle.ts';
+import { nightly, scaled } from '../tiers.ts';
 
 describe.each(['local', 'netns'])('on %s', (on) => {
   exitTests(on);
   nightly(() => supervisorTests(on));
 });
+
+it.each([['disk-logged', 'proven', true], ...scaled([], [['disk-silent', 'possible', 'unknown']])])(
+  'a real node that exits after its full disk was freed is restarted: %s',
+  async (mode, afterFullDisk, valid) => {
+    const faults = [fault('disk-full', ['front'], 0.3, 1.5)];
+    const { exits, problems, results } = await runLifeCycle({ on: 'netns', mode, faults, recoveryS: 3 });
+    expect(exits).toMatchObject([{ node: 'front-1', afterFullDisk }]);
+    // There is no result if a slow heal has outlasted the exit.
+    expect(results.find(({ checker }) => checker === 'node-exits')?.valid ?? valid).toBe(valid);
+    expect(problems).toEqual([]);
+  },
+);

@@ -10,7 +10,14 @@ import { expectRejected, INIT, processesOf, TEST, userWith } from './bad-nodes.t
 describe.runIf(IS_LINUX)(onLinux('a node that'), () => {
   it.each([
     ['crashes at its start', 'exit 3', /node-exit: node n\d exited with code 3$/m],
-    ['crashes later', `${INIT}\nread -r request\nkill -SEGV $$`, /node-exit: node n\d exited on SIGSEGV$/m],
+    [
+      'crashes at its first request',
+      `${INIT}\nread -r request\nkill -SEGV $$`,
+      /node-exit: node n\d exited on SIGSEGV$/m,
+    ],
+  ])('%s is untested', (_, script, message) => expectRejected(script, message, 2));
+
+  it.each([
     [
       'prints a log line',
       `${INIT}\necho Listening\nwait`,

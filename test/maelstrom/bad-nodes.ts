@@ -33,12 +33,12 @@ export function processesOf(user: User): string[] {
 }
 
 /** The run ends with one message, which has the node's last lines of stderr, and leaves no process. */
-export async function expectRejected(script: string, message: RegExp): Promise<void> {
+export async function expectRejected(script: string, message: RegExp, expectedCode = 1): Promise<void> {
   const user = userWith(script);
   const { exitCode, stdout } = await user.run(`${TEST} --init-timeout 60`);
   expect(stdout).toMatch(message);
   expect(stdout).toContain('stderr: my last words');
   expect(stdout.match(/[✓✗?] /g)).toHaveLength(1);
-  expect(exitCode).toBe(1);
+  expect(exitCode).toBe(expectedCode);
   expect(processesOf(user)).toEqual([]);
 }

@@ -75,7 +75,7 @@ node.on('generate', () => ({ id: node.id + '-' + next++ }));`,
 
   it.each([
     [
-      "setTimeout(() => { throw new Error('boom'); }, 500);",
+      "node.on('echo', ({ echo }) => ({ echo })); setTimeout(() => { throw new Error('boom'); }, 500);",
       /node-exit: node n\d exited with code 1\n[\s\S]*stderr: Error: boom/,
     ],
     ["console.log('Listening');", /node n\d printed a line that is not JSON: Listening/],
@@ -129,4 +129,21 @@ it('simulated nodes are reported as starting until they have replied to init', a
   await run({ scenario, onBegin: (progress) => begun.push(progress, progress.isStarting()) });
   const [progress, wasStarting] = begun;
   expect([wasStarting, progress.isStarting()]).toEqual([true, false]);
+});
+
+it('a simulated node that exits after its full disk was freed is restarted', async () => {
+  user.write(
+    'gives-up.mjs',
+    `import { appendFileSync } from 'node:fs';
+import { Node } from './node.mjs';
+new Node().on('generate', () => ({ id: crypto.randomUUID() }));
+let wasFull = false;
+setInterval(() => {
+  try { appendFileSync('journal', Buffer.alloc(1024)); } catch { wasFull = true; return; }
+  if (wasFull) process.exit(1);
+}, 50);`,
+  );
+  const { exitCode, stdout } = await test('-w unique-ids --bin gives-up.mjs --nemesis disk-full');
+  expect(stdout).toMatch(/✓ node-exits: .*after a full disk/);
+  expect(exitCode, stdout).toBe(0);
 });

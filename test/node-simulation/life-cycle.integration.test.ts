@@ -119,3 +119,32 @@ it.each(['reset-responses', 'drop'])('a restart waits for a dependency under %s'
   const { exits, problems } = await runLifeCycle({ faults: [fault('kill', ['front'], 0.5, 0.3), aimed] });
   expect({ exits, problems }).toEqual({ exits: [], problems: [] });
 });
+
+describe('an exit after a full disk was freed', () => {
+  const faults = [fault('disk-full', ['front'], 0.3, 0.5)];
+
+  it('belongs to the fault, and the restart replays', async () => {
+    const first = await runLifeCycle({ mode: 'disk-silent', faults });
+    expect(first.exits).toMatchObject([{ node: 'front-1', afterFullDisk: 'proven' }]);
+    expect(first.valid, first.reasons.join()).toBe(true);
+    const second = await runLifeCycle({
+      mode: 'disk-silent',
+      faults,
+      plan: planOfRun(first, first.scenario),
+    });
+    expect(second.hashes).toEqual(first.hashes);
+  });
+
+  it.each([
+    ['no write was refused', 'crash-once', 3, /TypeError/],
+    ['it comes much later', 'disk-much-later', 11, /exit code 4/],
+    ['the node cannot start again', 'disk-breaks', 3, /exit code 5/],
+  ])('is invalid if %s', async (_, mode, timeLimitS, reason) => {
+    const { causes } = await runLifeCycle({ mode, faults, timeLimitS });
+    expect(causes[0]).toMatchObject({
+      code: 'anomaly',
+      subject: 'node-exits',
+      message: expect.stringMatching(reason),
+    });
+  });
+});

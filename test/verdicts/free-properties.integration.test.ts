@@ -18,9 +18,13 @@ describe('a crash that no fault caused', () => {
     expect([shrunk.valid, shrunk.anomalies[0].type]).toEqual([false, 'node-exit']);
   });
 
-  it('is invalid even if no operation has succeeded before it', async () => {
-    const found = await serviceUser().runJson(`test ${SERVICE} --set defect=exits -s 1`);
-    expect([found.valid, found.anomalies[0].type]).toEqual([false, 'node-exit']);
+  it('is unknown if no operation has succeeded before it', async () => {
+    const user = serviceUser();
+    const found = await user.runJson(`test ${SERVICE} --set defect=exits -s 1`);
+    expect([found.valid, found.anomalies]).toEqual(['unknown', []]);
+    expect(found.reasons[0]).toMatch(/node n1 exited at .* before any fault .*exit code 3/);
+    for (const command of ['check', 'replay'])
+      expect((await user.runJson(`${command} latest`)).valid).toBe('unknown');
   });
 
   it('ends a soak, which stores the run', async () => {

@@ -2,6 +2,7 @@
  * A cluster of real processes. The clients run in the control process. The backend decides where the nodes
  * run and how network faults are injected.
  */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,11 +22,13 @@ import { realClientActivity, untilClientsIdle } from '../deploys/idle-clients.ts
 import { previousInstallation } from '../deploys/installation.ts';
 import { RealDeployFaults } from '../deploys/real-deploys.ts';
 import { NodeVersions } from '../deploys/versions.ts';
+import { LateExits } from '../late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { BackendEvents, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
+import { REFUSED_WRITE, watchedForLateExits } from './late-exits.ts';
 import { loadableModules, type ModulePaths } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { ServerAccess } from './server/access.ts';
@@ -82,7 +85,9 @@ export class RealCluster implements Cluster {
       ...provenClockFaults(spec.target, backend),
       ...(isServer(spec.target) ? {} : ownFaults(spec.target, this.#open.bind(this))),
     };
-    this.faults = supervisor === undefined ? faults : supervisedFaults(faults, () => supervisor);
+    const watched = watchedForLateExits(faults, state.lateExits, this.view);
+    this.faults = supervisor === undefined ? watched : supervisedFaults(watched, () => supervisor);
+    state.restart = (id) => void faults.process.start([id]).catch((error) => this.time.fail(error));
     this.#clientHost = {
       spec,
       cluster: state.token,
@@ -221,6 +226,9 @@ class RunState {
   readonly runDir: string;
   readonly events: BackendEvents;
   readonly versions: NodeVersions;
+  readonly lateExits = new LateExits(() => this.#nowNs);
+  /** Starts a node that has exited. */
+  restart: (node: NodeId) => void = () => {};
   /** Receives each log line. */
   onLine: (node: NodeId, text: string) => void = () => {};
   /** Set if the nodes are external servers. */
@@ -243,6 +251,7 @@ class RunState {
     this.events = {
       onLog: (id, text) => {
         this.onLine(id, text);
+        if (this.lateExits.isExposed(id) && REFUSED_WRITE.test(text)) this.lateExits.onRefusal(id);
         this.#spec.onLog({ node: id, timeNs: this.#nowNs, text });
       },
       onUnaskedExit: (id, reason, isClean) => {
@@ -286,10 +295,14 @@ class RunState {
   #onRestart(id: NodeId, reason: string): void {
     this.exits.push({ node: id, timeNs: this.#nowNs, reason, isRestarted: true });
     this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'restarted-by-policy', reason }));
+    this.lateExits.onEnd(id);
   }
 
   #onExit(id: NodeId, reason: string, stack?: string): void {
-    this.exits.push({ node: id, timeNs: this.#nowNs, reason });
+    const afterFullDisk = this.lateExits.causeOf(id);
+    this.exits.push({ node: id, timeNs: this.#nowNs, reason, ...(afterFullDisk && { afterFullDisk }) });
     this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'exited', reason, stack }));
+    this.lateExits.onEnd(id);
+    if (afterFullDisk !== undefined) this.restart(id);
   }
 }

@@ -23,6 +23,7 @@ import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { exitReason } from '../server/exit-reason.ts';
+import type { SimLateExits } from '../sim/late-exits.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
 import { nodeScriptCommand, type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
 import type { SimSystem } from '../sim/system.ts';
@@ -42,15 +43,23 @@ export class MaelstromSystem implements SimSystem {
   readonly #launcher: Launchers;
   readonly #runtime: NodeRuntime;
   readonly #session: Session;
+  readonly #lateExits: SimLateExits;
   /** The nodes, the open clients, and the services that have been used. */
   readonly #machines = new Map<NodeId, Machine>();
   /** The nodes that have completed a handshake. */
   readonly #started = new Set<NodeId>();
 
-  constructor(world: SimWorld, spec: ClusterSpec, target: MaelstromTarget, runtimes: LoadedRuntimes) {
+  constructor(
+    world: SimWorld,
+    spec: ClusterSpec,
+    target: MaelstromTarget,
+    runtimes: LoadedRuntimes,
+    lateExits: SimLateExits,
+  ) {
     this.#world = world;
     this.#spec = spec;
     this.#target = target;
+    this.#lateExits = lateExits;
     const kernel = new Kernel(world, REAL_DISK);
     this.#command = commandOf(target.maelstrom, kernel.files);
     this.#launcher = new Launchers(kernel, runtimes);
@@ -100,7 +109,8 @@ export class MaelstromSystem implements SimSystem {
   }
 
   /** It may stop rather than go on with a faulty disk. */
-  #mayExit({ storage }: Machine): boolean {
+  #mayExit({ id, storage }: Machine): boolean {
+    if (this.#lateExits.mayExit(id)) return true;
     return storage!.isFull || storage!.errors !== null || this.#spec.needs.includes('disk.corrupt');
   }
 

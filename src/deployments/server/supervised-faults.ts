@@ -1,6 +1,8 @@
 /** Lets the supervisor see the faults that end a node, or keep it from reaching another. */
+
 import type { Faults, Link } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
+import { observed } from '../observed-faults.ts';
 import type { LinkFault, Supervisor } from './supervisor.ts';
 
 /** `supervisor` is called for each fault: a simulated one exists only once the target has been loaded. */
@@ -36,18 +38,4 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
     ...(process && { process: observed(process, { kill: onKill }) }),
     ...(disk && { disk: observed(disk, { cutPower: onKill }) }),
   };
-}
-
-/** Calls the observer of a method before the method. Optional methods that are missing stay missing. */
-function observed<T extends object>(faults: T, observers: Record<PropertyKey, (first: never) => unknown>): T {
-  return new Proxy(faults, {
-    get(target, name) {
-      const member: unknown = Reflect.get(target, name);
-      if (typeof member !== 'function') return member;
-      return (...args: unknown[]) => {
-        if (Object.hasOwn(observers, name)) observers[name]!(args[0] as never);
-        return member.apply(target, args);
-      };
-    },
-  });
 }

@@ -20,6 +20,7 @@ import { supervisedFaults } from '../server/supervised-faults.ts';
 import { SimDeployFaults } from './deploy-faults.ts';
 import { EnvSystem } from './env-system.ts';
 import { type SimFaults, simFaults } from './faults.ts';
+import { SimLateExits } from './late-exits.ts';
 import type { SimSystem, SimSystemFactory } from './system.ts';
 import { SimTime } from './time.ts';
 
@@ -44,6 +45,7 @@ export class SimCluster implements Cluster {
   readonly triggers: SimTriggers | undefined;
   readonly recovery: Recovery | undefined;
   readonly #system: SimSystem;
+  readonly #lateExits: SimLateExits;
 
   constructor(spec: ClusterSpec, createSystem: SimSystemFactory = (world) => new EnvSystem(world, spec)) {
     this.nodes = spec.nodes;
@@ -62,7 +64,8 @@ export class SimCluster implements Cluster {
     });
     this.triggers = spec.triggers && new SimTriggers(this.world, { ...spec, ...spec.triggers });
     if (this.triggers !== undefined) this.world.observers.push(this.triggers);
-    this.#system = createSystem(this.world);
+    this.#lateExits = new SimLateExits(this.world, (node) => this.#system.boot(node));
+    this.#system = createSystem(this.world, this.#lateExits);
     this.clientNodes = this.#system.clientNodes ?? spec.nodes;
     this.time = new SimTime(this.world, this.#system.guard);
     const system = this.#system;
@@ -78,7 +81,9 @@ export class SimCluster implements Cluster {
       }));
     this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
     const deploys = new SimDeployFaults(this.world, system, this.view);
-    const faults = { ...simFaults(this.world, booter), deploys, ...system.faults };
+    const own = simFaults(this.world, booter);
+    const watched = spec.needs?.includes('disk.full') ? this.#lateExits.watch(own) : own;
+    const faults = { ...watched, deploys, ...system.faults };
     this.recovery = system.recovery;
     this.faults = this.recovery === undefined ? faults : supervisedFaults(faults, () => system.supervisor);
   }
@@ -104,7 +109,7 @@ export class SimCluster implements Cluster {
   }
 
   get exits(): readonly NodeExit[] {
-    return this.#system.exits ?? this.world.exits;
+    return this.#lateExits.attributed(this.#system.exits ?? this.world.exits);
   }
 
   #view(node: NodeId): NodeView {

@@ -37,6 +37,10 @@ class SimProcessFaults implements ProcessFaults, NodeSwitch {
     return this.#dying.has(node) || this.#world.machine(node).process === null;
   }
 
+  isDying(node: NodeId): boolean {
+    return this.#dying.has(node);
+  }
+
   /** Half of the kills strike between two events, the others within a handler, a moment later. */
   kill(nodes: readonly NodeId[]): Effect {
     const up = nodes.filter((node) => !this.isDown(node));

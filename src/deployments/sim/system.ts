@@ -14,6 +14,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import type { SimLateExits } from './late-exits.ts';
 import type { SliceGuard } from './time.ts';
 
 export interface SimSystem {
@@ -56,4 +57,4 @@ export function invariantsOf(spec: ClusterSpec): StateInvariants<unknown> | unde
   return target.invariants && (wrapInvariants?.(target.invariants) ?? target.invariants);
 }
 
-export type SimSystemFactory = (world: SimWorld) => SimSystem;
+export type SimSystemFactory = (world: SimWorld, lateExits: SimLateExits) => SimSystem;
