@@ -1,14 +1,15 @@
 /** A nemesis that kills a node again as soon as it has restarted, three times in a row. */
-import { aboutEvery, type Context, type FaultValue, healAll, type Nemesis, victims } from 'faultline';
+import { type Context, type FaultValue, healAll, type Nemesis, spaced, victims } from 'faultline';
 
 const [BEGIN, END] = ['crash', 'recover'];
 
-function crashLoop({ cluster, random }: Context) {
-  const value = { nodes: victims('one', cluster, random) };
-  return [
-    { f: BEGIN, value },
-    { f: END, value },
-  ];
+/** A heal completes when the node is ready again, so only the last one needs a gap after it. */
+function crashLoop(intervalMs: number, { cluster, random }: Context) {
+  const nodes = victims('one', cluster, random);
+  return [0, 0, intervalMs].flatMap((gapMs) => [
+    { f: BEGIN, value: { nodes, gapMs: 0 } },
+    { f: END, value: { nodes, gapMs } },
+  ]);
 }
 
 const nemesis: Nemesis = {
@@ -17,17 +18,16 @@ const nemesis: Nemesis = {
   needs: ['process.kill'],
   faults: [{ begin: BEGIN, end: END }],
   targets: { one: 'one random node' },
-  generator: ({ intervalMs }) => aboutEvery(intervalMs, crashLoop),
+  generator: ({ intervalMs }) =>
+    spaced(
+      { firstNs: 0, gapNs: (_, { value }) => Math.round((value as { gapMs: number }).gapMs * 1e6) },
+      (context) => crashLoop(intervalMs, context),
+    ),
   finalGenerator: () => healAll(END),
-  async invoke({ f, value }, cluster) {
+  invoke({ f, value }, cluster) {
     const { nodes } = value as FaultValue;
     const processes = cluster.faults.process!;
-    if (f === END) return processes.start(nodes);
-    for (let i = 0; i < 2; i++) {
-      await processes.kill(nodes);
-      await processes.start(nodes);
-    }
-    return processes.kill(nodes);
+    return f === BEGIN ? processes.kill(nodes) : processes.start(nodes);
   },
 };
 

@@ -148,3 +148,11 @@ describe('an exit after a full disk was freed', () => {
     });
   });
 });
+
+it("the guide's nemesis kills a simulated node three times in a row", async () => {
+  const nemeses = [`${import.meta.dirname}/../../examples/starter/crash-loop.ts`];
+  const { faults } = await runLifeCycle({ nemeses, nemesisIntervalS: 1, timeLimitS: 5 });
+  expect(faults.slice(0, 3)).toMatchObject(Array(3).fill({ nodes: faults[0].nodes, effectCount: 1 }));
+  const gapsMs = [1, 2, 3].map((i) => Math.round(faults[i].atMs - faults[i - 1].untilMs));
+  expect(gapsMs.map(Math.sign)).toEqual([0, 0, 1]);
+});
