@@ -99,7 +99,9 @@ describe('a Maelstrom node', { timeout: 120_000 }, () => {
       exitCode: 0,
       stdout: expect.stringMatching(/writes refused [1-9]/),
     });
-    expect(await test('echo --nemesis disk-full', logs('process.exit(3)'))).toMatchObject({
+    expect(
+      await test('echo --nemesis disk-full', logs("if (fs.statSync('log').size > 5000) process.exit(3)")),
+    ).toMatchObject({
       exitCode: 1,
       stdout: expect.stringContaining('exited with code 3'),
     });

@@ -43,7 +43,7 @@ describe(title, options, () => {
     chmodSync(path.join(user.dir, 'quit'), 0o755);
     const { exitCode, stdout } = await user.run(`${MAELSTROM} -w echo --bin quit`);
     expect(stdout).toMatch(/node n\d exited with code 3[\s\S]*stderr: no luck/);
-    expect(exitCode).toBe(1);
+    expect(exitCode).toBe(2);
   });
 
   it.each([
