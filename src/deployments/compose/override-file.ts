@@ -1,4 +1,4 @@
-/** Adds an override file to those that Compose selects by itself, which it no longer does once one is named. */
+/** Adds an override file to those that Compose selects by itself. With `-f`, it selects none. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type ComposeProgram, type ModelSource, runCompose } from './cli.ts';

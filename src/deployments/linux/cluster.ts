@@ -28,7 +28,7 @@ import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { BackendEvents, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
-import { REFUSED_WRITE, watchedForLateExits } from './late-exits.ts';
+import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
 import { loadableModules, type ModulePaths } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { ServerAccess } from './server/access.ts';
@@ -251,7 +251,7 @@ class RunState {
     this.events = {
       onLog: (id, text) => {
         this.onLine(id, text);
-        if (this.lateExits.isExposed(id) && REFUSED_WRITE.test(text)) this.lateExits.onRefusal(id);
+        if (this.lateExits.isExposed(id) && reportsRefusedWrite(text)) this.lateExits.onRefusal(id);
         this.#spec.onLog({ node: id, timeNs: this.#nowNs, text });
       },
       onUnaskedExit: (id, reason, isClean) => {

@@ -4,8 +4,12 @@ import type { ClusterView } from '../../core/context.ts';
 import type { LateExits } from '../late-exits.ts';
 import { observed, perNode } from '../observed-faults.ts';
 
-export const REFUSED_WRITE =
-  /ENOSPC|(no|not enough|out of|insufficient) (free )?(disk )?space|(disk|storage) ?(is )?full|(errno|os error)\W{0,2}28\b/i;
+const NO_SPACE = /(no|not enough|out of|insufficient) (free )?(disk )?space|(disk|storage) ?(is )?full/i;
+const ENOSPC = /ENOSPC|(errno|os error)\W{0,2}28\b/i;
+
+export function reportsRefusedWrite(line: string): boolean {
+  return NO_SPACE.test(line) || ENOSPC.test(line);
+}
 
 /** Returns the faults that nemeses must use. */
 export function watchedForLateExits<F extends Faults>(faults: F, late: LateExits, view: ClusterView): F {

@@ -1,4 +1,4 @@
-/** Restarts a simulated node that exits soon after a full disk. The disk knows whether the node noticed it. */
+/** Restarts a simulated node that exits soon after it has noticed a full disk. */
 import type { NodeExit } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { SimWorld } from '../../sim/world.ts';
