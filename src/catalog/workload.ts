@@ -26,7 +26,10 @@ const FIELDS = {
   simplifiers: v.optional(listOf(v.unknown())),
 } satisfies Record<keyof Workload, v.GenericSchema>;
 
-const CHECKERS = listOf(v.object({ name: text, check: fn }, 'a checker'), 'a list of checkers');
+const CHECKERS = listOf(
+  v.object({ name: text, check: fn, curableByWaiting: v.optional(listOf(text)) }, 'a checker'),
+  'a list of checkers',
+);
 
 const RESULT = v.object({
   checker: v.string(),

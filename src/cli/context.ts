@@ -7,6 +7,7 @@ import type { Session } from './command.ts';
 import { RunProgress } from './progress/run-progress.ts';
 import { SeedProgress } from './progress/seed-progress.ts';
 import { shrinkProgress } from './progress/shrink-progress.ts';
+import { stepProgress } from './progress/step-progress.ts';
 
 export function contextOf(session: Session): Context {
   const { terminal, interrupt, catalog = new Catalog(), clock = WALL_CLOCK, launcher } = session;
@@ -19,6 +20,7 @@ export function contextOf(session: Session): Context {
     },
     runStored: ({ result, dir }) => terminal.note(`${headline(result, terminal.paint)}  ${dir}`),
     trackSeeds: (extent) => new SeedProgress(extent, terminal),
+    trackStep: (activity) => stepProgress(activity, terminal),
     trackShrinking: (budgetMs, replays) => shrinkProgress(budgetMs, replays, terminal),
   };
   return {

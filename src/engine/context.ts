@@ -34,6 +34,8 @@ export interface Observer {
   /** A run of a soak or suite has been stored. */
   runStored(run: RecordedRun): void;
   trackSeeds(extent: SeedsExtent): SeedTracker;
+  /** A step that may take long and has no measure of progress. */
+  trackStep(activity: string): { end(): void };
   /** `replays` returns the number of replays so far. */
   trackShrinking(budgetMs: number, replays: () => number): ShrinkTracker;
 }
@@ -61,6 +63,8 @@ export interface SeedsExtent {
 export interface SeedTracker {
   /** Null stands for a seed that could not be run. */
   add(seed: { readonly valid: Verdict; readonly durationMs: number } | null): void;
+  /** Work on a seed that has not passed, such as `confirming the failure of seed 3`; null when it ends. */
+  phase(activity: string | null): void;
   end(): void;
 }
 
@@ -70,6 +74,12 @@ export interface ShrinkTracker {
   /** A later step of `explain` has started. */
   phase(activity: string): void;
   end(): void;
+}
+
+/** Shows the activity until `step` has settled. */
+export function inStep<T>(activity: string, { observer }: Context, step: () => Promise<T>): Promise<T> {
+  const tracker = observer.trackStep(activity);
+  return step().finally(() => tracker.end());
 }
 
 const ignore = (): void => {};
@@ -83,7 +93,8 @@ export function quietContext(
     note,
     trackRun: () => ({ begin: ignore, phase: ignore, end: ignore }),
     runStored: ignore,
-    trackSeeds: () => ({ add: ignore, end: ignore }),
+    trackSeeds: () => ({ add: ignore, phase: ignore, end: ignore }),
+    trackStep: () => ({ end: ignore }),
     trackShrinking: () => ({ smaller: ignore, phase: ignore, end: ignore }),
   };
   return {

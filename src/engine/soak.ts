@@ -24,6 +24,7 @@ import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
+import { isTimeLimitOpen } from './seeds/shorter-run.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
 import { TimeBudget } from './time-budget.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
@@ -41,7 +42,7 @@ export interface SoakRequest {
   readonly firstSeed: number;
   /** Infinity: as many as the budget allows. */
   readonly seeds: number;
-  /** No seed starts after this time, and simulated seeds in flight are dropped. */
+  /** No seed starts after this time, and simulated seeds in flight are dropped unless they have failed. */
   readonly budgetMs?: number | undefined;
   /** Worker processes for simulated seeds; by default one per core. With 0 they run in this process. */
   readonly workers?: number | undefined;
@@ -73,6 +74,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
     {
       jobs: search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds),
       execution,
+      shortens: open === 'sampled' && isTimeLimitOpen(input),
       ...(tracker && { tracker }),
       ...(deadline && { deadline }),
       storing: {

@@ -6,8 +6,9 @@ import { FaultlineError } from '../core/errors.ts';
 import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
 import type { Context } from './context.ts';
+import { Checkpoints } from './suite/checkpoints.ts';
 import { type OpenRequest, openBaseline, openSuite } from './suite/directory.ts';
-import { type Exploration, explore } from './suite/explore.ts';
+import { explore } from './suite/explore.ts';
 import { isInvalid } from './suite/failure-kind.ts';
 import { type FinishedSuite, finish } from './suite/finish.ts';
 import { investigate } from './suite/investigate.ts';
@@ -17,7 +18,7 @@ import { retryFailures } from './suite/retry.ts';
 import { shardText } from './suite/shard.ts';
 import type { SuiteStore } from './suite/suite-store.ts';
 
-export interface SuiteRequest extends OpenRequest, Pick<Exploration, 'runSeeds'> {
+export interface SuiteRequest extends OpenRequest {
   /** Seconds for shrinking one failure. */
   readonly shrinkS: number;
   readonly failFast: boolean;
@@ -32,22 +33,31 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
     // Known failures are recognized by shrinking.
     const known =
       request.shrinkS === 0 ? new KnownFailures([], []) : new KnownFailures(request.acknowledged, tracked);
-    const work = { ...request, cells, store, previous, known };
-    context.observer.note(announcement(store, request.jobs));
     const errors: SuiteError[] = [];
+    let isExplored = false;
+    const state = () => ({ store, previous, records: store.records, errors, isExplored });
+    const checkpoints = new Checkpoints(state, context);
+    const work = { ...request, cells, store, previous, known, onFailure: () => checkpoints.schedule() };
+    context.observer.note(announcement(store, request.jobs));
     try {
       await retryFailures(work, context);
-      await explore(work, context);
+      isExplored = await explore(work, context);
+      await checkpoints.refresh();
       await investigate(work, context);
+      if (store.triage.findings.length > 0) checkpoints.schedule();
+      await checkpoints.settled();
       await measureOrigins(work, context);
     } catch (thrown) {
       // A full disk must not hide a failure that was found.
-      const hasFailure = store.lines.some(isInvalid) || store.triage.findings.length > 0;
+      const { findings, provisional = [] } = store.triage;
+      const hasFailure = store.lines.some(isInvalid) || findings.length + provisional.length > 0;
       if (!(thrown instanceof FaultlineError && hasFailure)) throw thrown;
       errors.push({ where: 'the suite', sentence: thrown.message, reproduce: null });
+    } finally {
+      await checkpoints.settled();
     }
     const interrupted = context.signal.aborted || errors.length > 0;
-    return await finish({ store, previous, records: store.records, errors, interrupted }, context);
+    return await finish({ ...state(), interrupted }, context);
   } finally {
     store.close();
   }

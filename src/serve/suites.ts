@@ -1,5 +1,5 @@
 /** Suite runs. They are stored in `runs/suites`, each with its failing runs. */
-import { lstatSync, readdirSync } from 'node:fs';
+import { type Dirent, lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import * as v from 'valibot';
 import { readContained } from '../store/contained-file.ts';
@@ -7,31 +7,32 @@ import { verdict } from '../store/run-formats.ts';
 import type { SuiteSummary } from '../views/site.ts';
 
 export const SUITES = 'suites';
+const FAILURES = 'failures';
 /** Each request reads the outcomes of at most this many of the newest directories. */
 const SCANNED_MAX = 100;
 
 const SHARD = v.nullish(v.object({ number: v.number(), count: v.number() }));
 const HEAD = v.object({ name: v.string(), shard: SHARD, provenance: v.object({ startedAt: v.string() }) });
+const FAILURE = v.object({
+  subject: v.string(),
+  type: v.string(),
+  reason: v.string(),
+  isNew: v.boolean(),
+  isRelapse: v.exactOptional(v.boolean()),
+  acknowledged: v.exactOptional(v.nullable(v.string())),
+});
 const OUTCOME = v.object({
   name: v.string(),
   shard: SHARD,
   startedAt: v.string(),
   valid: verdict,
-  failures: v.array(
-    v.object({
-      subject: v.string(),
-      type: v.string(),
-      reason: v.string(),
-      isNew: v.boolean(),
-      isRelapse: v.exactOptional(v.boolean()),
-      acknowledged: v.exactOptional(v.nullable(v.string())),
-    }),
-  ),
+  failures: v.array(FAILURE),
 });
 
 /**
- * The latest run of each suite, newest first. One without a readable outcome is unknown. It hides an earlier
- * valid run, which no longer speaks for the system, but not the failures of an earlier one.
+ * The latest run of each suite, newest first. One without a readable outcome is invalid if it has stored a
+ * failure, and otherwise unknown. An unknown run hides an earlier valid one, which no longer speaks for the
+ * system, but not the failures of an earlier one.
  */
 export function latestSuites(runsDir: string): SuiteSummary[] {
   const latest = new Map<string, SuiteSummary>();
@@ -41,7 +42,7 @@ export function latestSuites(runsDir: string): SuiteSummary[] {
     if (found === null || finished.has(found.summary.name)) continue;
     const { summary, isFinished } = found;
     if (!latest.has(summary.name) || summary.valid === false) latest.set(summary.name, summary);
-    if (isFinished) finished.add(summary.name);
+    if (isFinished || summary.valid === false) finished.add(summary.name);
   }
   return [...latest.values()];
 }
@@ -52,7 +53,7 @@ function summaryOf(
 ): { summary: SuiteSummary; isFinished: boolean } | null {
   const dir = path.join(runsDir, SUITES, directory);
   const [head, outcome] = [read(dir, 'suite.json', HEAD), read(dir, 'outcome.json', OUTCOME)];
-  const known = outcome ?? (head && { ...head, ...head.provenance, valid: 'unknown' as const, failures: [] });
+  const known = outcome ?? (head && { ...head, ...head.provenance, ...verdictSoFar(dir) });
   if (known === null) return null;
   const { startedAt, valid, failures } = known;
   // The verdict of a shard is not that of its suite.
@@ -61,17 +62,27 @@ function summaryOf(
   return { summary: { directory, name, startedAt, valid, failures }, isFinished: outcome !== null };
 }
 
+function verdictSoFar(dir: string): Pick<SuiteSummary, 'valid' | 'failures'> {
+  const failures = entriesOf(path.join(dir, FAILURES))
+    .filter(({ name }) => name.endsWith('.json'))
+    .flatMap(({ name }) => read(dir, path.join(FAILURES, name), FAILURE) ?? []);
+  return { valid: failures.some(({ acknowledged }) => !acknowledged) ? false : 'unknown', failures };
+}
+
 /** Null if there is no such suite run. */
 export function suiteDirectory(runsDir: string, name: string): string | null {
   return directoryNames(runsDir).includes(name) ? path.join(runsDir, SUITES, name) : null;
 }
 
-/** Skips links: they may lead anywhere. */
 function directoryNames(runsDir: string): string[] {
-  const parent = path.join(runsDir, SUITES);
-  if (lstatSync(parent, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
-  const entries = readdirSync(parent, { withFileTypes: true });
+  const entries = entriesOf(path.join(runsDir, SUITES));
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+/** Follows no link: it may lead anywhere. */
+function entriesOf(dir: string): Dirent[] {
+  if (lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  return readdirSync(dir, { withFileTypes: true });
 }
 
 /** Null if the file is missing or damaged. */

@@ -1,6 +1,6 @@
 /** The layout of a run directory, and how to create a unique one. */
 import { existsSync, lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Scenario } from '../core/scenario.ts';
 import { errnoOf, fileError, guarded } from './file-errors.ts';
 import { isRunName, runName } from './run-name.ts';
@@ -56,6 +56,18 @@ export function linkLatest(runsDir: string, dir: string): void {
     renameSync(fresh, join(runsDir, LATEST));
   } catch {
     rmSync(fresh, { force: true });
+  }
+}
+
+/** Removes a run that this process has created, and the link `latest` if that points at it. */
+export function removeRun(dir: string): void {
+  const link = join(dirname(dir), LATEST);
+  try {
+    const isLink = lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink();
+    if (isLink && readlinkSync(link) === basename(dir)) rmSync(link);
+    rmSync(dir, { recursive: true, force: true });
+  } catch (thrown) {
+    throw fileError(thrown, { verb: 'write', path: dir });
   }
 }
 

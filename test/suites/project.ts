@@ -1,18 +1,21 @@
 /**
- * A user's project whose suites run inside the test's process, on a fake clock. Seeds run in
- * `runSeedsInline`, so that a budget holds the same seeds on every machine.
+ * A user's project whose suites run inside the test's process, on a manual clock. Each seed takes one
+ * second, so that a budget holds the same seeds on every machine.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { cellsOf } from '../../src/cli/suite/cells.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { merge } from '../../src/engine/merge.ts';
+import { CHILD_PROCESSES } from '../../src/engine/pool/launcher.ts';
+import { serializeError } from '../../src/engine/pool/serialized-error.ts';
 import { shardOf } from '../../src/engine/suite/shard.ts';
 import { suite } from '../../src/engine/suite.ts';
 import { User } from '../cli/user.ts';
-import { runSeedsInline } from './inline-seeds.ts';
+import { inlineWorkers } from '../inline-workers.ts';
 
 /** A register. Its setting makes it lose writes or refuse everything, in a third of the seeds. */
 const TARGET = `
@@ -58,6 +61,49 @@ export default {
   },
 };`;
 
+const SEED_MS = 1000;
+
+/** Called with each simulated seed's job. An error that it returns is the outcome of the seed. */
+export const beforeSeed = vi.fn();
+
+/** The simulator stands in for `local`, and the engine treats it as a real deployment. */
+class SimulatingCatalog extends Catalog {
+  override async find(kind, name) {
+    if (kind !== 'deployment' || name !== 'local') return super.find(kind, name);
+    const found = await super.find(kind, 'sim');
+    return { ...found, plugin: { ...found.plugin, name, deterministic: false } };
+  }
+}
+
+function contextOf(signal) {
+  const context = quietContext(signal);
+  const { clock, launcher } = inlineWorkers();
+  const start = (module, listener) => {
+    // Trials must load the target as it is now, which only a new process does.
+    if (!module.includes('seed-worker')) return CHILD_PROCESSES.start(module, listener);
+    const onMessage = (message) => {
+      if (message.kind === 'result') clock.advance(SEED_MS);
+      listener.onMessage(message);
+    };
+    const worker = launcher.start(module, { ...listener, onMessage });
+    const send = (message) => {
+      const error = message.kind === 'job' && beforeSeed(message.job);
+      if (error instanceof Error) onMessage({ kind: 'result', result: { error: serializeError(error) } });
+      else if (!context.signal.aborted) worker.send(message);
+    };
+    return { ...worker, send };
+  };
+  const trackRun = () => ({ ...context.observer.trackRun(), end: () => clock.advance(SEED_MS) });
+  const observer = { ...context.observer, trackRun };
+  return {
+    ...context,
+    catalog: new SimulatingCatalog(),
+    clock,
+    observer,
+    launcher: { workersMax: 1, start },
+  };
+}
+
 export class Project extends User {
   constructor() {
     super({ 'target.mjs': TARGET, 'helper.mjs': '' });
@@ -81,8 +127,7 @@ export class Project extends User {
     return this;
   }
 
-  async suite({ out, shard, signal, resume = false, firstSeed, ...rest } = {}) {
-    const context = quietContext(signal);
+  async suite({ out, shard, signal, resume = false, firstSeed, context = contextOf(signal), ...rest } = {}) {
     const given = await readSuite(this.path('suite.yaml'));
     const request = {
       ...given,
@@ -92,7 +137,6 @@ export class Project extends User {
       night: 'mon',
       jobs: 1,
       resume,
-      runSeeds: runSeedsInline,
       // Seeds derive from the cell's name, which has the random name of the directory in it.
       cellsOf: async (night) =>
         (await cellsOf({ suite: given, night, catalog: context.catalog })).map((cell) =>
@@ -100,8 +144,7 @@ export class Project extends User {
         ),
       ...rest,
     };
-    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-    return suite(request, context).finally(() => vi.useRealTimers());
+    return suite(request, context);
   }
 
   merge(shards, out) {

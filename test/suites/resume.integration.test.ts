@@ -1,8 +1,7 @@
 /** What `--resume` and `merge` may combine, and how a suite spends its budget. */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { beforeSeed } from './inline-seeds.ts';
-import { Project } from './project.ts';
+import { beforeSeed, Project } from './project.ts';
 import { withoutGit } from './without-git.ts';
 
 withoutGit();

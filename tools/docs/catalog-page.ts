@@ -29,7 +29,8 @@ const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and i
 [\`--nemesis-option\`](fault-model.md#size-and-aim). Most take these *node selectors* as targets:`;
 
 const CHECKERS = `Each checker is listed with the anomalies that it reports. A cycle that involves
-process order or real-time order has the suffix \`-process\` or \`-realtime\`.`;
+process order or real-time order has the suffix \`-process\` or \`-realtime\`. With the checker's default options,
+[a longer recovery period](search.md#slow-recovery) may remove those that are marked *curable*.`;
 const ORDER_SUFFIX = /-(process|realtime)$/;
 
 /** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
@@ -170,18 +171,21 @@ const NEMESIS_LAYOUT: Layout<Nemesis> = {
 };
 
 const CHECKER_LAYOUT: Layout<CheckerPlugin> = {
-  rows: ({ anomalies }) => anomalyRows(anomalies),
+  rows: (plugin) => anomalyRows(plugin.anomalies, plugin.create({}).curableByWaiting ?? []),
   format: list,
   rowsAre: 'Anomalies',
 };
 
 /** A cycle shares its row with its variants. */
-function anomalyRows(anomalies: Readonly<Record<string, string>>): Row[] {
+function anomalyRows(anomalies: Readonly<Record<string, string>>, curable: readonly string[]): Row[] {
   const names = Object.keys(anomalies);
   const baseOf = (name: string) => names.find((each) => each === name.replace(ORDER_SUFFIX, '')) ?? name;
   return names
     .filter((name) => baseOf(name) === name)
-    .map((base) => [codes(names.filter((name) => baseOf(name) === base)), anomalies[base]!]);
+    .map((base) => [
+      codes(names.filter((name) => baseOf(name) === base)),
+      anomalies[base]! + (curable.includes(base) ? ' *Curable.*' : ''),
+    ]);
 }
 
 function named(meanings: Readonly<Record<string, string>>): Row[] {

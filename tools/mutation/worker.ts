@@ -59,7 +59,7 @@ async function soakCurrent(hunt: Hunt, onSeed: OnSeed): Promise<void> {
       ...{ input, open: 'sampled', search, firstSeed, seeds: 1e9 },
       ...{ workers: 0, keepGoing: false, recording: { runsDir: '', report: false } },
     },
-    { ...context, observer: { ...context.observer, trackSeeds: () => ({ add, end() {} }) } },
+    { ...context, observer: { ...context.observer, trackSeeds: () => ({ add, phase() {}, end() {} }) } },
   );
 }
 

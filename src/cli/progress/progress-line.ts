@@ -11,6 +11,7 @@ export class ProgressLine {
   readonly #terminal: Terminal;
   readonly #text: () => string;
   readonly #timer: NodeJS.Timeout;
+  #announcedMs = -Infinity;
 
   constructor(terminal: Terminal, text: () => string) {
     this.#terminal = terminal;
@@ -22,6 +23,13 @@ export class ProgressLine {
   /** Redraws at once on a terminal. */
   refresh(): void {
     if (this.#terminal.isLive) this.#show();
+  }
+
+  /** Shows news at once, in a log too. A log gets at most one such line between two regular ones. */
+  announce(): void {
+    if (!this.#terminal.isLive && performance.now() - this.#announcedMs < PLAIN_MS) return;
+    this.#announcedMs = performance.now();
+    this.#show();
   }
 
   end(): void {

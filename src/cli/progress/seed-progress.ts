@@ -13,6 +13,7 @@ export class SeedProgress implements SeedTracker {
   #unknown = 0;
   #errors = 0;
   #runMs = 0;
+  #activity: string | null = null;
 
   constructor(extent: SeedsExtent, terminal: Terminal) {
     this.#extent = extent;
@@ -27,11 +28,22 @@ export class SeedProgress implements SeedTracker {
     else if (seed.valid === 'unknown') this.#unknown++;
   }
 
+  phase(activity: string | null): void {
+    const isNews = activity !== null && activity !== this.#activity;
+    this.#activity = activity;
+    if (isNews) this.#line.announce();
+  }
+
   end(): void {
     this.#line.end();
   }
 
+  /** The activity comes first, because a terminal cuts the line off at its width. */
   #text(): string {
+    return this.#activity === null ? this.#counts() : `${this.#activity}  ${this.#counts()}`;
+  }
+
+  #counts(): string {
     const { seeds, budgetMs } = this.#extent;
     const wallMs = performance.now() - this.#startMs;
     const count = `seeds ${grouped(this.#done)}${seeds === null ? '' : `/${grouped(seeds)}`}`;

@@ -23,6 +23,7 @@ export type ReasonCode =
   | 'diagnostic'
   // Missing evidence in a set of seeds.
   | 'seed-error'
+  | 'unconfirmed'
   | 'missing-seeds'
   | 'unmet-assertion'
   | 'unproven-fix';

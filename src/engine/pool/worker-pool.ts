@@ -22,6 +22,8 @@ export interface PoolOptions<Job, Result, Wire> {
   timeoutMs?(job: Job, isCold: boolean): number;
   /** The result of a job whose worker died. Without it, a death fails the batch. */
   onCrash?(job: Job, cause: string): MaybePromise<Result>;
+  /** Receives what a job reports before its result. */
+  onInterim?(wire: Wire, job: Job): void;
   /** Converts what a worker sends into a result; by default they are the same. */
   decode?(wire: Wire, job: Job): MaybePromise<Result>;
 }
@@ -116,6 +118,8 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
       worker.assignment?.timeout?.refresh();
       return;
     }
+    if (message.kind === 'interim')
+      return this.#options.onInterim?.(message.result, worker.assignment!.task.job);
     worker.state = message.kind === 'ready' ? 'cold' : 'warm';
     if (message.kind !== 'ready') {
       const { batch, task } = this.#release(worker)!;

@@ -6,10 +6,16 @@ export type PoolMessage<Job> = { readonly kind: 'job'; readonly job: Job } | { r
 export type WorkerMessage<Result> =
   | { readonly kind: 'ready' }
   | { readonly kind: 'heartbeat' }
+  | { readonly kind: 'interim'; readonly result: Result }
   | { readonly kind: 'result'; readonly result: Result }
   | { readonly kind: 'error'; readonly error: SerializedError };
 
-export type JobHandler<Job, Result> = (job: Job, cancelled: AbortSignal) => Promise<Result>;
+/** `sendInterim` reports what the job has found so far, in case the pool does not wait for its end. */
+export type JobHandler<Job, Result> = (
+  job: Job,
+  cancelled: AbortSignal,
+  sendInterim: (result: Result) => void,
+) => Promise<Result>;
 
 /** The exports of the module that a pool's workers load. */
 export interface WorkerModule<Job, Result> {
@@ -25,11 +31,12 @@ export function serveJobs<Job, Result>(
   send: (message: WorkerMessage<Result>) => void,
 ): (message: PoolMessage<Job>) => Promise<void> {
   let current = new AbortController();
+  const sendInterim = (result: Result): void => send({ kind: 'interim', result });
   return async (message) => {
     if (message.kind === 'cancel') return current.abort();
     current = new AbortController();
     try {
-      send({ kind: 'result', result: await handle(message.job, current.signal) });
+      send({ kind: 'result', result: await handle(message.job, current.signal, sendInterim) });
     } catch (thrown) {
       send({ kind: 'error', error: serializeError(thrown) });
     }

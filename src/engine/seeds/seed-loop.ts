@@ -14,7 +14,8 @@ import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, recordedRun, storeFailure } from '../recorded-run.ts';
-import { runUnrecorded, type SeedSpec, scenarioOf } from './seed.ts';
+import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
+import { type Provisional, runUnrecorded, type SeedSpec, scenarioOf, type UnrecordedSeed } from './seed.ts';
 import type { ReachedState } from './state-coverage.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -25,10 +26,7 @@ const WORKER = fileURLToPath(new URL(`./seed-worker${EXTENSION}`, import.meta.ur
  */
 export const WORKER_SILENCE_MS = 300_000;
 
-export interface SeedJob {
-  readonly spec: SeedSpec;
-  /** Collect the states that the run reaches, unless it is stored. */
-  readonly coverage?: boolean;
+export interface SeedJob extends UnrecordedSeed {
   readonly position?: Position;
 }
 
@@ -50,7 +48,12 @@ export interface SeedError {
 export type SeedOutcome = SeedSuccess | SeedError;
 
 /** What a worker returns; null for a seed that was cancelled while it was making progress. */
-export type WorkerOutcome = SeedSuccess | StoreOutcome | { readonly error: SerializedError } | null;
+export type WorkerOutcome =
+  | Omit<SeedSuccess, 'wallMs'>
+  | Provisional
+  | StoreOutcome
+  | { readonly error: SerializedError }
+  | null;
 
 export type Execution =
   /** One at a time in this process, each with a run directory. */
@@ -84,11 +87,13 @@ export interface SeedLoop<Job extends SeedJob> {
   /** Consumed lazily: a job may depend on the outcomes so far. */
   readonly jobs: Iterable<Job | typeof WAIT>;
   readonly execution: Execution;
-  /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have hung. */
+  /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have failed. */
   readonly deadline?: AbortSignal;
+  /** See `SeedOptions`. It applies to seeds that are not recorded. */
+  readonly shortens?: boolean;
   readonly tracker?: SeedTracker;
   readonly storing?: Storing;
-  /** Returns true to stop. */
+  /** Returns true to stop. What the seeds in flight have found by then may still be delivered. */
   onOutcome(outcome: SeedOutcome, job: Job): boolean;
 }
 
@@ -109,26 +114,32 @@ function storeRequest(storing: Storing | undefined): RecordingRequest | undefine
 }
 
 async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
-  const { execution, deadline, tracker } = loop;
+  const { execution, deadline, tracker, shortens } = loop;
+  const recording = execution.kind === 'recorded' ? execution.recording : null;
+  const outstanding = new OutstandingSeeds<Job>(context.clock, tracker);
   for (const job of loop.jobs) {
     if (context.signal.aborted || deadline?.aborted) return;
     assert(job !== WAIT, 'no outcome is outstanding');
-    const outcome = await runHere(job, execution.kind === 'recorded' ? execution.recording : null, context);
-    tracker?.add('error' in outcome ? null : outcome.result);
-    if (loop.onOutcome(outcome, job)) return;
+    outstanding.start(job);
+    const onProvisional = (provisional: Provisional): void => outstanding.update(job, provisional);
+    outstanding.finish(job, await runHere({ ...job, shortens }, recording, onProvisional, context));
+    if (loop.onOutcome(outstanding.take(job)!, job)) return;
   }
 }
 
-async function runHere(job: SeedJob, recording: Recording | null, context: Context): Promise<SeedOutcome> {
+async function runHere(
+  job: SeedJob,
+  recording: Recording | null,
+  onProvisional: (provisional: Provisional) => void,
+  context: Context,
+): Promise<UntimedOutcome> {
   const { spec, position } = job;
   const { catalog, signal } = context;
-  const startMs = performance.now();
-  const wallMs = () => performance.now() - startMs;
   try {
-    if (recording === null) return await runUnrecorded(job, { catalog, signal });
+    if (recording === null) return await runUnrecorded(job, { catalog, signal, onProvisional });
     const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
     const { seed, ...run } = await recordedRun({ ...subject, ...recording, position }, context);
-    return { result: seed, run, wallMs: wallMs() };
+    return { result: seed, run };
   } catch (error) {
     return seedError(error, spec, catalog);
   }
@@ -137,14 +148,16 @@ async function runHere(job: SeedJob, recording: Recording | null, context: Conte
 async function runInWorkers<Job extends SeedJob>(
   loop: SeedLoop<Job>,
   { workers, ordered }: Extract<Execution, { kind: 'parallel' }>,
-  { catalog, signal, observer, launcher }: Context,
+  { catalog, signal, observer, launcher, clock }: Context,
 ): Promise<void> {
-  const pool = new WorkerPool<Job | StoreJob, SeedOutcome | StoreOutcome | null, WorkerOutcome>({
+  const outstanding = new OutstandingSeeds<Job>(clock, loop.tracker);
+  const pool = new WorkerPool<Job | StoreJob, UntimedOutcome | StoreOutcome, WorkerOutcome>({
     module: WORKER,
     launcher,
     size: workers,
     purpose: 'runs seeds',
     timeoutMs: () => WORKER_SILENCE_MS,
+    onInterim: (provisional, job) => outstanding.update(job as Job, provisional as Provisional),
     decode(outcome, job) {
       if (outcome === null || !('error' in outcome)) return outcome;
       const error = deserializeError(outcome.error);
@@ -152,21 +165,30 @@ async function runInWorkers<Job extends SeedJob>(
     },
     onCrash: (job, cause) => ('store' in job ? notStored(job, cause) : workerDied(job.spec, cause, catalog)),
   });
-  const deliver = (outcome: SeedOutcome | null, job: Job) => outcome !== null && loop.onOutcome(outcome, job);
+  let isStoppedByResult = false;
+  const deliver = (job: Job): boolean => {
+    const outcome = outstanding.take(job);
+    if (outcome === null || !loop.onOutcome(outcome, job)) return false;
+    isStoppedByResult = !('error' in outcome);
+    return true;
+  };
   try {
     await pool.run({
-      jobs: loop.jobs,
+      jobs: startedJobs(loop, outstanding),
       signal,
       deadline: loop.deadline,
-      onResult(result, job) {
-        const outcome = result as SeedOutcome | null;
-        if (outcome !== null) loop.tracker?.add('error' in outcome ? null : outcome.result);
-        return !ordered && deliver(outcome, job as Job);
+      onResult(outcome, job) {
+        outstanding.finish(job as Job, outcome as UntimedOutcome);
+        return !ordered && deliver(job as Job);
       },
-      inOrder: (outcome, job) => ordered && deliver(outcome as SeedOutcome | null, job as Job),
+      inOrder: (_, job) => ordered && deliver(job as Job),
     });
+    const rest = outstanding.takeAll();
+    // An ordered loop that has found what it sought must not depend on how far the other workers have got.
+    if (!(ordered && isStoppedByResult)) for (const [outcome, job] of rest) loop.onOutcome(outcome, job);
     const store = storeRequest(loop.storing);
     if (store === undefined) return;
+    loop.tracker?.phase('storing the failed run');
     const onStored = ({ stored, notes }: StoreOutcome): boolean => {
       for (const note of notes) observer.note(note);
       if (stored !== null) loop.storing!.onStored(stored);
@@ -175,6 +197,18 @@ async function runInWorkers<Job extends SeedJob>(
     await pool.run({ jobs: [{ store }], signal, inOrder: (outcome) => onStored(outcome as StoreOutcome) });
   } finally {
     pool.close();
+  }
+}
+
+/** The pool takes a job at the moment that it starts it. */
+function* startedJobs<Job extends SeedJob>(
+  { jobs, shortens }: SeedLoop<Job>,
+  outstanding: OutstandingSeeds<Job>,
+): Generator<Job | typeof WAIT> {
+  for (const next of jobs) {
+    const job = next === WAIT ? WAIT : { ...next, shortens };
+    if (job !== WAIT) outstanding.start(job);
+    yield job;
   }
 }
 

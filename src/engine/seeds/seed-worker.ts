@@ -4,7 +4,7 @@ import { HANG } from '../../core/hang-error.ts';
 import { quietContext } from '../context.ts';
 import { serializeError } from '../pool/serialized-error.ts';
 import type { JobHandler } from '../pool/worker.ts';
-import { runUnrecorded } from './seed.ts';
+import { type Provisional, runUnrecorded } from './seed.ts';
 import type { SeedJob, StoreJob, StoreOutcome, WorkerOutcome } from './seed-loop.ts';
 
 export const sendsHeartbeats = true;
@@ -20,10 +20,11 @@ async function handle(
   job: SeedJob | StoreJob,
   catalog: Catalog,
   signal: AbortSignal,
+  onProvisional: (provisional: Provisional) => void,
 ): Promise<WorkerOutcome> {
   try {
     if ('store' in job) return await store(job, catalog, signal);
-    const outcome = await runUnrecorded(job, { catalog, signal });
+    const outcome = await runUnrecorded(job, { catalog, deadline: signal, onProvisional });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);
     if (result.causes?.some(({ code }) => code === 'interrupted') && !isHung) return null;
@@ -35,5 +36,5 @@ async function handle(
 
 export function createHandler(): JobHandler<SeedJob | StoreJob, WorkerOutcome> {
   const catalog = new Catalog();
-  return (job, signal) => handle(job, catalog, signal);
+  return (job, signal, sendInterim) => handle(job, catalog, signal, sendInterim);
 }

@@ -5,6 +5,7 @@ import type { Baseline, Failure } from '../../core/reproduction.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
+import { isHung } from '../../run/cluster-results.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
@@ -18,7 +19,8 @@ import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
-import { isRecoveryOpen, withCheapRecovery, withLongRecovery } from './slow-recovery.ts';
+import { shorterRun } from './shorter-run.ts';
+import { isRecoveryOpen, longerRecoveries, mayPassLater, withCheapRecovery } from './slow-recovery.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
@@ -59,22 +61,73 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   );
 }
 
-export async function runSeed(
-  spec: SeedSpec,
-  options: { readonly catalog: Catalog } & Pick<RunRequest, 'signal' | 'recorder'>,
-): Promise<SeedResult> {
-  if ('failure' in spec && spec.failure) return runRegression({ ...spec, failure: spec.failure }, options);
-  const scenario = await scenarioOf(spec, options.catalog);
+/** What counts for a seed that has not passed, if it is stopped before its verdict is confirmed. */
+export interface Provisional {
+  readonly result: SeedResult;
+  /** False if its latest run was only unknown. */
+  readonly hasFailed: boolean;
+}
+
+export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder'> {
+  readonly catalog: Catalog;
+  /** Cuts off the first run. A seed that has failed by then continues until its verdict is confirmed. */
+  readonly deadline?: AbortSignal;
+  /** Report a failure with a lower time limit, if it does not need the whole. */
+  readonly shortens?: boolean | undefined;
+  onProvisional?(provisional: Provisional): void;
+}
+
+export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<SeedResult> {
+  const { catalog, recorder, signal = new AbortController().signal, deadline } = options;
+  const withinBudget = deadline === undefined ? signal : AbortSignal.any([signal, deadline]);
+  if ('failure' in spec && spec.failure)
+    return runRegression({ ...spec, failure: spec.failure }, { ...options, signal: withinBudget });
+  const scenario = await scenarioOf(spec, catalog);
+  const seed = spec.seed ?? scenario.seed;
   const isSampled = 'input' in spec && spec.open !== 'default';
   const plan = 'plan' in spec && spec.plan !== undefined && { plan: spec.plan };
-  const request = { scenario, ...plan, ...options, recordTrace: isSampled && spec.seed % VERIFY_EVERY === 0 };
-  const outcome = await run(request);
+  const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
+  const request = { scenario, ...plan, catalog, signal, ...(recorder && { recorder }), recordTrace };
   const mayExtend = 'input' in spec ? isSampled && isRecoveryOpen(spec.input) : spec.isRecoveryOpen;
-  const extended = mayExtend ? await withLongRecovery(outcome, options.catalog) : undefined;
-  const result = await (extended
-    ? checkedRun({ ...request, scenario: extended })
-    : checked(outcome, request));
-  return { ...result, seed: spec.seed ?? scenario.seed };
+  const steps = mayExtend ? await longerRecoveries(scenario, catalog) : [];
+  const longest = steps.at(-1) ?? scenario;
+  const announce = (result: SeedResult, { valid }: RunOutcome): SeedResult => {
+    options.onProvisional?.({ result: { ...result, seed }, hasFailed: valid === false });
+    return { ...result, seed };
+  };
+
+  let outcome = await run({ ...request, signal: withinBudget });
+  // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
+  if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
+    announce(unconfirmed(outcome, longest), outcome);
+    outcome = await run(request);
+  }
+  for (const step of steps) {
+    if (!(await mayPassLater(outcome, catalog))) break;
+    const provisional = announce(unconfirmed(outcome, longest), outcome);
+    if (signal.aborted) return provisional;
+    outcome = await run({ ...request, scenario: step });
+    if (outcome.evidence.interrupted) return provisional;
+  }
+  const last = { ...request, scenario: outcome.scenario };
+  if (outcome.valid !== false)
+    return { ...(await checked(outcome, { ...last, signal: withinBudget })), seed };
+  announce(seedResultOf(outcome.scenario, outcome, null), outcome);
+  const shorter = options.shortens ? await shorterRun(outcome, { catalog, signal }) : undefined;
+  if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
+  return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
+}
+
+/** The result of a seed whose run has not passed, and whose verdict is that of the scenario `deciding`. */
+function unconfirmed(outcome: RunOutcome, deciding: Scenario): SeedResult {
+  const { isOnlyRejected: _, ...result } = seedResultOf(outcome.scenario, outcome, null);
+  const message = `the seed was stopped before a longer run could confirm this result: ${outcome.reasons[0]}`;
+  return {
+    ...result,
+    ...reasoned([{ code: 'unconfirmed', message }]),
+    anomalies: [],
+    reproduce: reproduceCommand(deciding),
+  };
 }
 
 /**
@@ -82,42 +135,37 @@ export async function runSeed(
  */
 async function runRegression(
   known: KnownFailure,
-  {
-    catalog,
-    signal = new AbortController().signal,
-  }: { readonly catalog: Catalog } & Pick<RunRequest, 'signal'>,
+  { catalog, signal, onProvisional }: SeedOptions & { readonly signal: AbortSignal },
 ): Promise<SeedResult> {
   const search = await searchVariants(known, { catalog, signal });
+  const { shown, outcome } = search;
   // Over all of its variants, no nemesis is idle and no function is only rejected.
-  const { isOnlyRejected: _, ...result } = await checked(search.outcome, {
-    ...search.shown,
-    catalog,
-    signal,
-  });
-  const { plan } = search.shown;
-  return {
+  const overAll = ({ isOnlyRejected: _, ...result }: SeedResult): SeedResult => ({
     ...result,
     ...verdictOfCheck(search, result),
     idleNemeses: [],
     variants: search.message,
-    ...(plan !== known.plan && plan && { plan }),
-  };
+    ...(shown.plan !== known.plan && shown.plan && { plan: shown.plan }),
+  });
+  if (search.valid === false && !outcome.evidence.interrupted)
+    onProvisional?.({ result: overAll(seedResultOf(shown.scenario, outcome, null)), hasFailed: true });
+  return overAll(await checked(outcome, { ...shown, catalog, signal }));
 }
 
-/** Runs a seed, and with `coverage` collects the states that it reaches. */
+export interface UnrecordedSeed extends Pick<SeedOptions, 'shortens'> {
+  readonly spec: SeedSpec;
+  /** Collect the states that the run reaches. */
+  readonly coverage?: boolean;
+}
+
 export async function runUnrecorded(
-  { spec, coverage = false }: { readonly spec: SeedSpec; readonly coverage?: boolean },
-  options: { readonly catalog: Catalog; readonly signal: AbortSignal },
-): Promise<{
-  readonly result: SeedResult;
-  readonly wallMs: number;
-  readonly states?: readonly ReachedState[];
-}> {
-  const startMs = performance.now();
+  { spec, coverage = false, shortens }: UnrecordedSeed,
+  options: SeedOptions,
+): Promise<{ readonly result: SeedResult; readonly states?: readonly ReachedState[] }> {
   const recorder = coverage ? new StateCoverage() : null;
-  const result = await runSeed(spec, { ...options, ...(recorder && { recorder }) });
+  const result = await runSeed(spec, { ...options, shortens, ...(recorder && { recorder }) });
   recorder?.addCode(result.coverage?.code ?? []);
-  return { result, wallMs: performance.now() - startMs, ...(recorder && { states: recorder.states }) };
+  return { result, ...(recorder && { states: recorder.states }) };
 }
 
 /** Runs a scenario, and replays it if it fails or `recordTrace` is set. */

@@ -2,26 +2,46 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../catalog.ts';
 import { resolveScenario } from '../../run/resolve.ts';
-import { withLongRecovery } from './slow-recovery.ts';
+import { longerRecoveries, mayPassLater } from './slow-recovery.ts';
 
 const catalog = new Catalog();
 const SERVER = fileURLToPath(new URL('../../../test/fixtures/node-systems/consensus.ts', import.meta.url));
 
-async function recoveryAfter(checker, input) {
+it.each([
+  [{ nemeses: ['power'] }, [20, 130]],
+  [{ nemeses: ['drop'] }, [20, 130]],
+  [{ nemeses: ['drop'], recoveryS: 20 }, [130]],
+  [{ nemeses: ['kill'], nemesisIntervalS: 8 }, [20, 30]],
+  [{ nemeses: ['kill'] }, []],
+  [{ target: 'raft', nemeses: ['power'] }, []],
+])('the longer recovery periods under %j are %j', async (input, periods) => {
   const scenario = await resolveScenario({ target: SERVER, on: 'sim', ...input }, catalog);
-  const results = checker === null ? [] : [{ checker, valid: false }];
-  const outcome = { scenario, results, causes: results.map(() => ({ code: 'anomaly' })), evidence: {} };
-  return (await withLongRecovery(outcome, catalog))?.recoveryS;
-}
+  expect((await longerRecoveries(scenario, catalog)).map(({ recoveryS }) => recoveryS)).toEqual(periods);
+});
 
 it.each([
-  ['availability', { nemeses: ['power'] }, 130],
-  ['set', { nemeses: ['drop'] }, 130],
-  ['availability', { nemeses: ['kill'], nemesisIntervalS: 8 }, 30],
-  ['availability', { nemeses: ['kill'] }, undefined],
-  ['availability', { target: 'raft', nemeses: ['power'] }, undefined],
-  ['linearizable', { nemeses: ['power'] }, undefined],
-  [null, { nemeses: ['power'] }, undefined],
-])('a run in which %s fails under %j is continued for %s s', async (checker, input, recoveryS) => {
-  expect(await recoveryAfter(checker, input)).toBe(recoveryS);
+  [['availability unavailable'], true],
+  [['set lost'], true],
+  [['exactly-once lost-effect'], true],
+  [['node-health unhealthy'], true],
+  [['a-checker-of-the-user wrong-total'], true],
+  [['invariants converged 20'], true],
+  [['invariants one-leader 3'], false],
+  [['assertions always-violated 3'], false],
+  [['node-exits node-exit'], false],
+  [['linearizable nonlinearizable'], false],
+  [['counter read-too-low'], false],
+  [['bank wrong-total'], false],
+  [['exactly-once duplicated-effect', 'availability unavailable'], false],
+  [[], false],
+])('whether a run of 20 s with %j may pass later: %s', async (found, expected) => {
+  const extraCheckers = ['set', 'exactly-once', 'counter', 'bank'];
+  const input = { target: 'raft', workload: 'register', nemeses: ['kill'], timeLimitS: 10, extraCheckers };
+  const results = found
+    .map((each) => each.split(' '))
+    .map(([checker, type, atS]) => ({ checker, anomalies: [{ type, atNs: atS && atS * 1e9 }] }));
+  const causes = results.map(() => ({ code: 'anomaly' }));
+  const scenario = await resolveScenario(input, catalog);
+  const outcome = { scenario, results, causes, valid: found.length === 0, evidence: {}, durationMs: 20_000 };
+  expect(await mayPassLater(outcome, catalog)).toBe(expected);
 });

@@ -1,7 +1,7 @@
 /**
  * After some faults a correct system may need minutes to recover. Most need a second, and waiting for minutes
  * would be most of a seed's cost. So such a seed runs with the default recovery period first. If it does not
- * pass, it runs with the long one, which is the same run continued, and only that verdict counts.
+ * pass, and waiting may change that, it runs again with longer ones. Only the last verdict counts.
  */
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
@@ -11,6 +11,7 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
 import { areOpen, LONG_PACES } from '../search/strategies.ts';
+import { finalAnomaliesOf } from './final-anomalies.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
 const SILENT: readonly Capability[] = ['net.drop', 'disk.power-failure', 'disk.crash-point'];
@@ -20,6 +21,8 @@ const BACKOFF_RECOVERIES = [
   { intervalS: LONG_PACES['very-long'].nemesisIntervalS, recoveryS: 130 },
   { intervalS: LONG_PACES.long.nemesisIntervalS, recoveryS: 30 },
 ] as const;
+/** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
+const FIRST_STEP_S = 20;
 /** Keeps a long recovery period cheap. */
 const RECOVERY_RATE_MAX = 5;
 
@@ -52,13 +55,18 @@ export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): P
   return { ...scenario, recoveryRate: RECOVERY_RATE_MAX };
 }
 
-/** The scenario with the long recovery period, if that could change the verdict of this run. */
-export async function withLongRecovery(outcome: RunOutcome, catalog: Catalog): Promise<Scenario | undefined> {
-  const { scenario, causes, results, evidence } = outcome;
-  if (causes.every(isIdle) || evidence.interrupted || evidence.notReady !== undefined) return undefined;
-  const recoveryS = await longRecoveryS(scenario, catalog);
-  if (recoveryS <= scenario.recoveryS) return undefined;
-  // Final reads, invariants and checks of health may all have come too early. A wrong response stays wrong.
-  const isWrong = results.some(({ checker, valid }) => checker === 'linearizable' && valid === false);
-  return isWrong ? undefined : { ...scenario, recoveryS };
+/** The scenario with each longer recovery period that its faults justify, the shortest first. */
+export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Promise<Scenario[]> {
+  const longestS = await longRecoveryS(scenario, catalog);
+  return [FIRST_STEP_S, longestS]
+    .filter((recoveryS) => recoveryS > scenario.recoveryS && recoveryS <= longestS)
+    .map((recoveryS) => ({ ...scenario, recoveryS }));
+}
+
+/** Whether the run has not passed, but might with a longer recovery period. */
+export async function mayPassLater(outcome: RunOutcome, catalog: Catalog): Promise<boolean> {
+  const { valid, causes, evidence, isTooSlow } = outcome;
+  if (causes.every(isIdle) || evidence.notReady !== undefined) return false;
+  if (valid !== false) return !evidence.interrupted && !isTooSlow;
+  return (await finalAnomaliesOf(outcome, catalog)).length === 0;
 }

@@ -1,7 +1,7 @@
 /**
  * Runs the seeds of a suite within its budget: simulated ones in worker processes, and real ones one at a
- * time, never both at once. Each result is on disk before the next one counts, and no seed that has a result
- * is ever retried.
+ * time, never both at once. Each result is on disk before the next one counts, and no seed that has a final
+ * result is ever retried.
  */
 import type { Context, SeedTracker } from '../context.ts';
 import { type Execution, runSeeds, type SeedJob, type SeedOutcome } from '../seeds/seed-loop.ts';
@@ -15,8 +15,10 @@ import {
   type Cell,
   inputOf,
   isError,
+  isUnconfirmed,
   keyOf,
   lineOf,
+  needsRetry,
   retryOf,
   type Unit,
   type UnitLine,
@@ -33,8 +35,8 @@ export interface Exploration {
   readonly known: KnownFailures;
   /** Null: until all seeds are done. */
   readonly budgetS: number | null;
-  /** Replaces the seed loop, to spend a budget on another clock. */
-  readonly runSeeds?: typeof runSeeds;
+  /** Called when a seed with an unexpected failure has been stored. */
+  onFailure(): void;
 }
 
 /** The simulated cells, or the real ones. */
@@ -43,8 +45,8 @@ interface Group {
   readonly execution: Execution;
 }
 
-/** Throws if a result cannot be stored. */
-export async function explore(request: Exploration, context: Context): Promise<void> {
+/** Resolves to false if an interrupt has cut the seeds short. Throws if a result cannot be stored. */
+export async function explore(request: Exploration, context: Context): Promise<boolean> {
   const { cells, store, jobs, budgetS } = request;
   const simulatedCells = await simulatedAmong(cells, context);
   const simulated: Group = {
@@ -68,7 +70,7 @@ export async function explore(request: Exploration, context: Context): Promise<v
   try {
     // They had their turn within the budget. Without them, the suite could never become valid.
     for (const group of [simulated, real]) await explorer.retry(group);
-    if (isOver) return;
+    if (isOver) return true;
     const end = context.clock.timeout(budgetMs);
     const share = shareOf(simulated, real);
     await explorer.run(
@@ -76,10 +78,13 @@ export async function explore(request: Exploration, context: Context): Promise<v
       'all',
       context.clock.timeout(Math.min(budgetMs, share * totalMs - simulatedMs)),
     );
-    if (real.cells.length === 0) return;
     // The verdict depends on the required seeds, so they come before those that only fill the budget.
-    for (const seeds of ['required', 'all'] as const)
-      for (const group of [real, simulated]) await explorer.run(group, seeds, end);
+    if (real.cells.length > 0)
+      for (const seeds of ['required', 'all'] as const)
+        for (const group of [real, simulated]) await explorer.run(group, seeds, end);
+    // After the budget, only the seeds that have failed are still running.
+    const hasFailure = store.lines.some((line) => isInvalid(line) || isUnconfirmed(line));
+    return !context.signal.aborted || (end.aborted && hasFailure);
   } finally {
     tracker.end();
   }
@@ -113,10 +118,10 @@ class Explorer {
     for (const line of request.store.lines) this.#learn(line);
   }
 
-  /** Runs the seeds again that an earlier attempt could not run, each with the scenario that it had then. */
+  /** Runs the seeds again that an earlier attempt could not finish, with the scenarios that they had. */
   async retry(group: Group): Promise<void> {
     const { lines } = this.#request.store;
-    const units = lines.filter(isError).flatMap((line) => {
+    const units = lines.filter(needsRetry).flatMap((line) => {
       const work = group.cells.find(({ id }) => id === line.cell)?.work;
       return work === undefined || this.#failed.has(line.cell) ? [] : [retryOf(line, work, lines)];
     });
@@ -141,22 +146,24 @@ class Explorer {
   }
 
   async #runUnits({ execution }: Group, units: Iterable<Unit>, deadline: AbortSignal): Promise<void> {
-    const { store, failFast, runSeeds: run = runSeeds } = this.#request;
+    const { store, failFast, onFailure } = this.#request;
     const { signal } = this.#context;
     const mustStop = () => signal.aborted || (failFast && this.#hasUnknownFailure);
     if (mustStop()) return;
     const onOutcome = (outcome: SeedOutcome, { unit, spec }: UnitJob) => {
       const line = lineOf(unit, spec, outcome);
       // A seed that the user cut short is left to `--resume`.
-      if (signal.aborted && (isError(line) || line.valid === 'unknown')) return true;
+      const isCutShort = isError(line) || (line.valid === 'unknown' && !isUnconfirmed(line));
+      if (signal.aborted && isCutShort) return true;
       const sites = this.#sites.newsIn(('result' in outcome && outcome.result.coverage?.code) || []);
       store.add(sites.length === 0 ? line : { ...line, sites });
       this.#searches.learn(unit, spec, outcome);
       this.#learn(line);
+      if (isInvalid(line) && this.#hasUnknownFailure) onFailure();
       return mustStop();
     };
     const jobs = this.#jobsOf(units);
-    await run({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
+    await runSeeds({ jobs, execution, deadline, tracker: this.#tracker, onOutcome }, this.#context);
   }
 
   #learn(line: UnitLine): void {
@@ -192,6 +199,6 @@ function usedMs({ cells }: Group, { lines }: SuiteStore): number {
 function remainingSeeds({ cells, store }: Exploration): number | null {
   if (store.head.shard !== null || cells.some(({ seeds }) => seeds === null)) return null;
   return (
-    cells.reduce((sum, cell) => sum + cell.seeds!, 0) - store.lines.filter((line) => !isError(line)).length
+    cells.reduce((sum, cell) => sum + cell.seeds!, 0) - store.lines.filter((line) => !needsRetry(line)).length
   );
 }

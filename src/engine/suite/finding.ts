@@ -2,14 +2,14 @@
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
-import { FILES } from '../../store/run-directory.ts';
+import { FILES, removeRun } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
 import { sizeOf, sizeText, strictDiskText } from '../../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../../views/seed.ts';
 import type { ShrunkFailure } from '../../views/suite.ts';
 import type { StoredFailingRun } from '../../views/suite-history.ts';
-import type { Context } from '../context.ts';
+import { type Context, inStep } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { pluginsOf, reproductionOf, shrinkAndRecord } from '../shrink.ts';
 import {
@@ -63,7 +63,7 @@ export interface Stored {
   readonly recorded: RecordedRun;
 }
 
-/** The finding is not shrunk. */
+/** The finding is not shrunk. An interrupted run is removed, because it may end before its failure. */
 export async function storeSighting(
   sighting: Sighting,
   store: SuiteStore,
@@ -74,6 +74,7 @@ export async function storeSighting(
     { ...lead, runsDir: store.runsDir, report: true, replayedHash },
     context,
   );
+  if (context.signal.aborted) removeRun(recorded.dir);
   const symptoms = symptomsOf(lead.scenario, recorded.seed.anomalies);
   const symptom = symptoms.find((each) => kindOf(each) === kindOf(sighting.symptom)) ?? sighting.symptom;
   const { checker, type } = symptom;
@@ -101,7 +102,7 @@ export async function shrunkFinding(
   context: Context,
 ): Promise<Finding> {
   const { store, jobs, shrinkS } = workbench;
-  if (shrinkS === 0) return finding;
+  if (shrinkS === 0 || context.signal.aborted) return finding;
   try {
     const isFirst = anomaliesOf(recorded.result.results)[0]?.type === finding.type;
     const anomaly = isFirst ? undefined : finding.type;
@@ -111,9 +112,16 @@ export async function shrunkFinding(
       { runsDir: store.runsDir, report: true },
       context,
     );
+    if (context.signal.aborted) {
+      removeRun(run.dir);
+      return finding;
+    }
     const { smallest, file, isMinimal, strictDisk } = shrinking;
     const diskNote = strictDisk === undefined ? null : `the failure ${strictDiskText(strictDisk)}`;
-    const needs = () => needsOf(smallest, readRun(run.dir).history, context);
+    const needs = () =>
+      inStep(`finding the faults that ${finding.id} needs`, context, () =>
+        needsOf(smallest, readRun(run.dir).history, context),
+      );
     const shrink = { isMinimal, nemeses: smallest.scenario.nemeses, needs };
     const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
     // A seed can meet two bugs. The signature names the one that is left after shrinking, and so must this.
@@ -135,7 +143,7 @@ export async function shrunkFinding(
 }
 
 function causesFor(
-  { cell }: Finding,
+  { id, cell }: Finding,
   leadOf: () => Lead,
   { store, known }: Workbench,
   context: Context,
@@ -145,7 +153,8 @@ function causesFor(
     causes: [...known.shrunk, ...ofCell],
     async causeAmong(candidates) {
       try {
-        return (await attribute(leadOf(), { known: candidates, isStrict: false }, context)).cause;
+        const compare = () => attribute(leadOf(), { known: candidates, isStrict: false }, context);
+        return (await inStep(`comparing ${id} with the known failures`, context, compare)).cause;
       } catch (thrown) {
         if (thrown instanceof FaultlineError) return undefined;
         throw thrown;
@@ -171,7 +180,11 @@ export async function shrunkView(
   };
 }
 
-function keptRun({ scenario: { file: _, ...scenario }, plan, failure }: StoredFailingRun): StoredFailingRun {
+export function keptRun({
+  scenario: { file: _, ...scenario },
+  plan,
+  failure,
+}: StoredFailingRun): StoredFailingRun {
   return { scenario, failure, ...(plan && JSON.stringify(plan).length <= PLAN_CHARS_MAX && { plan }) };
 }
 

@@ -48,6 +48,7 @@ async function write(
     store.write(path.join(SUITE_FILES.failures, `${id}.json`), storedText('suite', failure));
     store.write(path.join(SUITE_FILES.failures, `${id}.md`), issueText(failure, outcome, reproduction));
   }
+  store.removeFailuresExcept(outcome.failures.map(({ id }) => id));
   if (!interrupted) store.write(SUITE_FILES.outcome, `${JSON.stringify(outcome, null, 2)}\n`);
   return page;
 }

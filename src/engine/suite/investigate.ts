@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { displayPath } from '../../text/format.ts';
-import type { Context } from '../context.ts';
+import { type Context, inStep } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { cellVerdicts, countedOf } from './cell-outcome.ts';
 import { type InvalidLine, isInvalid, type Symptom, symptomOfLine } from './failure-kind.ts';
@@ -10,7 +10,7 @@ import { bareFinding, reportOf, shrunkFinding, storeSighting, type Workbench } f
 import { attribute, type Lead } from './needs.ts';
 import { SUITE_FILES } from './suite-store.ts';
 import type { Finding } from './triage.ts';
-import { type Cell, isError, type UnitLine, type UnitResult } from './unit.ts';
+import { type Cell, isError, isUnconfirmed, type UnitLine, type UnitResult } from './unit.ts';
 
 /** If everything is broken, more would not be read. Known failures do not count. */
 const FAILURES_SHRUNK_MAX = 10;
@@ -64,7 +64,10 @@ class Investigator {
       const { cause, rest } =
         all.length === 0
           ? { cause: undefined, rest: whole }
-          : await attribute(whole, { known: all, isStrict }, this.#context);
+          : await inStep(`comparing seed ${line.seed} with the known failures`, this.#context, () =>
+              attribute(whole, { known: all, isStrict }, this.#context),
+            );
+      if (this.#context.signal.aborted) return;
       if (cause !== undefined) signatures.add(cause.signature);
       // A seed that was just shrunk to a known failure need not be shrunk again in the same way.
       if (rest === undefined || (rest === whole && findings.length > 0)) break;
@@ -91,6 +94,8 @@ class Investigator {
     const { file: own, ...filed } = this.#filed(line, lead, symptom);
     const sighting = { lead: filed, symptom, cell, place, replayedHash };
     const stored = await storeSighting(sighting, store, this.#context);
+    if (isWhole && !this.#context.signal.aborted)
+      store.addTriage({ provisional: [{ ...stored.finding, reproduce }] });
     const finding =
       shrinkS > 0 && !mayBeKnown && unexpected.length >= FAILURES_SHRUNK_MAX
         ? { ...stored.finding, note: `only ${FAILURES_SHRUNK_MAX} new failures are shrunk` }
@@ -115,7 +120,7 @@ class Investigator {
     const { store } = this.#request;
     const witnesses = cellVerdicts(store, false)
       .flatMap(({ valid, witness }) => (valid === 'unknown' && witness && !isError(witness) ? witness : []))
-      .filter(({ run }) => run === undefined);
+      .filter((line) => line.run === undefined && !isUnconfirmed(line));
     for (const line of witnesses.slice(0, CELL_RUNS_MAX)) {
       const { reproduce } = line;
       if (this.#context.signal.aborted) return;

@@ -13,7 +13,7 @@ import { readRun } from '../../store/stored-run.ts';
 import { bisectableOf, type SuiteFailure, trackedIn } from '../../views/suite.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
 import { lastGoodAmong } from '../bisect/last-good.ts';
-import type { Context } from '../context.ts';
+import { type Context, inStep } from '../context.ts';
 import { measureBaseline } from '../fix-check.ts';
 import { TimeBudget } from '../time-budget.ts';
 import { isCleanCommit } from './baseline.ts';
@@ -42,7 +42,7 @@ export async function measureOrigins(request: Retrying, context: Context): Promi
     const isNew = failure.isNew && failure.acknowledged === null;
     if ((!isNew && run.baseline !== undefined) || !cellFor(run.scenario, tracked.cells, cells)) continue;
     const green = isNew ? await greenOf(failure, tracked, request, context) : UNTESTED;
-    const origin = { signature, run: await measured(run, context), ...green };
+    const origin = { signature, run: await measured(signature, run, context), ...green };
     if (context.signal.aborted) return;
     // With the baseline, the file can prove a fix outside the suite too.
     const { plan } = origin.run;
@@ -58,11 +58,17 @@ export async function measureOrigins(request: Retrying, context: Context): Promi
   }
 }
 
-async function measured(run: StoredFailingRun, context: Context): Promise<StoredFailingRun> {
+async function measured(
+  signature: string,
+  run: StoredFailingRun,
+  context: Context,
+): Promise<StoredFailingRun> {
   // Each variant that hangs would spin for seconds.
   if (run.baseline !== undefined || run.failure.checker === HANG) return run;
   const limited = { catalog: context.catalog, signal: new TimeBudget(MEASUREMENT_MS_MAX, context).signal() };
-  const measurement = await measureBaseline(run, limited, { isQuick: run.plan === undefined });
+  const measurement = await inStep(`running variants of ${signature}, to check its fix later`, context, () =>
+    measureBaseline(run, limited, { isQuick: run.plan === undefined }),
+  );
   return measurement === null ? run : { ...run, baseline: measurement.baseline };
 }
 
@@ -83,7 +89,11 @@ async function greenOf(
   if (!cellFor(stored.scenario, tracked.cells, cells)) return UNTESTED;
   try {
     const request = { stored, commits: [...new Set(commits.reverse())], budgetMs: REVISION_BUDGET_MS, jobs };
-    const { good, oldestBad, reason } = await lastGoodAmong(request, context);
+    const { good, oldestBad, reason } = await inStep(
+      `testing earlier commits for ${tracked.signature}`,
+      context,
+      () => lastGoodAmong(request, context),
+    );
     if (good !== null) return { lastGreen: good, note: null, isUntested: false };
     if (oldestBad === null) return { ...UNTESTED, note: reason };
     return { lastGreen: null, oldestBad, note: `the commit ${oldestBad} already has it`, isUntested: false };

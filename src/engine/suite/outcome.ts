@@ -59,14 +59,16 @@ export interface Circumstances {
   readonly errors: readonly SuiteError[];
   /** Work remains, and the suite can be resumed. */
   readonly interrupted: boolean;
+  /** The seeds had their whole budget, so an interrupt does not affect the verdicts of the cells. */
+  readonly isExplored?: boolean;
 }
 
 export function outcomeOf(given: SuiteResults, circumstances: Circumstances): SuiteOutcome {
-  const { previous, records, errors, interrupted } = circumstances;
+  const { previous, records, errors, interrupted, isExplored = false } = circumstances;
   const { acknowledged: written = [] } = given.head;
   const head = { ...given.head, acknowledged: inForce(written, previous?.history.failures ?? []) };
   const stored = { head, dir: given.dir, lines: given.lines, triage: given.triage };
-  const verdicts = cellVerdicts(stored, interrupted);
+  const verdicts = cellVerdicts(stored, interrupted && !isExplored);
   const all = verdicts.flatMap((each) => each.lines);
   const results = resultsIn(all);
   const findings = findingsOf(stored, all, records);
@@ -137,15 +139,21 @@ function findingsOf(
   lines: readonly UnitLine[],
   records: readonly FailureRecord[],
 ): Finding[] {
+  const { provisional = [], retries } = triage;
   const examined = new Set(triage.examined.map(({ cell, place }) => keyOf(cell, place)));
   const ofSeeds = lines.filter(isInvalid).flatMap((line) => {
     if (examined.has(keyOf(line.cell, line.place)))
       return triage.findings.filter(({ cell, place }) => cell === line.cell && place === line.place);
+    const stored = provisional.findLast(({ cell, place }) => cell === line.cell && place === line.place);
+    if (stored !== undefined) return stored;
     const bare = bareFinding(line);
     const { report, shrunk, note } = records.find(({ reproduce }) => reproduce === line.reproduce) ?? bare;
     return { ...bare, report, shrunk, note };
   });
-  return [...ofSeeds, ...triage.findings.filter(({ place }) => place === null)];
+  const ofOpenRetries = provisional.filter(
+    ({ retryOf }) => retryOf !== undefined && !retries.some(({ signature }) => signature === retryOf),
+  );
+  return [...ofSeeds, ...triage.findings.filter(({ place }) => place === null), ...ofOpenRetries];
 }
 
 function tonightOf(

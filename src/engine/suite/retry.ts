@@ -6,20 +6,21 @@
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { codeRunBy } from '../../store/scenario-modules.ts';
 import { displayPath } from '../../text/format.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { StoredFailingRun, TrackedFailure } from '../../views/suite-history.ts';
-import type { Context } from '../context.ts';
+import { type Context, inStep } from '../context.ts';
 import { fingerprintField } from '../fingerprint.ts';
 import { searchWith, type VariantSearch } from '../fix/search.ts';
 import { VariantRunner } from '../fix/variant-runner.ts';
 import { swarm } from '../seeds/swarm.ts';
 import type { Baseline } from './baseline.ts';
 import { isOpen } from './failure-history.ts';
-import { kindOf, sameAmong, symptomsOf } from './failure-kind.ts';
-import { shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
+import { kindOf, sameAmong, signatureOf, symptomsOf } from './failure-kind.ts';
+import { keptRun, shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
 import { isOf } from './shard.ts';
 import { SUITE_FILES } from './suite-store.ts';
 import type { Finding, Retry } from './triage.ts';
@@ -28,6 +29,8 @@ import { type Cell, inputOf } from './unit.ts';
 export interface Retrying extends Workbench {
   readonly cells: readonly Cell[];
   readonly previous: Baseline | null;
+  /** Called when a retry has failed and that has been stored. */
+  onFailure(): void;
 }
 
 /** The shards divide the failures among them. */
@@ -40,7 +43,6 @@ export async function retryFailures(request: Retrying, context: Context): Promis
     const cell = run && cellFor(run.scenario, failure.cells, cells);
     if (context.signal.aborted) return;
     if (isDone || !cell || !isOf(store.head.shard, 0, index)) continue;
-    context.observer.note(`retrying ${signature}`);
     const known = { ...run, scenario: await asConfigured(run.scenario, cell, context) };
     const { findings, ...retry } = await retried({ failure, known, cell: cell.id }, request, context);
     if (!context.signal.aborted) store.addTriage({ findings, retries: [{ signature, ...retry }] });
@@ -93,9 +95,12 @@ async function retried(
 ): Promise<Omit<Retry, 'signature'> & { readonly findings: Finding[] }> {
   const { failure, known } = attempt;
   try {
-    const runner = await VariantRunner.start(known, context);
-    const check = await searchWith(runner, known);
-    if (check.valid !== false) return { status: check.status, evidence: check.message, findings: [] };
+    const { runner, check } = await inStep(`retrying ${failure.signature}`, context, async () => {
+      const runner = await VariantRunner.start(known, context);
+      return { runner, check: await searchWith(runner, known) };
+    });
+    if (check.valid !== false || check.outcome.evidence.interrupted)
+      return { status: check.status, evidence: check.message, findings: [] };
     const finding = await findingOf(check, attempt, request, context);
     const findings = [finding];
     if (sameAmong([failure], finding)) return { status: 'fails', evidence: check.message, findings };
@@ -108,7 +113,10 @@ async function retried(
     return { status: 'inconclusive', evidence: `its retry ran into ${finding.signature}`, findings };
   } catch (thrown) {
     if (!(thrown instanceof FaultlineError)) throw thrown;
-    return { status: 'inconclusive', evidence: `it could not be retried: ${thrown.message}`, findings: [] };
+    // The retry may have failed before the error.
+    const { provisional = [] } = request.store.triage;
+    const findings = provisional.filter(({ retryOf }) => retryOf === failure.signature).slice(-1);
+    return { status: 'inconclusive', evidence: `it could not be retried: ${thrown.message}`, findings };
   }
 }
 
@@ -136,10 +144,21 @@ async function findingOf(
   const name = path.posix.join(SUITE_FILES.runs, `${failure.signature}.json`);
   const file = smallest && store.write(name, reproductionText(smallest));
   const lead = { ...shown, scenario: { ...shown.scenario, ...(file && { file: displayPath(file) }) } };
-  const stored = await storeSighting({ lead, symptom, cell, place: null }, store, context);
   const { signature, needs } = failure;
-  if (!(isExact && isOpen(failure) && needs !== null))
-    return { ...(await shrunkFinding(stored, request, context)), ...(file && { file: name }) };
+  const isSame = isExact && isOpen(failure) && needs !== null;
+  const provisional = {
+    ...symptom,
+    ...(isSame ? { signature, needs } : { signature: signatureOf(symptom, null, cell), needs: null }),
+    ...{ cell, place: null, retryOf: signature, report: null, shrunk: null, note: null, kinds: [] },
+    ...(file && { file: name }),
+    reproduce: reproduceCommand(lead.scenario),
+    run: keptRun({ ...lead, failure: { checker, type } }),
+  };
+  store.addTriage({ provisional: [provisional] });
+  if (!request.known.isAcknowledged({ ...provisional, signature, needs })) request.onFailure();
+  const stored = await storeSighting({ lead, symptom, cell, place: null }, store, context);
+  if (context.signal.aborted) return provisional;
+  if (!isSame) return { ...(await shrunkFinding(stored, request, context)), ...(file && { file: name }) };
   const shrunk = file ? await shrunkView({ smallest, run: stored.recorded, file }, store, context) : null;
   return { ...stored.finding, signature, needs, shrunk, ...(file && { file: name }) };
 }

@@ -173,16 +173,17 @@ export const LINE_FORMAT = suiteFormat<UnitLine>(
 
 export const FAILURE_FORMAT = suiteFormat<FailureRecord>(v.object(failure));
 
+const finding = {
+  ...failure,
+  ...{ signature: fileName, needs, cell: string, place: v.nullable(count) },
+  ...{ file: v.optional(relativePath), run: v.nullable(failingRun), kinds: strings, assertions },
+  isUnexplained: v.optional(v.boolean()),
+};
+
 export const TRIAGE_FORMAT = suiteFormat<Triage>(
   v.object({
-    findings: v.array(
-      v.object({
-        ...failure,
-        ...{ signature: fileName, needs, cell: string, place: v.nullable(count) },
-        ...{ file: v.optional(relativePath), run: v.nullable(failingRun), kinds: strings, assertions },
-        isUnexplained: v.optional(v.boolean()),
-      }),
-    ),
+    findings: v.array(v.object(finding)),
+    provisional: v.optional(v.array(v.object({ ...finding, retryOf: v.optional(string) }))),
     examined: v.array(v.object({ cell: string, place: count, signatures: strings, isKnown: v.boolean() })),
     retries: v.array(
       v.object({

@@ -26,7 +26,7 @@ import {
   TRIAGE_FORMAT,
 } from './suite-formats.ts';
 import { mergeTriage, type Triage } from './triage.ts';
-import { isError, keyOf, type UnitLine } from './unit.ts';
+import { isError, keyOf, needsRetry, type UnitLine } from './unit.ts';
 
 export const SUITE_FILES = {
   head: 'suite.json',
@@ -110,7 +110,7 @@ export class SuiteStore {
   #keep(line: UnitLine): void {
     const key = keyOf(line.cell, line.place);
     const known = this.#lines.get(key);
-    if (known === undefined || isError(known) || (!isError(line) && line.valid === false))
+    if (known === undefined || needsRetry(known) || (!isError(line) && line.valid === false))
       this.#lines.set(key, line);
   }
 
@@ -159,9 +159,10 @@ export class SuiteStore {
   #open(): AppendFile {
     const [file, tornAt] = [containedPath(this.dir, SUITE_FILES.results), this.#tornAt];
     guarded({ verb: 'write', path: file }, () => {
-      // They describe fewer results than there will be.
-      for (const name of [SUITE_FILES.outcome, SUITE_FILES.page])
-        rmSync(path.join(this.dir, name), { force: true });
+      // They describe fewer results than there will be. The page of an unfinished suite says so itself.
+      if (hasEnded(this.dir))
+        for (const name of [SUITE_FILES.outcome, SUITE_FILES.page])
+          rmSync(path.join(this.dir, name), { force: true });
       if (tornAt !== null) truncateSync(file, tornAt);
     });
     const safe = () => `${plural(this.#storedCount, 'result')} are safe, and --resume continues from there`;
@@ -185,6 +186,17 @@ export class SuiteStore {
 
   writeBaseline(baseline: Baseline): void {
     this.write(SUITE_FILES.baseline, storedText('suite', baseline));
+  }
+
+  /** A failure may get another id when it is identified, and must not stay under its earlier one. */
+  removeFailuresExcept(ids: readonly string[]): void {
+    const stale = failureFiles(this.dir)
+      .map((name) => path.basename(name, '.json'))
+      .filter((id) => !ids.includes(id));
+    for (const name of stale.flatMap((id) => [`${id}.json`, `${id}.md`])) {
+      const file = containedPath(this.dir, path.join(SUITE_FILES.failures, name));
+      guarded({ verb: 'write', path: file }, () => rmSync(file, { force: true }));
+    }
   }
 
   /** Writes a file atomically and returns its path. */
@@ -239,6 +251,12 @@ function linesOf(text: string, file: string): UnitLine[] {
 }
 
 function readFailures(dir: string): FailureRecord[] {
+  return failureFiles(dir).flatMap(
+    (name) => readStored(dir, path.join(SUITE_FILES.failures, name), FAILURE_FORMAT) ?? [],
+  );
+}
+
+function failureFiles(dir: string): string[] {
   let names: string[];
   try {
     names = readdirSync(containedPath(dir, SUITE_FILES.failures));
@@ -246,8 +264,5 @@ function readFailures(dir: string): FailureRecord[] {
     if (isMissing(thrown)) return [];
     throw thrown;
   }
-  return names
-    .filter((name) => name.endsWith('.json'))
-    .sort()
-    .flatMap((name) => readStored(dir, path.join(SUITE_FILES.failures, name), FAILURE_FORMAT) ?? []);
+  return names.filter((name) => name.endsWith('.json')).sort();
 }

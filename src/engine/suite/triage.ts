@@ -22,6 +22,12 @@ export interface Finding extends Identified {
   readonly assertions?: readonly AssertionSummary[];
 }
 
+/** What is known of a failure before it is shrunk. It counts until its seed or retry is investigated. */
+export interface ProvisionalFinding extends Finding {
+  /** The signature of the failure whose retry found it. */
+  readonly retryOf?: string;
+}
+
 /** An invalid seed, attributed to failures. */
 export interface ExaminedSeed {
   readonly cell: string;
@@ -60,6 +66,8 @@ export interface UnknownRun {
 
 export interface Triage {
   readonly findings: readonly Finding[];
+  /** Missing in suites of earlier versions. */
+  readonly provisional?: readonly ProvisionalFinding[];
   readonly examined: readonly ExaminedSeed[];
   readonly retries: readonly Retry[];
   readonly origins: readonly Origin[];
@@ -69,6 +77,7 @@ export interface Triage {
 export function mergeTriage(parts: readonly Partial<Triage>[]): Triage {
   return {
     findings: parts.flatMap(({ findings = [] }) => findings),
+    provisional: parts.flatMap(({ provisional = [] }) => provisional),
     examined: parts.flatMap(({ examined = [] }) => examined),
     retries: parts.flatMap(({ retries = [] }) => retries),
     origins: parts.flatMap(({ origins = [] }) => origins),

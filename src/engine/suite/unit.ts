@@ -15,6 +15,7 @@ import { branchOf } from '../search/search.ts';
 import type { Choice } from '../search/strategies.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
+import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { countOf, isOf, type Shard } from './shard.ts';
 
 const REASONS_MAX = 5;
@@ -39,7 +40,7 @@ export interface Unit {
   /** Its index in the cell, from 0. The name is that of the stored field. */
   readonly place: number;
   readonly work: CellWork;
-  /** Set if it is run again after an error. */
+  /** Set if it is run again after an error or an interrupt. */
   readonly spec?: SeedSpec;
 }
 
@@ -82,6 +83,16 @@ export function isError(line: UnitLine): line is UnitLine & UnitError {
   return 'trouble' in line;
 }
 
+/** The suite was stopped while a longer run of this seed was in flight. */
+export function isUnconfirmed(line: UnitLine): boolean {
+  return !isError(line) && line.causes?.some(({ code }) => code === 'unconfirmed') === true;
+}
+
+/** `--resume` runs such a seed again, and the new line replaces this one. */
+export function needsRetry(line: UnitLine): boolean {
+  return isError(line) || isUnconfirmed(line);
+}
+
 /** Witnesses are omitted: a rerun reproduces them. */
 export function lineOf({ cell, place }: Unit, spec: SeedSpec, outcome: SeedOutcome): UnitLine {
   if ('error' in outcome)
@@ -114,17 +125,20 @@ function storedCoverage({ code: _, checkers = [], ...faultCoverage }: SeedCovera
 function originOf(spec: SeedSpec): Pick<UnitError, 'choice' | 'branch'> {
   if ('input' in spec) return typeof spec.open === 'object' ? { choice: spec.open } : {};
   const { forks = [], seed } = spec.scenario;
-  return spec.seed === undefined
+  return spec.seed === undefined || forks.length === 0
     ? {}
     : { branch: { seed: forks.at(-2)?.seed ?? seed, atNs: forks.at(-1)!.atNs } };
 }
 
-/** The unit of a seed that could not be run, with the scenario that it had then. */
-export function retryOf(line: UnitLine & UnitError, work: CellWork, lines: readonly UnitLine[]): Unit {
-  const { cell, place, choice, branch } = line;
+/** The unit of a seed that needs a retry, with the scenario that it had then. */
+export function retryOf(line: UnitLine, work: CellWork, lines: readonly UnitLine[]): Unit {
+  const { cell, place } = line;
   const unit = { cell, place, work };
   if (!('input' in work)) return unit;
   const seed = work.firstSeed + place;
+  if (!isError(line))
+    return { ...unit, spec: { scenario: line.scenario, seed, isRecoveryOpen: isRecoveryOpen(work.input) } };
+  const { choice, branch } = line;
   if (choice !== undefined) return { ...unit, spec: { input: work.input, seed, open: choice } };
   const parent = lines.find((each) => each.cell === cell && !isError(each) && each.seed === branch?.seed);
   if (parent === undefined || isError(parent)) return unit;
