@@ -57,6 +57,15 @@ describe('without options', () => {
       'nonmonotonic-cycle',
       completions([0, 'read', '{0 2, 1 3}'], [1, 'read', '{0 1, 1 5}']),
     ],
+    [
+      'a write skew after initial writes',
+      'nonlinearizable',
+      completions(
+        [0, 'txn', '[[:w x 0] [:w y 0]]'],
+        [1, 'txn', '[[:r x 0] [:w y 1]]'],
+        [2, 'txn', '[[:r y 0] [:w x 1]]'],
+      ),
+    ],
     ['sessions', 'causal-violation', SESSIONS],
     ['a log with a report', 'nonlinearizable', `${LOG}${END}1\t:ok\t:read\tnil\n`],
     [

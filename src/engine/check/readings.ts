@@ -83,7 +83,7 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   }
   const reading = { subject, found };
   if (subject.run !== undefined || found.valid === 'unknown') return reading;
-  if (found.valid) return { subject, found: await confirmed(reading, request, withoutNotes(context)) };
+  if (found.valid) return confirmed(reading, request, withoutNotes(context));
   if (found.isInvalidRegister) return reconsidered(reading, request, context);
   return withOtherInit(reading, candidate, withoutNotes(context));
 }
@@ -97,23 +97,30 @@ async function confirmed(
   { subject, found }: CheckedReading,
   request: CheckerRequest,
   context: Context,
-): Promise<CheckVerdict> {
+): Promise<CheckedReading> {
   if (subject.isExcerpt)
-    return undecided(
-      found,
-      'the quoted operations show no anomaly, but they are only an excerpt',
-      'check the whole history of the test',
-    );
+    return {
+      subject,
+      found: undecided(
+        found,
+        'the quoted operations show no anomaly, but they are only an excerpt',
+        'check the whole history of the test',
+      ),
+    };
   const { choices = [] } = found;
   for (const stricter of stricterChoices(subject, request, choices)) {
     const restated = await adapted(subject, stricter.request, context.catalog);
     const other = await check(restated.subject, restated.request, context, STRICTER_STEPS_MAX);
     if (other.valid !== false) continue;
+    if (stricter.isSameLevel) {
+      const hint = `the anomaly was found by a search of all orders, as with ${stricter.choice}`;
+      return { subject: restated.subject, found: { ...other, hint } };
+    }
     const verdicts = `VALID with --checker ${choices.map(({ checker }) => checker.name).join(',')}, INVALID with ${stricter.choice}`;
     const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
-    return undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint);
+    return { subject, found: undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint) };
   }
-  return found;
+  return { subject, found };
 }
 
 /** Invalid transactions stay invalid only if they are so with the initial values that their reads suggest. */

@@ -25,6 +25,8 @@ export interface StricterChoice {
   /** The options that select it. */
   readonly choice: string;
   readonly promise: string;
+  /** It checks the chosen level more thoroughly, so an anomaly that it finds decides the verdict. */
+  readonly isSameLevel: boolean;
 }
 
 /** The search for an order of transactions is exponential, and rarely ends on a longer history. */
@@ -117,7 +119,8 @@ export function stricterChoices(
     if (isDecided) return [];
     const checkerOptions = Object.fromEntries(option === undefined ? own : [...own, option]);
     const choice = `--checker ${checker}${option === undefined ? '' : ` -o ${option.join('=')}`}`;
-    return [{ request: { checkers: [checker], checkerOptions }, choice, promise }];
+    const isSameLevel = checker === 'linearizable' && choiceNamed('rw-register') !== undefined;
+    return [{ request: { checkers: [checker], checkerOptions }, choice, promise, isSameLevel }];
   });
 }
 
