@@ -64,7 +64,7 @@ export function isWorking(pid: number): boolean {
   }
 }
 
-/** Whether it has exited, or has been sent SIGKILL and not yet acted on it. Needs /proc. */
+/** Whether the process has exited, or has a pending SIGKILL. Needs /proc. */
 export function isEnding(pid: number): boolean {
   try {
     const status = readFileSync(`/proc/${pid}/status`, 'utf8');

@@ -55,7 +55,7 @@ export class LineClient implements AsyncClient {
     this.ready.catch(() => {});
   }
 
-  /** Undefined if it is simulated, or has ended. */
+  /** Undefined if the client program is simulated, or has ended. */
   get pid(): number | undefined {
     return this.#end === null ? this.#child.pid : undefined;
   }
