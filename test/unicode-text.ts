@@ -1,6 +1,6 @@
 /**
- * Arbitrary Unicode text for property tests. fast-check's own units `binary` and `grapheme` first build a map of
- * a million code points, which takes seconds and then stays in the heap.
+ * Arbitrary Unicode text for property tests. fast-check's own units `binary` and `grapheme` first build
+ * a map of a million code points, which takes seconds and then stays in the heap.
  */
 import fc from 'fast-check';
 
