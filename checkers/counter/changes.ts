@@ -26,7 +26,7 @@ export function inputErrorIn(history: History): string | undefined {
     if (inputError !== undefined || outcome === 'fail') return;
     const f = history.fAt(index);
     if (f === 'read') {
-      const output = outcome === 'ok' ? history.valueAt(completion) : 0;
+      const output = outcome === 'ok' ? (history.valueAt(completion) ?? 0) : 0;
       if (!isNumber(output))
         inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
     } else if (changeOf(history, index) === undefined) {

@@ -3,6 +3,7 @@ import { BadInputError, type CheckResult } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf, type Line, lines, type OpSpec } from '../testing/history.ts';
 import plugin, { type CounterOptions, counter } from './index.ts';
+import comparisonFuzz from './testing/compare-reads.fuzz.ts';
 import fuzz from './testing/counter.fuzz.ts';
 
 function check(specs: readonly OpSpec[], options: CounterOptions = {}): CheckResult {
@@ -189,8 +190,8 @@ describe('counter', () => {
       { process: 1, f, value, fromMs: 0, toMs: 5, ...more },
     ];
     expect(check(op('add', 'x')).summary).toBe('operation 0, an add, takes "x", which is not a number');
-    expect(check(op('read', null, { output: null })).summary).toBe(
-      'operation 0, a read, returned null, which is not a number',
+    expect(check(op('read', null, { output: 'x' })).summary).toBe(
+      'operation 0, a read, returned "x", which is not a number',
     );
     expect(check(op('reset', null)).summary).toMatch(
       /^operation 0, a reset, may change the counter by an unknown amount/,
@@ -202,6 +203,72 @@ describe('counter', () => {
     });
     expect(counter().check(historyOf(read), contextOf({ realtime: false })).valid).toBe('unknown');
   });
+
+  it('counts a read of null as 0', () => {
+    const absent: OpSpec = { process: 1, f: 'read', output: null, fromMs: 10, toMs: 15 };
+    const specs = [
+      absent,
+      ...lines([
+        [0, 'add 4', 20, 25],
+        [0, 'read 4', 30, 35],
+      ]),
+    ];
+    expect(plugin.suggest!(historyOf(specs))).toEqual({});
+    expect(check(specs)).toMatchObject({
+      valid: true,
+      summary: expect.stringContaining('1 read returned null, which counts as 0'),
+    });
+    expect(check([absent, ...lines([[0, 'add 4', 0, 5]])]).anomalies[0]!.message).toContain(
+      'returned null (counted as 0), but the lower bound is 4',
+    );
+  });
+
+  describe('after an indeterminate add', () => {
+    const endingIn = (read: number): Line[] => [
+      [0, 'add 50', 0, 5, 'info'],
+      [1, 'read 50', 10, 15],
+      [1, 'add 7', 20, 25],
+      [1, `read ${read}`, 30, 35],
+    ];
+
+    it('warns that the bounds could hide a loss, and names the option that decides', () => {
+      expect(checkLines(endingIn(57))).toMatchObject({
+        valid: true,
+        warnings: [expect.stringMatching(/1 of 1 acknowledged add;.*compareReads=true/)],
+      });
+      const { valid, warnings } = checkLines(endingIn(57), { compareReads: true });
+      expect([valid, warnings]).toEqual([true, undefined]);
+    });
+
+    it('is unknown if every acknowledged add could be lost or repeated within the bounds', () => {
+      expect(checkLines([[2, 'add 90', 0, 5, 'info'], ...endingIn(57)]).valid).toBe('unknown');
+    });
+
+    it('finds the loss by comparing reads', () => {
+      expect(checkLines(endingIn(50), { compareReads: true }).anomalies).toMatchObject([
+        {
+          type: 'impossible-read',
+          ops: [0, 2, 4, 6],
+          steps: [
+            'Before operation 6 began, operation 2 had returned 50.',
+            'The acknowledged adds that ran entirely between the two reads total 7: operation 4 (7).',
+            'Operation 6 returned 50, so other adds must have changed the counter by -7.',
+            'No subset of the concurrent and indeterminate adds has that sum: operation 0 (50).',
+            'The read would return this value if operation 4 (7) had been lost.',
+          ],
+        },
+      ]);
+    });
+
+    it('does not compare final reads, whose replicas may differ', () => {
+      expect(
+        checkLines([...endingIn(57), [2, 'read 7', 40, 45]], { compareReads: true, reads: 'final' }).valid,
+      ).toBe(true);
+    });
+  });
+
+  it('compares reads as a search for a linearization does', () =>
+    expectAgreement(comparisonFuzz, { runs: 300 }));
 
   it('agrees with all subsets of the indeterminate adds', () => expectAgreement(fuzz, { runs: 300 }));
 

@@ -1,7 +1,7 @@
 /**
  * Explains an out-of-bounds read by the adds that determine the bound. Too low: the fewest, largest definite
  * increments needed, and all possible decrements. Too high: all possible increments, and the fewest definite
- * decrements needed.
+ * decrements needed. Two reads that contradict each other are explained by the adds between them.
  */
 import type { Anomaly, History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
@@ -9,6 +9,7 @@ import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { changeOf } from './changes.ts';
 import type { Bounds } from './sums.ts';
+import { INITIAL, type Interval } from './timeline.ts';
 
 export interface WrongRead {
   readonly history: History;
@@ -39,16 +40,62 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const least = isLow ? 'the lower bound' : 'the upper bound';
   const deciding = [...needed, ...possible];
   return {
-    message: `${keyPrefix(key)}${describeOp(history, index)} returned ${read}, but ${least} is ${limit}`,
+    message: `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, but ${least} is ${limit}`,
     steps: [
       ...stepsOf(wrong, { certain, needed, possible }),
-      `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${read}.`,
+      `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,
     ],
     ops: inOrder([index, ...deciding.slice(0, LISTED_MAX).map((add) => add.index)]),
     ...(key === undefined ? {} : { key }),
     rulesOut: ['linearizable'],
     detail: { read, ...bounds, adds: deciding.length },
   };
+}
+
+export function explainInterval(
+  history: History,
+  interval: Interval,
+  indeterminate: readonly Add[],
+): Omit<Anomaly, 'type'> {
+  const { earlier, later, between, concurrent, remainder } = interval;
+  const key = history.keyAt(later.index);
+  const isFirst = earlier === INITIAL;
+  const before = isFirst
+    ? 'the counter started at 0'
+    : `operation ${earlier.index} had returned ${resultOf(history, earlier.index)}`;
+  const returned = `returned ${resultOf(history, later.index)}`;
+  const when = isFirst ? 'before the read' : 'between the two reads';
+  const uncertain = [...concurrent, ...indeterminate].sort((a, b) => b.index - a.index);
+  const suspects = between.filter(({ change }) => Math.abs(change) === Math.abs(remainder));
+  const adds = [...between, ...uncertain];
+  const steps = [
+    `Before operation ${later.index} began, ${before}.`,
+    between.length === 0
+      ? `No acknowledged add ran entirely ${when}.`
+      : `The acknowledged adds that ran entirely ${when} total ${sumOf(between)}: ${named(between)}.`,
+    `Operation ${later.index} ${returned}, so other adds must have changed the counter by ${remainder}.`,
+    uncertain.length === 0
+      ? 'No other add was concurrent or indeterminate.'
+      : `No subset of the concurrent and indeterminate adds has that sum: ${named(uncertain)}.`,
+  ];
+  if (suspects.length === 1) {
+    const mistake = suspects[0]!.change === remainder ? 'applied twice' : 'lost';
+    steps.push(`The read would return this value if ${named(suspects)} had been ${mistake}.`);
+  }
+  return {
+    message: `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before}, and no combination of adds accounts for the difference`,
+    steps,
+    ops: inOrder(
+      [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),
+    ),
+    ...(key === undefined ? {} : { key }),
+    rulesOut: ['linearizable'],
+    detail: { read: later.value, earlier: earlier.value, remainder, adds: adds.length },
+  };
+}
+
+function resultOf(history: History, read: number): string {
+  return String(history.valueAt(history.pairOf(read)) ?? 'null (counted as 0)');
 }
 
 interface Sides {

@@ -5,11 +5,12 @@
  *
  * Based on Jepsen's `counter`, which does not support negative amounts and treats a failed add as possible
  * until it fails. The bounds are necessary but not sufficient: two reads within bounds may contradict each
- * other, or no subset of the amounts may sum to the value read. To detect that, use `linearizable` with the
- * `counter` model.
+ * other, or no subset of the amounts may sum to the value read. The option `compareReads` detects most
+ * such histories; see `compare-reads.ts`.
  *
  * Each key is a separate counter. `add` and `add-and-get` take a number, `increment` and `decrement` take a
- * number or null for 1, and `read` returns the total.
+ * number or null for 1, and `read` returns the total. A read of null counts as 0, because most stores have no
+ * value for a key before its first add.
  */
 import {
   type CheckContext,
@@ -21,11 +22,15 @@ import {
   TYPE,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
+import { withExcused } from '../lib/excused.ts';
 import { unknownResult } from '../lib/findings.ts';
 import { startsAboveZero } from '../lib/increments.ts';
-import { choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
+import { booleanOption, choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { changeOf, inputErrorIn } from './changes.ts';
+import { impossibleIntervals } from './compare-reads.ts';
+import { excusedAdds } from './excused-adds.ts';
+import { explainInterval } from './explain.ts';
 import { ReadChecker, type ReadScope } from './read-checker.ts';
 
 const NAME = 'counter';
@@ -40,15 +45,20 @@ export interface CounterOptions {
   readonly reads?: ReadScope;
   /** Reads invoked before this history index are not checked, as where a history marks its final reads. */
   readonly fromIndex?: number;
+  /**
+   * Also requires that adds account exactly for the difference of two reads, as in a linearizable counter.
+   * It has no effect if only final reads are checked. Default: false; the `counter` workload sets it.
+   */
+  readonly compareReads?: boolean;
 }
 
 export function counter(options: CounterOptions = {}): Checker {
-  const { reads = 'every', fromIndex = 0 } = options;
+  const { reads = 'every', fromIndex = 0, compareReads = false } = options;
   return {
     name: NAME,
     curableByWaiting: reads === 'final' ? Object.keys(plugin.anomalies) : [],
     ...configurable(counter, options),
-    check: (history, context) => check(history, context, { reads, fromIndex }),
+    check: (history, context) => check(history, context, { reads, fromIndex, compareReads }),
   };
 }
 
@@ -58,13 +68,16 @@ const plugin: CheckerPlugin = {
   anomalies: {
     'read-too-low': 'A read returned less than the sum of the adds acknowledged before it began.',
     'read-too-high': 'A read returned more than the sum of the adds invoked before it completed.',
+    'impossible-read':
+      'No combination of adds leads from an earlier value to the value read; only with the option `compareReads`.',
   },
   create(options) {
-    onlyOptions(NAME, options, ['reads', 'fromIndex']);
+    onlyOptions(NAME, options, ['reads', 'fromIndex', 'compareReads']);
     const reads = choiceOption({ checker: NAME, name: 'reads', options, fallback: 'every', among: READS });
     const fromIndex =
       options.fromIndex === 0 ? 0 : integerOption({ checker: NAME, name: 'fromIndex', options, fallback: 0 });
-    return counter({ reads, ...(fromIndex > 0 && { fromIndex }) });
+    const compareReads = booleanOption({ checker: NAME, name: 'compareReads', options, fallback: false });
+    return counter({ reads, ...(fromIndex > 0 && { fromIndex }), ...(compareReads && { compareReads }) });
   },
   suggest(history, { finalReadsFrom } = {}) {
     if (!isOfCounters(history) || (finalReadsFrom === undefined && startsAboveZero(history)))
@@ -76,19 +89,18 @@ export default plugin;
 
 const LOOKED_AT_MAX = 1000;
 
-/** True if adds take numbers and reads return numbers. */
+/** True if adds take numbers and reads return numbers or null. Null alone could also be an empty set. */
 function isOfCounters(history: History): boolean {
   const fs = clientFs(history);
   const names = ['add', 'inc', 'increment', 'decrement'];
   if (!fs.has('read') || !names.some((f) => fs.has(f))) return false;
   if (![...fs].every((f) => f === 'read' || names.includes(f))) return false;
   let reads = 0;
-  const end = Math.min(history.length, LOOKED_AT_MAX);
-  for (let i = 0; i < end; i++) {
+  for (let i = 0; i < history.length && (i < LOOKED_AT_MAX || reads === 0); i++) {
     if (!history.isClient(i)) continue;
     const isRead = history.fAt(i) === 'read';
     if (!isRead && history.typeAt(i) === 'invoke' && changeOf(history, i) === undefined) return false;
-    if (!isRead || history.typeAt(i) !== 'ok') continue;
+    if (!isRead || history.typeAt(i) !== 'ok' || (history.valueAt(i) ?? null) === null) continue;
     if (typeof history.valueAt(i) !== 'number') return false;
     reads++;
   }
@@ -98,7 +110,7 @@ function isOfCounters(history: History): boolean {
 function check(
   history: History,
   { realtime = true }: CheckContext,
-  { reads, fromIndex }: Required<CounterOptions>,
+  { reads, fromIndex, compareReads }: Required<CounterOptions>,
 ): CheckResult {
   const inputError = inputErrorIn(history);
   if (inputError !== undefined) return unknownResult(NAME, inputError);
@@ -114,11 +126,24 @@ function check(
     if (type[i] === TYPE.invoke) checker.begin(i);
     else if (type[i] === TYPE.ok) checker.end(history.pairOf(i), i);
   }
-  return conclusion(checker, reads);
+  if (checker.findings.count > 0) return conclusion(checker, reads);
+  const timelines = checker.timelines();
+  // The replicas of an eventually consistent counter may disagree about an indeterminate add.
+  const comparison = reads === 'final' || fromIndex > 0 ? 'inapplicable' : compareReads ? 'on' : 'off';
+  for (const timeline of comparison === 'on' ? timelines : []) {
+    for (const interval of impossibleIntervals(timeline))
+      checker.findings.add('impossible-read', () =>
+        explainInterval(history, interval, timeline.indeterminateFor(interval.later)),
+      );
+  }
+  const result = conclusion(checker, reads, comparison === 'on' && timelines.every(({ isExact }) => isExact));
+  const mayBeExcused =
+    result.valid === true && timelines.some(({ indeterminate }) => indeterminate.length > 0);
+  return mayBeExcused ? withExcused(result, excusedAdds(timelines, comparison)) : result;
 }
 
-function conclusion(checker: ReadChecker, readScope: ReadScope): CheckResult {
-  const { findings, stats } = checker;
+function conclusion(checker: ReadChecker, readScope: ReadScope, areCompared = false): CheckResult {
+  const { findings, stats, nullReads } = checker;
   const { reads, adds, counters, exactReads } = stats;
   if (reads === 0) {
     const why = readScope === 'final' ? 'no successful read began after the last add' : 'no read succeeded';
@@ -127,6 +152,10 @@ function conclusion(checker: ReadChecker, readScope: ReadScope): CheckResult {
   const scope = `${counted(reads, 'read')} of ${counted(counters, 'counter')} with ${counted(adds, 'add')}`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const exact = exactReads === reads ? 'all' : `${exactReads}`;
-  const summary = `${scope}: all within their bounds, ${exact} with exact bounds`;
+  const precision = areCompared
+    ? 'and no two were found to contradict each other'
+    : `${exact} with exact bounds`;
+  const note = nullReads === 0 ? '' : `; ${counted(nullReads, 'read')} returned null, which counts as 0`;
+  const summary = `${scope}: all within their bounds, ${precision}${note}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }

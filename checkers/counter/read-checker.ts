@@ -5,6 +5,7 @@ import { Findings } from '../lib/findings.ts';
 import { changeOf } from './changes.ts';
 import { explainRead } from './explain.ts';
 import { type Bounds, type Certain, Sums } from './sums.ts';
+import { type Add, type Read, Timeline } from './timeline.ts';
 
 export type ReadScope = 'every' | 'final';
 
@@ -12,6 +13,9 @@ interface Counter {
   readonly sums: Sums;
   /** Number of adds that eventually succeed. */
   addCount: number;
+  readonly adds: Add[];
+  /** The reads that were checked. */
+  readonly reads: Read[];
 }
 
 export class ReadChecker {
@@ -23,6 +27,7 @@ export class ReadChecker {
   readonly #reading = new Map<number, Certain>();
   #reads = 0;
   #exactReads = 0;
+  #nullReads = 0;
   #last: (Bounds & { readonly read: number }) | null = null;
 
   constructor(history: History, readScope: ReadScope) {
@@ -38,15 +43,16 @@ export class ReadChecker {
     const history = this.#history;
     const outcome = history.outcomeOf(index);
     if (outcome === 'fail') return;
-    const { sums } = this.#counterOf(index);
+    const { sums, adds } = this.#counterOf(index);
     const change = changeOf(history, index);
+    if (change) adds.push({ index, end: outcome === 'ok' ? history.pairOf(index) : Infinity, change });
     if (change !== undefined) sums.begin(change);
     else if (outcome === 'ok') this.#reading.set(history.processAt(index) as number, sums.certain());
   }
 
   /** Handles an `ok` completion. */
   end(index: number, completion: number): void {
-    const { sums, addCount } = this.#counterOf(index);
+    const { sums, addCount, reads } = this.#counterOf(index);
     const change = changeOf(this.#history, index);
     if (change !== undefined) {
       sums.succeed(change);
@@ -55,12 +61,11 @@ export class ReadChecker {
     const certain = this.#reading.get(this.#history.processAt(index) as number)!;
     if (this.#readScope === 'final' && certain.count < addCount) return;
     const bounds = sums.boundsSince(certain);
-    this.#check({
-      index,
-      read: this.#history.valueAt(completion) as number,
-      bounds,
-      rounding: sums.rounding(),
-    });
+    const output = (this.#history.valueAt(completion) ?? null) as number | null;
+    if (output === null) this.#nullReads++;
+    const read = output ?? 0;
+    reads.push({ index, end: completion, value: read, low: bounds.low, high: bounds.high });
+    this.#check({ index, read, bounds, rounding: sums.rounding() });
   }
 
   #check({ index, read, bounds, rounding }: BoundedRead): void {
@@ -73,6 +78,15 @@ export class ReadChecker {
     } else if (read > bounds.high + rounding) {
       this.findings.add('read-too-high', () => explainRead({ history, index, read, bounds, isLow: false }));
     }
+  }
+
+  /** The number of reads that returned null, which counts as 0. */
+  get nullReads(): number {
+    return this.#nullReads;
+  }
+
+  timelines(): Timeline[] {
+    return [...this.#counters.values()].map(({ adds, reads }) => new Timeline(adds, reads));
   }
 
   get stats() {
@@ -91,7 +105,7 @@ export class ReadChecker {
     const key = this.#history.keyAt(index);
     let counter = this.#counters.get(key);
     if (counter === undefined) {
-      counter = { sums: new Sums(), addCount: 0 };
+      counter = { sums: new Sums(), addCount: 0, adds: [], reads: [] };
       this.#counters.set(key, counter);
     }
     return counter;

@@ -24,7 +24,7 @@ const name = canRun ? NAME : `${NAME}: NOT TESTED, needs PostgreSQL and a C comp
 it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
   const catalog = new Catalog();
   const replayWith = async (rowLock) => {
-    const input = { target: TARGET, on: 'sim', timeLimitS: 0.5, seed: 1, settings: { rowLock } };
+    const input = { target: TARGET, on: 'sim', timeLimitS: 1, seed: 1, settings: { rowLock } };
     const failure = { checker: 'counter', type: 'read-too-low' };
     const scenario = await resolveScenario(input, catalog);
     return observe({ scenario, failure }, catalog, { hasActions: true });
@@ -38,7 +38,7 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
   expect(text).not.toMatch(/db-1 +(read|log:) /);
 
   const user = new InProcessUser();
-  const fixed = await user.runJson(`test ${TARGET} --on sim --time-limit 0.5 --seed 1 --set rowLock=on`);
+  const fixed = await user.runJson(`test ${TARGET} --on sim --time-limit 1 --seed 1 --set rowLock=on`);
   expect(fixed).toMatchObject({ valid: true });
   const { stderr } = await user.run(`debug latest --node db-1 --module ${TARGET}`);
   expect(stderr).toContain('no debugger can attach to a native program (db-1)');

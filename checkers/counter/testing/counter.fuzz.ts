@@ -71,7 +71,9 @@ function changeBy({ f, value }: Op): number {
 /** Counts the reads that are too low, too high, and checkable. */
 function recount(history: History, readScope: ReadScope) {
   const ops = [...history];
-  const counts = { reads: 0, low: 0, high: 0 };
+  /** By key: whether the last read would pass with all acknowledged adds lost, or repeated. */
+  const hidesAllAdds = new Map<Op['key'], boolean>();
+  const counts = { reads: 0, low: 0, high: 0, hidesAllAdds };
   for (const read of ops.filter(({ f, type }) => f === 'read' && type === 'ok')) {
     const begun = history.pairOf(read.index);
     const adds = ops.filter(
@@ -89,6 +91,11 @@ function recount(history: History, readScope: ReadScope) {
     }
     if ((read.value as number) < Math.min(...sums)) counts.low++;
     if ((read.value as number) > Math.max(...sums)) counts.high++;
+    const margin = Math.min(Number(read.value) - Math.min(...sums), Math.max(...sums) - Number(read.value));
+    hidesAllAdds.set(
+      read.key,
+      margin >= adds.filter(isOk).reduce((sum, op) => sum + Math.abs(changeBy(op)), 0),
+    );
   }
   return counts;
 }
@@ -108,7 +115,8 @@ export default fuzzer({
     const expected = recount(history, reads);
     const isRight = expected.low + expected.high === 0;
     if (correct && !isRight) return 'a correct counter is out of bounds';
-    if (valid !== (expected.reads === 0 ? 'unknown' : isRight))
+    const isExcused = valid === 'unknown' && isRight && [...expected.hidesAllAdds.values()].every(Boolean);
+    if (!isExcused && valid !== (expected.reads === 0 ? 'unknown' : isRight))
       return `${valid}, and the recount says ${JSON.stringify(expected)}`;
     const found = (stats?.anomalies ?? {}) as Record<string, number>;
     const { 'read-too-low': low = 0, 'read-too-high': high = 0 } = found;

@@ -13,6 +13,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'unexpected-account': 'Unexpected account',
   'read-too-low': 'A counter is too low',
   'read-too-high': 'A counter is too high',
+  'impossible-read': 'A counter has an impossible value',
   'nonmonotonic-read': 'Non-monotonic read',
   'stale-read': 'Stale read',
   'duplicate-id': 'Duplicate id',

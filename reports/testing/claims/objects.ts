@@ -156,6 +156,16 @@ const NUMBERS: Claims = {
     readsOf(subject).some((read) => Number(read.output) < boundOf(read, subject, Math.min)),
   'A counter is too high': (subject) =>
     readsOf(subject).some((read) => Number(read.output) > boundOf(read, subject, Math.max)),
+  'A counter has an impossible value'(subject) {
+    const [later, earlier = { index: -1, end: -1, output: 0 }] = readsOf(subject).toReversed();
+    let sums = [Number(earlier.output)];
+    for (const add of withF(possibleBefore(subject.onKey, later!), 'add')) {
+      if (isOk(add) && add.end < earlier.index) continue;
+      const isCertain = isOk(add) && add.index > earlier.end && add.end < later!.index;
+      sums = sums.flatMap((each) => [each + Number(add.value), ...(isCertain ? [] : [each])]);
+    }
+    return !sums.includes(Number(later!.output));
+  },
   'Wrong sum'({ last, onKey }) {
     const adds = onKey.filter((op) => op.f !== 'read' && op.outcome !== 'fail');
     let sums = new Set([0]);

@@ -29,6 +29,7 @@ const FUZZED: readonly Fuzzed[] = [
   ),
   { checker: 'bank', options: () => ({ total: 30, accounts: ['0', '1', '2'] }) },
   { checker: 'causal', fuzzer: 'causal-cm', options: () => ({ level: 'cm' }) },
+  { checker: 'counter', fuzzer: 'compare-reads', options: () => ({ compareReads: true }) },
   { checker: 'crdt', options: ({ type }) => ({ type, convergenceMs: 3 }) },
   {
     checker: 'linearizable',
