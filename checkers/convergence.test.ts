@@ -55,9 +55,33 @@ describe('convergence', () => {
       for (const [delta, outcome] of drawn)
         if (outcome !== 'fail')
           sums = [...(outcome === 'info' ? sums : []), ...sums.map((sum) => sum + delta)];
-      for (let read = -20; read <= 20; read++) expect(check(drawn, [read]).valid).toBe(sums.includes(read));
+      const sizes = drawn.filter(([, outcome]) => outcome === 'ok').map(([delta]) => Math.abs(delta));
+      const total = sizes.reduce((sum, size) => sum + size, 0);
+      for (let read = -20; read <= 20; read++) {
+        const hides = (error: number) => sums.includes(read + error);
+        const isExcused =
+          total > 0 && hides(total) && hides(-total) && sizes.every((size) => hides(size) || hides(-size));
+        expect(check(drawn, [read]).valid).toBe(sums.includes(read) && (isExcused ? 'unknown' : true));
+      }
     });
     fc.assert(property);
+  });
+
+  it('says if indeterminate adds could hide an error in most adds, or in all together', () => {
+    const ones = (count: number, outcome: Add[1]) => Array.from({ length: count }, (): Add => [1, outcome]);
+    expect(check(adds, [11]).warnings).toBeUndefined();
+    expect(check([...ones(3, 'ok'), ...ones(2, 'info')], [4])).toMatchObject({
+      valid: true,
+      warnings: [expect.stringContaining('3 of 3 acknowledged adds')],
+    });
+    expect(check([...ones(1, 'ok'), ...ones(2, 'info')], [2]).valid).toBe('unknown');
+  });
+
+  it('checks large indeterminate adds', () => {
+    expect([1e9 + 9, 1e9 + 10].map((read) => check([...adds, [1e9, 'info']], [read]).valid)).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('is unknown without final reads, or if they overlap an update', () => {

@@ -9,15 +9,15 @@
 import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp, timesOf } from './lib/describe-op.ts';
+import { type Excused, evenSample, withExcused } from './lib/excused.ts';
 import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
+import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'convergence';
 /** The value with which a final read is invoked. */
 export const FINAL = 'final';
-/** The widest range of possible sums that is enumerated. */
-const SPAN_MAX = 1 << 22;
 /** A witness lists every add if there are no more than this. */
 const LISTED_ADDS_MAX = 12;
 
@@ -62,8 +62,8 @@ function check(history: History): CheckResult {
   if (late !== undefined) return unknownResult(NAME, `operation ${late} does not precede the final reads`);
   const findings = new Findings();
   const isSet = Array.isArray(resultOf(history, first));
-  const problem = (isSet ? checkSet : checkCounter)(history, operations, findings);
-  if (problem !== undefined) return unknownResult(NAME, problem);
+  const outcome = (isSet ? checkSet : checkCounter)(history, operations, findings);
+  if (typeof outcome === 'string') return unknownResult(NAME, outcome);
   const stats = {
     acknowledged: acknowledged.length,
     indeterminate: indeterminate.length,
@@ -71,7 +71,8 @@ function check(history: History): CheckResult {
   };
   const scope = `${counted(finalReads.length, 'final read')} after ${counted(acknowledged.length, 'acknowledged update')}`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  return { checker: NAME, valid: true, summary: `${scope}: none is missing`, anomalies: [], stats };
+  const result = { checker: NAME, valid: true, summary: `${scope}: none is missing`, anomalies: [], stats };
+  return outcome === undefined ? result : withExcused(result, outcome);
 }
 
 function resultOf(history: History, index: number): unknown {
@@ -115,14 +116,12 @@ function checkCounter(history: History, operations: Operations, findings: Findin
   const amounts = indeterminate.map(amountOf);
   const low = amounts.reduce((sum, amount) => sum + Math.min(0, amount), certain);
   const high = amounts.reduce((sum, amount) => sum + Math.max(0, amount), certain);
-  if (high - low > SPAN_MAX) return 'the indeterminate adds allow too many sums to enumerate';
-  // Bit i is set if low + i is possible. Omitting a negative add is the same as adding its magnitude to low.
-  const possible = amounts.reduce((bits, amount) => bits | (bits << BigInt(Math.abs(amount))), 1n);
+  const mayBeSum = subsetSumsOf(amounts);
   for (const read of finalReads) {
     const value = resultOf(history, read) as number;
     if (!Number.isSafeInteger(value))
       return malformed({ index: read, f: 'read' }, 'did not return an integer');
-    if (value >= low && ((possible >> BigInt(value - low)) & 1n) === 1n) continue;
+    if (mayBeSum(value - certain)) continue;
     const adds = [...acknowledged, ...indeterminate];
     const expected = low === high ? `${certain}` : `a possible sum from ${low} to ${high}`;
     findings.add('wrong-sum', () => ({
@@ -137,5 +136,27 @@ function checkCounter(history: History, operations: Operations, findings: Findin
       detail: { value, low, high },
     }));
   }
-  return undefined;
+  const surpluses = [...new Set(finalReads.map((read) => (resultOf(history, read) as number) - certain))];
+  return excusedAdds(
+    acknowledged.map(amountOf).filter((amount) => amount !== 0),
+    (error) => surpluses.every((surplus) => mayBeSum(surplus + error)),
+  );
+}
+
+/** `hides` says whether the final reads would still pass if they were off by this error. */
+function excusedAdds(amounts: readonly number[], hides: (error: number) => boolean): Excused {
+  const sample = evenSample(amounts);
+  const excused = sample.filter((amount) => hides(-amount) || hides(amount)).length;
+  const magnitude = amounts.reduce((sum, amount) => sum + Math.abs(amount), 0);
+  const adds = counted(
+    sample.length,
+    sample.length < amounts.length ? 'sampled acknowledged add' : 'acknowledged add',
+  );
+  return {
+    total: sample.length,
+    excused,
+    reason: `indeterminate adds could hide the loss or repetition of ${excused} of ${adds}`,
+    advice: 'a run with a lower --rate or --time-limit has fewer indeterminate adds',
+    findsLargerErrors: !hides(-magnitude) || !hides(magnitude),
+  };
 }

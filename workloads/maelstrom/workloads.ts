@@ -14,7 +14,6 @@ import { unhandledExceptions } from '../../checkers/unhandled-exceptions.ts';
 import { uniqueIds } from '../../checkers/unique-ids/index.ts';
 import {
   type Checker,
-  type Context,
   defineWorkload,
   fewerSteps,
   type Invocation,
@@ -72,11 +71,17 @@ function set(name: string, add: string, summary: string): Workload {
   });
 }
 
-function counter(name: string, leastDelta: number): Workload {
-  const add = ({ random }: Context): Invocation => ({
+/** With deltas up to this size, a few indeterminate adds rarely sum to the delta of a lost one. */
+const DELTA_MAX = 9999;
+/** Later adds have Maelstrom's deltas, so that sums fit into 32 bits. */
+const LARGE_DELTAS_MAX = 100_000;
+const SMALL_DELTA_MAX = 4;
+
+function counter(name: string, signs: readonly number[]): Workload {
+  const add = counting((number, { random }) => ({
     f: 'add',
-    value: leastDelta + random.int(5 - leastDelta),
-  });
+    value: random.pick(signs) * (1 + random.int(number < LARGE_DELTAS_MAX ? DELTA_MAX : SMALL_DELTA_MAX)),
+  }));
   return workload({
     name,
     summary: 'every replica of a counter converges to the sum of the adds',
@@ -119,8 +124,8 @@ const workloads: readonly Workload[] = [
   }),
   set('broadcast', 'broadcast', 'every message reaches every node'),
   set('g-set', 'add', 'every replica of a grow-only set converges to all added elements'),
-  counter('g-counter', 0),
-  counter('pn-counter', -5),
+  counter('g-counter', [1]),
+  counter('pn-counter', [1, -1]),
   workload({
     ...register,
     name: 'lin-kv',
