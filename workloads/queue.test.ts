@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { Completion, Invocation } from '../src/index.ts';
+import {
+  type Completion,
+  clients,
+  type Invocation,
+  limit,
+  play,
+  stagger,
+  type WorkloadOptions,
+} from '../src/index.ts';
 import queue from './queue.ts';
-import { checkHistory, runAgainst } from './testing/run-workload.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
 
 /** A queue in memory; subclasses add bugs. */
 class Queue {
@@ -59,7 +67,54 @@ function check(object: Queue) {
   );
 }
 
+/** The longest queue, and the number of dequeues, in 300 operations on a queue that rejects values when full. */
+function loadOf(seed: number, options: Partial<WorkloadOptions>, capacity = Infinity) {
+  const object = new Queue();
+  const seen = { longest: 0, dequeues: 0 };
+  play(clients(stagger(1e7, limit(300, queue.generator({ ...OPTIONS, ...options })))), {
+    seed,
+    end(op) {
+      seen.longest = Math.max(seen.longest, object.inside.length);
+      if (op.f === 'dequeue') seen.dequeues++;
+      else if (object.inside.length >= capacity) return { type: 'fail', error: 'unavailable', latencyNs: 1 };
+      return { ...object.respond(op), latencyNs: 1 };
+    },
+  });
+  return seen;
+}
+
+describe('the load of the workload queue', () => {
+  const seeds = Array.from({ length: 12 }, (_, seed) => seed);
+
+  it('builds a backlog, and defers its dequeues in some runs with faults', () => {
+    const loads = seeds.map((seed) => loadOf(seed, {}));
+    expect(new Set(loads.map(({ dequeues }) => dequeues === 0))).toEqual(new Set([true, false]));
+    for (const { longest } of loads) expect(longest).toBeGreaterThan(30);
+  });
+
+  it('dequeues if there are no faults, or if the queue is full', () => {
+    for (const seed of seeds) {
+      expect(loadOf(seed, { isFaultFree: true }).dequeues).toBeGreaterThan(50);
+      expect(loadOf(seed, {}, 50).dequeues).toBeGreaterThan(50);
+    }
+  });
+
+  it('never exceeds the requested backlog', () => {
+    expect(loadOf(1, { backlog: 10 }).longest).toBe(10);
+  });
+});
+
 describe('the workload queue', () => {
+  it('finds one lost value among indeterminate operations if it defers its dequeues', () => {
+    const object = new Queue();
+    const respond = (op: Invocation): Completion =>
+      op.value === 200 ? { type: 'ok', value: 200 } : object.respond(op);
+    const history = runAgainst(queue, respond, { ...OPTIONS, opCount: 400, backlog: 400 });
+    expect(checkHistory(queue, history).results['total-queue']!.anomalies).toMatchObject([
+      { type: 'lost', detail: { value: 200 } },
+    ]);
+  });
+
   it('passes a correct queue, and drains it', () => {
     const object = new Queue();
     const { valid, results } = check(object);

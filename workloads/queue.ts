@@ -1,7 +1,7 @@
 /**
- * A queue: every value is enqueued once, and must be dequeued once. Enqueues and dequeues are equally
- * likely, so the queue's length varies and it is often empty. At the end every thread dequeues until the
- * queue is empty; only then is a missing value provably lost.
+ * A queue: every value is enqueued once, and must be dequeued once. `shared/queue-load.ts` generates
+ * the load. At the end every thread dequeues until the queue is empty; only then is a missing value provably
+ * lost.
  *
  * The final operations are single dequeues and not drains. An indeterminate dequeue can excuse one missing
  * value, whereas an indeterminate drain would excuse any number.
@@ -16,41 +16,19 @@ import {
   type Generator,
   type GeneratorEvent,
   type GeneratorLike,
-  type Invocation,
   limit,
   nextOpThen,
-  type Op,
   renumbered,
   valuesOf,
   type Workload,
 } from '../src/index.ts';
+import { DEQUEUE, isEmpty, queueLoad } from './shared/queue-load.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
-const DEQUEUE: Invocation = { f: 'dequeue', value: null };
-const ENQUEUE_RATIO = 0.5;
 /** A thread gives up after this many consecutive failures. */
 const FAILURES_MAX = 20;
 /** A queue that never becomes empty must not keep the run from ending. */
 const FINAL_OPS_MAX = 50_000;
-
-/** Enqueues 1, 2, 3, …, mixed with dequeues. */
-class QueueOperations implements Generator {
-  readonly #next: number;
-
-  constructor(next: number) {
-    this.#next = next;
-  }
-
-  op(context: Context): Asked {
-    const isEnqueue = context.random.chance(ENQUEUE_RATIO);
-    if (!isEnqueue) return nextOpThen(DEQUEUE, context, this);
-    return nextOpThen({ f: 'enqueue', value: this.#next }, context, new QueueOperations(this.#next + 1));
-  }
-
-  update(): Generator {
-    return this;
-  }
-}
 
 /** One thread's dequeues, until the queue is empty. */
 class UntilEmpty implements Generator {
@@ -73,10 +51,6 @@ class UntilEmpty implements Generator {
   }
 }
 
-function isEmpty({ type, value, error }: Op): boolean {
-  return type === 'ok' ? (value ?? null) === null : type === 'fail' && error === 'empty';
-}
-
 const queueWorkload: Workload = {
   name: 'queue',
   summary: 'every enqueued value is dequeued exactly once',
@@ -96,7 +70,7 @@ const queueWorkload: Workload = {
         'whether it removed a value must report `info`.',
     },
   ],
-  generator: () => new QueueOperations(1),
+  generator: queueLoad,
   finalGenerator: () => limit(FINAL_OPS_MAX, eachThread(new UntilEmpty(0))),
   simplifiers: [renumbered(valuesOf('enqueue'))],
   checkers: (options) => [totalQueue(), queue(), answered(), ...standardCheckers(options)],

@@ -19,6 +19,7 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
+import { withExcused } from '../lib/excused.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
@@ -30,6 +31,9 @@ import { type Losses, lossesOf } from './losses.ts';
 import { tallyOf } from './tally.ts';
 
 const NAME = 'total-queue';
+const ADVICE =
+  'if such a dequeue never removes a value, --checker-option unknownDequeues=take-nothing reports missing values as lost; ' +
+  'otherwise, a run with a large --backlog dequeues only after the faults';
 
 export type UnknownDequeues = 'may-take' | 'take-nothing';
 
@@ -107,9 +111,13 @@ function check(
   const [unknownReason] = unknownReasons;
   if (unknownReason !== undefined) return { ...unknownResult(NAME, unknownReason), stats };
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
-  const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken`;
+  const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken; ${ADVICE}`;
   const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  const reason = `dequeues of unknown outcome may have taken ${tolerated} of ${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
+  return withExcused(
+    { checker: NAME, valid: true, summary, anomalies: [], stats },
+    { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE },
+  );
 }
 
 /** Returns a lower bound on the number of lost values. */

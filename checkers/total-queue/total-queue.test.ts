@@ -93,8 +93,9 @@ describe('total-queue', () => {
     const put = [enqueue(1, [0, 10]), enqueue(2, [0, 10])];
     expect(check([...put, unknown([20, 21]), drain([2], [40, 50])])).toMatchObject({
       valid: true,
-      summary:
-        '2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken',
+      summary: expect.stringMatching(
+        /^2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken; .*unknownDequeues=take-nothing/,
+      ),
       stats: { lost: 0, excused: 1 },
     });
     expect(check([...put, drain([2], [40, 50]), unknown([60, 61])]).valid).toBe(false);
@@ -117,6 +118,19 @@ describe('total-queue', () => {
     expect(check([...put, crashed, drain([], [40, 50])]).summary).toBe(
       '2 values never dequeued, and the result of operation 4, a drain, is unknown',
     );
+  });
+
+  it('warns if they account for most values, and is unknown if they account for all', () => {
+    const specs = [1, 2, 3].flatMap((value) => [enqueue(value, [0, 10]), unknown([20 + value, 30])]);
+    expect(check([...specs, drain([1, 2], [40, 50])]).warnings).toBeUndefined();
+    expect(check([...specs, drain([1], [40, 50])])).toMatchObject({
+      valid: true,
+      warnings: [expect.stringMatching(/2 of 3 acknowledged values.*unknownDequeues=take-nothing/)],
+    });
+    expect(check([...specs, drain([], [40, 50])])).toMatchObject({
+      valid: 'unknown',
+      summary: expect.stringMatching(/3 of 3 acknowledged values.*unknownDequeues=take-nothing/),
+    });
   });
 
   it('assumes that they took nothing if configured to', () => {

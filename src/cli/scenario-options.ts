@@ -84,6 +84,10 @@ export const LOAD_OPTIONS = {
     takes: 'N',
     doc: 'Most writes to a key in transactions; Zipfian up to N with zipf (default: from --ops-per-key)',
   },
+  backlog: {
+    takes: 'N',
+    doc: 'Values that the queue workload enqueues before it dequeues (default: 1000 in half of the seeds with faults)',
+  },
   'consistency-models': {
     list: true,
     takes: 'NAMES',
@@ -167,6 +171,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     keyCount: options.number('key-count'),
     keyDist: options.text('key-dist'),
     maxWritesPerKey: options.number('max-writes-per-key'),
+    backlog: options.number('backlog'),
     consistencyModels: options.list('consistency-models'),
     extraCheckers: options.list('also-check'),
     checkerOptions: options.pairs('checker-option'),

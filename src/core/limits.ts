@@ -28,6 +28,9 @@ export const START_TIMEOUT_RANGE: Range = numbers(0.001, 86_400);
 
 export const WRITES_PER_KEY_MAX = 1_000_000_000;
 
+/** Of `--backlog`. The final drain of the `queue` workload must be able to empty the queue. */
+export const BACKLOG_MAX = 40_000;
+
 /** Each job is a process. */
 export const JOBS_MAX = 1024;
 

@@ -72,6 +72,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly opsPerKey: number;
   /** Keys in use at a time; 0: the workload chooses. */
   readonly keyCount: number;
+  /** Values that the `queue` workload enqueues before its first dequeue. By default the seed decides. */
+  readonly backlog?: number;
   /** Consistency models that transactions must satisfy; empty for the workload's default. */
   readonly consistencyModels: readonly string[];
   readonly seed: number;

@@ -31,8 +31,12 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly opsPerKey: number;
   /** The number of active keys; 0 lets the workload choose. */
   readonly keyCount: number;
+  /** The number of values to enqueue before the first dequeue, which is also the longest queue. */
+  readonly backlog?: number;
   /** Seconds of load with faults. */
   readonly timeLimitS?: number;
+  /** Set if the run has no nemesis. */
+  readonly isFaultFree?: true;
   /** The liveness bound in seconds. Defaults to that of the checker. */
   readonly recoveryS?: number;
   /** The consistency models that transactions must satisfy. Defaults to strict serializability. */

@@ -7,7 +7,7 @@ import { checkersOf } from './checkers.ts';
 const catalog = new Catalog();
 
 function configured(workload: string, checkerOptions: Record<string, string>) {
-  const scenario = { workload, checkerOptions, consistencyModels: [], nodes: 1, recoveryS: 1 };
+  const scenario = { workload, checkerOptions, nemeses: [], consistencyModels: [], nodes: 1, recoveryS: 1 };
   return checkersOf(scenario as unknown as Scenario, catalog);
 }
 
@@ -20,7 +20,14 @@ const DELIVERED_TWICE = History.of(
 
 describe('--also-check', () => {
   const namesWith = async (extraCheckers: string[]) => {
-    const scenario = { workload: 'register', extraCheckers, consistencyModels: [], nodes: 1, recoveryS: 1 };
+    const scenario = {
+      workload: 'register',
+      extraCheckers,
+      nemeses: [],
+      consistencyModels: [],
+      nodes: 1,
+      recoveryS: 1,
+    };
     return (await checkersOf(scenario as unknown as Scenario, catalog)).map(({ name }) => name);
   };
 

@@ -40,6 +40,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('key-count', scenario.keyCount, DEFAULTS.keyCount);
   option('key-dist', scenario.keyDist ?? '');
   option('max-writes-per-key', scenario.maxWritesPerKey ?? '');
+  option('backlog', scenario.backlog ?? '');
   option('consistency-models', scenario.consistencyModels.join(','));
   option('also-check', scenario.extraCheckers?.join(',') ?? '');
   option('checker-option', pairs(scenario.checkerOptions ?? {}));

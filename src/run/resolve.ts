@@ -6,7 +6,7 @@
 import { Catalog, type Found, isPath } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
-import { SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
+import { BACKLOG_MAX, SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
 import { nodeIds, type Scenario, SIMULATOR } from '../core/scenario.ts';
@@ -205,6 +205,9 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(startTimeoutS !== undefined && !isSimulated && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
+    ...(input.backlog !== undefined && {
+      backlog: checked('backlog', input.backlog, { min: 1, max: BACKLOG_MAX, isInteger: true }),
+    }),
     ...resolveKeyOptions(input, workloadPlugin),
     consistencyModels: await consistencyModels(input.consistencyModels ?? [], workload, catalog),
     seed,

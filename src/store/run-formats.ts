@@ -6,6 +6,7 @@
 import * as v from 'valibot';
 import { FINGERPRINT_ENTRIES_MAX } from '../core/fingerprint.ts';
 import {
+  BACKLOG_MAX,
   type Range,
   SCENARIO_RANGES,
   START_TIMEOUT_RANGE,
@@ -120,6 +121,7 @@ const scenario = v.object({
   clientNodes: v.optional(nodeNames),
   keyDist: v.optional(v.picklist(KEY_DISTRIBUTIONS, `one of ${KEY_DISTRIBUTIONS.join(', ')}`)),
   maxWritesPerKey: v.optional(inRange({ min: 1, max: WRITES_PER_KEY_MAX, isInteger: true })),
+  backlog: v.optional(inRange({ min: 1, max: BACKLOG_MAX, isInteger: true })),
   consistencyModels: v.optional(strings),
   file: v.optional(string),
   forks: v.optional(v.array(v.object({ atNs: number, seed: number, aheadNs: v.optional(number) }))),

@@ -1,4 +1,4 @@
-/** `--key-dist`, `--max-writes-per-key` and the final reads of transactions, from the command line. */
+/** `--key-dist`, `--max-writes-per-key`, `--backlog` and the final reads of transactions, as commands. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, resolveScenario } from '../contract/compiled.ts';
@@ -24,10 +24,19 @@ it('the options shape the load, are stored with the run, and every key is read a
   expect(await user.runJson('replay runs/latest')).toMatchObject({ traceHash: result.traceHash });
 }, 120_000);
 
+it('--backlog is part of the reproduce command', async () => {
+  const { valid, reproduce } = await new InProcessUser().runJson(
+    'test raft -w queue -t 1 -s 1 --backlog 5 --no-report',
+  );
+  expect(valid).toBe(true);
+  expect(reproduce).toContain('--backlog 5');
+});
+
 it.each([
   [{ workload: 'append', keyDist: 'zpif' }, /key distribution.*zpif.*zipf/],
   [{ workload: 'append', maxWritesPerKey: 0 }, /--max-writes-per-key must be an integer from 1/],
   [{ workload: 'append', maxWritesPerKey: 1.5 }, /must be an integer/],
+  [{ workload: 'queue', backlog: 0 }, /--backlog must be .* from 1 to 40000/],
   [{ workload: 'register', keyDist: 'zipf' }, /--key-dist applies to .* not to the workload "register"/],
 ])('%j is rejected', async (input, message) => {
   await expect(resolveScenario({ target: 'raft', ...input } as never, new Catalog())).rejects.toThrow(

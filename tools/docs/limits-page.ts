@@ -34,6 +34,7 @@ const OPTIONS: Readonly<Record<keyof typeof SCENARIO_RANGES, string>> = {
 const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   Options: [
     ['`--max-writes-per-key`', 'src/core WRITES_PER_KEY_MAX', '', REJECTED],
+    ['`--backlog`', 'src/core BACKLOG_MAX', '', REJECTED],
     ['`--jobs`', 'src/core JOBS_MAX', '', REJECTED],
     ['Shards in `--shard`', 'src/core SUITE_SHARDS_MAX', '', REJECTED],
     ['`startTimeoutS` and `readyTimeoutS` of a server', 'src/catalog TIMEOUT_S_MAX', 's', REJECTED],

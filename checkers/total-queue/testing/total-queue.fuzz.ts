@@ -40,7 +40,7 @@ function lostByTheBook(history: History, mayTake: boolean): number | undefined {
   const missing = missingOf(acknowledged.filter((op) => op.index < began));
   const takers = mayTake ? unknown.filter((op) => op.f === 'dequeue').length : 0;
   if (missing > takers) return missing - takers;
-  return absent > missing ? undefined : 0;
+  return absent > missing || missing === acknowledged.length ? undefined : 0;
 }
 
 export default fuzzer({

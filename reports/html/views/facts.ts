@@ -26,6 +26,7 @@ export function scenarioFacts(scenario: Scenario): Fact[] {
     'concurrent keys': scenario.keyCount === 0 ? 'workload default' : scenario.keyCount,
     ...(scenario.keyDist === undefined ? {} : { 'key distribution': scenario.keyDist }),
     ...(scenario.maxWritesPerKey === undefined ? {} : { 'maximum writes per key': scenario.maxWritesPerKey }),
+    ...(scenario.backlog === undefined ? {} : { backlog: scenario.backlog }),
     'consistency models': listText(scenario.consistencyModels, 'workload default'),
     seed: scenario.seed,
     ...settingFacts(scenario),
