@@ -1,5 +1,5 @@
 /**
- * Counters: every acknowledged add must be visible, once. Amounts identify their add, so that an indeterminate
+ * Counters: every acknowledged add must be visible, once. Amounts identify their add, so an indeterminate
  * add cannot stand in for a lost or repeated one. Final reads reveal silent losses.
  *
  * Keys are never replaced and totals fit into 32 bits, because clients may create their rows in advance, with
@@ -29,7 +29,7 @@ const UNCERTAIN_READ_RATIO = 0.8;
 /** The product of these two bounds the sum of a key's amounts, apart from 1 per add. */
 const AMOUNT_MAX = 1_000_000;
 const DECAY_ADDS = 2000;
-/** Increments are 1 modulo this and decrements are 0, so a sum also reveals the number of increments in it. */
+/** Increments are 1 modulo this and decrements are 0, so a sum reveals the number of increments in it. */
 const MODULUS = 5;
 const DECREMENT_RATIO = 0.1;
 /** Further keys share a series of amounts, because every add copies the generator's state. */
@@ -46,7 +46,10 @@ function keyCountOf({ keyCount }: WorkloadOptions): number {
  * large to account for an error in a new one. The steps are irregular, so that few subsets have equal sums.
  */
 function amountAt(rank: number, random: Random): number {
-  const ceilingAt = (at: number): number => Math.floor(AMOUNT_MAX / MODULUS / (1 + at / DECAY_ADDS) ** 2);
+  const ceilingAt = (at: number): number => {
+    const decay = 1 + at / DECAY_ADDS;
+    return Math.floor(AMOUNT_MAX / MODULUS / (decay * decay));
+  };
   const least = ceilingAt(rank + 1);
   return 1 + MODULUS * (least + random.int(Math.max(1, ceilingAt(rank) - least)));
 }

@@ -67,7 +67,7 @@ function check(object: Queue) {
   );
 }
 
-/** The longest queue, and the number of dequeues, in 300 operations on a queue that rejects values when full. */
+/** The longest queue and the number of dequeues in 300 operations. A full queue rejects values. */
 function loadOf(seed: number, options: Partial<WorkloadOptions>, capacity = Infinity) {
   const object = new Queue();
   const seen = { longest: 0, dequeues: 0 };

@@ -83,7 +83,9 @@ export function explainInterval(
     steps.push(`The read would return this value if ${named(suspects)} had been ${mistake}.`);
   }
   return {
-    message: `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before}, and no combination of adds accounts for the difference`,
+    message:
+      `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before}, ` +
+      `and no combination of adds accounts for the difference`,
     steps,
     ops: inOrder(
       [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),

@@ -19,7 +19,7 @@ export interface Read extends Bounds {
 /** The initial value, as a read that precedes every operation. */
 export const INITIAL: Read = { index: -1, end: -1, value: 0, low: 0, high: 0 };
 
-/** Two reads, of which the earlier completed before the later began, and the acknowledged adds around them. */
+/** Two reads that are not concurrent, and the acknowledged adds around them. */
 export interface Interval {
   readonly earlier: Read;
   readonly later: Read;

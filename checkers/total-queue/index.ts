@@ -113,7 +113,9 @@ function check(
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
   const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken; ${ADVICE}`;
   const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}`;
-  const reason = `dequeues of unknown outcome may have taken ${tolerated} of ${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
+  const reason =
+    `dequeues of unknown outcome may have taken ${tolerated} of ` +
+    `${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
   return withExcused(
     { checker: NAME, valid: true, summary, anomalies: [], stats },
     { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE },

@@ -94,7 +94,8 @@ describe('total-queue', () => {
     expect(check([...put, unknown([20, 21]), drain([2], [40, 50])])).toMatchObject({
       valid: true,
       summary: expect.stringMatching(
-        /^2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken; .*unknownDequeues=take-nothing/,
+        '^2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken; ' +
+          '.*unknownDequeues=take-nothing',
       ),
       stats: { lost: 0, excused: 1 },
     });

@@ -22,9 +22,9 @@ export const DEQUEUE: Invocation = { f: 'dequeue', value: null };
 
 const DEFERRING_RUNS_RATIO = 0.5;
 const ENQUEUE_RATIOS = { deferring: 1, filling: 0.8, emptying: 0.25 } as const;
-/** After an indeterminate dequeue, until an operation succeeds. Most further dequeues would only hide losses. */
+/** After an indeterminate dequeue, until an operation succeeds. Further dequeues would hide losses. */
 const OUTAGE_ENQUEUE_RATIO = 0.8;
-/** Filling ends at a backlog in this range. The goal rises to exceed what indeterminate dequeues can excuse. */
+/** Filling ends at a backlog in this range. The goal rises with the number of indeterminate dequeues. */
 const GOAL_MIN = 32;
 const GOAL_MAX = 500;
 /** Some brokers drop messages from longer queues by default. */
