@@ -7,12 +7,12 @@ import { outageText } from './warnings.ts';
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
 
-export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean): string[] {
+export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean, isProbing = false): string[] {
   return [
-    ...nemesisLines(coverage),
+    ...nemesisLines(coverage, isProbing ? 'probes' : 'operations'),
     ...(coverage.untried.length === 0 ? [] : listed('never tried', 'no seed had', coverage.untried)),
     ...pairLines(coverage),
-    ...outageLines(coverage, isSingleNode),
+    ...(isProbing ? [] : outageLines(coverage, isSingleNode)),
     ...codeLines(coverage, 'functions', 'functions'),
     ...codeLines(coverage, 'catches', 'catch blocks'),
   ];
@@ -23,10 +23,10 @@ export function coverageJson({ files, ...faults }: SoakCoverage): JsonObject {
   return { ...faults, functions: neverRan(files, 'functions'), catches: neverRan(files, 'catches') };
 }
 
-function nemesisLines({ nemeses }: SoakCoverage): string[] {
+function nemesisLines({ nemeses }: SoakCoverage, load: string): string[] {
   if (nemeses.length === 0) return [];
   const items = nemeses.map(({ name, faults, ok }) => `${name} ${grouped(faults)} (${grouped(ok)})`);
-  return listed('nemeses', 'faults with effect (operations ok under them):', items);
+  return listed('nemeses', `faults with effect (${load} ok under them):`, items);
 }
 
 function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {

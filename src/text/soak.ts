@@ -61,7 +61,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),
-    ...coverageLines(soak.coverage, isSingleNode),
+    ...coverageLines(soak.coverage, isSingleNode, probes !== undefined),
     ...searchLines(results),
     ...(assertions.length === 0
       ? []
