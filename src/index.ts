@@ -123,7 +123,7 @@ export { mix, type Weighted } from './core/generators/mix.ts';
 export { onThreads } from './core/generators/on-threads.ts';
 export { once } from './core/generators/once.ts';
 export { andThen, phases } from './core/generators/phases.ts';
-export { type ClientSeat, type Ending, type PlayOptions, play } from './core/generators/play.ts';
+export { type ClientSeat, type Ending, type PlayOptions, play, playInto } from './core/generators/play.ts';
 export { PlayTime } from './core/generators/play-time.ts';
 export { processLimit } from './core/generators/process-limit.ts';
 export { repeat } from './core/generators/repeat.ts';

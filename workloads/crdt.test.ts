@@ -5,7 +5,10 @@ import { checkHistory, finalReadKeys, OPTIONS, runAgainst } from './testing/run-
 
 function verdictOf(bug?: GeoBug, options = OPTIONS) {
   const store = new GeoStore({ replicas: options.nodeCount, ...(bug && { bug }) });
-  const history = runAgainst(crdt, (op, process, timeNs) => store.respond(op, process, timeNs), options);
+  const history = runAgainst(crdt, (op, process, timeNs) => store.respond(op, process, timeNs), {
+    ...options,
+    passesHistory: true,
+  });
   const { valid, results } = checkHistory(crdt, history, options);
   const { summary, anomalies, stats } = results.crdt!;
   const types = Object.keys((stats?.anomalies ?? {}) as object).sort();

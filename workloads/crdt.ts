@@ -7,6 +7,8 @@
  *   keep the set small. Reads of a G-set become rarer as it grows, because their cost is proportional to its
  *   size.
  * - Every value written to a register is new, so a read identifies its write.
+ * - A counter gets large random amounts, and is replaced after a few indeterminate updates, so that its final
+ *   value identifies the updates that it includes.
  */
 import { CRDT_TYPES, type CrdtType, crdt } from '../checkers/crdt/index.ts';
 import {
@@ -14,6 +16,7 @@ import {
   type Context,
   type Generator,
   type GeneratorEvent,
+  type History,
   type Invocation,
   type Key,
   nextOpThen,
@@ -24,6 +27,7 @@ import {
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { ActiveKeys, AMOUNT_MAX } from './shared/crdt-keys.ts';
 import { convergenceS, finalRounds } from './shared/final-rounds.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
@@ -31,7 +35,6 @@ const KEYS = 12;
 const READ_RATIO = 0.5;
 /** The mean number of elements read per operation on a large set. */
 const READ_PER_OP = 50;
-const AMOUNTS = [1, 2, 3, 5] as const;
 const REMOVE_RATIO = 0.5;
 /** The fraction of adds to an OR-set that re-add a recent element. */
 const READD_RATIO = 0.3;
@@ -49,6 +52,16 @@ function keysOf({ keyCount }: WorkloadOptions): Key[] {
   return Array.from({ length: keyCount > 0 ? keyCount : KEYS }, (_, i) => {
     return `${CRDT_TYPES[i % types]}-${Math.floor(i / types)}`;
   });
+}
+
+/** The initial keys, and the counters that have replaced some of them. */
+function usedKeys(options: WorkloadOptions, history?: History): Key[] {
+  const keys = new Set(keysOf(options));
+  for (let i = 0; history !== undefined && i < history.length; i++) {
+    const key = history.keyAt(i);
+    if (key !== undefined && history.isClient(i)) keys.add(key);
+  }
+  return [...keys];
 }
 
 /** The generator's knowledge of a set. */
@@ -75,17 +88,17 @@ interface Updated {
 }
 
 class Operations implements Generator {
-  readonly #keys: readonly Key[];
+  readonly #active: ActiveKeys;
   readonly #state: State;
 
-  constructor(keys: readonly Key[], state: State = { fresh: 1, sets: new Map() }) {
-    this.#keys = keys;
+  constructor(active: ActiveKeys, state: State = { fresh: 1, sets: new Map() }) {
+    this.#active = active;
     this.#state = state;
   }
 
   op(context: Context): Asked {
     const { random } = context;
-    const key = random.pick(this.#keys);
+    const key = random.pick(this.#active.keys);
     const set = this.#state.sets.get(key) ?? EMPTY;
     const isRead = random.unit() * Math.max(READ_PER_OP, READ_RATIO * set.size) < READ_RATIO * READ_PER_OP;
     if (isRead) return nextOpThen({ f: 'read', key, value: null }, context, this);
@@ -99,10 +112,13 @@ class Operations implements Generator {
     const { fresh } = this.#state;
     switch (crdtTypeOf(key)) {
       case 'g-counter':
-        return { invocation: { f: 'increment', value: random.pick(AMOUNTS) } };
+        return { invocation: { f: 'increment', value: 1 + random.int(AMOUNT_MAX) } };
       case 'pn-counter':
         return {
-          invocation: { f: random.pick(['increment', 'decrement'] as const), value: random.pick(AMOUNTS) },
+          invocation: {
+            f: random.pick(['increment', 'decrement'] as const),
+            value: 1 + random.int(AMOUNT_MAX),
+          },
         };
       case 'g-set':
         return { invocation: { f: 'add', value: fresh }, set: { ...set, size: set.size + 1 } };
@@ -114,6 +130,8 @@ class Operations implements Generator {
   }
 
   update(_context: Context, { op }: GeneratorEvent): Generator {
+    if (op.type !== 'invoke' && (op.f === 'increment' || op.f === 'decrement'))
+      return new Operations(this.#active.after(op), this.#state);
     if (op.type !== 'ok' || op.f !== 'read' || op.key === undefined) return this;
     if (crdtTypeOf(op.key) !== 'or-set') return this;
     const { value: observed } = (op.value ?? {}) as { value?: unknown };
@@ -123,7 +141,7 @@ class Operations implements Generator {
   }
 
   #with(change: Partial<State>): Operations {
-    return new Operations(this.#keys, { ...this.#state, ...change });
+    return new Operations(this.#active, { ...this.#state, ...change });
   }
 }
 
@@ -152,7 +170,8 @@ const crdtWorkload: Workload = {
       gives: UPDATE_RESULT,
       doc:
         'Adds to the counter, which starts at 0. Like every update, it takes effect at the responding ' +
-        'replica, and is acknowledged once it is durable there.',
+        'replica, and is acknowledged once it is durable there. Amounts are at most 100,000. A new ' +
+        'key replaces a counter that has had ten indeterminate updates.',
     },
     {
       f: 'decrement',
@@ -192,8 +211,8 @@ const crdtWorkload: Workload = {
       doc: 'Returns the state of the responding replica, which may be stale. Every key always exists.',
     },
   ],
-  generator: (options) => new Operations(keysOf(options)),
-  finalGenerator: (options) => finalRounds(keysOf(options), options),
+  generator: (options) => new Operations(new ActiveKeys(keysOf(options))),
+  finalGenerator: (options, history) => finalRounds(usedKeys(options, history), options),
   simplifiers: [
     renumbered(valuesOf('add', 'remove', 'write')),
     smallerAmounts(valuesOf('increment', 'decrement')),

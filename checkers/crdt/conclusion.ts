@@ -1,6 +1,7 @@
 /** Computes the verdict from bound violations and from whether the replicas converged. */
 import type { CheckResult } from '../../src/index.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
+import { withExcused } from '../lib/excused.ts';
 import { type Findings, unknownResult } from '../lib/findings.ts';
 import { counted } from '../lib/wording.ts';
 import { type Agreement, describeClasses } from './convergence.ts';
@@ -32,7 +33,19 @@ export function conclusion({ checker, sweep, findings }: ConclusionInput): Check
     return { ...unknownResult(checker, `${unknownReason}${more}`), stats };
   }
   const summary = `${scope}: all within their bounds, replicas agreed within ${tookMs} ms`;
-  return { checker, valid: true, summary, anomalies: [], stats };
+  const total = counts.acknowledged;
+  const excused = [...objects.values()].reduce((sum, { check }) => sum + (check.excusedUpdates?.() ?? 0), 0);
+  return withExcused(
+    { checker, valid: true, summary, anomalies: [], stats },
+    {
+      total,
+      excused,
+      reason: `indeterminate updates could hide the loss of about ${excused} of ${counted(total, 'acknowledged update')}`,
+      advice: 'spread the updates over more keys, and use distinct amounts and elements',
+      // Replicas that diverge, or that leave their bounds, are found in any case.
+      findsLargerErrors: true,
+    },
+  );
 }
 
 /** Reasons for an unknown verdict, and the longest time to convergence (null if the replicas disagree). */

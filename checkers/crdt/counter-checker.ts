@@ -3,8 +3,12 @@
  * decrements it may have seen, and at most the converse. What earlier reads observed also counts, both on the
  * same replica and once all replicas have caught up with them. So a grow-only counter never appears to
  * decrease, and other counters decrease by no more than the decrements that may have arrived since.
+ *
+ * A read that must have seen every acknowledged update is also checked exactly: it is their sum, plus that of
+ * some indeterminate updates.
  */
 import { NONE } from '../../src/index.ts';
+import { evenSample } from '../lib/excused.ts';
 import { Facts } from '../lib/facts.ts';
 import { formatValue } from '../lib/findings.ts';
 import type { ReplicaName } from '../lib/replica-read.ts';
@@ -16,7 +20,8 @@ import {
   Sums,
   withProof,
 } from './counter-bounds.ts';
-import { explainContradiction, explainOutOfBounds } from './explain-counter.ts';
+import { explainContradiction, explainImpossible, explainOutOfBounds } from './explain-counter.ts';
+import { IndeterminateUpdates } from './indeterminate-updates.ts';
 import type { ObjectChecker, ObjectContext } from './object-checker.ts';
 import type { Read, Update } from './operations.ts';
 import { amountOf } from './operations.ts';
@@ -48,6 +53,8 @@ export class CounterChecker implements ObjectChecker {
   #settledProofs = NO_PROOFS;
   readonly #replicas = new Map<ReplicaName, ReplicaState>();
   readonly #open = new Map<Read, Must>();
+  readonly #indeterminate = new IndeterminateUpdates();
+  #lastValue = 0;
 
   constructor(context: ObjectContext) {
     this.#context = context;
@@ -59,6 +66,7 @@ export class CounterChecker implements ObjectChecker {
     if (amount === undefined)
       return `takes ${formatValue(update.value)}, which is neither null nor a non-negative integer`;
     this.#may.add(amount);
+    if (!update.isOk) this.#indeterminate.add(amount);
     this.#updates.push(update);
     return undefined;
   }
@@ -92,6 +100,8 @@ export class CounterChecker implements ObjectChecker {
     this.#checkBefore(read, must);
     // Do not derive bounds from an impossible read: every later read would contradict them.
     if (!isWithin) return;
+    this.#checkSum(read, must);
+    this.#lastValue = value;
     const proof = { read, up: value + must.down, down: must.up - value };
     const own = this.#replica(read);
     if (own !== undefined) own.proofs = withProof(own.proofs, proof);
@@ -100,6 +110,25 @@ export class CounterChecker implements ObjectChecker {
 
   textOf(value: unknown): string {
     return String(value);
+  }
+
+  /** Estimated from a sample: the last value would still be possible without the update. */
+  excusedUpdates(): number {
+    const amounts = this.#updates.filter(({ isOk }) => isOk).map((update) => amountOf(update)!);
+    if (amounts.length === 0 || amounts.length === this.#updates.length) return 0;
+    const surplus = amounts.reduce((rest, amount) => rest - amount, this.#lastValue);
+    const sample = evenSample(amounts);
+    const excused = sample.filter((amount) => this.#indeterminate.maySumTo(surplus - amount));
+    return Math.round((amounts.length * excused.length) / sample.length);
+  }
+
+  #checkSum(read: Read, must: Must): void {
+    const { up, down } = this.#indeterminate.sums;
+    const sawAllAcknowledged = must.up + up === this.#may.up && must.down + down === this.#may.down;
+    const acknowledged = must.up - must.down;
+    if (!sawAllAcknowledged || this.#indeterminate.maySumTo((read.value as number) - acknowledged)) return;
+    const wrong = { read, acknowledged, updates: this.#updates };
+    this.#context.findings.add('impossible-count', () => explainImpossible(this.#context, wrong));
   }
 
   #checkBounds(read: Read, must: Must): boolean {

@@ -146,3 +146,30 @@ describe('a pn-counter', () => {
     );
   });
 });
+
+describe('a counter with indeterminate updates', () => {
+  const updates = [op(1, 'increment', 10, 0), lost(2, 'increment', 100, 0), lost(3, 'decrement', 7, 0)];
+
+  it.each([3, 10, 103, 110])('may include any subset of them: %i', (value) => {
+    const { valid, warnings } = checkCrdt([...updates, op(1, 'read', value, 200)]);
+    expect({ valid, warnings }).toEqual({ valid: true, warnings: undefined });
+  });
+
+  it.each([
+    ['lost', 100],
+    ['repeated', 20],
+  ])('is invalid if an acknowledged update was %s', (_, value) => {
+    expect(anomaliesOf([...updates, op(1, 'read', value, 200)])).toEqual([
+      expect.stringMatching(`^impossible-count: .* total 10, and no subset .* totals ${value - 10}$`),
+    ]);
+  });
+
+  it('may lack an acknowledged update until the replicas must have converged', () => {
+    expect(anomaliesOf([...updates, op(4, 'read', 100, 20)])).toEqual([]);
+  });
+
+  it('warns if they could stand in for most acknowledged updates', () => {
+    const result = checkCrdt([op(1, 'increment', 1, 0), lost(2, 'increment', 1, 0), op(1, 'read', 2, 200)]);
+    expect(result).toMatchObject({ valid: true, warnings: [expect.stringContaining('1 of 1 acknowledged')] });
+  });
+});

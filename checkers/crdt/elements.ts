@@ -8,6 +8,8 @@ export interface Cover {
   readonly removal: Update;
   /** Number of non-failed adds of the element invoked by then. */
   readonly adds: number;
+  /** Set if the proof is an earlier read at the remove's replica, which showed the element's only add. */
+  readonly shownBy?: Read;
 }
 
 export class Element {

@@ -53,6 +53,34 @@ export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong
   });
 }
 
+/** The read is within its bounds, but no choice of indeterminate updates results in its value. */
+export function explainImpossible(
+  { explainer }: ObjectContext,
+  { read, acknowledged, updates }: Pick<OutOfBounds, 'read' | 'updates'> & { readonly acknowledged: number },
+) {
+  const must = updates.filter((update) => update.isOk && size(update) > 0);
+  const may = updates.filter(({ isOk }) => !isOk);
+  const rest = (read.value as number) - acknowledged;
+  const last = must.at(-1);
+  return explainer.evidence({
+    ops: [read, ...[...may, ...must].slice(0, LISTED_MAX)],
+    claim:
+      `${explainer.op(read)} returned ${read.value}, but the acknowledged updates total ${acknowledged}, ` +
+      `and no subset of the indeterminate ones totals ${rest}`,
+    steps: [
+      ...(last === undefined
+        ? []
+        : [
+            `${capital(explainer.operation(read))} had to see ${counted(must.length, 'acknowledged update')} totaling ${acknowledged}.`,
+            explainer.mustHaveSeen(read, last),
+          ]),
+      `The read may also include indeterminate updates of ${listed(may.map((update) => String(amountOf(update))))}.`,
+      `No subset of those amounts totals ${rest}, so the read cannot return ${read.value}.`,
+    ],
+    detail: { read: read.value, acknowledged },
+  });
+}
+
 /** The read is lower or higher than an earlier read allows. */
 export function explainContradiction(
   { explainer }: ObjectContext,

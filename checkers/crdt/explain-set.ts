@@ -35,11 +35,14 @@ export function explainResurrected(
   { read, element, cover }: { readonly read: Read; readonly element: Element; readonly cover: Cover },
 ) {
   const value = formatValue(element.value);
-  const { removal } = cover;
+  const { removal, shownBy } = cover;
   return explainer.evidence({
-    ops: [...(element.firstAdd === undefined ? [] : [element.firstAdd]), removal, read],
+    ops: [element.firstAdd, shownBy, removal, read].filter((op) => op !== undefined),
     claim: `${explainer.op(read)} shows ${value}, which ${explainer.operation(removal)} had removed`,
     steps: [
+      ...(shownBy === undefined
+        ? []
+        : [`${capital(explainer.operation(shownBy))} showed ${value}, so that replica had its only add.`]),
       `${capital(explainer.operation(removal))} removed ${value}: when it began, its replica must have had all adds of it.`,
       explainer.mustHaveSeen(read, removal),
       `No new add of ${value} had begun when operation ${read.begin} completed, and it shows it.`,

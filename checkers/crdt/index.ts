@@ -56,7 +56,13 @@ export interface CrdtOptions {
 export function crdt(options: CrdtOptions = {}): Checker {
   return {
     name: NAME,
-    curableByWaiting: ['lost-update', 'resurrected', 'counter-out-of-bounds', 'divergent'],
+    curableByWaiting: [
+      'lost-update',
+      'resurrected',
+      'counter-out-of-bounds',
+      'impossible-count',
+      'divergent',
+    ],
     ...configurable(crdt, options),
     check: (history, context) => check(history, context, options),
   };
@@ -70,6 +76,7 @@ const plugin: CheckerPlugin = {
     'lost-update': 'A read lacks an update that its replica must have had.',
     resurrected: 'A read shows what its replica must have seen removed or overwritten.',
     'counter-out-of-bounds': 'A counter is below its lower bound or above its upper bound.',
+    'impossible-count': 'A counter is not the sum of its acknowledged updates and some indeterminate ones.',
     'non-monotonic-read': 'A replica reverted to an earlier state.',
     divergent: 'Replicas differ, long after all updates and faults.',
     'strong-convergence': 'Two reads had seen the same updates but returned different values.',

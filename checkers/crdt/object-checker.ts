@@ -22,6 +22,8 @@ export interface ObjectChecker {
   endRead(read: Read): void;
   /** Number of values written twice, for which a read's source write is ambiguous. */
   readonly ambiguous?: number;
+  /** After the last read: the number of acknowledged updates whose loss indeterminate ones would hide. */
+  excusedUpdates?(): number;
   /** Canonical string: equal for equal values, regardless of list order. */
   textOf(value: unknown): string;
 }

@@ -6,7 +6,8 @@
  *
  * - An element must be present if the read must have seen an add that no remove can have observed, because
  *   all removes completed before the add was invoked.
- * - It must be absent if the read must have seen a remove that must have observed all its adds.
+ * - It must be absent if the read must have seen a remove that must have observed all its adds. A remove
+ *   has also observed an element's only add if its replica had returned the element before.
  * - If one read contained it after all its updates had settled, every other such read must contain it.
  */
 import { NONE } from '../../src/index.ts';
@@ -46,6 +47,8 @@ export class SetChecker implements ObjectChecker {
   /** The completed read with the most settled facts. */
   #latest: { readonly read: Read; readonly settled: number } | undefined;
   #marks = 0;
+  /** The element of each acknowledged add. */
+  readonly #added: Element[] = [];
 
   constructor(context: ObjectContext) {
     this.#context = context;
@@ -59,8 +62,8 @@ export class SetChecker implements ObjectChecker {
       element.adds++;
     } else {
       this.#settle(update);
-      if (update.isOk && sawAll(element, update))
-        this.#covers.set(update, { removal: update, adds: element.adds });
+      const cover = update.isOk ? coverOf(element, update) : undefined;
+      if (cover !== undefined) this.#covers.set(update, cover);
       element.firstRemoval ??= update;
       element.removedUntil = Math.max(element.removedUntil, update.end);
     }
@@ -75,6 +78,7 @@ export class SetChecker implements ObjectChecker {
     const cover = this.#covers.get(update);
     this.#covers.delete(update);
     this.#facts.add(update.endNs, { element, update, ...(cover && { cover }) });
+    if (update.f === 'add') this.#added.push(element);
     if (replica === undefined) return;
     if (cover?.adds === element.adds) element.ownCover.set(replica, cover);
     if (update.f !== 'add') return;
@@ -114,6 +118,11 @@ export class SetChecker implements ObjectChecker {
 
   textOf(value: unknown): string {
     return [...new Set((value as unknown[]).map(canonicalText))].sort().join();
+  }
+
+  /** Counts the adds of elements that no read showed, and that an indeterminate remove may have removed. */
+  excusedUpdates(): number {
+    return this.#added.filter(({ isSeen, removedUntil }) => !isSeen && removedUntil === Infinity).length;
   }
 
   #settle({ beginNs }: Read | Update): number {
@@ -213,6 +222,15 @@ export class SetChecker implements ObjectChecker {
     const wrong = { element, ...reads };
     this.#context.findings.add('divergent', () => explainDisagreement(this.#context, wrong));
   }
+}
+
+/** Undefined if the remove may have missed an add of the element. */
+function coverOf(element: Element, removal: Update): Cover | undefined {
+  const { adds, ownObservation } = element;
+  if (sawAll(element, removal)) return { removal, adds };
+  const shownBy =
+    adds === 1 && removal.replica !== undefined ? ownObservation.get(removal.replica) : undefined;
+  return shownBy && { removal, adds, shownBy };
 }
 
 /** True if the remove must have observed every add of the element that may have taken effect. */

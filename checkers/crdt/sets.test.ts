@@ -142,3 +142,22 @@ describe('an or-set', () => {
     );
   });
 });
+
+describe('a remove of an element that its replica has returned', () => {
+  const removed = [op(2, 'read', ['a'], 10), op(2, 'remove', 'a', 20), op(2, 'read', ['a'], 30)];
+
+  it('has observed the only add', () => {
+    expect(checkCrdt([lost(1, 'add', 'a', 0), ...removed]).anomalies).toMatchObject([
+      { type: 'resurrected', ops: [0, 2, 4, 6] },
+    ]);
+  });
+
+  it('may have missed one of two adds', () => {
+    expect(anomaliesOf([lost(1, 'add', 'a', 0), lost(3, 'add', 'a', 0), ...removed])).toEqual([]);
+  });
+});
+
+it('warns if indeterminate removes account for most of the added elements', () => {
+  const result = checkCrdt([op(1, 'add', 'a', 0), lost(2, 'remove', 'a', 10), op(1, 'read', [], 200)]);
+  expect(result).toMatchObject({ valid: true, warnings: [expect.stringContaining('1 of 1 acknowledged')] });
+});

@@ -16,7 +16,7 @@ function load(): Load {
   return {
     checker: crdt({ type: crdtTypeOf, convergenceMs: 1000 }),
     generator: crdtWorkload.generator(OPTIONS),
-    final: crdtWorkload.finalGenerator!(OPTIONS),
+    finalOf: (history) => crdtWorkload.finalGenerator!(OPTIONS, history),
     answer: (op, timeNs, process) => store.respond(op, process, timeNs),
   };
 }

@@ -10,7 +10,8 @@ import { rowsOf, selected } from './shared/parts.ts';
 const SEEDS = Number(process.env.BENCH_CASES ?? 100);
 
 async function row(workload: string): Promise<Row> {
-  const { indeterminateRatio, unknownControls, defects } = await sensitivityOf(workload, SEEDS);
+  const kinds = workload.includes('/') ? (['lost', 'repeated'] as const) : undefined;
+  const { indeterminateRatio, unknownControls, defects } = await sensitivityOf(workload, SEEDS, kinds);
   const figures: Record<string, number> = {
     indeterminate: Math.round(100 * indeterminateRatio),
     controlUnknown: (100 * unknownControls) / SEEDS,

@@ -13,7 +13,6 @@ import {
   KeyedRandom,
   limit,
   mergeVerdicts,
-  phases,
   play,
   stagger,
   type Verdict,
@@ -21,6 +20,7 @@ import {
   type WorkloadOptions,
 } from '../../src/index.ts';
 import { scaled } from '../../test/tiers.ts';
+import { type FinalOf, playPhases } from './play-phases.ts';
 
 export const OPTIONS: WorkloadOptions = {
   concurrency: 10,
@@ -45,6 +45,8 @@ interface RunOptions extends WorkloadOptions {
   readonly gapNs?: number;
   /** The number of operations of the load. */
   readonly opCount?: number;
+  /** Whether the final generator gets the history, and so reads the keys that the load has introduced. */
+  readonly passesHistory?: boolean;
 }
 
 /** The options for workloads whose histories are costly to generate or to check. */
@@ -53,13 +55,14 @@ export const SHORT_RUN: RunOptions = { ...OPTIONS, opCount: scaled(700, OPS) };
 export function runAgainst(
   workload: Workload,
   respond: Responder,
-  { gapNs = GAP_NS, opCount = OPS, ...options }: RunOptions = OPTIONS,
+  { gapNs = GAP_NS, opCount = OPS, passesHistory = false, ...options }: RunOptions = OPTIONS,
 ): History {
   const load = stagger(gapNs, limit(opCount, workload.generator(options)));
-  const final = workload.finalGenerator?.(options) ?? null;
+  const finalOf: FinalOf = (history) =>
+    workload.finalGenerator?.(options, passesHistory ? history : undefined) ?? null;
   const random = new KeyedRandom(11, 'endings');
   let ops = 0;
-  return play(clients(phases(load, final)), {
+  return playPhases(load, finalOf, {
     concurrency: options.concurrency,
     nodes: ['n1', 'n2', 'n3', 'n4', 'n5'],
     seed: 5,

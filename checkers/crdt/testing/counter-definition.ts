@@ -11,6 +11,7 @@ export class CounterDefinition extends Definition {
     const value = read.value as number;
     const may = sums(this.may(read));
     if (!this.#isWithin(read)) this.types.add('counter-out-of-bounds');
+    else if (this.#isImpossible(read)) this.types.add('impossible-count');
     const contradicted = this.reads.filter((before) => {
       const { up, down } = this.#must(before);
       const mustUp = (before.value as number) + down;
@@ -21,6 +22,16 @@ export class CounterDefinition extends Definition {
   }
 
   checkPair(): void {}
+
+  #isImpossible(read: DefinedOp): boolean {
+    let values = [0];
+    for (const update of this.may(read)) {
+      const { up, down } = sums([update]);
+      if (update.isOk && up + down > 0 && !this.must(update, read)) return false;
+      values = [...(update.isOk ? [] : values), ...values.map((value) => value + up - down)];
+    }
+    return !values.includes(read.value as number);
+  }
 
   #isWithin(read: DefinedOp): boolean {
     const [must, may] = [this.#must(read), sums(this.may(read))];

@@ -18,8 +18,17 @@ export class SetDefinition extends Definition {
   #checkPresent(read: DefinedOp, element: unknown): void {
     const adds = this.#of(read, 'add', element);
     if (adds.length === 0) this.types.add('unwritten-value');
+    const wasShown = (removal: DefinedOp) =>
+      adds.length === 1 &&
+      this.reads.some(
+        (other) =>
+          this.own(other, removal) &&
+          adds[0]!.begin < other.end &&
+          (other.value as unknown[]).includes(element),
+      );
     const isRemoved = this.#of(read, 'remove', element).some(
-      (removal) => this.must(removal, read) && adds.every((add) => this.must(add, removal)),
+      (removal) =>
+        this.must(removal, read) && (wasShown(removal) || adds.every((add) => this.must(add, removal))),
     );
     if (adds.length > 0 && isRemoved) this.types.add('resurrected');
   }

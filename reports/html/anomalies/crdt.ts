@@ -11,6 +11,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'lost-update': 'Lost update on a replica',
   resurrected: 'Resurrected value',
   'counter-out-of-bounds': 'Counter out of bounds',
+  'impossible-count': 'Impossible counter value',
   'non-monotonic-read': 'Non-monotonic read',
   divergent: 'Replicas did not converge',
   'strong-convergence': 'Strong convergence violated: same updates, different values',

@@ -226,6 +226,15 @@ const CRDTS: Claims = {
       (read) =>
         itemsOf(read).length > 0 && withF(possibleBefore(subject.onKey, read), 'remove', 'write').length > 0,
     ),
+  'Impossible counter value'(subject) {
+    const read = readsOf(subject)[0]!;
+    let values = [0];
+    for (const update of withF(possibleBefore(subject.onKey, read), 'increment', 'decrement')) {
+      const amount = (update.f === 'increment' ? 1 : -1) * Number(update.value ?? 1);
+      values = [...(isOk(update) ? [] : values), ...values.map((value) => value + amount)];
+    }
+    return !values.includes(replicaValue(read) as number);
+  },
   'Counter out of bounds'(subject) {
     const [value, side, bound] = subject.says<[number, string, number]>(
       /returned (\S+), but the (\w+) bound is (\S+)/,

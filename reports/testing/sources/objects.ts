@@ -40,7 +40,7 @@ export const OBJECTS: Sources = {
     if (random.chance(0.5)) {
       const read = { f: 'read', output: random.int(6) };
       return {
-        history: scheduled(random, [{ f: 'increment', value: 2 }, read]),
+        history: scheduled(random, [unreliable(random, { f: 'increment', value: 2 }), read]),
         options: { type: 'g-counter' },
       };
     }

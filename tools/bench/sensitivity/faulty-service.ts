@@ -5,9 +5,8 @@
  */
 import type { Ending } from '../../../src/core/generators/play.ts';
 import type { Scenario } from '../../../src/core/scenario.ts';
-import { type Completion, KeyedRandom, type Random } from '../../../src/index.ts';
+import { type Completion, type Invocation, KeyedRandom, type Random } from '../../../src/index.ts';
 import type { Request, System } from './system.ts';
-import { kindOf } from './systems.ts';
 
 /** `misreported`: an update takes effect but is reported as failed. `stale`: see `System.readStale`. */
 export const DEFECT_KINDS = ['lost', 'repeated', 'misreported', 'stale'] as const;
@@ -31,8 +30,8 @@ const LATE_NS_MAX = 5e9;
 const REPEAT_NS_MAX = 1e8;
 
 export class FaultyService {
-  /** The possible victims: the numbers of the requests that were acknowledged before the time limit. */
-  readonly acknowledged: Record<ReturnType<typeof kindOf>, number[]> = { read: [], update: [], other: [] };
+  /** The possible victims: the operations that were acknowledged before the time limit, by request number. */
+  readonly acknowledged = new Map<number, Invocation>();
   /** Neither count includes the final reads. */
   readonly load = { requests: 0, indeterminate: 0 };
   readonly #system: System;
@@ -72,7 +71,7 @@ export class FaultyService {
       number === this.#defect?.victim
         ? this.#executeWrongly(this.#defect.kind, request, random)
         : this.#system.execute(request);
-    if (completion.type === 'ok') this.acknowledged[kindOf(request.op)].push(number);
+    if (completion.type === 'ok') this.acknowledged.set(number, request.op);
     return { latencyNs, ...completion };
   }
 

@@ -7,7 +7,7 @@ import { KeyedRandom } from '../../../src/index.ts';
 import { workloadOptionsOf } from '../../../src/run/checkers.ts';
 import { DEFECT_KINDS, type DefectKind } from './faulty-service.ts';
 import { type Run, run } from './run.ts';
-import { SYSTEMS } from './systems.ts';
+import { kindOf, SYSTEMS } from './systems.ts';
 
 export interface Detections {
   runs: number;
@@ -38,32 +38,36 @@ export async function sensitivityOf(
   const create = SYSTEMS[name];
   if (create === undefined)
     throw new RangeError(`the workload "${name}" is not one of ${Object.keys(SYSTEMS).join(', ')}`);
-  const { plugin: workload } = await catalog.find('workload', name);
+  const { plugin: workload } = await catalog.find('workload', name.split('/')[0]!);
   const defects: Sensitivity['defects'] = {};
   let indeterminateRatio = 0;
   let unknownControls = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const scenario = await swarm({ target: TARGET, nemeses: ['partition'], ...overrides }, seed, catalog);
     const options = workloadOptionsOf(scenario);
-    const control = run(workload, scenario, create(options));
-    const alarm = control.results.find(({ valid }) => valid === false);
+    const correct = create(options);
+    const control = run(workload, scenario, correct);
+    const results = control.check();
+    const alarm = results.find(({ valid }) => valid === false);
     if (alarm !== undefined)
       throw new Error(`${name} is INVALID without a defect in seed ${seed}: ${alarm.anomalies[0]?.message}`);
-    if (control.results.some(({ valid }) => valid === 'unknown')) unknownControls++;
+    if (results.some(({ valid }) => valid === 'unknown')) unknownControls++;
     const { acknowledged, load } = control.service;
     indeterminateRatio += load.indeterminate / load.requests / seeds;
     for (const kind of kinds) {
       const system = create(options);
-      const victims = acknowledged[kind === 'stale' ? 'read' : 'update'];
+      const victims = [...acknowledged].filter(
+        ([, op]) => kindOf(op) === (kind === 'stale' ? 'read' : 'update') && correct.isVictim?.(op) !== false,
+      );
       if (victims.length === 0 || (kind === 'stale' && system.readStale === undefined)) continue;
       // Runs are deterministic, so this one equals the control until it reaches the victim.
-      const victim = new KeyedRandom(seed, kind).at(0).pick(victims);
+      const [victim] = new KeyedRandom(seed, kind).at(0).pick(victims);
       const defective = run(workload, scenario, system, { kind, victim });
-      const isInvalid = defective.results.some(({ valid }) => valid === false);
       defects[kind] ??= { runs: 0, visible: 0, invalid: 0 };
       defects[kind].runs++;
-      if (isInvalid) defects[kind].invalid++;
-      if (isInvalid || differ(control, defective)) defects[kind].visible++;
+      if (!differ(control, defective)) continue;
+      defects[kind].visible++;
+      if (defective.check().some(({ valid }) => valid === false)) defects[kind].invalid++;
     }
   }
   return { indeterminateRatio, unknownControls, defects };

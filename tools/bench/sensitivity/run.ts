@@ -1,31 +1,30 @@
 /** One run of a workload's generator, final reads and checkers against an in-memory system. */
 
-import { playInto } from '../../../src/core/generators/play.ts';
 import type { Scenario } from '../../../src/core/scenario.ts';
 import {
+  type Checker,
   type CheckResult,
-  clients,
   type FaultRecord,
-  type Generator,
-  History,
-  nextOp,
+  type History,
   nodeIds,
-  phases,
   stagger,
   timeLimit,
   type Workload,
 } from '../../../src/index.ts';
 import { STEPS_MAX } from '../../../src/run/analysis.ts';
 import { workloadOptionsOf } from '../../../src/run/checkers.ts';
+import { type FinalOf, playPhases } from '../../../workloads/testing/play-phases.ts';
 import { type Defect, FaultyService } from './faulty-service.ts';
 import type { System } from './system.ts';
 
 const NS_PER_S = 1e9;
+/** A small budget usually decides the verdict. The rest would be spent on finding shorter witnesses. */
+const FIRST_STEPS_MAX = 100_000;
 
 export interface Run {
   readonly history: History;
   readonly service: FaultyService;
-  readonly results: readonly CheckResult[];
+  check(): CheckResult[];
 }
 
 export function run(workload: Workload, scenario: Scenario, system: System, defect?: Defect): Run {
@@ -33,23 +32,18 @@ export function run(workload: Workload, scenario: Scenario, system: System, defe
   const options = workloadOptionsOf(scenario);
   const nodes = nodeIds(scenario.nodes);
   const service = new FaultyService(system, scenario, defect);
-  const history = new History();
   const load = timeLimit(
     (timeLimitS + recoveryS) * NS_PER_S,
     stagger(NS_PER_S / rate, workload.generator(options)),
   );
-  // The final reads depend on the history, so they are created when the load has ended.
-  const final: Generator = {
-    op: (context) =>
-      nextOp((workload.finalGenerator ?? workload.readBack)?.(options, history) ?? null, context),
-    update: () => final,
-  };
-  playInto(history, clients(phases(load, final)), {
+  const finalOf: FinalOf = (soFar) =>
+    (workload.finalGenerator ?? workload.readBack)?.(options, soFar) ?? null;
+  const history = playPhases(load, finalOf, {
     concurrency,
     nodes,
     seed,
     opTimeoutMs: 1000 * opTimeoutS,
-    end: (op, { process, timeNs }) => service.respond({ op: { ...op }, process, timeNs }),
+    end: (op, { process, timeNs }) => service.respond({ op, process, timeNs }),
   });
   const fault: FaultRecord = {
     nemesis: 'partition',
@@ -60,10 +54,11 @@ export function run(workload: Workload, scenario: Scenario, system: System, defe
     effectCount: service.load.indeterminate,
     evidence: {},
   };
-  const context = { faults: [fault], stepsMax: STEPS_MAX };
-  return {
-    history,
-    service,
-    results: workload.checkers(options).map((each) => each.check(history, context)),
+  const checkWith = (checker: Checker): CheckResult => {
+    const result = checker.check(history, { faults: [fault], stepsMax: FIRST_STEPS_MAX });
+    return result.valid === 'unknown'
+      ? checker.check(history, { faults: [fault], stepsMax: STEPS_MAX })
+      : result;
   };
+  return { history, service, check: () => workload.checkers(options).map(checkWith) };
 }

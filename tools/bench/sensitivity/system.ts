@@ -1,4 +1,4 @@
-/** What the benchmark needs from an in-memory system, and a store from which most of the systems are built. */
+/** What the benchmark needs from an in-memory system, and a store from which most systems are built. */
 import type { Completion, Invocation, Key } from '../../../src/index.ts';
 
 export interface Request {
@@ -16,6 +16,8 @@ export interface System {
   lose(request: Request): Completion;
   /** Responds to a read as if the latest change of each key had not happened. */
   readStale?(request: Request): Completion;
+  /** Restricts the operations that a defect may affect. Called after the run without a defect. */
+  isVictim?(op: Invocation): boolean;
 }
 
 /** One operation's view of a store. Values are immutable. */

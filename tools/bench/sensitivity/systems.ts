@@ -74,9 +74,19 @@ function accounts(): System {
     if (op.f === 'read') return ok({ ...balances });
     const { from, to, amount } = op.value as Record<'from' | 'to' | 'amount', number>;
     if (balances[from]! < amount) return REJECTED;
-    set(op.key, balances.with(from, balances[from]! - amount).with(to, balances[to]! + amount));
+    const debited = balances.with(from, balances[from]! - amount);
+    set(op.key, op.f === 'debit' ? debited : debited.with(to, balances[to]! + amount));
     return ok(op.value);
   });
+}
+
+/** A lost transfer keeps its debit, and loses only its credit. */
+function accountsThatLoseCredits(): System {
+  const system = accounts();
+  return {
+    execute: (request) => system.execute(request),
+    lose: (request) => system.execute({ ...request, op: { ...request.op, f: 'debit' } }),
+  };
 }
 
 /** Serves transactions on registers, on lists and on rows. */
@@ -107,15 +117,15 @@ function sequences(options: WorkloadOptions): System {
 function multiValueRegisters(): System {
   const lastReads = new Map<string, List>();
   // A repeated request replaces the same values as the original, even if its process has read since.
-  const contexts = new Map<Invocation, List>();
+  const contexts = new Map<unknown, List>();
   return new SerialStore<List>([], ({ op, process }, { get, set }) => {
     const session = `${process} ${op.key}`;
     if (op.f === 'read') {
       lastReads.set(session, get(op.key));
       return ok(get(op.key));
     }
-    const replaced = contexts.get(op) ?? lastReads.get(session) ?? [];
-    contexts.set(op, replaced);
+    const replaced = contexts.get(op.value) ?? lastReads.get(session) ?? [];
+    contexts.set(op.value, replaced);
     const { value } = op.value as { value?: number };
     const others = get(op.key).filter((each) => each !== value && !replaced.includes(each));
     set(op.key, value === undefined ? others : [...others, value]);
@@ -151,15 +161,35 @@ function revisions(): System {
   };
 }
 
-/** By the name of the workload. */
+function withVictims(system: System, isVictim: (op: Invocation) => boolean): System {
+  return { execute: (request) => system.execute(request), lose: (request) => system.lose(request), isVictim };
+}
+
+/** The victims are the ids that the system receives only once, so that no retry makes up for a loss. */
+function effectsWithoutRetry(): System {
+  const system = sets();
+  const attempts = new Map<unknown, number>();
+  return {
+    ...withVictims(system, ({ value }) => attempts.get(value) === 1),
+    execute(request) {
+      attempts.set(request.op.value, (attempts.get(request.op.value) ?? 0) + 1);
+      return system.execute(request);
+    },
+  };
+}
+
+/** By the name of the workload. A suffix after a slash names a narrower defect, which is measured as well. */
 export const SYSTEMS: Readonly<Record<string, (options: WorkloadOptions) => System>> = {
   append: transactions,
   backup: revisions,
   bank: accounts,
+  'bank/credit': accountsThatLoseCredits,
   causal: registers,
   counter: counters,
   crdt: replicas,
+  'crdt/counters': (options) => withVictims(replicas(options), ({ key }) => String(key).includes('counter')),
   effects: sets,
+  'effects/once': effectsWithoutRetry,
   log: logs,
   'long-fork': transactions,
   monotonic: counters,
@@ -170,8 +200,10 @@ export const SYSTEMS: Readonly<Record<string, (options: WorkloadOptions) => Syst
   sequence: sequences,
   set: sets,
   siblings: multiValueRegisters,
+  'siblings/writes': () => withVictims(multiValueRegisters(), ({ f }) => f === 'write'),
   staleness: registers,
   table: registers,
   'unique-ids': counters,
   watch: revisions,
+  'watch/writes': () => withVictims(revisions(), ({ f }) => f === 'write'),
 };

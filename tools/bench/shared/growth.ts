@@ -5,17 +5,15 @@
 import {
   type Checker,
   type Completion,
-  clients,
   type Ending,
   type GeneratorLike,
   type History,
   type Invocation,
   KeyedRandom,
   limit,
-  phases,
-  play,
   stagger,
 } from '../../../src/index.ts';
+import { type FinalOf, playPhases } from '../../../workloads/testing/play-phases.ts';
 import { cpuMs, median } from '../main.ts';
 import type { Figures } from './subprocess.ts';
 
@@ -23,6 +21,8 @@ export interface Load {
   readonly checker: Checker;
   readonly generator: GeneratorLike;
   readonly final?: GeneratorLike;
+  /** In place of `final`, for final reads that depend on the history. */
+  readonly finalOf?: FinalOf;
   /** Creates a fresh object. `process` identifies the client. */
   readonly answer: (op: Invocation, timeNs: number, process: number) => Completion;
 }
@@ -35,7 +35,7 @@ const INFO_RATIO = 0.005;
 const LATENCY_NS = 1_000_000;
 const GAP_NS = 10_000_000;
 
-function historyOf({ generator, final = null, answer }: Load, ops: number): History {
+function historyOf({ generator, final = null, finalOf = () => final, answer }: Load, ops: number): History {
   const random = new KeyedRandom(3, 'endings');
   let asked = 0;
   const end = (op: Invocation, { timeNs, process }: { timeNs: number; process: number }): Ending => {
@@ -47,8 +47,8 @@ function historyOf({ generator, final = null, answer }: Load, ops: number): Hist
     const isLost = roll < FAIL_RATIO + INFO_RATIO;
     return isLost ? { type: 'info', error: 'timeout', latencyNs } : { ...completion, latencyNs };
   };
-  const generators = phases(stagger(GAP_NS, limit(ops, generator)), final);
-  return play(clients(generators), { concurrency: CONCURRENCY, nodes: ['n1', 'n2'], seed: 5, end });
+  const load = stagger(GAP_NS, limit(ops, generator));
+  return playPhases(load, finalOf, { concurrency: CONCURRENCY, nodes: ['n1', 'n2'], seed: 5, end });
 }
 
 /** Median of the CPU times of several checks. */
