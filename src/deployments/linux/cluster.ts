@@ -22,7 +22,7 @@ import { realClientActivity, untilClientsIdle } from '../deploys/idle-clients.ts
 import { previousInstallation } from '../deploys/installation.ts';
 import { RealDeployFaults } from '../deploys/real-deploys.ts';
 import { NodeVersions } from '../deploys/versions.ts';
-import { LateExits } from '../late-exits.ts';
+import { LateExits } from '../exits/late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';

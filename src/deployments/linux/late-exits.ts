@@ -1,8 +1,8 @@
 /** Follows the full disks of real nodes. Only a node's log can show that one of its writes was refused. */
 import type { Faults } from '../../core/cluster.ts';
 import type { ClusterView } from '../../core/context.ts';
-import type { LateExits } from '../late-exits.ts';
-import { observed, perNode } from '../observed-faults.ts';
+import type { LateExits } from '../exits/late-exits.ts';
+import { observed, perNode } from '../exits/observed-faults.ts';
 
 const NO_SPACE = /(no|not enough|out of|insufficient) (free )?(disk )?space|(disk|storage) ?(is )?full/i;
 const ENOSPC = /ENOSPC|(errno|os error)\W{0,2}28\b/i;

@@ -2,7 +2,7 @@
 
 import type { Faults, Link } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
-import { observed } from '../observed-faults.ts';
+import { observed } from '../exits/observed-faults.ts';
 import type { LinkFault, Supervisor } from './supervisor.ts';
 
 /** `supervisor` is called for each fault: a simulated one exists only once the target has been loaded. */

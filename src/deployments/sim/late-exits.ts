@@ -2,8 +2,8 @@
 import type { NodeExit } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { LateExits } from '../late-exits.ts';
-import { observed, perNode } from '../observed-faults.ts';
+import { LateExits } from '../exits/late-exits.ts';
+import { observed, perNode } from '../exits/observed-faults.ts';
 import type { SimFaults } from './faults.ts';
 
 export class SimLateExits {

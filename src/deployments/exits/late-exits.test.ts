@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exitResults } from '../run/cluster-results.ts';
+import { exitResults } from '../../run/cluster-results.ts';
 import { LateExits } from './late-exits.ts';
 
 // A number is a wait in seconds.

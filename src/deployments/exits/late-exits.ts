@@ -3,8 +3,8 @@
  * to give up: PostgreSQL waits 5 s for its children. Only the incarnation that met the full disk is excused,
  * so a node that fails again after its restart is still found.
  */
-import type { NodeExit } from '../core/cluster.ts';
-import type { NodeId } from '../core/node.ts';
+import type { NodeExit } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node.ts';
 
 /** Independent of `--recovery`, so that a longer or a shrunk run restarts the same nodes. */
 const GRACE_NS = 10e9;

@@ -1,5 +1,5 @@
 /** Lets a part of a deployment see the faults that nemeses inject and heal. */
-import type { NodeId } from '../core/node.ts';
+import type { NodeId } from '../../core/node.ts';
 
 /** Calls the observer of a method before the method. Optional methods that are missing stay missing. */
 export function observed<T extends object>(
