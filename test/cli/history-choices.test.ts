@@ -87,6 +87,14 @@ describe('without options', () => {
     expect(anomalies.map((each) => each.type)).toContain(type);
   });
 
+  it('a stricter search that cannot decide gives a warning', async () => {
+    // No subset of these even amounts has an odd sum, but a search must try them all.
+    const adds = Array.from({ length: 40 }, (_, i) => ['add', 2 * (1000 + i ** 4), undefined, 'info']);
+    const { valid, warnings } = await check(serial(['add', 2], read(2), ...adds, read(20_000_001)));
+    expect(valid).toBe(true);
+    expect(warnings).toContainEqual(expect.stringContaining('whether the counter is linearizable'));
+  });
+
   const elements = Array.from({ length: 510 }, (_, i) => i);
   it.each([
     ['a counter', serial(['inc', 'nil', 1], read(1))],
@@ -124,6 +132,7 @@ describe('without options', () => {
 
   it.each([
     ['a stale read of a set', STALE_SET],
+    ['reads of maps with one total', serial(read('{0 5, 1 5}'), read('{0 3, 1 7}'))],
     [
       'a reordered queue',
       serial(['enqueue', 1], ['enqueue', 2], ['dequeue', 'nil', 2], ['dequeue', 'nil', 1]),

@@ -85,7 +85,10 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   if (subject.run !== undefined || found.valid === 'unknown') return reading;
   if (found.valid) return confirmed(reading, request, withoutNotes(context));
   if (found.isInvalidRegister) return reconsidered(reading, request, context);
-  return withOtherInit(reading, candidate, withoutNotes(context));
+  return (
+    (await asBalances(reading, request, withoutNotes(context))) ??
+    withOtherInit(reading, candidate, withoutNotes(context))
+  );
 }
 
 function undecided(found: CheckVerdict, reason: string, hint: string): CheckVerdict {
@@ -108,9 +111,14 @@ async function confirmed(
       ),
     };
   const { choices = [] } = found;
+  const warnings: string[] = [];
   for (const stricter of stricterChoices(subject, request, choices)) {
     const restated = await adapted(subject, stricter.request, context.catalog);
     const other = await check(restated.subject, restated.request, context, STRICTER_STEPS_MAX);
+    if (!stricter.isSameLevel && other.results.some(({ stats }) => Number(stats?.unknownKeys) > 0))
+      warnings.push(
+        `a short search could not decide whether ${stricter.promise}; ${stricter.choice} searches for longer`,
+      );
     if (other.valid !== false) continue;
     if (stricter.isSameLevel) {
       const hint = `the anomaly was found by a search of all orders, as with ${stricter.choice}`;
@@ -120,7 +128,26 @@ async function confirmed(
     const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
     return { subject, found: undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint) };
   }
-  return { subject, found };
+  if (warnings.length === 0) return { subject, found };
+  const first = found.results[0]!;
+  const results = found.results.with(0, { ...first, warnings: [...(first.warnings ?? []), ...warnings] });
+  return { subject, found: { ...found, results } };
+}
+
+/** Without any update, maps that go backwards as counters may instead be the balances of a correct bank. */
+async function asBalances(
+  { subject, found }: CheckedReading,
+  request: CheckerRequest,
+  context: Context,
+): Promise<CheckedReading | undefined> {
+  const isGuessed =
+    request.checkers === undefined && found.results.some(({ checker }) => checker === 'monotonic');
+  if (!isGuessed || clientFs(subject.history).some((f) => f !== 'read')) return undefined;
+  if ((await check(subject, { checkers: ['bank'] }, context)).valid !== true) return undefined;
+  const reason =
+    'the verdict depends on what is checked: VALID with --checker bank, INVALID with --checker monotonic';
+  const hint = 'the history has only reads, so its numbers may be balances or counters that only grow';
+  return { subject, found: undecided(found, reason, hint) };
 }
 
 /** Invalid transactions stay invalid only if they are so with the initial values that their reads suggest. */
