@@ -29,7 +29,7 @@ const NEMESES = `A nemesis takes its *targets* from \`--nemesis-targets\`, and i
 [\`--nemesis-option\`](fault-model.md#size-and-aim). Most take these *node selectors* as targets:`;
 
 const CHECKERS = `Each checker is listed with the anomalies that it reports. A cycle that involves
-process order or real-time order has the suffix \`-process\` or \`-realtime\`. With the checker's default options,
+process order or real-time order has the suffix \`-process\` or \`-realtime\`. With default options,
 [a longer recovery period](search.md#slow-recovery) may remove those that are marked *curable*.`;
 const ORDER_SUFFIX = /-(process|realtime)$/;
 
