@@ -7,7 +7,7 @@ import { sensitivityOf } from './sensitivity/measure.ts';
 import { SYSTEMS } from './sensitivity/systems.ts';
 import { rowsOf, selected } from './shared/parts.ts';
 
-const SEEDS = Number(process.env.BENCH_CASES ?? 100);
+const SEEDS = Number(process.env.BENCH_CASES ?? 20);
 
 async function row(workload: string): Promise<Row> {
   const kinds = workload.includes('/') ? (['lost', 'repeated'] as const) : undefined;

@@ -26,6 +26,8 @@ export interface Sensitivity {
 
 /** Only the target's node count, which is five, affects the loads that a soak samples. */
 const TARGET = 'raft';
+/** The rows that do not use a soak's default options. */
+const OPTIONS: Readonly<Record<string, Partial<Scenario>>> = { 'queue/backlog': { backlog: 40_000 } };
 const catalog = new Catalog();
 
 /** Throws if a run without a defect is invalid. */
@@ -43,7 +45,8 @@ export async function sensitivityOf(
   let indeterminateRatio = 0;
   let unknownControls = 0;
   for (let seed = 1; seed <= seeds; seed++) {
-    const scenario = await swarm({ target: TARGET, nemeses: ['partition'], ...overrides }, seed, catalog);
+    const sampled = await swarm({ target: TARGET, nemeses: ['partition'], ...overrides }, seed, catalog);
+    const scenario = { ...sampled, ...OPTIONS[name] };
     const options = workloadOptionsOf(scenario);
     const correct = create(options);
     const control = run(workload, scenario, correct);

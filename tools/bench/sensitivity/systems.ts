@@ -178,7 +178,7 @@ function effectsWithoutRetry(): System {
   };
 }
 
-/** By the name of the workload. A suffix after a slash names a narrower defect, which is measured as well. */
+/** By the name of the workload. A suffix after a slash names a narrower defect, or an option. */
 export const SYSTEMS: Readonly<Record<string, (options: WorkloadOptions) => System>> = {
   append: transactions,
   backup: revisions,
@@ -195,6 +195,7 @@ export const SYSTEMS: Readonly<Record<string, (options: WorkloadOptions) => Syst
   monotonic: counters,
   predicate: transactions,
   queue: queues,
+  'queue/backlog': queues,
   register: registers,
   'rw-register': transactions,
   sequence: sequences,
