@@ -19,6 +19,11 @@ it('ignores padding after the data', () => {
   expect(unpack(packed, Buffer.alloc(40_000)) === text).toBe(true);
 });
 
+it('rejects a further member whose first byte is zeroed', () => {
+  const damaged = Buffer.concat([packed, Buffer.alloc(1), gzipSync('more').subarray(1)]);
+  expect(() => unpack(damaged)).toThrow('more data after the end');
+});
+
 it('rejects a truncated file', () => {
   for (const length of [2, 5000, packed.length - 8, packed.length - 1])
     expect(() => unpack(packed.subarray(0, length))).toThrow('h.gz is a damaged gzip file: unexpected end');

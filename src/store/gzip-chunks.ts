@@ -28,7 +28,11 @@ export function* unpackedChunks(packed: Iterable<Buffer>, name: string): Generat
   try {
     for (const chunk of packed) {
       for (let at = 0; at < chunk.length; at += PIECE_BYTES) {
-        gunzip.write(chunk.subarray(at, at + PIECE_BYTES));
+        const piece = chunk.subarray(at, at + PIECE_BYTES);
+        gunzip.write(piece);
+        // zlib takes a zero byte after a member for padding, and would silently skip whatever follows it.
+        if (piece.subarray(gunzip.handle?.bytesWritten).some((byte) => byte !== 0))
+          failure ??= new Error('it has more data after the end of its compressed content');
         yield takeOutput();
       }
     }
