@@ -159,8 +159,9 @@ describe('a counter with indeterminate updates', () => {
     ['lost', 100],
     ['repeated', 20],
   ])('is invalid if an acknowledged update was %s', (_, value) => {
+    const type = 'impossible-count';
     expect(anomaliesOf([...updates, op(1, 'read', value, 200)])).toEqual([
-      expect.stringMatching(`^impossible-count: .* total 10, and no subset .* totals ${value - 10}$`),
+      expect.stringMatching(`^${type}: .* total 10, and no subset .* totals ${value - 10}$`),
     ]);
   });
 

@@ -15,6 +15,7 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'read-too-high': 'A counter is too high',
   'impossible-read': 'A counter has an impossible value',
   'nonmonotonic-read': 'Non-monotonic read',
+  'nonmonotonic-cycle': 'A counter goes backwards in every possible order',
   'stale-read': 'Stale read',
   'duplicate-id': 'Duplicate id',
 };

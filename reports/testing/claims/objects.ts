@@ -191,6 +191,15 @@ const NUMBERS: Claims = {
   'Stale read': wentBack,
   'Non-monotonic read': (subject) =>
     wentBack(subject) && subject.named.every(({ process }) => process === subject.last.process),
+  // No operation of the witness can be the first, because another one must precede it.
+  'A counter goes backwards in every possible order': ({ named }) =>
+    named.every((op) =>
+      named.some(
+        (other) =>
+          other.end < op.index ||
+          Object.entries<number>(Object(other.output)).some(([key, value]) => value < Object(op.output)[key]),
+      ),
+    ),
   'Timestamp inversion': (subject) =>
     somePair(rowsOf(subject), (a, b) => a.timestamp < b.timestamp && a.value > b.value),
   'Duplicate row': (subject) => somePair(rowsOf(subject), (a, b) => a.value === b.value),

@@ -54,6 +54,10 @@ export const VALUES: Sources = {
   },
 
   monotonic(random) {
+    if (random.chance(0.3)) {
+      const reads = times(3, () => ({ f: 'read', output: { x: random.int(3), y: random.int(3) } }));
+      return { history: scheduled(random, reads) };
+    }
     const rows = times(3, (value) => ({ value, timestamp: 10 * value + random.int(15) }));
     const adds = rows.map((output) => unreliable(random, { f: 'add', output }));
     const read = { f: 'read', output: times(3, () => random.pick(rows)) };
