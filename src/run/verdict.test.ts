@@ -43,6 +43,12 @@ it('the system must answer after the last heal, and a refusal is no answer', () 
   expect(after([AFTER], null)).toEqual(['unknown', 'not-recovered']);
 });
 
+it("a server's drained queue is not silent while it responds that it is empty", () => {
+  const endingWith = (error) => verdict({ ops: [BEFORE, [10, 10.1, error]], evidence: { isExternal: true } });
+  expect(endingWith('empty')).toEqual([true]);
+  expect(endingWith('unavailable')).toEqual(['unknown', 'not-recovered']);
+});
+
 it('an anomaly outweighs every gap, except a run that does not replay', () => {
   const failing = (evidence) => verdict({ ops: [BEFORE], results: [FAILED], evidence });
   expect(failing({ interrupted: true })).toEqual([false, 'anomaly', 'interrupted']);

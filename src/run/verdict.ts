@@ -146,20 +146,24 @@ interface LastTimes {
   readonly okNs: number | undefined;
   /** A success, or a rejection that is a real answer. */
   readonly servedNs: number | undefined;
+  /** A success, or the response of an empty queue, which is all that a drained queue can give. */
+  readonly workedNs: number | undefined;
 }
 
 function lastTimes(history: History): LastTimes {
   let invokedNs: number | undefined;
   let servedNs: number | undefined;
+  let workedNs: number | undefined;
   let okNs: number | undefined;
   for (let i = history.length - 1; i >= 0 && (okNs === undefined || invokedNs === undefined); i--) {
     if (!history.isClient(i)) continue;
     const [type, timeNs, error] = [history.typeAt(i), history.timeNsAt(i), history.errorAt(i)];
     if (type === 'invoke') invokedNs ??= timeNs;
     if (type === 'ok') okNs ??= timeNs;
+    if (type === 'ok' || error === 'empty') workedNs ??= timeNs;
     if (type === 'ok' || isRejection(error) || error === 'empty') servedNs ??= timeNs;
   }
-  return { invokedNs, okNs, servedNs };
+  return { invokedNs, okNs, servedNs, workedNs };
 }
 
 function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[] {
@@ -173,8 +177,8 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
       ...diagnostics,
     ];
   if (isCutShort) return [];
-  if (run.evidence.isExternal && last.invokedNs! - last.okNs >= SILENCE_NS) {
-    const message = `nothing has succeeded since ${(last.okNs / 1e9).toFixed(1)} s, and the end was not tested`;
+  if (run.evidence.isExternal && last.invokedNs! - last.workedNs! >= SILENCE_NS) {
+    const message = `nothing has succeeded since ${(last.workedNs! / 1e9).toFixed(1)} s, and the end was not tested`;
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }
   // An anomaly decides the verdict, and often explains the outage.
