@@ -16,12 +16,14 @@ export interface Excused {
   readonly advice: string;
   /** Set if the operations are excused only one at a time, so that a larger error would have been found. */
   readonly findsLargerErrors?: boolean;
+  /** Set if each excused operation already looks like an anomaly, so that even one deserves a warning. */
+  readonly isEachSuspect?: boolean;
 }
 
 /** Adds a warning to a valid result, or makes it unknown. Other results are returned unchanged. */
 export function withExcused(result: CheckResult, excuse: Excused): CheckResult {
-  const { total, excused, reason, advice, findsLargerErrors = false } = excuse;
-  if (result.valid !== true || 2 * excused <= total) return result;
+  const { total, excused, reason, advice, findsLargerErrors = false, isEachSuspect = false } = excuse;
+  if (result.valid !== true || excused <= (isEachSuspect ? 0 : total / 2)) return result;
   if (excused >= total && !findsLargerErrors)
     return { ...result, valid: 'unknown', summary: `${reason}, so nothing was verified; ${advice}` };
   return { ...result, warnings: [...(result.warnings ?? []), `${reason}; ${advice}`] };

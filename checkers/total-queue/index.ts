@@ -111,14 +111,14 @@ function check(
   const [unknownReason] = unknownReasons;
   if (unknownReason !== undefined) return { ...unknownResult(NAME, unknownReason), stats };
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
-  const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken; ${ADVICE}`;
+  const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken`;
   const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}`;
   const reason =
     `dequeues of unknown outcome may have taken ${tolerated} of ` +
     `${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
   return withExcused(
     { checker: NAME, valid: true, summary, anomalies: [], stats },
-    { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE },
+    { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE, isEachSuspect: true },
   );
 }
 

@@ -93,10 +93,9 @@ describe('total-queue', () => {
     const put = [enqueue(1, [0, 10]), enqueue(2, [0, 10])];
     expect(check([...put, unknown([20, 21]), drain([2], [40, 50])])).toMatchObject({
       valid: true,
-      summary: expect.stringMatching(
-        '^2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken; ' +
-          '.*unknownDequeues=take-nothing',
-      ),
+      summary:
+        '2 values enqueued: all were dequeued, but for 1 that dequeues of unknown outcome may have taken',
+      warnings: [expect.stringMatching(/1 of 2 acknowledged values.*unknownDequeues=take-nothing/)],
       stats: { lost: 0, excused: 1 },
     });
     expect(check([...put, drain([2], [40, 50]), unknown([60, 61])]).valid).toBe(false);
@@ -121,9 +120,9 @@ describe('total-queue', () => {
     );
   });
 
-  it('warns if they account for most values, and is unknown if they account for all', () => {
+  it('warns if they account for any value, and is unknown if they account for all', () => {
     const specs = [1, 2, 3].flatMap((value) => [enqueue(value, [0, 10]), unknown([20 + value, 30])]);
-    expect(check([...specs, drain([1, 2], [40, 50])]).warnings).toBeUndefined();
+    expect(check([...specs, drain([1, 2, 3], [40, 50])]).warnings).toBeUndefined();
     expect(check([...specs, drain([1], [40, 50])])).toMatchObject({
       valid: true,
       warnings: [expect.stringMatching(/2 of 3 acknowledged values.*unknownDequeues=take-nothing/)],
