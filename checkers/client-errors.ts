@@ -33,7 +33,8 @@ const GROUPS_MAX = 50;
 const GROUPS_SHOWN_MAX = 3;
 const OPS_SHOWN_MAX = 3;
 const REMEDY =
-  'If it is expected, return a known error code for it, or map it to one in `errors` of the target.';
+  'If it is expected, return a known error code for it, or map it to one in `errors` of the target. ' +
+  "For an error of unknown effect, such as HTTP 500, return { type: 'info', error: 'crash' }.";
 
 /** Options of `clientErrors`. */
 export interface ClientErrorsOptions {
