@@ -9,6 +9,7 @@ import { Router } from '../serve/router.ts';
 import { RunIndex } from '../serve/run-index.ts';
 import { startServer } from '../serve/server.ts';
 import { Site } from '../serve/site.ts';
+import { latestSuites } from '../serve/suites.ts';
 import { displayPath, labelled, plural } from '../text/format.ts';
 import { addressOf } from './address.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
@@ -68,7 +69,8 @@ interface Exporting {
 
 async function exported({ site, directory, render, session }: Exporting): Promise<CommandOutcome> {
   const runs = site.index.runs().length;
-  if (runs === 0)
+  // A suite that passed, or was interrupted early, has a page but no stored run.
+  if (runs === 0 && latestSuites(site.index.runsDir).length === 0)
     throw new BadInputError('no-such-run', `there are no runs in ${site.index.runsDir} to export`);
   const damaged = await exportSite({ site, directory, render });
   for (const { message } of damaged) session.terminal.note(`faultline: ${message}`);

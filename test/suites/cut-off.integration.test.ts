@@ -208,7 +208,7 @@ describe('an interrupted suite', () => {
       ...['fine', 'wrong'].map((fate) => ({ ...TEST, name: fate, set: { fate } })),
     );
 
-  function expectRed(project, runsDir) {
+  async function expectRed(project, runsDir) {
     const [summary] = latestSuites(project.path(runsDir));
     expect(summary).toMatchObject({ valid: false, failures: [{ type: 'wrong' }] });
     const dir = project.path(runsDir, 'suites', summary.directory);
@@ -217,6 +217,10 @@ describe('an interrupted suite', () => {
     expect(read('index.html').match(/<header class="hero (\w+)"/)[1]).toBe('invalid');
     for (const file of readdirSync(dir, { recursive: true }).filter((name) => name.endsWith('result.json')))
       expect(JSON.parse(read(file)).valid, file).toBe(false);
+    const user = new InProcessUser();
+    const { exitCode, stderr } = await user.run(`serve --runs ${project.path(runsDir)} --export site`);
+    expect(exitCode, stderr).toBe(0);
+    expect(user.read('site/index.html')).toContain(summary.directory);
   }
 
   it.each([
@@ -247,6 +251,6 @@ describe('an interrupted suite', () => {
     );
     const failures = [{ id: first.outcome.failures[0].id, isNew: false }];
     expect(outcome).toMatchObject({ valid: false, totals: { seeds: 0 }, failures });
-    expectRed(project, 'runs');
+    await expectRed(project, 'runs');
   });
 });
