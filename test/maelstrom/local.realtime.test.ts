@@ -31,12 +31,24 @@ describe('real nodes', () => {
     expectValid(workload, `${EXAMPLES}/js/${file}`),
   );
 
-  it.each(sample(FAULTY, 1, 6))('a faulty node fails %s', async (workload, file, options, witness) => {
-    const { exitCode, stdout } = await new User().run(
-      `maelstrom test -w ${workload} --bin ${EXAMPLES}/js/faulty/${file} ${LOAD} --recovery 1 ${options}`,
-    );
-    expect(stdout).toMatch(witness);
+  it('a node whose every response is wrong fails', async () => {
+    const user = new User({
+      'node.mjs': `import { Node } from '${EXAMPLES}/js/node.mjs';\nnew Node().on('echo', () => ({ echo: 'no' }));`,
+    });
+    const { exitCode, stdout } = await user.run(`maelstrom test -w echo --bin node.mjs ${LOAD} --recovery 1`);
+    expect(stdout).toMatch(/wrong-echo: .* received "no"/);
     expect(exitCode).toBe(1);
+  });
+
+  // These faults show only at the full rate of requests. `sim.test.ts` finds each of them on any machine.
+  nightly(() => {
+    it.each(FAULTY)('a faulty node fails %s', async (workload, file, options, witness) => {
+      const { exitCode, stdout } = await new User().run(
+        `maelstrom test -w ${workload} --bin ${EXAMPLES}/js/faulty/${file} ${LOAD} --recovery 1 ${options}`,
+      );
+      expect(stdout).toMatch(witness);
+      expect(exitCode).toBe(1);
+    });
   });
 
   const python = [
