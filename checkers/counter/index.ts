@@ -58,7 +58,14 @@ export function counter(options: CounterOptions = {}): Checker {
     name: NAME,
     curableByWaiting: reads === 'final' ? Object.keys(plugin.anomalies) : [],
     ...configurable(counter, options),
-    check: (history, context) => check(history, context, { reads, fromIndex, compareReads }),
+    check(history, context) {
+      const result = check(history, context, { reads, fromIndex, compareReads });
+      if (fromIndex === 0) return result;
+      return {
+        ...result,
+        summary: `${result.summary}; only the final reads, from operation ${fromIndex} on, are checked`,
+      };
+    },
   };
 }
 

@@ -153,7 +153,7 @@ class Explainer {
     const [noun] = nouns;
     const when = this.#laterSetter(needs) === undefined ? 'after it' : 'in between';
     if (nouns.size === 1 && unable.length === 0) return `no ${noun} came ${when}`;
-    const none = `nothing could lead to ${this.#state(needs)} ${when}`;
+    const none = `no operation could set the state to ${this.#state(needs)} ${when}`;
     if (unable.length === 0) return none;
     const needed = (call: Call) => this.#state(this.#semantics.needsOf(call.cls));
     return `${none}: ${abridged(unable.map((call) => `${this.#whose(call)} needed ${needed(call)}`))}`;

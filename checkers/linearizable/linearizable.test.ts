@@ -74,7 +74,7 @@ describe('linearizable', () => {
     expect(anomaly.message).toContain(
       "process 2 read null at 0.03 s, but process 1's write of 5 had completed at 0.01 s",
     );
-    expect(anomaly.message).toContain('nothing could lead to null after it');
+    expect(anomaly.message).toContain('no operation could set the state to null after it');
     expect(anomaly.steps).toContain('5 was never seen after that: it looks lost.');
     expect(anomaly.specs).toEqual(['1 write', '2 read']);
   });
@@ -150,7 +150,7 @@ describe('linearizable', () => {
       [3, 'write 2', 20, 30],
       [4, 'read 1', 40, 50],
     ]);
-    expect(anomaly.message).toContain('nothing could lead to 1 after it');
+    expect(anomaly.message).toContain('no operation could set the state to 1 after it');
     expect(anomaly.steps).toContain(
       "process 2's cas from 8 to 1 was still pending, but nothing could set what it needs.",
     );

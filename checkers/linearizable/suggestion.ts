@@ -43,7 +43,12 @@ export function suggestedModel(
   if (kind.model === 'mutex') return seen.hasTokens ? undefined : { model: 'mutex' };
   if (kind.model !== 'cas-register') return { model: kind.model };
   // Lists of what was written belong to checkers such as `causal-reverse`, and maps are multi-registers.
-  if (seen.readsLists && (seen.writesOthers || seen.readsByKey)) return undefined;
+  if (
+    seen.readsLists &&
+    !(fs.has('cas') && history.keys.length > 0) &&
+    (seen.writesOthers || seen.readsByKey)
+  )
+    return undefined;
   // A read that is invoked with a value in its map names a key there; the map is not one of registers.
   if (seen.mapsRegisters && seen.readsByRecord) return undefined;
   if (seen.mapsRegisters) return { model: 'multi-register' };

@@ -77,6 +77,8 @@ export interface LogOptions {
    * others consumed, but must not receive its own again.
    */
   readonly pollsCommit?: boolean;
+  /** Messages whose fate no poll shows give a warning instead of an unknown verdict. */
+  readonly allowUnpolled?: boolean;
 }
 
 export function log(options: LogOptions = {}): Checker {
@@ -93,13 +95,15 @@ const plugin: CheckerPlugin = {
   summary: 'partitioned logs lose, duplicate and reorder no messages, and consumers see only committed ones',
   anomalies: ANOMALIES,
   create(options) {
-    onlyOptions(NAME, options, ['allow', 'pollsCommit']);
+    onlyOptions(NAME, options, ['allow', 'pollsCommit', 'allowUnpolled']);
     const pollsCommit = booleanOption({ checker: NAME, name: 'pollsCommit', options, fallback: false });
-    if (options.allow === undefined) return log({ pollsCommit });
+    const allowUnpolled = booleanOption({ checker: NAME, name: 'allowUnpolled', options, fallback: false });
+    const flags = { pollsCommit, ...(allowUnpolled && { allowUnpolled }) };
+    if (options.allow === undefined) return log(flags);
     const allow = namesOption({ checker: NAME, name: 'allow', options, fallback: [] });
     const known = [...Object.keys(ANOMALIES), ALLOW_NOTHING];
     const unknownName = allow.find((name) => !known.includes(name));
-    if (unknownName === undefined) return log({ allow, pollsCommit });
+    if (unknownName === undefined) return log({ allow, ...flags });
     const takes = `takes names of its anomalies, or ${ALLOW_NOTHING}, not ${formatValue(unknownName)}`;
     throw new BadInputError('bad-argument', `option "allow" of checker ${NAME} ${takes}`);
   },
@@ -110,7 +114,7 @@ export default plugin;
 function check(
   history: History,
   context: CheckContext,
-  { allow, pollsCommit = false }: LogOptions,
+  { allow, pollsCommit = false, allowUnpolled = false }: LogOptions,
 ): CheckResult {
   const table = readLog(history);
   if (typeof table === 'string') return unknownResult(NAME, table);
@@ -133,7 +137,7 @@ function check(
   checkSendOrder(subject);
   const unsure = checkLosses(subject);
   checkCycles(subject, context);
-  return conclusion(subject, unsure);
+  return conclusion(subject, unsure, allowUnpolled);
 }
 
 function healedNsOf({ faults }: CheckContext): number {
@@ -144,7 +148,11 @@ function healedNsOf({ faults }: CheckContext): number {
   );
 }
 
-function conclusion({ table, positions, findings }: Subject, unsure: number): CheckResult {
+function conclusion(
+  { table, positions, findings }: Subject,
+  unsure: number,
+  allowUnpolled: boolean,
+): CheckResult {
   const { messages } = table;
   let acknowledged = 0;
   let polled = 0;
@@ -167,8 +175,10 @@ function conclusion({ table, positions, findings }: Subject, unsure: number): Ch
   if (polled === 0)
     return { ...unknownResult(NAME, 'no message was polled, so there is nothing to check'), stats };
   if (unsure > 0) {
-    const text = `${unsure} of the committed messages were never polled`;
-    return { ...unknownResult(NAME, `${text}, and no consumer's polls show whether they are lost`), stats };
+    const text = `${unsure} of the committed messages were never polled, and no consumer's polls show whether they are lost`;
+    if (!allowUnpolled) return { ...unknownResult(NAME, text), stats };
+    const summary = `${scope}: no poll shows a message to be lost, duplicated or out of order`;
+    return { checker: NAME, valid: true, summary, anomalies: [], warnings: [text], stats };
   }
   return {
     checker: NAME,

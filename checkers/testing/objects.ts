@@ -163,6 +163,11 @@ const appendList: AtomicObject = {
 
 export const OBJECTS: Readonly<Record<string, AtomicObject>> = {
   'append-list': appendList,
+  bank: {
+    asked: fc.oneof(asks('read'), asks('transfer', fc.record({ from: keys, to: keys, amount: small }))),
+    answer: (state: object | null, { f, value }) => (f === 'read' ? (state ?? { a: 1, b: 1 }) : value),
+    defect: (salt, { f, value }) => (f === 'read' ? { a: salt, b: 2 - salt } : value),
+  },
   'cas-register': {
     ...register,
     asked: fc.oneof(asks('read'), asks('write', small), asks('cas', fc.tuple(small, small))),

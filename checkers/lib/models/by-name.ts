@@ -1,6 +1,7 @@
 /** The models that `--model` selects by name. */
 import { BadInputError, unknownName } from '../../../src/index.ts';
 import { appendList } from './append-list.ts';
+import { bank } from './bank.ts';
 import { casRegister } from './cas-register.ts';
 import { counter } from './counter.ts';
 import { fencedMutex } from './fenced-mutex.ts';
@@ -17,6 +18,7 @@ import { stack } from './stack.ts';
 
 export const MODELS: readonly Model[] = [
   appendList,
+  bank,
   casRegister,
   counter,
   fencedMutex,

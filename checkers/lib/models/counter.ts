@@ -15,6 +15,19 @@ function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);
 }
 
+/** Sums of fractions depend on the order of the terms, so they are compared with this tolerance. */
+const ROUNDING = 1e-9;
+
+function isSameTotal(a: number, b: number): boolean {
+  if (Number.isInteger(a) || Number.isInteger(b)) return a === b;
+  return Math.abs(a - b) <= ROUNDING * Math.max(1, Math.abs(a));
+}
+
+/** A sum that misses an integer only by rounding is that integer. Adding 0 turns -0 into 0. */
+function settled(sum: number): number {
+  return Math.abs(sum - Math.round(sum)) <= ROUNDING ? Math.round(sum) + 0 : sum;
+}
+
 function changeOf(op: ModelOp): Change | undefined {
   const { f, value, output, outcome } = op;
   if (f === 'read' && outcome === 'ok' && output === null) return { by: 0, total: 0 };
@@ -75,13 +88,14 @@ export const counter: Model = {
   step(state, op) {
     const change = changeOf(op);
     if (!change) return undefined;
-    const next = (state as number) + change.by;
-    return change.total === undefined || change.total === next ? next : undefined;
+    const next = settled((state as number) + change.by);
+    return change.total === undefined || isSameTotal(settled(change.total), next) ? next : undefined;
   },
   effect(op) {
     const change = changeOf(op);
     if (change?.by !== 0) return undefined;
-    return change.total === undefined ? {} : { needs: change.total };
+    if (change.total === undefined) return {};
+    return Number.isInteger(change.total) ? { needs: change.total } : undefined;
   },
   collection: { discipline: 'counter', role: roleOf },
   describe(op) {

@@ -99,7 +99,7 @@ function summaryOf(input: AnalysisInput, { valid, deciding, allowed }: Conclusio
   const all = counted(txnCount, 'transaction');
   if (valid === false) {
     const { not } = boundaryOf(deciding);
-    return `${all} with ${described(deciding)}: not ${listed(not)}`;
+    return `${all} with ${described(deciding)}: not ${not.join(', and not ')}`;
   }
   const besides = allowed.length === 0 ? '' : `; ${described(allowed)} found, which is allowed`;
   if (valid === 'unknown') return `${listed(unknownReasons)}${besides}`;

@@ -1,5 +1,6 @@
 /** The bundled models, exported together as `models` because some share a name with a checker. */
 export { appendList } from '../../../checkers/lib/models/append-list.ts';
+export { bank } from '../../../checkers/lib/models/bank.ts';
 export { casRegister } from '../../../checkers/lib/models/cas-register.ts';
 export { counter } from '../../../checkers/lib/models/counter.ts';
 export { fencedMutex } from '../../../checkers/lib/models/fenced-mutex.ts';
