@@ -54,11 +54,14 @@ describe('[key value] tuples', () => {
     });
   });
 
-  it('reject a non-pair value or a completion with another key, and are ruled out by an explicit key', () => {
-    const ends = ['1 invoke read [:x nil]', '1 ok read [:y 1]'];
+  it('reject a non-pair value or a write with another key, and are ruled out by an explicit key', () => {
+    const ends = ['1 invoke write [:x 1]', '1 ok write [:y 1]'];
     expect(() => read('auto', ...READ, '1 invoke write 5')).toThrow('line 3: the value of write is 5');
     expect(() => read('auto', '1 invoke write 5', ...READ)).toThrow('line 1: the value of write is 5');
-    expect(() => read('auto', ...ends)).toThrow('line 2: the value of read is ["y",1]');
+    expect(() => read('auto', ...READ, ...ends)).toThrow('line 4: the value of write is ["y",1]');
+    expect(() => read('auto', '1 invoke read [:x nil]', '1 ok read [:x 1 2]')).toThrow(
+      'line 2: the value of read',
+    );
     const keyed = ednOf(...READ).replaceAll(':f', ':key 5, :f');
     expect(eventLines(texts.read(keyed).history)[0]).toBe('0 invoke read ["x",null] key 5');
     const micros = '0 invoke txn [[:append 1 2] [:r 1 nil]]';

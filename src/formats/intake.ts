@@ -16,6 +16,7 @@ import {
   typeField,
 } from '../store/op-parser.ts';
 import { KeyTuples, type KeyTuplesOption } from './key-tuples.ts';
+import { withFreshProcesses } from './reused-processes.ts';
 
 /** Time between operations if there are no times: one millisecond. */
 const STEP_NS = 1e6;
@@ -34,15 +35,23 @@ export interface EventFields {
   readonly time: unknown;
 }
 
+interface IntakeOptions {
+  readonly keyTuples: KeyTuplesOption;
+  /** A process that invokes after an `info` gets a new number instead of being rejected. */
+  readonly mayReuseProcesses?: boolean;
+}
+
 export class Intake {
-  readonly #builder = new HistoryBuilder();
+  readonly #builder: HistoryBuilder;
   readonly #tuples: KeyTuples;
   #hasTimes: boolean | undefined;
   #unnamedTxns = 0;
   #faultsStartedByInfo = 0;
   #unendedFaults = 0;
+  #reuses = 0;
 
-  constructor({ keyTuples }: { readonly keyTuples: KeyTuplesOption }) {
+  constructor({ keyTuples, mayReuseProcesses }: IntakeOptions) {
+    this.#builder = new HistoryBuilder(mayReuseProcesses ? () => this.#reuses++ : undefined);
     this.#tuples = new KeyTuples(keyTuples);
   }
 
@@ -146,8 +155,11 @@ export class Intake {
 
   /** The history and the assumptions made about it. */
   finish(): { history: History; notes: string[]; mayHaveTuples: boolean } {
-    const { history, notes } = this.#tuples.split(this.#builder.history);
+    const built = this.#builder.history;
+    const { history, notes } = this.#tuples.split(this.#reuses > 0 ? withFreshProcesses(built) : built);
     const assumed: string[] = [];
+    if (this.#reuses > 0)
+      assumed.push(`processes that invoke again after an info continue under a new number: ${this.#reuses}`);
     if (this.#unnamedTxns > 0)
       assumed.push('operations without a name (f) are transactions: they are named txn');
     const faults = this.#faultsStartedByInfo;

@@ -34,6 +34,8 @@ export class KeyTuples {
   #isCertain = false;
   #firstMisfit: string | undefined;
   #misfits = 0;
+  /** Reads that were invoked as `[key nil]`, and whose result does not repeat that key. */
+  #bareResults = 0;
 
   constructor(option: KeyTuplesOption) {
     this.#option = option;
@@ -70,6 +72,10 @@ export class KeyTuples {
     const argument = open === undefined ? null : builder.history.valueAt(open);
     const invoked = argument === null ? tuple : tupleOf(f, argument);
     this.#hasBareReads ||= open !== undefined && argument === null;
+    if (isRead(f) && key === undefined && invoked?.[1] === null && lacksKey(value, invoked[0])) {
+      this.#bareResults++;
+      return;
+    }
     if (tuple === undefined || tuple[0] !== invoked?.[0]) {
       this.#fits = false;
       this.#firstMisfit ??= `the value of ${excerpt(f)} is ${excerpt(JSON.stringify(value))}`;
@@ -116,12 +122,23 @@ export class KeyTuples {
     if (this.areTuples) {
       const keyed = splitHistory(history);
       const keys = `${keyed.keys.length} independent key${keyed.keys.length === 1 ? '' : 's'}`;
-      return { history: keyed, notes: [`values are [key value] tuples: ${keys}`] };
+      const notes = [`values are [key value] tuples: ${keys}`];
+      if (this.#bareResults > 0)
+        notes.push(
+          `results that lack the key of their read are taken whole, as its value: ${this.#bareResults}`,
+        );
+      return { history: keyed, notes };
     }
     if (!this.#fits || this.#count === 0) return { history, notes: [] };
     const caveat = 'every value is a pair, but nothing shows that these are [key value] tuples';
     return { history, notes: [`${caveat}; --key-tuples yes takes them apart`] };
   }
+}
+
+/** A scalar, or a pair with another key. Any other structure may hold the key in a form that is not known. */
+function lacksKey(result: unknown, key: Key): boolean {
+  if (!Array.isArray(result)) return typeof result !== 'object';
+  return result.length === 2 && String(result[0]) !== String(key);
 }
 
 function tupleOf(f: string, value: unknown): Tuple | undefined {

@@ -12,6 +12,7 @@ type Lesson =
   | 'cas-flag'
   | 'cas-returns-values'
   | 'add-returns-numbers'
+  | 'returns-totals'
   | 'text-results'
   | 'sometimes-null'
   | 'written-word';

@@ -44,6 +44,8 @@ const CONDITIONAL: readonly unknown[] = ['cas', 'acquire', 'release'];
 
 /** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
 const ADD_RESULT = 'addresult';
+/** These return the new total by convention, as in Redis. */
+const COUNTER_STEP = /^(inc|dec)(r|rement)?([-_]?by)?$/i;
 
 export class Operations {
   readonly keyCandidates = new KeyCandidates();
@@ -56,6 +58,8 @@ export class Operations {
   readonly #written = new Set<unknown>();
   readonly #returned = new Set<unknown>();
   #hasTextResults = false;
+  /** Increments or decrements have been read as `add-and-get`. */
+  #hasSteps = false;
   /** Conditional updates that have returned null, and something else. */
   readonly #withNull = new Set<unknown>();
   readonly #withResult = new Set<unknown>();
@@ -99,6 +103,12 @@ export class Operations {
     }
     f = functionOf(f);
     if (f === 'add' && this.#outcomes.isValue(ADD_RESULT)) f = 'add-and-get';
+    if (typeof f === 'string' && this.#lessons.has('returns-totals', f)) {
+      this.#hasSteps = true;
+      const amount = value ?? 1;
+      value = typeof amount === 'number' && /^dec/i.test(f) ? -amount : amount;
+      f = 'add-and-get';
+    }
     if (!Array.isArray(value) && !this.#names.isGiven('key')) this.keyCandidates.see(f, key, fields);
     const [expected, replacement] = [EXPECTED, REPLACEMENT].map((pattern) =>
       rest.find(({ path }) => pattern.test(path.slice(path.lastIndexOf('.') + 1))),
@@ -146,6 +156,7 @@ export class Operations {
     const response = (result: unknown): Response => ({ type: outcome.type, result, error: outcome.error });
     if (outcome.type !== 'ok' || WRITES.includes(f)) return response(argument);
     if (outcome.isAbsent) return response(null);
+    if (this.#ignoresTotals && (f === 'add' || COUNTER_STEP.test(String(f)))) return response(argument);
     if (!isRead(f)) return response(returned ?? argument);
     // A flat record has one value column, for what is written and for what is read.
     return response(returned === undefined && !request.isStructure ? fields.value : returned);
@@ -181,14 +192,29 @@ export class Operations {
       if (this.#lessons.has('add-returns-numbers'))
         this.#outcomes.choose(ADD_RESULT, { path: names.output!, value: returned }, ['value', 'ok']);
     }
+    if (typeof argument === 'number' && typeof returned === 'number' && !this.#ignoresTotals) {
+      if (COUNTER_STEP.test(String(f))) this.#lessons.learn('returns-totals', String(f));
+      // An increment that returns 0 may return the previous total, or a status code.
+      if (f === 'add-and-get' && this.#hasSteps && argument > 0 && returned === 0)
+        this.#outcomes.choose(ADD_RESULT, { path: names.output!, value: returned }, ['value', 'ok']);
+    }
     const isData = Boolean(returned) && returned !== true && f !== 'cas';
     if (isData && (f === 'add' || (WRITES.includes(f) && returned !== argument))) this.#unchecked.add(f);
   }
 
+  get #ignoresTotals(): boolean {
+    return this.#outcomes.isDefined(ADD_RESULT) && !this.#outcomes.isValue(ADD_RESULT);
+  }
+
   notes(): string[] {
-    return this.#unchecked.size === 0
-      ? []
-      : [`results that are not checked: of ${[...this.#unchecked].join(', ')}`];
+    const notes: string[] = [];
+    if (this.#hasSteps)
+      notes.push(
+        `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
+      );
+    if (this.#unchecked.size > 0)
+      notes.push(`results that are not checked: of ${[...this.#unchecked].join(', ')}`);
+    return notes;
   }
 
   /** The value of an event of type `ok`. Throws `LineError` if another field contradicts that type. */
@@ -203,6 +229,7 @@ export class Operations {
     if (returned === undefined) return value;
     if (this.#names.isGiven('output') || isRead(f))
       return returned ?? (names.value === 'value' ? value : null) ?? null;
+    if (f === 'add-and-get') return returned;
     if (!WRITES.includes(f) && (f !== 'txn' || Array.isArray(returned)) && names.value !== 'value')
       return returned;
     if ((value ?? request.argument ?? null) === null) return returned;

@@ -120,7 +120,7 @@ export class Outcomes {
     if (meaning === 'error') this.#countError(f, error ?? signal!.cell.value);
     if (meaning === 'failed') this.#addUnclear(f, signal!.cell);
     if (meaning === 'absent' && (isRead(f) || f === 'delete'))
-      return { type: 'ok', isAbsent: true, error: undefined };
+      return { type: 'ok', isAbsent: true, error: f === 'delete' ? 'not-found' : undefined };
     if (meaning === 'ok')
       return { type: 'ok', isAbsent: false, isAssumed: signal === undefined, error: undefined };
     const isDefinite = meaning === 'fail' || meaning === 'absent' || meaning === 'refused';
@@ -190,6 +190,10 @@ export class Outcomes {
         literal: meanings[1],
       });
     return meanings[0];
+  }
+
+  isDefined(word: string): boolean {
+    return this.#options.words.has(word);
   }
 
   isValue(word: string): boolean {

@@ -104,6 +104,8 @@ export interface Reading {
   /** No option of it departs from what the file says literally. */
   readonly isLiteral: boolean;
   readonly clients: Clients;
+  /** The initial state that the file declares beside its operations. */
+  readonly initial?: unknown;
   /** The position of the first operation without a key, if others have one. */
   readonly keylessAt: string | undefined;
   /** The file and line of the event at this index. It reads the file again. */
@@ -293,7 +295,8 @@ class Files {
       });
       return this.#position(found);
     };
-    return { read, clients, keylessAt, positionOf, mayHaveTuples, keyCandidate: pass.keyCandidate };
+    const { initial, keyCandidate } = pass;
+    return { read, clients, initial, keylessAt, positionOf, mayHaveTuples, keyCandidate };
   }
 
   /** Undefined if the pass has learned something that changes how the files are read. */

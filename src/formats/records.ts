@@ -56,6 +56,8 @@ export interface RecordedHistory {
   readonly durations: Durations;
   readonly finalReadsFrom: number | undefined;
   readonly clients: Clients;
+  /** The initial state that the file declares beside its operations. */
+  readonly initial?: unknown;
   /** Outcome words that were taken as `info`, but may mean something else. */
   readonly unclear: readonly UnclearWord[];
   /** The values were not split, but may be [key value] tuples. */
@@ -82,6 +84,7 @@ interface Event {
 
 /** A record that only wraps the history has one of these fields. */
 const WRAPPERS: readonly string[] = ['history', 'operations', 'ops', 'events'];
+const INITIAL_STATE = /^init(ial)?[-_]?(val|values?|state)?$/i;
 /** Go programs give an operation that never returned the largest int64 as its end. */
 const NEVER = 9e18;
 const NO_RESPONSE = { type: 'info', result: undefined, error: undefined } as const;
@@ -107,6 +110,7 @@ export class Records implements RecordSink {
   readonly #calls: (readonly [invocation: Event, completion: Event | undefined])[] = [];
   #isFinalPhase = false;
   #finalReadsFrom: number | undefined;
+  #initial: unknown;
   #file = 0;
   #withoutProcess = 0;
   #keylessLine: number | undefined;
@@ -124,7 +128,7 @@ export class Records implements RecordSink {
     this.#outcomes = new Outcomes({ words, names: this.#names, lessons, line });
     this.#operations = new Operations(this.#names, this.#outcomes, lessons);
     this.#order = new LineOrder(options.line);
-    this.#intake = new Intake({ keyTuples: options.keyTuples });
+    this.#intake = new Intake({ keyTuples: options.keyTuples, mayReuseProcesses: true });
   }
 
   note(message: string): void {
@@ -197,7 +201,7 @@ export class Records implements RecordSink {
       const wrapped = wrappedRecords(record);
       if (wrapped !== undefined) {
         this.#names.forget();
-        for (const name in record) if (record[name] !== wrapped) this.#names.ignore(name);
+        for (const name in record) if (record[name] !== wrapped) this.#addWrapperField(name, record[name]);
         for (const each of wrapped) this.add(each);
         return;
       }
@@ -205,6 +209,15 @@ export class Records implements RecordSink {
     if (this.#shape === undefined && isCall(fields)) this.#shape = 'calls';
     if (this.#shape === 'calls') this.#addCall(fields, record);
     else this.#addRecord(fields, record);
+  }
+
+  #addWrapperField(name: string, value: unknown): void {
+    if (INITIAL_STATE.test(name) && !this.#options.ignoreFields.includes(name)) {
+      this.#initial = value;
+      this.note(
+        `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which only check applies`,
+      );
+    } else this.#names.ignore(name);
   }
 
   /** An event with any field names. */
@@ -451,6 +464,7 @@ export class Records implements RecordSink {
       durations: scale.durations,
       finalReadsFrom: this.#finalReadsFrom,
       clients,
+      initial: this.#initial,
       unclear: this.#outcomes.unclear,
       mayHaveTuples,
       keyCandidate: this.#operations.keyCandidates.first,

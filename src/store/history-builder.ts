@@ -18,6 +18,12 @@ export class HistoryBuilder {
   readonly #states = new ProcessTable(IDLE);
   #lastIndex = -1;
   #lastTimeNs = 0;
+  readonly #onReuse: (() => void) | undefined;
+
+  /** With `onReuse`, a process may invoke after an `info`, and the caller must renumber it afterwards. */
+  constructor(onReuse?: () => void) {
+    this.#onReuse = onReuse;
+  }
 
   /** Index of the process's pending invocation, if any. */
   underWay(process: ProcessId): number | undefined {
@@ -32,7 +38,8 @@ export class HistoryBuilder {
     const type = process === NEMESIS_PROCESS ? faultTypeOf(op, at) : op.type;
     this.#checkOrder(op);
     if (type === 'invoke') {
-      if (at !== IDLE) throw this.#badInvocation(op, at);
+      if (at === CRASHED && this.#onReuse !== undefined) this.#onReuse();
+      else if (at !== IDLE) throw this.#badInvocation(op, at);
       this.#states.set(process, history.length);
     } else {
       if (at < 0 || history.fAt(at) !== op.f || history.keyAt(at) !== op.key)

@@ -20,7 +20,6 @@ const ENDLESS = 'a'.repeat(40 << 20);
 const DEEP = op({ type: 'invoke' }).replace(':1,', `:${'['.repeat(300)}${']'.repeat(300)},`);
 const BACKWARDS = lines(op({ type: 'invoke', time: 9 }), OK);
 const INDICES = lines(op({ type: 'invoke', index: 7 }), op({ type: 'ok', index: 6 }));
-const CRASHED = lines(INVOKE, op({ type: 'info' }), INVOKE);
 const OTHER_KEY = lines(op({ type: 'invoke', key: 'x' }), op({ type: 'ok', key: 'y' }));
 const HALF_CHARACTER = Buffer.from(lines(INVOKE) + op({ type: 'ok', value: 'ä' })).subarray(0, -11);
 const NAME_TWICE = `${op({ type: 'invoke' }).slice(0, -1)},"type":"ok"}`;
@@ -61,10 +60,6 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
   'with two at once': {
     text: lines(INVOKE, INVOKE),
     says: /line 2: process 0 invokes write while its write is/,
-  },
-  'after a crash': {
-    text: CRASHED,
-    says: /line 3: process 0 invokes write after a crash; .* may never invoke/,
   },
   'with the end of another': {
     text: `${INVOKE}\n${op({ type: 'ok', f: 'read' })}`,
