@@ -61,6 +61,7 @@ interface Checking extends Session {
 function requestOf(options: Options): CheckerRequest {
   return {
     checkers: options.list('checker'),
+    functions: options.pairs('functions'),
     model: options.text('model'),
     consistencyModels: options.list('consistency-models'),
     checkerOptions: options.pairs('checker-option'),
@@ -222,6 +223,7 @@ function commandOf(files: readonly string[], options: Options): string {
     'fields',
     'ignore-fields',
     'outcomes',
+    'functions',
     'key-tuples',
     'time-unit',
     'time-points',

@@ -187,6 +187,11 @@ const check: CommandSpec = {
         doc: 'Checkers (default: those of the workload; for a file: what its operations suggest)',
       },
       model: { takes: 'NAME', doc: 'The model for linearizable, such as cas-register' },
+      functions: {
+        list: true,
+        takes: 'OLD=NEW',
+        doc: "New names for the file's functions, as in fetch=read",
+      },
       'consistency-models': {
         list: true,
         takes: 'NAMES',

@@ -45,6 +45,8 @@ export interface LoadedHistory {
   readonly finalReadsFrom?: number;
   /** What was assumed when it was read, or is missing. */
   readonly notes: readonly string[];
+  /** The initial state that the file declares beside its operations. */
+  readonly initial?: unknown;
   /** The clients that a file names. */
   readonly clients?: Clients;
   /** The position of a file's first operation without a key, if others have one. */

@@ -39,6 +39,32 @@ const LOG = ['0\t:invoke\t:write\t1', '0\t:ok\t:write\t1', '1\t:invoke\t:read\tn
 const END = 'INFO  jepsen.core - Analysis complete\n';
 const READ_SKEW = quote(['txn', '[[:r 1 nil] [:r 2 [7 8]]]', 9], ['txn', '[[:append 1 3] [:append 2 8]]', 7]);
 const LATE_READ = quote(['inc', '{0 5}', 3], ['read', '{0 4}', 9]);
+/** Call/return records on one key, one after another. */
+const records = (...ops) =>
+  ops.map(([op, value, more], i) => ({
+    client: i,
+    start: 10 * i,
+    end: 10 * i + 5,
+    op,
+    key: 'x',
+    value,
+    ...more,
+  }));
+const calls = (...ops) => jsonLines(...records(...ops));
+const declaring = (initial, ...ops) => JSON.stringify({ initial, operations: records(...ops) });
+const by = (process, f, argument, result = argument, type = 'ok') =>
+  event('invoke', process, f, argument) + event(type, process, f, result);
+/** A counter at 1, with an early read, and a final read by each client after the last fault. */
+const healed = (early, final) =>
+  by(0, 'add', 1) +
+  by(1, ...read(early)) +
+  event('info', ':nemesis', 'heal', 'nil') +
+  by(0, ...read(1)) +
+  by(1, ...read(final));
+const timestamps = (last) =>
+  serial(...[1, 2, 3, 4, 5, 6, 7, 8, 10, last].map((each) => ['read-operation', 'nil', each]));
+const TRANSFER = ['transfer', '{:from 0, :to 1, :amount 2}'];
+const REUSED = by(0, 'write', 1, 1, 'info') + by(0, 'write', 2);
 
 describe('without options', () => {
   it.each([
@@ -65,6 +91,22 @@ describe('without options', () => {
         [1, 'txn', '[[:r x 0] [:w y 1]]'],
         [2, 'txn', '[[:r y 0] [:w x 1]]'],
       ),
+    ],
+    [
+      'a repeated total',
+      'nonlinearizable',
+      calls(['incr', 1, { output: 1 }], ['incr', 1, { output: 1 }], ['get', 2]),
+    ],
+    ['a stale final read', 'read-too-low', healed(0, 0)],
+    ['an early read that staleness cannot explain', 'read-too-high', healed(5, 1)],
+    ['a lost initial value', 'nonlinearizable', declaring(7, ['get', null], ['put', 1])],
+    ['a stale document', 'nonlinearizable', calls(['put', { a: 1 }], ['put', { a: 2 }], ['get', { a: 1 }])],
+    ['a timestamp that goes backwards', 'stale-read', timestamps(9)],
+    ['a reused process', 'nonlinearizable', REUSED + by(0, ...read('nil'))],
+    [
+      'a read of another key',
+      'nonlinearizable',
+      serial(['write', '[0 3]'], ['cas', '[0 [3 4]]'], ['read', '[1 nil]', '[0 4]']),
     ],
     ['sessions', 'causal-violation', SESSIONS],
     ['a log with a report', 'nonlinearizable', `${LOG}${END}1\t:ok\t:read\tnil\n`],
@@ -97,6 +139,31 @@ describe('without options', () => {
 
   const elements = Array.from({ length: 510 }, (_, i) => i);
   it.each([
+    ['a counter with totals', calls(['incrby', 5, { output: 5 }], ['decr', 2, { output: 3 }], ['get', 3])],
+    ['a counter with unmarked final reads', healed(0, 1)],
+    [
+      'a counter of fractions',
+      serial(['add', 0.1], ['add', 0.2], read(0.3), ['add', 0.6], ['add', 0.1], read(1)),
+    ],
+    ['a declared initial value', declaring(7, ['get', 7], ['put', 1])],
+    [
+      'a declared value for each key',
+      declaring({ x: 7 }, ['read', 7], ['read', null, { key: 'y' }], ['write', 1]),
+    ],
+    ['a declared initial total', declaring(7, ['add', 1], ['read', 8])],
+    ['a store that returns numbers as text', calls(['put', 1], ['get', '1'])],
+    [
+      'a delete of a missing key',
+      calls(['delete', null, { status: 'not_found' }], ['put', 'a'], ['get', 'a']),
+    ],
+    ['a bank', serial(read('{0 5, 1 5}'), TRANSFER, read('{0 3, 1 7}'))],
+    [
+      'a queue with a failed dequeue',
+      serial(['enqueue', 1], ['dequeue', 'nil', 'nil', 'fail'], ['dequeue', 'nil', 1]),
+    ],
+    ['a series of timestamps', timestamps(11)],
+    ['a late write of a reused process', REUSED + by(0, ...read(1))],
+    ['a result without its key', serial(['write', '[0 3]'], ['write', '[1 4]'], ['read', '[0 nil]', 3])],
     ['a counter', serial(['inc', 'nil', 1], read(1))],
     [
       'a set with one late read',
@@ -131,6 +198,21 @@ describe('without options', () => {
   ])('%s is valid', async (_, text) => expect(await check(text)).toMatchObject({ valid: true }));
 
   it.each([
+    ['a counter whose last reads are right', serial(['add', 1], read(0), ['add', 1], read(2), read(2))],
+    [
+      'increments that return the previous total',
+      calls(['incr', 1, { output: 0 }], ['incr', 1, { output: 1 }], ['get', 2]),
+    ],
+    ['adds that complete with other numbers', serial(['add', 2, 2], ['add', 1, 2], read(3))],
+    ['an empty string that is read as null', calls(['put', ''], ['get', null])],
+    ['a number that is overwritten by its text', calls(['put', 1], ['put', '1'], ['get', 1])],
+    ['a store that starts as 0', calls(['get', 0], ['put', 1], ['get', 1])],
+    [
+      'a delete that misses its key',
+      calls(['put', 'a'], ['delete', null, { status: 'not_found' }], ['get', null]),
+    ],
+    ['an empty dequeue', serial(['enqueue', 1], ['dequeue', 'nil'], ['dequeue', 'nil', 1])],
+    ['a transfer that never appears', serial(read('{0 5, 1 5}'), TRANSFER, read('{0 5, 1 5}'))],
     ['a stale read of a set', STALE_SET],
     ['reads of maps with one total', serial(read('{0 5, 1 5}'), read('{0 3, 1 7}'))],
     [
@@ -186,6 +268,30 @@ describe('without options', () => {
     });
   });
 
+  it('a stale read is preferred to an early read of 0 as the witness', async () => {
+    const { anomalies } = await check(serial(read(0), ['write', 1], ['write', 2], read(1)));
+    expect(anomalies[0].message).toContain('process 3 read 1');
+  });
+
+  it('a few unpolled messages give a warning, and many an unknown verdict', async () => {
+    const pairs = elements.slice(0, 20).map((i) => `[${i} ${i}]`);
+    const sends = pairs.map((pair, i) => ['send', `[[:send 0 ${i}]]`, `[[:send 0 ${pair}]]`]);
+    const polledAfter = (count) =>
+      serial(
+        ...sends.toSpliced(count, 0, [
+          'poll',
+          '[[:poll]]',
+          `[[:poll {0 [${pairs.slice(0, count).join(' ')}]}]]`,
+        ]),
+      );
+    expect(await check(polledAfter(19))).toMatchObject({
+      valid: true,
+      warnings: [expect.stringContaining('never polled')],
+    });
+    expect(await verdictOf(polledAfter(10))).toBe('unknown');
+    expect(await verdictOf(polledAfter(10), '-o allowUnpolled=true')).toBe(true);
+  });
+
   it('operations are counted, and not events', async () => {
     const { stdout } = await new InProcessUser({ history: csv(1, 2) }).run('check history --no-report');
     expect(stdout).toMatch(/checked +2 operations/);
@@ -218,6 +324,13 @@ describe('a rejection', () => {
           .join('\n'),
       ),
     ).toBe(true);
+  });
+
+  it('of unknown functions leads to --functions', async () => {
+    const text = serial(['save', 1], ['fetch', 'nil']);
+    expect(await errorOf(text)).toContain('--functions OLD=NEW');
+    expect(await verdictOf(text, '--functions save=write,fetch=read')).toBe(false);
+    expect(await errorOf(text, '--functions fetsh=read')).toMatch(/fetsh.*fetch/);
   });
 
   it('names the first operation of a second run', async () => {

@@ -1,41 +1,44 @@
 /** Restates the operations of a file in the form that the checkers know. */
-import { type Catalog, isPath } from '../../catalog.ts';
+import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { History } from '../../core/history/history.ts';
-import type { Op } from '../../core/history/op.ts';
 import { parseCheckerOption } from '../../core/verdict/checker.ts';
-import { wordOf } from '../../formats/outcome-words.ts';
-import { displayName } from '../../text/format.ts';
 import type { LoadedHistory } from '../history-source.ts';
-import { type CheckerRequest, clientFs, fittingNames, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
+import { type CheckerRequest, fittingNames, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
+import { mapped } from './client-events.ts';
+import { withDeclaredState } from './declared-state.ts';
+import { withFunctionNames } from './function-names.ts';
+import { asRegisters, needsRegisters, withEquatedValues } from './key-value.ts';
 
 export interface Adapted {
   readonly subject: LoadedHistory;
   readonly request: CheckerRequest;
 }
 
-/** For each kind of object, the other names of its functions. A history must fit one kind entirely. */
-const VOCABULARIES: readonly Readonly<Record<string, readonly string[]>>[] = [
-  {
-    read: ['get', 'r', 'load'],
-    write: ['put', 'set', 'w', 'store', 'delete', 'del'],
-    cas: ['compareandset', 'compareandswap'],
-  },
-  { get: ['read'], put: ['write', 'set'], append: [], delete: ['del', 'remove'] },
-  { read: ['get', 'finalread'], add: [], increment: ['inc', 'incr'], decrement: ['dec', 'decr'] },
-  { read: ['get', 'finalread', 'readall'], add: ['insert'] },
-  { enqueue: ['enq', 'offer'], dequeue: ['deq', 'poll'], drain: [] },
-  { acquire: ['lock'], release: ['unlock'] },
-  { transfer: [], read: ['readall'] },
-];
-
 export async function adapted(
   file: LoadedHistory,
+  given: CheckerRequest,
+  catalog: Catalog,
+): Promise<Adapted> {
+  const { functions, ...request } = given;
+  if (file.run !== undefined) {
+    if (functions === undefined) return { subject: file, request };
+    throw new BadInputError(
+      'bad-option',
+      `--functions is for history files, and ${file.name} is a stored run`,
+    );
+  }
+  const subject = withDeclaredState(await withFunctionNames(file, given, catalog), request);
+  if (needsRegisters(subject, request))
+    return { subject: asRegisters(subject), request: { ...request, model: request.model ?? 'register' } };
+  return forTransactions(withEquatedValues(subject), request, catalog);
+}
+
+async function forTransactions(
+  renamed: LoadedHistory,
   request: CheckerRequest,
   catalog: Catalog,
 ): Promise<Adapted> {
-  if (file.run !== undefined) return { subject: file, request };
-  const renamed = await withKnownFunctions(file, request, catalog);
   if ((request.model ?? request.checkerOptions?.model) === 'multi-register')
     return { subject: asConcurrent(asSessions(renamed)), request };
   const mayBeTxns =
@@ -46,70 +49,16 @@ export async function adapted(
   // Causal consistency is not one of Elle's models, but has its own checker.
   const isCausal = request.checkers === undefined && request.consistencyModels?.join() === 'causal';
   if (isCausal && (await fittingNames({ ...subject, realtime: false }, catalog)).includes('causal'))
-    return adapted(subject, { ...request, checkers: ['causal'], consistencyModels: undefined }, catalog);
+    return forTransactions(
+      subject,
+      { ...request, checkers: ['causal'], consistencyModels: undefined },
+      catalog,
+    );
   const { init, ...checkerOptions } = request.checkerOptions ?? {};
   if (init === undefined) return { subject, request };
   const names = request.checkers ?? (await fittingNames(subject, catalog));
   if (!names.every((name) => REGISTER_TXN_CHECKERS.includes(name))) return { subject, request };
   return { subject: startingAs(subject, init), request: { ...request, checkerOptions } };
-}
-
-function mapped(history: History, change: (op: Op) => Op): History {
-  const changed = new History();
-  for (const op of history) changed.append(op.process === 'nemesis' ? op : change(op));
-  return changed;
-}
-
-/** Functions are renamed only if no checker fits their own names, and one fits the new names. */
-async function withKnownFunctions(
-  subject: LoadedHistory,
-  { checkers }: CheckerRequest,
-  catalog: Catalog,
-): Promise<LoadedHistory> {
-  const fs = clientFs(subject.history);
-  for (const vocabulary of VOCABULARIES) {
-    const nameOf = (word: string) =>
-      Object.keys(vocabulary).find((name) => name === word || vocabulary[name]!.includes(word));
-    const names = new Map(fs.map((f) => [f, nameOf(wordOf(f))]));
-    const changed = [...names].filter(([f, name]) => f !== name);
-    if (changed.length === 0 || changed.some(([, name]) => name === undefined)) continue;
-    if ((await fittingNames(subject, catalog)).length > 0) break;
-    // Reads and writes alone are those of a register.
-    if ('put' in vocabulary && new Set(names.values()).size < 3) continue;
-    if ('write' in vocabulary && mayHaveKeysInValues(subject.history, names)) continue;
-    const isOfStrings = 'write' in vocabulary && names.has('get');
-    const writesNull = (f: string) => names.get(f) === 'write' && /^del/i.test(f);
-    const history = mapped(subject.history, (op) => ({
-      ...op,
-      f: names.get(op.f)!,
-      value: writesNull(op.f) ? null : isOfStrings ? withoutEmptyText(op.value) : op.value,
-    }));
-    const fitting = await fittingNames({ ...subject, history }, catalog);
-    // A checker that the user has written knows the names in the file.
-    if (fitting.length === 0 || checkers?.some(isPath)) continue;
-    const pairs = changed.map(
-      ([f, name]) => `${displayName(f)} as ${writesNull(f) ? 'a write of null' : name}`,
-    );
-    return {
-      ...subject,
-      history,
-      notes: [...subject.notes, `functions are read by their usual names: ${pairs.join(', ')}`],
-    };
-  }
-  return subject;
-}
-
-/** A key-value store returns the empty string for a missing key, as the model `kv` assumes too. */
-function withoutEmptyText(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutEmptyText);
-  return value === '' ? null : value;
-}
-
-/** A read that has an argument and no key, such as `get "x"`, is not the read of a single register. */
-function mayHaveKeysInValues(history: History, names: ReadonlyMap<string, string | undefined>): boolean {
-  for (const { type, f, key, value } of history)
-    if (type === 'invoke' && names.get(f) === 'read' && key === undefined && value !== null) return true;
-  return false;
 }
 
 const MICRO_NAMES: ReadonlyMap<string, string> = new Map([

@@ -20,6 +20,8 @@ export interface CheckerRequest {
   readonly checkers?: readonly string[] | undefined;
   readonly model?: string | undefined;
   readonly consistencyModels?: readonly string[] | undefined;
+  /** New names for the functions of a file. */
+  readonly functions?: Readonly<Record<string, string>> | undefined;
   /** By `NAME` for all checkers, or by `CHECKER.NAME`. */
   readonly checkerOptions?: Readonly<Record<string, string>> | undefined;
 }

@@ -30,12 +30,12 @@ export async function noCheckerError(subject: LoadedHistory, catalog: Catalog): 
   const misfit = await firstMisfit(subject, catalog);
   const index = misfit?.index ?? Math.min(...examples);
   const position = subject.positionOf?.(index) ?? `operation ${index}`;
-  const advice = needs || '; correct or remove such operations';
+  const advice = needs || '; correct or remove such operations, or rename functions with --functions OLD=NEW';
   // If not even the first read fits, removing the reads would leave nothing to check.
   const isFirstRead = history.fAt(index) === 'read' && index <= exampleOf(history, 'read');
   const detail =
     misfit === undefined || isFirstRead
-      ? ` with values such as ${texts.join(', ')}${needs}; name one with --checker (see "faultline list checkers")`
+      ? ` with values such as ${texts.join(', ')}${needs}; name one with --checker (see "faultline list checkers"), or rename functions with --functions OLD=NEW`
       : `: the earlier ones fit ${misfit.checkers.join(', ')}, but ${eventText(history, index)} does not${advice}`;
   return new BadInputError('no-checker', `${position}: ${problem}${detail}`);
 }

@@ -10,16 +10,18 @@ import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
-import { type CheckVerdict, check } from './check-verdict.ts';
+import { check } from './check-verdict.ts';
+import { type CheckedReading, undecided, withoutNotes } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { plausibleInit } from './initial-registers.ts';
-import { doubtsAbout } from './register-doubts.ts';
-import { stricterChoices } from './stricter-choices.ts';
-
-export interface CheckedReading {
-  readonly subject: LoadedHistory;
-  readonly found: CheckVerdict;
-}
+import { confirmed } from './stricter-checks.ts';
+import {
+  asBalances,
+  asEventualCounter,
+  asFilledStore,
+  reconsidered,
+  withLessEvidence,
+} from './weaker-checks.ts';
 
 interface Candidate {
   readonly subject: LoadedHistory;
@@ -27,9 +29,6 @@ interface Candidate {
   /** The options that select it. */
   readonly choice: string;
 }
-
-/** A stricter check counts only if it finds an anomaly, so it gets a tenth of the usual budget. */
-const STRICTER_STEPS_MAX = 2_000_000;
 
 /** Returns the reading whose witnesses are shown, with the verdict of all. Throws `BadInputError`. */
 export async function checkReadings(
@@ -82,72 +81,16 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
     throw new BadInputError('malformed-history', message);
   }
   const reading = { subject, found };
-  if (subject.run !== undefined || found.valid === 'unknown') return reading;
+  if (subject.run !== undefined) return reading;
+  if (found.valid === 'unknown') return withLessEvidence(reading, request, withoutNotes(context));
   if (found.valid) return confirmed(reading, request, withoutNotes(context));
   if (found.isInvalidRegister) return reconsidered(reading, request, context);
   return (
+    (await asEventualCounter(reading, request, withoutNotes(context))) ??
+    (await asFilledStore(reading, request, context)) ??
     (await asBalances(reading, request, withoutNotes(context))) ??
     withOtherInit(reading, candidate, withoutNotes(context))
   );
-}
-
-function undecided(found: CheckVerdict, reason: string, hint: string): CheckVerdict {
-  return { ...found, valid: 'unknown', results: [], reasons: [reason], hint };
-}
-
-/** A valid verdict stands only for a whole history, and only if no stricter check contradicts it. */
-async function confirmed(
-  { subject, found }: CheckedReading,
-  request: CheckerRequest,
-  context: Context,
-): Promise<CheckedReading> {
-  if (subject.isExcerpt)
-    return {
-      subject,
-      found: undecided(
-        found,
-        'the quoted operations show no anomaly, but they are only an excerpt',
-        'check the whole history of the test',
-      ),
-    };
-  const { choices = [] } = found;
-  const warnings: string[] = [];
-  for (const stricter of stricterChoices(subject, request, choices)) {
-    const restated = await adapted(subject, stricter.request, context.catalog);
-    const other = await check(restated.subject, restated.request, context, STRICTER_STEPS_MAX);
-    if (!stricter.isSameLevel && other.results.some(({ stats }) => Number(stats?.unknownKeys) > 0))
-      warnings.push(
-        `a short search could not decide whether ${stricter.promise}; ${stricter.choice} searches for longer`,
-      );
-    if (other.valid !== false) continue;
-    if (stricter.isSameLevel) {
-      const hint = `the anomaly was found by a search of all orders, as with ${stricter.choice}`;
-      return { subject: restated.subject, found: { ...other, hint } };
-    }
-    const verdicts = `VALID with --checker ${choices.map(({ checker }) => checker.name).join(',')}, INVALID with ${stricter.choice}`;
-    const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
-    return { subject, found: undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint) };
-  }
-  if (warnings.length === 0) return { subject, found };
-  const first = found.results[0]!;
-  const results = found.results.with(0, { ...first, warnings: [...(first.warnings ?? []), ...warnings] });
-  return { subject, found: { ...found, results } };
-}
-
-/** Without any update, maps that go backwards as counters may instead be the balances of a correct bank. */
-async function asBalances(
-  { subject, found }: CheckedReading,
-  request: CheckerRequest,
-  context: Context,
-): Promise<CheckedReading | undefined> {
-  const isGuessed =
-    request.checkers === undefined && found.results.some(({ checker }) => checker === 'monotonic');
-  if (!isGuessed || clientFs(subject.history).some((f) => f !== 'read')) return undefined;
-  if ((await check(subject, { checkers: ['bank'] }, context)).valid !== true) return undefined;
-  const reason =
-    'the verdict depends on what is checked: VALID with --checker bank, INVALID with --checker monotonic';
-  const hint = 'the history has only reads, so its numbers may be balances or counters that only grow';
-  return { subject, found: undecided(found, reason, hint) };
 }
 
 /** Invalid transactions stay invalid only if they are so with the initial values that their reads suggest. */
@@ -175,34 +118,6 @@ async function withOtherInit(
     subject,
     found: undecided(found, `the verdict depends on how the registers start: ${verdicts}`, evidence),
   };
-}
-
-function withoutNotes(context: Context): Context {
-  return { ...context, observer: { ...context.observer, note() {} } };
-}
-
-/** An invalid register stays invalid only if it is so without the defaults that its history puts in doubt. */
-async function reconsidered(
-  { subject, found }: CheckedReading,
-  request: CheckerRequest,
-  context: Context,
-): Promise<CheckedReading> {
-  const doubts = doubtsAbout(subject, optionNamesOf(request));
-  if (doubts.length === 0) return { subject, found };
-  const choiceOf = (value: boolean) => `-o ${doubts.map(({ option }) => `${option}=${value}`).join(',')}`;
-  const options = Object.fromEntries(doubts.map(({ option }) => [`linearizable.${option}`, 'true']));
-  const checkerOptions = { ...request.checkerOptions, ...options };
-  const lenient = await check(subject, { ...request, checkerOptions }, withoutNotes(context));
-  const evidence = doubts.map((doubt) => doubt.evidence).join('; ');
-  if (lenient.valid === false) {
-    const hint = `${evidence}; the history is invalid with ${choiceOf(true)} too, as shown`;
-    return { subject, found: { ...found, results: lenient.results, reasons: lenient.reasons, hint } };
-  }
-  const verdicts = `INVALID with ${choiceOf(false)}, ${verdictWord(lenient.valid)} with ${choiceOf(true)}`;
-  const isAboutInit = doubts.every(({ option }) => option === 'anyInit');
-  const hint = (isAboutInit ? found.hint : undefined) ?? evidence;
-  const reasons = [`the verdict depends on how the file is read: ${verdicts}`];
-  return { subject, found: { ...found, valid: 'unknown', results: [], reasons, hint } };
 }
 
 function candidatesOf(subject: LoadedHistory, request: CheckerRequest): Candidate[] {

@@ -8,6 +8,8 @@ import { FORMATS } from '../../formats/read.ts';
 import { NO_REASON } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, type Choice, clientFs, optionNamesOf } from './checker-selection.ts';
+import { hasEvent } from './client-events.ts';
+import { distinguishesEqualTexts, isDeleteOfNothing, isPlainStore } from './key-value.ts';
 
 interface Rule {
   /** The checker that the operations have suggested. */
@@ -15,6 +17,8 @@ interface Rule {
   /** The stricter checker, if it is another one. */
   readonly checker?: string;
   readonly option?: readonly [name: string, value: string];
+  /** A function that the stricter check reads as another one. */
+  readonly renames?: readonly [from: string, to: string];
   /** Completes the sentence "the history is invalid if …". */
   readonly promise: string;
   isPlausible?(subject: LoadedHistory, chosen: CheckerOptions): boolean;
@@ -52,6 +56,45 @@ const RULES: readonly Rule[] = [
     option: ['model', 'counter'],
     promise: 'the counter is linearizable',
     isPlausible: (subject) => !isEventual(subject),
+  },
+  ...['add', 'inc', 'increment'].map(
+    (f): Rule => ({
+      after: 'counter',
+      checker: 'linearizable',
+      option: ['model', 'counter'],
+      renames: [f, 'add-and-get'],
+      promise: `each ${f} returns the new total`,
+      isPlausible: (subject) => !isEventual(subject) && returnsOtherNumbers(subject.history, f),
+    }),
+  ),
+  {
+    after: 'queue',
+    checker: 'linearizable',
+    option: ['model', 'fifo-queue'],
+    promise: 'a dequeue returns nothing only when the queue is empty',
+    // Jepsen records a dequeue that gets nothing as a failure, which says nothing about the queue.
+    isPlausible: ({ history }) =>
+      hasEvent(history, ({ type, f, value }) => type === 'ok' && f === 'dequeue' && value === null),
+  },
+  {
+    after: 'bank',
+    checker: 'linearizable',
+    option: ['model', 'bank'],
+    promise: 'a read must show every transfer that completed before it',
+    // A long test of snapshot isolation may well have stale reads, but its balances do change.
+    isPlausible: ({ history }) => history.length <= CONCURRENT_EVENTS_MAX || readsNeverChange(history),
+  },
+  {
+    after: 'linearizable',
+    option: ['model', 'register'],
+    promise: 'the empty string differs from a missing key, and a number from its text',
+    isPlausible: ({ history }) => isPlainStore(history) && distinguishesEqualTexts(history),
+  },
+  {
+    after: 'linearizable',
+    option: ['model', 'register'],
+    promise: 'a delete reports a missing key only when the key is missing',
+    isPlausible: ({ history }) => isPlainStore(history) && hasEvent(history, isDeleteOfNothing),
   },
   { after: 'monotonic', checker: 'counter', promise: 'the counter starts at 0' },
   {
@@ -107,7 +150,7 @@ export function stricterChoices(
   if ((request.checkers ?? request.model ?? request.consistencyModels) !== undefined) return [];
   const choiceNamed = (name: string | undefined) => chosen.find(({ checker }) => checker.name === name);
   const given = optionNamesOf(request);
-  return RULES.flatMap(({ after, checker = after, option, promise, isPlausible }) => {
+  return RULES.flatMap(({ after, checker = after, option, renames, promise, isPlausible }) => {
     const weaker = choiceNamed(after);
     if (weaker === undefined || isPlausible?.(subject, weaker.options) === false) return [];
     const own = Object.entries(request.checkerOptions ?? {}).filter(
@@ -118,15 +161,33 @@ export function stricterChoices(
       checker === after ? given.includes(option![0]) : own.length > 0 || choiceNamed(checker) !== undefined;
     if (isDecided) return [];
     const checkerOptions = Object.fromEntries(option === undefined ? own : [...own, option]);
-    const choice = `--checker ${checker}${option === undefined ? '' : ` -o ${option.join('=')}`}`;
+    const functions = renames && Object.fromEntries([renames]);
+    const renaming = renames === undefined ? '' : ` --functions ${renames.join('=')}`;
+    const choice = `--checker ${checker}${renaming}${option === undefined ? '' : ` -o ${option.join('=')}`}`;
     const isSameLevel = checker === 'linearizable' && choiceNamed('rw-register') !== undefined;
-    return [{ request: { checkers: [checker], checkerOptions }, choice, promise, isSameLevel }];
+    return [{ request: { checkers: [checker], checkerOptions, functions }, choice, promise, isSameLevel }];
   });
 }
 
 /** A broadcast, and a test that waits before its final reads, expect only eventual consistency. */
 function isEventual({ history, finalReadsFrom }: LoadedHistory): boolean {
   return finalReadsFrom !== undefined || history.fs.includes('broadcast');
+}
+
+function returnsOtherNumbers(history: History, update: string): boolean {
+  return hasEvent(history, ({ index, type, f, value }) => {
+    if (type !== 'ok' || f !== update || typeof value !== 'number') return false;
+    const amount = history.valueAt(history.pairOf(index));
+    return typeof amount === 'number' && amount !== value;
+  });
+}
+
+function readsNeverChange(history: History): boolean {
+  const results = new Set<string>();
+  return !hasEvent(
+    history,
+    ({ type, f, value }) => type === 'ok' && f === 'read' && results.add(JSON.stringify(value)).size > 1,
+  );
 }
 
 function hasRefusedCas(history: History): boolean {
