@@ -1,4 +1,4 @@
-/** Recognizes the final reads of a test in a file that does not mark them, such as Maelstrom's history.txt. */
+/** Recognizes the final reads in a file that does not mark them, such as Maelstrom's history.txt. */
 import type { History } from '../../core/history/history.ts';
 import type { ProcessId } from '../../core/history/op.ts';
 import type { LoadedHistory } from '../history-source.ts';

@@ -10,6 +10,7 @@ import { clientFs, FS_SHOWN_MAX, fittingNames } from './checker-selection.ts';
 const EXAMPLES_MAX = 3;
 /** The checkers sample no more events than these for their suggestions. */
 const PREFIX_MAX = 20_000;
+const RENAME = 'or rename functions with --functions OLD=NEW';
 const TXN_NEEDS =
   'The transaction checkers need reads, and writes whose values are unique for each key. ' +
   'Without those, --model multi-register checks strict serializability, if each write has the value it stored';
@@ -30,12 +31,12 @@ export async function noCheckerError(subject: LoadedHistory, catalog: Catalog): 
   const misfit = await firstMisfit(subject, catalog);
   const index = misfit?.index ?? Math.min(...examples);
   const position = subject.positionOf?.(index) ?? `operation ${index}`;
-  const advice = needs || '; correct or remove such operations, or rename functions with --functions OLD=NEW';
+  const advice = needs || `; correct or remove such operations, ${RENAME}`;
   // If not even the first read fits, removing the reads would leave nothing to check.
   const isFirstRead = history.fAt(index) === 'read' && index <= exampleOf(history, 'read');
   const detail =
     misfit === undefined || isFirstRead
-      ? ` with values such as ${texts.join(', ')}${needs}; name one with --checker (see "faultline list checkers"), or rename functions with --functions OLD=NEW`
+      ? ` with values such as ${texts.join(', ')}${needs}; name one with --checker (see "faultline list checkers"), ${RENAME}`
       : `: the earlier ones fit ${misfit.checkers.join(', ')}, but ${eventText(history, index)} does not${advice}`;
   return new BadInputError('no-checker', `${position}: ${problem}${detail}`);
 }

@@ -84,7 +84,8 @@ export async function asEventualCounter(
   if (eventual.valid !== true) return undefined;
   if (final.isPhase) {
     const warning =
-      'the test ends with a final read by every client, so the counter is taken as eventually consistent; earlier reads are stale, and -o fromIndex=0 reports them';
+      'the test ends with a final read by every client, so the counter is taken as eventually consistent; ' +
+      'earlier reads are stale, and -o fromIndex=0 reports them';
     return { subject, found: withWarnings(eventual, [warning]) };
   }
   const reason = `the verdict depends on what is checked: VALID with -o fromIndex=${final.from}, INVALID with -o fromIndex=0`;
@@ -103,7 +104,8 @@ export async function withLessEvidence(
     return { subject, found };
   if (result.checker === 'rw-register') {
     const hint =
-      'rw-register needs unique writes, and committed transactions that read the keys that others write; --model multi-register decides without them, by a search for a serial order';
+      'rw-register needs unique writes, and committed transactions that read the keys that others write; ' +
+      '--model multi-register decides without them, by a search for a serial order';
     return { subject, found: { ...found, hint } };
   }
   const { unsure, polled, acknowledged } = result.stats ?? {};
