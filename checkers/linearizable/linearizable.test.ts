@@ -293,7 +293,7 @@ describe('linearizable', () => {
   it('is built by name and model, and rejects models that do not exist', () => {
     expect(plugin.create({ model: 'mutex' }).name).toBe('linearizable');
     expect(() => plugin.create({ model: 'regster' })).toThrow(
-      /^unknown model "regster"; did you mean "register"\? \(there are: append-list, cas-register, /,
+      /^unknown model "regster"; did you mean "register"\? \(there are: append-list, bank, cas-register, /,
     );
   });
 
