@@ -91,6 +91,8 @@ export interface Progress {
   nowNs(): number;
   /** See `Cluster.isStarting`. */
   isStarting?(): boolean;
+  /** See `Cluster.awaitedNodes`. */
+  awaitedNodes?(): readonly string[];
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
 }
@@ -333,6 +335,7 @@ async function drive({
   request.onBegin?.({
     nowNs: () => cluster.time.nowNs(),
     isStarting: () => cluster.isStarting?.() ?? false,
+    awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
     counts: () => counts,
     activeFaults: () => faultsOf(history, parts.nemeses).filter((fault) => fault.untilMs === null),
   });

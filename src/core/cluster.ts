@@ -420,6 +420,8 @@ export interface Cluster {
   heal(): MaybePromise<void>;
   /** Probes every node after the last heal and the final reads, waiting as long as a start may take. */
   health?(): Promise<readonly NodeHealth[]>;
+  /** The nodes that a heal or `health` is waiting for. */
+  awaitedNodes?(): readonly NodeId[];
   /** Lets the healed, idle system run for as long as the target's liveness invariants need. */
   settle?(): Promise<void>;
   /** Stops everything that the deployment started; safe to call twice. */

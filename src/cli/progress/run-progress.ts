@@ -77,7 +77,7 @@ export class RunProgress implements RunTracker {
       `${on} ${(runMs / 1000).toFixed(1)}/${(totalMs / 1000).toFixed(0)} s`,
       `${grouped(opsPerSecond)} ops/s`,
       `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
-      leftMs > 0 ? `${duration(leftMs)} left` : 'finishing',
+      leftMs > 0 ? `${duration(leftMs)} left` : finalActivity(progress.awaitedNodes?.() ?? []),
       activeFaults(progress.activeFaults()),
     ].join('  ');
   }
@@ -90,6 +90,10 @@ export class RunProgress implements RunTracker {
     }
     return this.#opsPerSecond;
   }
+}
+
+function finalActivity(awaitedNodes: readonly string[]): string {
+  return awaitedNodes.length === 0 ? 'finishing' : `waiting for ${awaitedNodes.join(', ')} to recover`;
 }
 
 function activeFaults(faults: readonly FaultRecord[]): string {

@@ -159,6 +159,10 @@ export class RealCluster implements Cluster {
     await this.faults.process.start(this.nodes, { skipsExited: true });
   }
 
+  awaitedNodes(): readonly NodeId[] {
+    return this.#state.supervisor?.awaitedNodes ?? [];
+  }
+
   async health(): Promise<readonly NodeHealth[]> {
     if (this.#state.supervisor !== undefined) return this.#state.supervisor.health();
     return this.view.nodes.map(({ id, state }) => ({

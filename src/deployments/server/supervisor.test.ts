@@ -141,3 +141,25 @@ it('names a node once if its restart takes too long, and gives advice', async ()
   const [{ problem }] = await settled(supervisor.health());
   expect(problem).toBe('did not start within 5 s; raise --start-timeout');
 });
+
+it('names the nodes that the final health check waits for', async () => {
+  const problems = {};
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }, { id: 'api' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    lifeCycleOf: () => ({ startTimeoutS: 5, readyTimeoutS: 5, restart: 'no', after: [] }),
+    driverOf: ({ id }) => ({
+      state: () => 'up',
+      start: async () => {},
+      probe: async () => ({ probe: 'port', problem: problems[id] }),
+    }),
+    defer: (fn) => fn(),
+  });
+  await Promise.all([supervisor.startAll(), vi.runAllTimersAsync()]);
+  problems.api = 'fails';
+  const health = supervisor.health();
+  await vi.advanceTimersByTimeAsync(2000);
+  expect(supervisor.awaitedNodes).toEqual(['api']);
+  await Promise.all([health, vi.runAllTimersAsync()]);
+  expect(supervisor.awaitedNodes).toEqual([]);
+});

@@ -42,6 +42,7 @@ export class Supervisor {
   /** The nodes whose lookups fail. */
   readonly unresolving = new Set<NodeId>();
   readonly #options: SupervisorOptions;
+  readonly #beingChecked = new Set<SupervisedNode>();
   readonly #nodes: ReadonlyMap<NodeId, SupervisedNode>;
   /** No fault is active. */
   #isQuiet = true;
@@ -208,14 +209,25 @@ export class Supervisor {
       versionStarts.onFailure(error!.message);
   }
 
+  /** The nodes that are starting, or have yet to pass the check of `health`. */
+  get awaitedNodes(): NodeId[] {
+    const isAwaited = (node: SupervisedNode): boolean =>
+      this.#beingChecked.has(node) || this.#isPending(node);
+    return [...this.#nodes.values()].filter(isAwaited).map(({ id }) => id);
+  }
+
   /** All faults have been healed. */
   async health(): Promise<NodeHealth[]> {
     this.onHeal(true);
     await this.untilRecovered();
     const { clock } = this.#options;
     const nodes = [...this.#nodes.values()];
-    const check = (node: SupervisedNode, isFinal: boolean): Promise<NodeHealth> =>
-      healthOf(node, { clock, recoveredMs: this.#recoveredMs!, isFinal });
+    const check = (node: SupervisedNode, isFinal: boolean): Promise<NodeHealth> => {
+      this.#beingChecked.add(node);
+      return healthOf(node, { clock, recoveredMs: this.#recoveredMs!, isFinal }).finally(() =>
+        this.#beingChecked.delete(node),
+      );
+    };
     const overdue = new Map<SupervisedNode, NodeHealth>();
     for (const node of nodes) if (this.#isOverdue(node)) overdue.set(node, await check(node, true));
     // The others have had as long, and may be waiting for the one that has failed.
