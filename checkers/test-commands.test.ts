@@ -112,6 +112,11 @@ it('says what the probes of a project without commands cover', () => {
     warnings: [expect.stringContaining('only liveness was checked')],
   });
   expect(check([setup, probe('api', 'listening'), probe('db', 'running')]).valid).toBe(true);
+  const tcpOnly = { ...ops[1], output: { service: 'api', found: 'listening', tcpOnlyPorts: [4000] } };
+  expect(check([...ops, tcpOnly]).warnings).toEqual([
+    expect.stringMatching(/^only liveness.*; api:4000 got only a TCP probe.*`app_protocol: http`/),
+  ]);
+  expect(check([setup, tcpOnly, ...ops.slice(1)]).warnings[0]).not.toContain('TCP');
   const bare = [setup, probe('api', 'running'), probe('db', 'finished')];
   const assertion = (hit: boolean) =>
     JSON.stringify({

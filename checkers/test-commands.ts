@@ -58,6 +58,7 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
       services,
       reportsAssertions(logs),
       lateSetup(logs, effective[0]?.atMs, 'first fault'),
+      livenessWarning(history),
     );
     return { ...result, stats: { ...result.stats, probeCounts: countProbes(history) } };
   }
@@ -160,7 +161,12 @@ function lateSetup(logs: readonly LogLine[], startMs: number | undefined, what: 
 type Probed = ReadonlyMap<string, string | null>;
 
 /** A probe may fail under faults. Exits, the final health and assertions have results of their own. */
-function checkProbes(services: Probed, hasAssertions: boolean, lateReason: string | undefined): CheckResult {
+function checkProbes(
+  services: Probed,
+  hasAssertions: boolean,
+  lateReason: string | undefined,
+  warning: string,
+): CheckResult {
   const where = (found: string | null) => [...services.keys()].filter((name) => services.get(name) === found);
   const [unseen, unchecked, finished] = [where(null), where('running'), where('finished')];
   if (lateReason !== undefined) return unknownResult(NAME, lateReason);
@@ -178,9 +184,24 @@ function checkProbes(services: Probed, hasAssertions: boolean, lateReason: strin
     valid: true,
     summary,
     anomalies: [],
-    ...(!hasAssertions && { warnings: [NO_DATA_CHECKED] }),
+    ...(!hasAssertions && { warnings: [warning] }),
     stats: Object.fromEntries(services),
   };
+}
+
+function livenessWarning(history: History): string {
+  const latest = new Map<unknown, unknown[]>();
+  for (const { type, f, value } of history) {
+    if (type !== 'ok' || f !== 'probe') continue;
+    const { service, tcpOnlyPorts } = (value ?? {}) as Record<string, unknown>;
+    latest.set(service, Array.isArray(tcpOnlyPorts) ? tcpOnlyPorts : []);
+  }
+  const ports = [...latest].flatMap(([service, own]) => own.map((port) => `${service}:${port}`)).sort();
+  if (ports.length === 0) return NO_DATA_CHECKED;
+  return (
+    `${NO_DATA_CHECKED}; ${inWords(ports)} got only a TCP probe, which passes even if every request fails; ` +
+    'if a port serves HTTP, set `app_protocol: http` in its entry under `ports`'
+  );
 }
 
 function countProbes(history: History): Counts {

@@ -176,7 +176,7 @@ const workload: Workload = {
     {
       f: 'setup',
       takes: 'null',
-      gives: '{ template, commands, first?, services? }',
+      gives: '{ template, commands, first?, services?, readyTimeoutS? }',
       doc: 'Runs one `first_` command, at most once, and lists the drivers and `anytime_` commands.',
     },
     {
@@ -188,7 +188,7 @@ const workload: Workload = {
     {
       f: 'probe',
       takes: '{ service }',
-      gives: '{ service, found }',
+      gives: '{ service, found, tcpOnlyPorts? }',
       doc: 'Replaces `run` if `setup` finds no command. `ok`: the service passes its health check or port probe.',
     },
     {

@@ -42,6 +42,8 @@ export interface CommandListing {
   readonly skipped?: readonly TestCommand[];
   /** The nodes to probe, in a project without test commands. */
   readonly services?: readonly NodeId[];
+  /** With `services`: how long they may take to recover, if the target declares that. */
+  readonly readyTimeoutS?: number;
 }
 
 /** The value of the operation `probe`. */
@@ -52,6 +54,8 @@ export interface ServiceProbe {
    * `finished`: it is a one-shot service.
    */
   readonly found?: 'healthy' | 'listening' | 'running' | 'finished';
+  /** In the result: the open ports whose responses are not checked. */
+  readonly tcpOnlyPorts?: readonly number[];
 }
 
 /** Undefined for a file that is not a test command, such as `helper_lib.sh`. */

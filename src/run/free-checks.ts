@@ -9,6 +9,7 @@ import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type FreeCheck, type TargetKind, traitsOf } from '../target/kinds.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
+import { recoveryResults } from './service-recovery.ts';
 
 interface Checked {
   readonly scenario: Scenario;
@@ -23,8 +24,10 @@ export async function freeCheckResults(
   input: CheckInput,
   catalog: Catalog,
 ): Promise<CheckResult[]> {
+  const isProbed = results.some(({ stats }) => stats?.probeCounts !== undefined);
+  const recovery = isProbed ? recoveryResults(scenario, input) : [];
   // A probe has no unexpected errors, and the result of test-commands counts those that failed.
-  if (results.length === 1 && results[0]!.stats?.probeCounts !== undefined) return [];
+  if (results.length === 1 && isProbed) return recovery;
   const due = freeChecksOf(scenario, recordedKind(scenario, evidence), catalog);
   const run = async (name: FreeCheck, options: Record<string, number | boolean>, findings: string) => {
     if (!due.includes(name)) return [];
@@ -35,9 +38,10 @@ export async function freeCheckResults(
   const errors = await run('client-errors', { strict: false, recoveryMs: Math.max(1, recoveryMs) }, 'errors');
   // A system that must be available must be so on each node and for each function, unless all of it is down.
   const mayBeAvailable = results.some(({ checker, valid }) => checker === 'availability' && valid !== false);
-  if (!mayBeAvailable || results.some(({ checker }) => checker === 'partial-outages')) return errors;
+  if (!mayBeAvailable || results.some(({ checker }) => checker === 'partial-outages'))
+    return [...recovery, ...errors];
   const bound = recoveryMs > 0 ? { boundMs: recoveryMs } : {};
-  return [...errors, ...(await run('partial-outages', bound, 'outages'))];
+  return [...recovery, ...errors, ...(await run('partial-outages', bound, 'outages'))];
 }
 
 /** Makes unexpected errors fail a sampled scenario that has no faults to excuse them. */

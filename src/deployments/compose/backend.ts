@@ -147,7 +147,7 @@ export class ComposeBackend implements NodeBackend {
       onNote?.(
         'no service has test commands, so only exits, health checks, ports and assertions are checked',
       );
-      return new ServiceProber(this.nodes);
+      return new ServiceProber(this.nodes, composeTarget(this.#spec.target).readyTimeoutS);
     }
     return new CommandRunner({
       commands: selectTemplate(found, String(settings.template), seed),

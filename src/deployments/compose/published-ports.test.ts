@@ -50,3 +50,17 @@ it('waits for a TCP port that is closed or fails, and ignores a UDP port', async
   const udp = await probed({ target: 53, protocol: 'udp' }, ['silent', 'closed']);
   expect(udp).toMatchObject({ problem: undefined, haveListened: false, mayBeStarting: false });
 });
+
+it('lists the open ports that get only a TCP probe', async () => {
+  const published = [
+    { target: 80 },
+    { target: 4000 },
+    { target: 4001, app_protocol: 'http' },
+    { target: 9229 },
+  ];
+  const ports = new PublishedPorts(published, async (queries) =>
+    queries.map(({ port, isHttp }) => ({ isListening: port !== 9229, status: isHttp ? 200 : null })),
+  );
+  await ports.probe();
+  expect(ports.tcpOnly).toEqual([4000]);
+});

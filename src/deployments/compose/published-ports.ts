@@ -40,6 +40,14 @@ export class PublishedPorts {
     return this.#ports.some(({ hasListened }) => hasListened);
   }
 
+  /** The ports that pass a probe just by listening. */
+  get tcpOnly(): number[] {
+    const ports = this.#ports.filter(
+      ({ hasListened, goodStatus }) => hasListened && goodStatus === undefined,
+    );
+    return [...new Set(ports.map(({ port }) => port))];
+  }
+
   /** No port listens yet, or one has responded only with server errors. */
   get mayBeStarting(): boolean {
     const isFailing = this.#ports.some(

@@ -7,10 +7,12 @@ import type { ServiceNode } from './service-node.ts';
 
 export class ServiceProber {
   readonly #nodes: ReadonlyMap<NodeId, ServiceNode>;
+  readonly #readyTimeoutS: number | undefined;
   /** A health check can be slow and costly, so concurrent probes of a node share one. */
   readonly #pending = new Map<NodeId, Promise<Completion>>();
 
-  constructor(nodes: ReadonlyMap<NodeId, ServiceNode>) {
+  constructor(nodes: ReadonlyMap<NodeId, ServiceNode>, readyTimeoutS: number | undefined) {
+    this.#readyTimeoutS = readyTimeoutS;
     this.#nodes = nodes;
   }
 
@@ -18,8 +20,9 @@ export class ServiceProber {
     const client = {
       servingNode: undefined as NodeId | undefined,
       invoke: async ({ f, value }: Invocation): Promise<Completion> => {
-        const services = [...this.#nodes.keys()];
-        const listing: CommandListing = { template: '', commands: [], ...(f === 'setup' && { services }) };
+        const readyTimeoutS = this.#readyTimeoutS;
+        const setup = { services: [...this.#nodes.keys()], ...(readyTimeoutS && { readyTimeoutS }) };
+        const listing: CommandListing = { template: '', commands: [], ...(f === 'setup' && setup) };
         if (f === 'setup' || f === 'list-final') return { type: 'ok', value: listing };
         const node = f === 'probe' ? this.#nodes.get((value as ServiceProbe).service) : undefined;
         client.servingNode = node?.id;
@@ -48,5 +51,7 @@ async function probeOf(node: ServiceNode): Promise<Completion> {
       : probe === 'port'
         ? 'listening'
         : 'running';
-  return { type: 'ok', value: { service: node.id, found } satisfies ServiceProbe };
+  const tcpOnlyPorts = node.ports?.tcpOnly ?? [];
+  const value: ServiceProbe = { service: node.id, found, ...(tcpOnlyPorts.length > 0 && { tcpOnlyPorts }) };
+  return { type: 'ok', value };
 }

@@ -1,0 +1,92 @@
+/**
+ * Checks that the probed services of a Compose project recover between faults. The health check at the end
+ * of a run misses a service that was stuck until a later fault restarted it.
+ */
+import type { FaultRecord } from '../core/faults/faults.ts';
+import type { History } from '../core/history/history.ts';
+import type { Scenario } from '../core/scenario.ts';
+import type { CommandListing } from '../core/test-command.ts';
+import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import type { CheckInput } from './analysis.ts';
+import { type ProbeOutage, probeOutages } from './probe-outages.ts';
+
+const NAME = 'service-recovery';
+/** A correct service may take this long to reconnect, so a shorter outage gets no warning. */
+const RECONNECT_MS = 2000;
+/** One start of a service may take this many times as long as another. */
+const START_TIME_RATIO = 2;
+
+/** A run with no suspicious outage has no result. */
+export function recoveryResults(scenario: Scenario, { history, faults }: CheckInput): CheckResult[] {
+  const outages = probeOutages(history, faults);
+  const limitS = recoveryLimitS(scenario, history);
+  const overdue = outages.filter(({ fromMs, toMs }) => toMs - fromMs > limitS * 1000);
+  if (overdue.length > 0) {
+    const summary = `${servicesOf(overdue).join(', ')} did not recover within ${limitS} s`;
+    const anomalies = overdue.map((outage) => anomalyOf(outage, limitS));
+    return [{ checker: NAME, valid: false, summary, anomalies }];
+  }
+  const cured = outages.filter((outage) => wasEndedByRestart(outage, faults));
+  if (cured.length === 0) return [];
+  const summary = `no outage exceeded the limit of ${limitS} s, but ${described(cured[0]!)}`;
+  const warnings = servicesOf(cured).map((service) => warningAbout(service, scenario));
+  return [{ checker: NAME, valid: true, summary, anomalies: [], warnings }];
+}
+
+/** The timeout of the health check at the end of the run, or the recovery period if that is longer. */
+function recoveryLimitS({ startTimeoutS, settings, recoveryS }: Scenario, history: History): number {
+  const declaredS = Math.max(Number(settings?.startTimeoutS?.value ?? Infinity), readyTimeoutS(history));
+  return Math.max(startTimeoutS ?? declaredS, recoveryS);
+}
+
+function readyTimeoutS(history: History): number {
+  for (const { type, f, value } of history)
+    if (type === 'ok' && f === 'setup') return (value as CommandListing | null)?.readyTimeoutS ?? 0;
+  return 0;
+}
+
+function wasEndedByRestart(outage: ProbeOutage, faults: readonly FaultRecord[]): boolean {
+  const { service, fromMs, toMs, passedMs, recoveredMs } = outage;
+  if (recoveredMs === undefined || toMs - fromMs < RECONNECT_MS) return false;
+  const restarts = faults.filter((fault) => hasRestarted(fault, service));
+  const cure = restarts.findLast(({ atMs }) => atMs > toMs && atMs < recoveredMs);
+  if (cure === undefined) return false;
+  const mayBeStarting = restarts.some(({ atMs, untilMs }) => atMs < fromMs && untilMs! > passedMs);
+  return !mayBeStarting || toMs - fromMs > START_TIME_RATIO * (recoveredMs - cure.atMs);
+}
+
+function hasRestarted(
+  { nodes, evidence: { killed, stopped, started } }: FaultRecord,
+  service: string,
+): boolean {
+  return nodes.includes(service) && [killed, stopped, started].flat().includes(service);
+}
+
+function anomalyOf(outage: ProbeOutage, limitS: number): Anomaly {
+  return {
+    type: 'unhealthy',
+    message: `${described(outage)}; the limit is ${limitS} s (if it is only slow, raise --start-timeout)`,
+    ops: outage.ops,
+    detail: { node: outage.service, atMs: outage.toMs },
+  };
+}
+
+function warningAbout(service: string, { schedule }: Scenario): string {
+  const advice =
+    schedule === undefined
+      ? `pass --nemesis-targets without ${service}`
+      : `remove the faults on ${service} from the --schedule file`;
+  return (
+    `service ${service} kept failing its probes with no fault active, and recovered only after a fault ` +
+    `restarted it; to find out whether it recovers by itself, ${advice}`
+  );
+}
+
+function described({ service, fromMs, toMs }: ProbeOutage): string {
+  const [from, to] = [fromMs, toMs].map((ms) => (ms / 1000).toFixed(1));
+  return `service ${service} failed every probe from ${from} s to ${to} s, with no fault active`;
+}
+
+function servicesOf(outages: readonly ProbeOutage[]): string[] {
+  return [...new Set(outages.map(({ service }) => service))];
+}
