@@ -140,7 +140,6 @@ describe('without options', () => {
   const elements = Array.from({ length: 510 }, (_, i) => i);
   it.each([
     ['a counter with totals', calls(['incrby', 5, { output: 5 }], ['decr', 2, { output: 3 }], ['get', 3])],
-    ['a counter with unmarked final reads', healed(0, 1)],
     [
       'a counter of fractions',
       serial(['add', 0.1], ['add', 0.2], read(0.3), ['add', 0.6], ['add', 0.1], read(1)),
@@ -214,6 +213,7 @@ describe('without options', () => {
     ['an empty dequeue', serial(['enqueue', 1], ['dequeue', 'nil'], ['dequeue', 'nil', 1])],
     ['a transfer that never appears', serial(read('{0 5, 1 5}'), TRANSFER, read('{0 5, 1 5}'))],
     ['a stale read of a set', STALE_SET],
+    ['a counter with unmarked final reads', healed(0, 1)],
     ['reads of maps with one total', serial(read('{0 5, 1 5}'), read('{0 3, 1 7}'))],
     [
       'a reordered queue',

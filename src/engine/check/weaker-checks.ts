@@ -2,9 +2,9 @@
 import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, undecided, withoutNotes, withWarnings } from './checked-reading.ts';
+import { type CheckedReading, undecided, withoutNotes } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
-import { canDecrease, unmarkedFinalReads } from './final-reads.ts';
+import { canDecrease, unmarkedFinalReadsFrom } from './final-reads.ts';
 import { asRegisters, isPlainStore } from './key-value.ts';
 import { doubtsAbout } from './register-doubts.ts';
 
@@ -78,17 +78,11 @@ export async function asEventualCounter(
   // A stale read of a counter that only grows is never too high.
   if (counter.anomalies.some(({ type }) => type === 'read-too-high') && !canDecrease(subject.history))
     return undefined;
-  const final = unmarkedFinalReads(subject);
-  if (final === undefined) return undefined;
-  const eventual = await check(subject, { checkerOptions: { fromIndex: String(final.from) } }, context);
+  const from = unmarkedFinalReadsFrom(subject.history);
+  if (from === undefined) return undefined;
+  const eventual = await check(subject, { checkerOptions: { fromIndex: String(from) } }, context);
   if (eventual.valid !== true) return undefined;
-  if (final.isPhase) {
-    const warning =
-      'the test ends with a final read by every client, so the counter is taken as eventually consistent; ' +
-      'earlier reads are stale, and -o fromIndex=0 reports them';
-    return { subject, found: withWarnings(eventual, [warning]) };
-  }
-  const reason = `the verdict depends on what is checked: VALID with -o fromIndex=${final.from}, INVALID with -o fromIndex=0`;
+  const reason = `the verdict depends on what is checked: VALID with -o fromIndex=${from}, INVALID with -o fromIndex=0`;
   const hint = `the last reads are right, so the history is valid if the counter is only eventually consistent; ${found.reasons[0]}`;
   return { subject, found: undecided(found, reason, hint) };
 }
