@@ -73,6 +73,10 @@ export class Intake {
     return this.#builder.history.keys.length > 0;
   }
 
+  hasFunction(f: string): boolean {
+    return this.#builder.history.fs.includes(f);
+  }
+
   /** The process's invocation that has not completed yet. */
   pending(process: ProcessId): Op | undefined {
     const index = this.#builder.underWay(process);

@@ -28,7 +28,7 @@ import { type Clients, Processes } from './processes.ts';
 import { inTimeOrder, separateFiles } from './time-order.ts';
 import type { TimePointsOption } from './time-points.ts';
 import { type Durations, rescale, Times, type TimeUnit, unitNs } from './times.ts';
-import { argumentOf, checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
+import { argumentOf, checkSuccess, functionOf, isKnownFunction, isRead, typeNamed } from './vocabulary.ts';
 
 export interface RecordOptions extends LineRule {
   readonly fields: FieldMapping;
@@ -287,6 +287,10 @@ export class Records implements RecordSink {
     const process = this.#processes.idOf(fields.process, type);
     const isClient = typeof process === 'number';
     const f = isClient ? functionOf(fields.f) : faultName(fields.f);
+    if (isClient && type === 'info' && this.#isRemark(process, f, fields)) {
+      this.note(`info lines of ${excerpt(f)} have no invocation and no value, and are skipped`);
+      return;
+    }
     const event: Event = {
       type,
       process,
@@ -304,6 +308,18 @@ export class Records implements RecordSink {
       event.file = this.#file;
       this.#unsorted.push(event);
     } else this.#addInLineOrder(event);
+  }
+
+  /** Older Jepsen tests let a client log a step of the set-up as an `info` that completes nothing. */
+  #isRemark(process: ProcessId, f: unknown, { value, error }: NamedFields): f is string {
+    if (this.#shape === 'completions' || this.#options.order === 'times') return false;
+    const isBare = typeof f === 'string' && (value ?? error ?? null) === null;
+    return (
+      isBare &&
+      !isKnownFunction(f) &&
+      !this.#intake.hasFunction(f) &&
+      this.#intake.pending(process) === undefined
+    );
   }
 
   /** Looks for signs that a client's record does not mean what it seems to. */
