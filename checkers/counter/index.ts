@@ -143,6 +143,10 @@ function check(
         explainInterval(history, interval, timeline.indeterminateFor(interval.later)),
       );
   }
+  if (checker.stats.reads === 0 && fromIndex > 0) {
+    const why = `no read succeeded from operation ${fromIndex} on; the option fromIndex=0 checks all reads`;
+    return { ...unknownResult(NAME, why), stats: checker.stats };
+  }
   const result = conclusion(checker, reads, comparison === 'on' && timelines.every(({ isExact }) => isExact));
   const mayBeExcused =
     result.valid === true && timelines.some(({ indeterminate }) => indeterminate.length > 0);

@@ -144,6 +144,7 @@ describe('without options', () => {
       'a counter of fractions',
       serial(['add', 0.1], ['add', 0.2], read(0.3), ['add', 0.6], ['add', 0.1], read(1)),
     ],
+    ['a remark of a client', event('info', 0, 'start-capture', 'nil') + serial(['write', 1], read(1))],
     ['a declared initial value', declaring(7, ['get', 7], ['put', 1])],
     [
       'a declared value for each key',
@@ -257,6 +258,12 @@ describe('without options', () => {
     expect(named.map(([, word]) => word).sort()).toEqual(['INVALID', 'VALID']);
     for (const [, word, options] of named)
       expect(await verdictOf(text, options.replaceAll("'", ''))).toBe(word === 'VALID');
+  });
+
+  it.each(['write', 'add'])('a %s whose reads have all failed is unknown', async (f) => {
+    const { exitCode, reasons } = await check(serial([f, 1], ['read', 'nil', 'nil', 'fail']));
+    expect(reasons).toEqual([expect.stringContaining('no read succeeded')]);
+    expect(exitCode).toBe(2);
   });
 
   it('a quoted cycle has only its own anomaly, and is never valid', async () => {

@@ -15,6 +15,7 @@ import type { LoadedHistory } from '../history-source.ts';
 import { nemesesOf, recheck } from '../recheck.ts';
 import { evidenceOf } from '../stored-evidence.ts';
 import { type CheckerRequest, type Choice, type Choices, choicesFor, clientFs } from './checker-selection.ts';
+import { FAILED_READS, hasOnlyFailedReads } from './failed-reads.ts';
 import { initialValueHint, isInvalidRegister } from './initial-value.ts';
 import { noCheckerError } from './misfit.ts';
 import { quotedNumberHint } from './quoted-numbers.ts';
@@ -54,6 +55,8 @@ export async function check(
   const traits = { realtime, ...(finalReadsFrom === undefined ? {} : { finalReadsFrom }) };
   const choices = await choicesFor({ history, durations, isOfSessions, ...traits }, request, catalog);
   for (const each of subject.notes) observer.note(each);
+  if (choices === undefined && hasOnlyFailedReads(history))
+    return { valid: 'unknown', results: [], reasons: [FAILED_READS], faults };
   if (choices === undefined && clientFs(history).length > 0) throw await noCheckerError(subject, catalog);
   if (choices === undefined) return nothingToCheck(faults);
   if (choices.note !== undefined) observer.note(choices.note);
