@@ -3,7 +3,7 @@
  * or `/dev/stderr` fails, and shell scripts and several language runtimes do that.
  */
 import { execFileSync } from 'node:child_process';
-import { constants, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { chmodSync, constants, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -23,8 +23,9 @@ export function openPipes(): Pipes {
   const directory = mkdtempSync(path.join(tmpdir(), 'faultline-pipes-'));
   try {
     const files = ['stdin', 'stdout', 'stderr'].map((name) => path.join(directory, name));
+    execFileSync('mkfifo', files, { stdio: 'ignore' });
     // A child that runs as another user must be able to open them again. The directory keeps others out.
-    execFileSync('mkfifo', ['-m', '666', ...files], { stdio: 'ignore' });
+    for (const file of files) chmodSync(file, 0o666);
     const [stdin, stdout, stderr] = files.map(openEnds) as [Ends, Ends, Ends];
     return {
       childFds: [stdin.read, stdout.write, stderr.write],
