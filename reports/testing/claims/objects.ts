@@ -88,10 +88,12 @@ const settersOf = (last: PlainOp, { onKey }: Subject) =>
     (op) => op !== last && op.outcome !== 'fail' && leaves(op) === needs(last),
   );
 
+/** A compare-and-set from a state to itself cannot bring that state about. */
+const changesState = (op: PlainOp): boolean => op.f !== 'cas' || needs(op) !== leaves(op);
+
 function isOverwritten(last: PlainOp, subject: Subject): boolean {
   const proofs = doneBefore(subject.named, last).filter((op) => leaves(op) !== needs(last));
-  // A compare-and-set from a state to itself cannot bring that state back.
-  const setters = settersOf(last, subject).filter((op) => op.f !== 'cas' || needs(op) !== leaves(op));
+  const setters = settersOf(last, subject).filter(changesState);
   const isFinal = /and no .* came after it/.test(subject.anomaly.message);
   const isOldAt = (proof: PlainOp) =>
     needs(last) === null ||
@@ -107,7 +109,9 @@ const LINEARIZABLE: Claims = {
   'Lock history is not linearizable': ({ named }) => withF(named, 'acquire', 'release').length > 0,
   'Impossible value: no operation had set it': ofRegister((last, subject) => {
     const isNever = subject.anomaly.message.includes('ever set');
-    return settersOf(last, subject).every(({ index }) => !isNever && index > last.end);
+    return settersOf(last, subject)
+      .filter(changesState)
+      .every(({ index }) => !isNever && index > last.end);
   }),
   'Stale read': ofRegister((last, subject) => last.f === 'read' && isOverwritten(last, subject)),
   'No order of the concurrent updates explains the result': ofRegister((last, subject) =>
