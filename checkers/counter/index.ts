@@ -144,7 +144,7 @@ function check(
       );
   }
   if (checker.stats.reads === 0 && fromIndex > 0) {
-    const why = `no read succeeded from operation ${fromIndex} on; the option fromIndex=0 checks all reads`;
+    const why = 'no final read succeeded (the option fromIndex=0 checks all reads)';
     return { ...unknownResult(NAME, why), stats: checker.stats };
   }
   const result = conclusion(checker, reads, comparison === 'on' && timelines.every(({ isExact }) => isExact));

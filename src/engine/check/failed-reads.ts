@@ -7,11 +7,13 @@ export const FAILED_READS = 'no read succeeded, so the history cannot show a los
 /** The success of these updates, unlike that of a `cas`, does not depend on the state. */
 const BLIND_UPDATES: readonly string[] = ['write', 'put', 'append', 'add', 'delete'];
 
-/** True if reads were attempted, but only blind updates succeeded. */
+/** True if a read has failed or timed out, and only blind updates have succeeded. */
 export function hasOnlyFailedReads(history: History): boolean {
-  if (!history.fs.some(isRead)) return false;
-  for (let i = 0; i < history.length; i++)
-    if (history.isClient(i) && history.typeAt(i) === 'ok' && !BLIND_UPDATES.includes(history.fAt(i)))
-      return false;
-  return true;
+  let hasFailedRead = false;
+  for (let i = 0; i < history.length; i++) {
+    if (!history.isClient(i) || history.typeAt(i) === 'invoke') continue;
+    if (history.typeAt(i) === 'ok' && !BLIND_UPDATES.includes(history.fAt(i))) return false;
+    hasFailedRead ||= isRead(history.fAt(i));
+  }
+  return hasFailedRead;
 }
