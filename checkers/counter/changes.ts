@@ -4,6 +4,12 @@ import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
 import { isIncrement } from '../lib/increments.ts';
 
+/** The result of a read. JSON stores NaN and infinity as null, and a stored run must keep its verdict. */
+export function outputAt(history: History, completion: number): unknown {
+  const value = history.valueAt(completion) ?? null;
+  return typeof value === 'number' && !Number.isFinite(value) ? null : value;
+}
+
 function isNumber(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value);
 }
@@ -26,7 +32,7 @@ export function inputErrorIn(history: History): string | undefined {
     if (inputError !== undefined || outcome === 'fail') return;
     const f = history.fAt(index);
     if (f === 'read') {
-      const output = outcome === 'ok' ? (history.valueAt(completion) ?? 0) : 0;
+      const output = outcome === 'ok' ? (outputAt(history, completion) ?? 0) : 0;
       if (!isNumber(output))
         inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
     } else if (changeOf(history, index) === undefined) {

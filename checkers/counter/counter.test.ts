@@ -223,6 +223,13 @@ describe('counter', () => {
     );
   });
 
+  it('checks a read of NaN like the null that is stored for it', () => {
+    const garbage = { process: 1, f: 'read', output: Number.NaN, fromMs: 10, toMs: 15 };
+    const { valid, anomalies } = check([garbage, ...lines([[0, 'add 4', 0, 5]])]);
+    expect(valid).toBe(false);
+    expect(anomalies[0].message).toContain('returned NaN (counted as 0), but the lower bound is 4');
+  });
+
   describe('after an indeterminate add', () => {
     const endingIn = (read: number): Line[] => [
       [0, 'add 50', 0, 5, 'info'],

@@ -7,7 +7,7 @@ import type { Anomaly, History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { counted, listed } from '../lib/wording.ts';
-import { changeOf } from './changes.ts';
+import { changeOf, outputAt } from './changes.ts';
 import type { Bounds } from './sums.ts';
 import { INITIAL, type Interval } from './timeline.ts';
 
@@ -97,7 +97,8 @@ export function explainInterval(
 }
 
 function resultOf(history: History, read: number): string {
-  return String(history.valueAt(history.pairOf(read)) ?? 'null (counted as 0)');
+  const completion = history.pairOf(read);
+  return String(outputAt(history, completion) ?? `${history.valueAt(completion) ?? null} (counted as 0)`);
 }
 
 interface Sides {

@@ -2,7 +2,7 @@
 import type { History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings } from '../lib/findings.ts';
-import { changeOf } from './changes.ts';
+import { changeOf, outputAt } from './changes.ts';
 import { explainRead } from './explain.ts';
 import { type Bounds, type Certain, Sums } from './sums.ts';
 import { type Add, type Read, Timeline } from './timeline.ts';
@@ -61,7 +61,7 @@ export class ReadChecker {
     const certain = this.#reading.get(this.#history.processAt(index) as number)!;
     if (this.#readScope === 'final' && certain.count < addCount) return;
     const bounds = sums.boundsSince(certain);
-    const output = (this.#history.valueAt(completion) ?? null) as number | null;
+    const output = outputAt(this.#history, completion) as number | null;
     if (output === null) this.#nullReads++;
     const read = output ?? 0;
     reads.push({ index, end: completion, value: read, low: bounds.low, high: bounds.high });
