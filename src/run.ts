@@ -17,6 +17,7 @@ import type { MessageEvent } from './core/message-event.ts';
 import type { NodeEvent } from './core/node-event.ts';
 import { unexcused } from './core/node-exits.ts';
 import { NodeFailure } from './core/node-failure.ts';
+import { type NodeOutage, OutageLog } from './core/outage.ts';
 import type { Plan, PlannedLoad } from './core/plan.ts';
 import type { ProgramAction } from './core/program-action.ts';
 import { loadMsOf, type Scenario } from './core/scenario.ts';
@@ -100,6 +101,8 @@ export interface Progress {
 export interface RunOutcome extends RunRecord, Reasoned {
   readonly counts: Counts;
   readonly trace: Cluster['trace'];
+  /** Only for a run with a recorder. */
+  readonly outages?: readonly NodeOutage[];
   readonly code?: readonly FileCoverage[];
   /** See `Cluster.nativeFiles`; omitted if there are none. */
   readonly nativeFiles?: readonly string[];
@@ -141,7 +144,13 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     if (readsLogs || mayBeAssertionLine(line.text)) logs.push(line);
     request.recorder?.log(line);
   };
-  const cluster = await startCluster(request, parts, onLog, userErrors);
+  const outages = new OutageLog();
+  const onNodeEvent = (event: NodeEvent): void => {
+    outages.add(event);
+    request.onNodeEvent?.(event);
+  };
+  const watched = request.recorder === undefined ? request : { ...request, onNodeEvent };
+  const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const stage = { request, parts, cluster, history, activity, userErrors };
   // Checking may take a while, and does not need the cluster.
@@ -181,6 +190,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     trace: cluster.trace,
     code,
     durationMs,
+    ...(request.recorder && { outages: outages.before(durationMs) }),
     ...(nativeFiles.length > 0 && { nativeFiles }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
   };

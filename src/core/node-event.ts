@@ -1,4 +1,4 @@
-/** What happens to the process or the disk of a simulated node, whatever its program logs. */
+/** What happens to the process or the disk of a node, whatever its program logs. */
 import type { NodeId } from './node.ts';
 
 /** `stopped`: it has ended after a stop signal. `overdue`: it has outlived its grace period. */
@@ -7,7 +7,7 @@ export type Ending =
   | { readonly how: 'stopped'; readonly status: string };
 
 export type NodeHappening =
-  /** `exited`: it ended on its own. */
+  /** `exited`: it ended on its own. Real deployments report only starts, and every end as `exited`. */
   | {
       readonly kind: 'started' | 'killed' | 'exited';
       /** For `killed`, unless it was a plain SIGKILL. */

@@ -32,6 +32,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
     faults: outcome.faults,
+    ...(outcome.outages && { outages: outcome.outages }),
     results: outcome.results,
     durationMs: outcome.durationMs,
     wallMs: Math.round(run.wallMs),

@@ -4,6 +4,7 @@
 
 import type { FaultRecord } from '../faults/faults.ts';
 import type { Fingerprint } from '../fingerprint.ts';
+import type { NodeOutage } from '../outage.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Reason } from './reason.ts';
 import type { RunEvidence } from './run-evidence.ts';
@@ -45,6 +46,8 @@ export interface RunResult {
   readonly traceHash: string | null;
   readonly counts: Counts;
   readonly faults: readonly FaultRecord[];
+  /** When the nodes' processes were not running. Missing in runs of older releases. */
+  readonly outages?: readonly NodeOutage[] | undefined;
   readonly results: readonly CheckResult[];
   /** The length of the run; virtual time in the simulator. */
   readonly durationMs: number;

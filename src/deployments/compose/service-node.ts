@@ -66,6 +66,7 @@ export class ServiceNode implements ManagedNode {
   incarnation = 0;
   /** It is a one-shot service, and has exited with code 0. */
   hasFinished = false;
+  hasDied = false;
   /** An upgrade replaces `service` and `info`. */
   #options: ServiceNodeOptions;
   #healthCheck: HealthCheck | undefined;
@@ -170,6 +171,7 @@ export class ServiceNode implements ManagedNode {
 
   /** An event of the engine. They arrive late, but in order. */
   onEvent(action: string, exitCode: number): void {
+    if (action === 'die' || action === 'start') this.hasDied = action === 'die' && this.#hasBeenReady;
     if (action === 'kill') this.#wasKilled = true;
     else if (action === 'start') {
       this.#wasKilled = false;

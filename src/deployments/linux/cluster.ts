@@ -31,6 +31,7 @@ import { type ClientHost, type LocalClient, makeClient } from './client.ts';
 import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
 import { loadableModules, type ModulePaths } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
+import { watchProcesses } from './process-watch.ts';
 import { ServerAccess } from './server/access.ts';
 import { provenClockFaults } from './server/clock-faults.ts';
 import { installDirectoryOf } from './server/install-directory.ts';
@@ -53,6 +54,7 @@ export class RealCluster implements Cluster {
   readonly #started: Promise<unknown>;
   readonly #state: RunState;
   #closed: Promise<void> | null = null;
+  #endWatch: (() => void) | undefined;
 
   private constructor(spec: ClusterSpec, backend: NodeBackend, state: RunState) {
     const nodeOf = (id: NodeId) => node(backend, id);
@@ -123,6 +125,9 @@ export class RealCluster implements Cluster {
     await this.#started;
     await this.#servers?.setUp();
     this.#state.begin();
+    const { onNodeEvent } = this.#clientHost.spec;
+    this.#endWatch ??=
+      onNodeEvent && watchProcesses([...this.#backend.nodes.values()], this.time, onNodeEvent);
   }
 
   lastWords(): readonly string[] {
@@ -178,6 +183,7 @@ export class RealCluster implements Cluster {
   }
 
   async #close(): Promise<void> {
+    this.#endWatch?.();
     this.time.stop();
     this.#state.isClosing = true;
     this.#state.supervisor?.close();

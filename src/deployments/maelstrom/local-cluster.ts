@@ -16,6 +16,7 @@ import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { CleanupRegistry } from '../linux/cleanup-registry.ts';
 import { NodeProcessFaults } from '../linux/process-faults.ts';
+import { watchProcesses } from '../linux/process-watch.ts';
 import { removeResources } from '../linux/resources.ts';
 import { startLimitS } from '../linux/start-timeout.ts';
 import { LocalNode, type LocalNodeOptions } from './local-node.ts';
@@ -45,6 +46,7 @@ export class LocalMaelstromCluster implements Cluster {
   #hasStarted = false;
   #error: { readonly thrown: unknown } | null = null;
   #closed: Promise<void> | null = null;
+  #endWatch: (() => void) | undefined;
 
   static async start(spec: ClusterSpec, target: MaelstromTarget): Promise<LocalMaelstromCluster> {
     const directory = path.resolve(spec.runDir || mkdtempSync(path.join(tmpdir(), 'faultline-')));
@@ -111,6 +113,8 @@ export class LocalMaelstromCluster implements Cluster {
     await this.time.runUntil(() => isStarted);
     this.time.restart();
     this.#hasStarted = true;
+    const { onNodeEvent } = this.#spec;
+    this.#endWatch ??= onNodeEvent && watchProcesses([...this.#nodes.values()], this.time, onNodeEvent);
   }
 
   client(process: number, node: NodeId): Client {
@@ -149,6 +153,7 @@ export class LocalMaelstromCluster implements Cluster {
 
   async #close(): Promise<void> {
     const { registry, directory } = this.#resources;
+    this.#endWatch?.();
     this.time.stop();
     this.#router.close();
     await Promise.all([...this.#nodes.values()].map((node) => node.retire()));
