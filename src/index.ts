@@ -329,12 +329,14 @@ export {
   serverTarget,
 } from './target/unloaded.ts';
 export { FIGURES, METRICS } from './views/metrics.ts';
+export { type NodeSpan, nodeSpansOf } from './views/node-spans.ts';
 export { probesOf } from './views/probes.ts';
 export type {
   Cause,
   ChartFile,
   Detail,
   DiagramRow,
+  ExplainedRun,
   FirstViolation,
   HistorySource,
   LamportDiagram,

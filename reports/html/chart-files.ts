@@ -93,7 +93,10 @@ async function drawingsOf({ result, history }: ReportInput): Promise<Drawing[]> 
 
 function legendOf(result: RunResult, own?: readonly Key[]) {
   const outcomes = OUTCOMES.map((name) => ({ name, colour: plain(`var(--${name})`) }));
-  const faults = nemesesOf(result).map((name, i) => ({ name, colour: plain(`var(--fault-${colourOf(i)})`) }));
+  const faults = nemesesOf(result).map((name) => ({
+    name,
+    colour: plain(`var(--fault-${colourOf(name, result)})`),
+  }));
   const keys = [...(own ?? outcomes), ...faults];
   const widthOf = (some: readonly Key[]) =>
     some.reduce((sum, { name }) => sum + KEY_PX + SIGN_PX * name.length, 0);

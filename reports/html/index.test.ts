@@ -275,3 +275,31 @@ if (EXHAUSTIVE) {
     });
   });
 }
+
+describe('the first screen', () => {
+  const original = { ...sampleRun({ valid: false, opCount: 1000 }), conclusion: ['From the history.'] };
+  const smaller = sampleRun({ valid: false, opCount: 500, seconds: 8 });
+  const anomalyOf = ({ result }) => result.results.flatMap(({ anomalies }) => anomalies)[0];
+  const opsOf = (page) => page.all('.lead tr[data-op]').map((row) => Number(row.getAttribute('data-op')));
+  const story = { lanes: [], leftOut: 0, rows: [] };
+  const cause = { summary: 'Shrunk.', findings: ['23/30 reruns fail.'], curve: [], story };
+
+  it('after explain, has the conclusion and the witness of the same run, and no statistics', async () => {
+    const page = await openPage({
+      ...original,
+      cause: { ...cause, conclusion: ['n2 was <b>cut</b> off.'], anomaly: anomalyOf(smaller).message },
+      explained: { ...smaller, ...smaller.result },
+    });
+    expect(page.textOf('.hero .conclusion')).toBe('n2 was <b>cut</b> off.');
+    expect(opsOf(page)).toEqual(anomalyOf(smaller).ops);
+    expect(opsOf(page)).not.toEqual(anomalyOf(original).ops);
+    expect(page.textOf('details:not([open]) .findings')).toBe('23/30 reruns fail.');
+    expect(misnested(page.text)).toBeNull();
+  });
+
+  it('with the explanation of an earlier release, describes its own run', async () => {
+    const page = await openPage({ ...original, cause });
+    expect(page.textOf('.hero .conclusion')).toBe('From the history.');
+    expect(opsOf(page)).toEqual(anomalyOf(original).ops);
+  });
+});

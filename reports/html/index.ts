@@ -9,6 +9,7 @@ import { latencyPanels } from './charts/latency.ts';
 import { openPad } from './charts/pad.ts';
 import { plotsOf } from './charts/plot.ts';
 import { rateChart, stepText } from './charts/rate.ts';
+import { downsample } from './downsample.ts';
 import { loadViews } from './explained.ts';
 import { countText, plural } from './format.ts';
 import { pageOf } from './page.ts';
@@ -21,12 +22,13 @@ import { faultTableOf } from './views/fault-table.ts';
 import { heroOf } from './views/hero.ts';
 import { lamportView } from './views/lamport.ts';
 import { latenciesOf } from './views/latency.ts';
+import { leadOf, spansOfRun } from './views/lead.ts';
 import { nodeLogsOf } from './views/node-logs.ts';
-import { nodeSpansOf } from './views/node-spans.ts';
-import { nodeStatesOf } from './views/node-states.ts';
 import { type Rates, ratesOf } from './views/rate.ts';
 import { lastOpMs, type Timeline, timelineOf } from './views/timeline.ts';
 import type { Witness } from './views/witness.ts';
+
+const NODE_SPANS_MAX = 3000;
 
 const html: ReportPlugin = {
   name: 'html',
@@ -50,9 +52,6 @@ export {
   plainText,
   plural,
 } from './format.ts';
-
-import { exitOf } from './views/node-end.ts';
-
 export { scenarioFacts } from './views/facts.ts';
 export { type VerdictLabel, verdictLabel } from './views/hero.ts';
 
@@ -65,19 +64,19 @@ async function render(input: ReportInput): Promise<string> {
   const witnesses = ranked(result, checks);
   const witness = witnesses[0] ?? null;
   const rates = ratesOf(history, endMs);
-  const exits = result.results.flatMap(({ anomalies }) => anomalies.flatMap((each) => exitOf(each) ?? []));
-  const nodeSpans = nodeSpansOf({ history, logs, faults: result.faults, exits, endMs });
+  const nodeSpans = [...downsample(spansOfRun({ ...result, history, logs }, endMs), NODE_SPANS_MAX)];
+  const lead = leadOf(input, { witness, nodeSpans }, explain);
   const timeline = timelineOf({ result, history, logs, nodeSpans, bands, rates, witnesses, endMs });
   const view = {
     title: titleOf(input),
-    hero: heroOf(input, witness),
-    witness,
-    nodeStates: nodeStatesOf(nodeSpans, witness?.window ?? null),
+    hero: heroOf(input, lead),
+    witness: lead.witness,
+    nodeStates: lead.nodeStates,
     // A failure is explained on the first screen; everything else is a click away.
     opensSections: result.valid !== false || witness === null,
     hints: hintsOf(result),
     timeline: timelineNotes(timeline),
-    nemeses: nemesesOf(result).map((name, i) => ({ name, colour: colourOf(i) })),
+    nemeses: nemesesOf(result).map((name) => ({ name, colour: colourOf(name, result) })),
     charts: await chartsOf(input, rates, { endMs, bands }),
     plots: await plotsOf(result.results, { endMs, bands }),
     cause: input.cause === undefined ? null : causeOf(input.cause),

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { writeContained } from '../store/contained-file.ts';
+import { readExplainedRun } from '../store/explained-run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, outputError } from '../store/output-file.ts';
 import { displayPath } from '../text/format.ts';
@@ -55,10 +56,16 @@ export interface RenderedReport {
 export async function renderReport(input: ReportInput, catalog: Catalog): Promise<RenderedReport> {
   const { plugin } = await catalog.find('report', REPORT);
   const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
+  const explained = input.dir === undefined || input.cause === undefined ? null : readExplainedRun(input.dir);
   // A relative path keeps the suggested commands valid when the project moves.
   const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };
   return {
     fileName: plugin.fileName,
-    text: await plugin.render({ ...input, ...dir, ...(messages && { messages }) }),
+    text: await plugin.render({
+      ...input,
+      ...dir,
+      ...(messages && { messages }),
+      ...(explained && { explained }),
+    }),
   };
 }

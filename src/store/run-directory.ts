@@ -22,6 +22,7 @@ export const FILES = {
   schedule: 'schedule.yaml',
   trials: 'trials.jsonl',
   explanation: 'explanation.json',
+  explainedRun: 'explained-run.json',
   messages: 'messages.jsonl',
   logs: 'logs',
 } as const;

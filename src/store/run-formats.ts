@@ -19,7 +19,7 @@ import type { Scenario } from '../core/scenario.ts';
 import { finiteNumber, inRange, integerFrom, text } from '../core/schema.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import { KEY_DISTRIBUTIONS } from '../core/workload.ts';
-import type { Cause } from '../views/report.ts';
+import type { Cause, ExplainedRun } from '../views/report.ts';
 import type { StoredFormat } from './stored-json.ts';
 
 const string = v.string();
@@ -211,6 +211,7 @@ const result = v.object({
       repeatedEvidence: v.optional(strings),
     }),
   ),
+  outages: v.optional(v.array(v.object({ node: string, fromMs: number, untilMs: v.nullable(number) }))),
   results: v.array(
     v.object({
       checker: string,
@@ -269,6 +270,7 @@ const runSteps = v.object({
 });
 
 const explanation = v.object({
+  conclusion: v.optional(strings),
   anomaly: v.optional(string),
   steps: v.optional(runSteps),
   summary: string,
@@ -323,6 +325,20 @@ export const EXPLANATION_FORMAT: StoredFormat<Cause> = {
   schema: explanation,
   code,
   build: (content) => content as unknown as Cause,
+};
+
+/** The history is stored as the lines of `history.jsonl`. */
+type StoredExplainedRun = Omit<ExplainedRun, 'history'> & { readonly history: readonly string[] };
+
+export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
+  format: 'explanation',
+  schema: v.object({
+    ...v.pick(result, ['results', 'faults', 'outages']).entries,
+    history: strings,
+    logs: v.array(v.object({ node: string, timeNs: number, text: string })),
+  }),
+  code,
+  build: (content) => content as unknown as StoredExplainedRun,
 };
 
 export const REPRODUCTION_FORMAT: StoredFormat<Reproduction> = {

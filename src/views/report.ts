@@ -17,12 +17,22 @@ export interface ReportInput {
   readonly source?: HistorySource;
   /** Set if `explain` has been run. */
   readonly cause?: Cause;
+  /** The run that `cause` describes, if that is not this one. */
+  readonly explained?: ExplainedRun;
+  /** What this run's own history, faults and logs say about its most severe anomaly. */
+  readonly conclusion?: readonly string[];
   /** The messages around the first anomaly, if the run has recorded them. */
   readonly messages?: LamportDiagram;
 }
 
+/** What a report needs of the shrunk run, or of a failing rerun. */
+export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
+  Pick<RunResult, 'faults' | 'results' | 'outages'>;
+
 /** What `explain` found. */
 export interface Cause {
+  /** What happened, in at most three sentences. Missing in runs of older releases. */
+  readonly conclusion?: readonly string[];
   /** The size of the shrunk run. */
   readonly summary: string;
   /** Null if no assertion or invariant was violated, and no node crashed. */

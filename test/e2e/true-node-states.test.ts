@@ -5,9 +5,9 @@
  */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { nodeSpansOf } from '../../reports/html/views/node-spans.ts';
 import { nodeStatesOf } from '../../reports/html/views/node-states.ts';
 import type { LogLine } from '../../src/index.ts';
+import { nodeSpansOf } from '../../src/views/node-spans.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { scaled } from '../tiers.ts';
 
@@ -80,7 +80,7 @@ it('every state and pair of leaders that a report names is real', async () => {
     const events = new Map<string, Event[]>();
     const record = (node: string, timeNs: number, what: string) =>
       void (events.get(node) ?? events.set(node, []).get(node)!).push({ atS: timeNs / 1e9, what });
-    const { history, faults, durationMs } = await run({
+    const { history, faults, outages, durationMs } = await run({
       scenario,
       catalog,
       recorder: {
@@ -94,14 +94,18 @@ it('every state and pair of leaders that a report names is real', async () => {
       onNodeEvent: ({ kind, node, timeNs }) =>
         void (['started', 'killed'].includes(kind) && record(node, timeNs, kind)),
     });
-    const spans = nodeSpansOf({ history, logs, faults, endMs: durationMs });
+    // Runs of earlier releases have no record of outages.
+    const inferred = nodeSpansOf({ history, logs, faults, endMs: durationMs });
+    const recorded = nodeSpansOf({ history, logs, faults, outages, endMs: durationMs });
+    expect(outages!.length).toBeGreaterThan(0);
     const [states, pairs] = [new Set<string>(), new Set<string>()];
-    for (let fromMs = 0; fromMs < 1000 * TIME_LIMIT_S; fromMs += 100) {
-      const line = nodeStatesOf(spans, { fromMs, untilMs: fromMs + 150, focusMs: fromMs });
-      for (const [nodes, state] of line.states.map((text) => text.split(': ')))
-        if (state !== undefined) for (const node of nodes!.split(', ')) states.add(`${node}: ${state}`);
-      if (line.twoLeaders !== null) pairs.add(line.twoLeaders);
-    }
+    for (const spans of [inferred, recorded])
+      for (let fromMs = 0; fromMs < 1000 * TIME_LIMIT_S; fromMs += 100) {
+        const line = nodeStatesOf(spans, { fromMs, untilMs: fromMs + 150, focusMs: fromMs });
+        for (const [nodes, state] of line.states.map((text) => text.split(': ')))
+          if (state !== undefined) for (const node of nodes!.split(', ')) states.add(`${node}: ${state}`);
+        if (line.twoLeaders !== null) pairs.add(line.twoLeaders);
+      }
     const eventsOf = (node: string) => events.get(node)!;
     expect(
       [...states].filter((state) => !isTrueState(state, eventsOf)),

@@ -44,6 +44,8 @@
   }
 
   for (const row of document.querySelectorAll('[data-op]')) {
+    // The timeline shows the original run, whose operations have other numbers.
+    if (row.closest('[data-another-run]')) continue;
     row.tabIndex = 0;
     row.title = 'Show it in the timeline';
     row.addEventListener('click', () => show(row));

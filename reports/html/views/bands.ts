@@ -1,6 +1,6 @@
 /**
- * Faults as bands over the time axis. Each nemesis has a colour, in the order of the scenario, so that the
- * same fault looks the same in every chart.
+ * Faults as bands over the time axis. Each nemesis has a colour, so that the same
+ * fault looks the same in every chart.
  */
 import type { RunResult } from '../../../src/index.ts';
 import { momentText } from '../format.ts';
@@ -19,23 +19,31 @@ export interface Band {
 /** More bands than this would be a grey wall: the longest are drawn. */
 const BANDS_MAX = 600;
 const COLOURS = 9;
+const COLOUR_OWNERS = ['partition', 'kill', 'pause', 'clock', 'packet', 'power'];
 const ROWS_MAX = 8;
 const NODES_SHOWN_MAX = 8;
 
-/** The nemeses that injected a fault, in the order of their colours. */
+/** The nemeses that injected a fault, in the order of the scenario. */
 export function nemesesOf({ scenario, faults }: RunResult): string[] {
   return [...new Set([...scenario.nemeses, ...faults.map((fault) => fault.nemesis)])].filter((name) =>
     faults.some((fault) => fault.nemesis === name),
   );
 }
 
-export function colourOf(position: number): number {
-  return position % COLOURS;
+/** The most common nemeses have the same colour in every report; the others take the colours that are free. */
+export function colourOf(nemesis: string, result: RunResult): number {
+  if (COLOUR_OWNERS.includes(nemesis)) return COLOUR_OWNERS.indexOf(nemesis);
+  const nemeses = nemesesOf(result);
+  const free = Array.from({ length: COLOURS }, (_, i) => COLOURS - 1 - i).filter(
+    (colour) => !nemeses.some((name) => name === COLOUR_OWNERS[colour]),
+  );
+  const position = nemeses.filter((name) => !COLOUR_OWNERS.includes(name)).indexOf(nemesis);
+  return free[Math.max(0, position) % free.length]!;
 }
 
 /** Bands of the faults until the end of the run, in order of time. */
 export function bandsOf(result: RunResult, endMs: number): Band[] {
-  const nemeses = nemesesOf(result);
+  const colours = new Map(nemesesOf(result).map((name) => [name, colourOf(name, result)]));
   const bands = result.faults.map((fault) => {
     const until = fault.untilMs === null ? ', active at the end' : ` to ${momentText(fault.untilMs)}`;
     const label = `${fault.nemesis} ${nodesText(fault.nodes)}`;
@@ -43,7 +51,7 @@ export function bandsOf(result: RunResult, endMs: number): Band[] {
       fromMs: fault.atMs,
       untilMs: fault.untilMs ?? Math.max(endMs, fault.atMs),
       nemesis: fault.nemesis,
-      colour: colourOf(nemeses.indexOf(fault.nemesis)),
+      colour: colours.get(fault.nemesis)!,
       label,
       title: `${label}: ${momentText(fault.atMs)}${until}`,
     };

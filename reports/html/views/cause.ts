@@ -23,6 +23,7 @@ export function causeOf(cause: Cause) {
     summary: clip(summary, LENGTH_MAX),
     leftOut: story.leftOut === 0 ? null : countText(story.leftOut),
     leftOutOfAll: story.leftOutOfAll ? countText(story.leftOutOfAll) : null,
+    hasExperiments: findings.length > 0 || cause.curve.length > 0,
     findings: findings.map((each) => clip(each, LENGTH_MAX)),
     suspects: suspects.map(({ source, evidence, ...described }) => ({
       ...described,

@@ -1,7 +1,7 @@
 /** The table of faults: what, where, when, and the evidence. */
 import type { FaultRecord, History, RunResult } from '../../../src/index.ts';
 import { durationText, fieldsText, momentText, NS_PER_MS } from '../format.ts';
-import { colourOf, nemesesOf, nodesText } from './bands.ts';
+import { colourOf, nodesText } from './bands.ts';
 
 const ROWS_MAX = 500;
 /** Fields of a fault's operation that have a column of their own. */
@@ -9,11 +9,10 @@ const KNOWN_FIELDS = new Set(['nodes', 'effect']);
 const LIST_LENGTH_MAX = 4;
 
 export function faultTableOf(result: RunResult, history: History) {
-  const colours = nemesesOf(result);
   const details = detailsOf(history);
   const rows = result.faults.slice(0, ROWS_MAX).map((fault) => ({
     nemesis: fault.nemesis,
-    colour: colourOf(Math.max(0, colours.indexOf(fault.nemesis))),
+    colour: colourOf(fault.nemesis, result),
     what: [fault.f, details.get(keyOf(fault))].filter(Boolean).join(': '),
     nodes: nodesText(fault.nodes),
     from: momentText(fault.atMs),

@@ -1,10 +1,9 @@
 /** The context of a witness: the faults of that time, the leaders, and the exit of a node. */
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../../../checkers/testing/history.ts';
-import type { FaultRecord } from '../../../src/index.ts';
+import type { FaultRecord, NodeSpan } from '../../../src/index.ts';
 import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodeEndOf } from './node-end.ts';
-import type { NodeSpan } from './node-spans.ts';
 import { nodeStatesOf } from './node-states.ts';
 import { windowOf } from './window.ts';
 

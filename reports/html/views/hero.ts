@@ -17,10 +17,13 @@ import {
   NEMESIS_PROCESS,
   probesOf,
   quoted,
+  STATE_INVARIANTS,
   TYPE,
 } from '../../../src/index.ts';
 import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
+import { typeHeadline } from '../headlines.ts';
 import { colourOf, nemesesOf } from './bands.ts';
+import type { Lead } from './lead.ts';
 import type { Witness } from './witness.ts';
 
 const SENTENCE_CHARS_MAX = 500;
@@ -41,8 +44,8 @@ export function verdictLabel(verdict: Verdict): VerdictLabel {
   return { name: 'unknown', word: 'Unknown', sign: '?' };
 }
 
-export function heroOf(input: ReportInput, witness: Witness | null) {
-  const { result, history, source } = input;
+export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun }: Lead) {
+  const { result, history, source, cause } = input;
   const sentence = sentenceOf(result, witness);
   const headline = result.valid === false && witness !== null ? witness.headline : null;
   const shown = [sentence, ...(witness === null ? [] : [witness.message])];
@@ -55,14 +58,23 @@ export function heroOf(input: ReportInput, witness: Witness | null) {
     ...(witness === null ? [] : failures.flatMap((check) => otherAnomalies(check, witness))),
     ...result.reasons.filter((reason) => !isListed(reason)),
   ];
+  const sentences = headline === null ? [] : conclusion.map((each) => clip(each, SENTENCE_CHARS_MAX));
+  const opening = (sentences.join(' ') || sentence).toLowerCase();
+  const shrunkCommand = isOfAnotherRun ? cause?.reproduce : undefined;
   return {
     verdict: verdictLabel(result.valid),
     headline,
+    conclusion: sentences,
+    isOfAnotherRun,
+    shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
     warnings: (result.warnings ?? []).map((warning) => capitalised(clip(warning, SENTENCE_CHARS_MAX))),
     longSentence: sentence.length > SENTENCE_LARGE_CHARS_MAX,
-    // If the verdict does not rest on the witness, the witness gets its own sentence.
-    witnessMessage: witness === null || sentence === witness.message ? null : capitalised(witness.message),
+    // Unless the page opens with the witness's message, the witness gets its own sentence.
+    witnessMessage:
+      witness === null || opening.includes(witness.message.toLowerCase())
+        ? null
+        : capitalised(witness.message),
     reasons: others.slice(0, REASONS_MAX).map((reason) => capitalised(clip(reason, SENTENCE_CHARS_MAX))),
     moreReasonCount: Math.max(0, others.length - REASONS_MAX),
     what: source === undefined ? whatOf(result) : whatOfFile(source, result),
@@ -74,16 +86,21 @@ export function heroOf(input: ReportInput, witness: Witness | null) {
   };
 }
 
-/** `Found by total-queue: 12 duplicated` */
+/** `Duplicated element (12 found by the total-queue check)` */
 function otherAnomalies(check: CheckResult, lead: Witness): string[] {
-  if (check.anomalies.length === 0) return [`found by ${check.checker}: ${check.summary}`];
+  if (check.anomalies.length === 0) return [`${check.summary} (found by the ${check.checker} check)`];
   const types = new Set(bySeverity(check.anomalies).map(({ type }) => type));
   if (check.checker === lead.checker) types.delete(lead.type);
-  const counts = [...types].map((type) => {
+  return [...types].map((type) => {
     const { count, isLowerBound } = anomalyCount(check, type);
-    return `${isLowerBound ? 'at least ' : ''}${countText(count)} ${type}`;
+    const total = `${isLowerBound ? 'at least ' : ''}${countText(count)}`;
+    // The name of an invariant means little to a reader who has not written it.
+    const what =
+      check.checker === STATE_INVARIANTS
+        ? check.anomalies.find((each) => each.type === type)!.message
+        : typeHeadline(type);
+    return `${what} (${total} found by the ${check.checker} check)`;
   });
-  return counts.length === 0 ? [] : [`found by ${check.checker}: ${counts.join(', ')}`];
 }
 
 /** For a stored run that failed and has not been explained yet. */
@@ -140,7 +157,7 @@ function checkLine(check: CheckResult) {
 
 /** What each nemesis did, all its faults taken together. */
 function injectedOf(result: RunResult) {
-  return nemesesOf(result).map((nemesis, i) => {
+  return nemesesOf(result).map((nemesis) => {
     const faults = result.faults.filter((fault) => fault.nemesis === nemesis);
     const effective = faults.filter((fault) => fault.effectCount > 0);
     const lastedMs = faults.reduce(
@@ -149,7 +166,7 @@ function injectedOf(result: RunResult) {
     );
     return {
       nemesis,
-      colour: colourOf(i),
+      colour: colourOf(nemesis, result),
       times: plural(faults.length, 'time'),
       effective: effective.length === 0 ? null : plural(effective.length, 'time'),
       lasted: durationText(Math.max(0, lastedMs)),

@@ -2,9 +2,10 @@
  * Describes the nodes during a witness: who led in which term, and who was down. Two leaders explain many
  * anomalies, so that comes first.
  */
+
+import type { NodeSpan } from '../../../src/index.ts';
 import { momentText, periodText } from '../format.ts';
 import { nodesText } from './bands.ts';
-import type { NodeSpan } from './node-spans.ts';
 import { nearest, overlaps, type Window } from './window.ts';
 
 export interface NodeStates {

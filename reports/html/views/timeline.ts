@@ -2,13 +2,12 @@
  * What the timeline needs, as compact columns for the page's own script, which draws them on a canvas: a few
  * bytes an operation, so that twenty thousand of them load at once from a file on disk.
  */
-import type { History, LogLine, RunResult } from '../../../src/index.ts';
+import type { History, LogLine, NodeSpan, RunResult } from '../../../src/index.ts';
 import { NONE, nodeIds } from '../../../src/index.ts';
 import { argumentAndResult, NS_PER_MS, plainText } from '../format.ts';
 import { type Band, stackBands } from './bands.ts';
 import { type Lanes, lanesOf } from './lanes.ts';
 import { sampleLogs } from './log-sample.ts';
-import type { NodeSpan } from './node-spans.ts';
 import type { Rates } from './rate.ts';
 import { sampleOps } from './sample.ts';
 import type { Witness } from './witness.ts';

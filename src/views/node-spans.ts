@@ -1,11 +1,12 @@
 /**
  * The state of each node over time: leader in which term, down, paused, clock skewed. Roles come from log
- * events such as `became-leader {"term":3}`, and the rest from the evidence of faults. A role ends with the
- * node's next role, or when it goes down.
+ * events such as `became-leader {"term":3}`, downtime from the run's record of its processes, and the rest
+ * from the evidence of faults. A role ends with the node's next role, or when it goes down.
  */
-import { type FaultRecord, type History, type LogLine, NONE } from '../../../src/index.ts';
-import { downsample } from '../downsample.ts';
-import { clip } from '../format.ts';
+import type { FaultRecord } from '../core/faults/faults.ts';
+import { type History, NONE } from '../core/history/history.ts';
+import type { LogLine } from '../core/log-line.ts';
+import type { NodeOutage } from '../core/outage.ts';
 
 export type NodeSpanKind = 'leader' | 'candidate' | 'down' | 'paused' | 'clock';
 
@@ -17,8 +18,7 @@ export interface NodeSpan {
   readonly label: string;
 }
 
-export const SPANS_MAX = 3000;
-const LABEL_CHARS_MAX = 60;
+const GROUP_CHARS_MAX = 40;
 const BECAME = /^became-(\w+)(?: (.*))?$/s;
 /** A vote for another node, or a restart, ends any role. */
 const ENDS_ROLE = /^(voted|recovered|journal-recovered)\b/;
@@ -27,12 +27,17 @@ export interface NodeSources {
   readonly history: History;
   readonly logs: readonly LogLine[];
   readonly faults: readonly FaultRecord[];
+  /** Runs of earlier releases have none; their downtime is inferred from the faults and the exits. */
+  readonly outages?: readonly NodeOutage[] | undefined;
   /** Nodes that exited by themselves. */
   readonly exits?: readonly { readonly node: string; readonly atMs: number }[];
   readonly endMs: number;
 }
 
-type NemesisEffect = Pick<FaultRecord, 'atMs' | 'evidence'>;
+/** A nemesis operation, from its invocation to its completion. */
+interface NemesisEffect extends Pick<FaultRecord, 'atMs' | 'evidence'> {
+  readonly completedMs: number;
+}
 
 /** What happened to the process of a node. */
 interface Transition {
@@ -62,35 +67,63 @@ const IGNORED: Partial<Record<NodeSpanKind, readonly Transition['to'][]>> = {
 };
 
 export function nodeSpansOf(sources: NodeSources): NodeSpan[] {
+  const { faults, outages, endMs } = sources;
+  const spans = outages === undefined ? inferredSpans(sources) : recordedSpans(sources, outages);
+  const clocks = faults.flatMap((fault) => clockSpans(fault, endMs));
+  return [...spans, ...clocks].sort((a, b) => a.fromMs - b.fromMs);
+}
+
+function recordedSpans(sources: NodeSources, outages: readonly NodeOutage[]): NodeSpan[] {
+  const { history, faults, endMs } = sources;
+  const wipes = faults.filter(wipesDisk);
+  const recorded = outages.flatMap(({ node, fromMs, untilMs }): Transition[] => {
+    const isWiped = wipes.some(
+      (wipe) =>
+        wipe.nodes.includes(node) && wipe.atMs < (untilMs ?? endMs) && fromMs < (wipe.untilMs ?? endMs),
+    );
+    const end: Transition = { node, atMs: fromMs, to: isWiped ? 'wiped' : 'down' };
+    return untilMs === null ? [end] : [end, { node, atMs: untilMs, to: 'started' }];
+  });
+  const pauses = [...faults.flatMap(transitionsOf), ...nemesisEffectsOf(history).flatMap(healsOf)].filter(
+    ({ to }) => to === 'paused' || to === 'resumed',
+  );
+  const deaths = recorded.filter(({ to }) => to !== 'started');
+  return [
+    ...rolesOf(sources).map((role) => untilDeath(role, deaths)),
+    ...outagesOf(inOrder([...recorded, ...pauses]), endMs).filter((span) => span.untilMs > span.fromMs),
+  ];
+}
+
+function inferredSpans(sources: NodeSources): NodeSpan[] {
   const { history, faults, exits = [], endMs } = sources;
   const effects = nemesisEffectsOf(history);
   const transitions = [
     ...faults.flatMap(transitionsOf),
-    ...effects.flatMap(healsOf),
     ...exits.map((exit): Transition => ({ ...exit, to: 'down' })),
-  ].sort((a, b) => a.atMs - b.atMs);
-  const deaths = transitions.filter(({ to }) => to === 'down' || to === 'wiped' || to === 'started');
+  ];
+  // A role has ended when a restart begins, but the node is known to run only when the restart is complete.
+  const deaths = inOrder([...transitions, ...effects.flatMap(healsOf)]).filter(
+    ({ to }) => to === 'down' || to === 'wiped' || to === 'started',
+  );
+  const heals = effects.flatMap((effect) => healsOf({ ...effect, atMs: effect.completedMs }));
   const crashes = effects.flatMap((effect) => crashSpans(effect, faults));
   const roles = rolesOf(sources).map((role) => untilCrash(untilDeath(role, deaths), crashes, sources.logs));
-  const all = [
-    ...roles,
-    ...outagesOf(transitions, endMs),
-    ...crashes,
-    ...faults.flatMap((fault) => clockSpans(fault, endMs)),
-  ];
-  return [
-    ...downsample(
-      all.sort((a, b) => a.fromMs - b.fromMs),
-      SPANS_MAX,
-    ),
-  ];
+  return [...roles, ...outagesOf(inOrder([...transitions, ...heals]), endMs), ...crashes];
+}
+
+function inOrder(transitions: readonly Transition[]): Transition[] {
+  return transitions.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+function wipesDisk({ evidence }: Pick<FaultRecord, 'evidence'>): boolean {
+  return nodesIn(evidence.wiped).length > 0 || evidence.wiped === true;
 }
 
 function transitionsOf({ evidence, nodes, atMs, untilMs }: FaultRecord): Transition[] {
   const at = (ms: number | null, to: Transition['to'], which: readonly string[]) =>
     ms === null ? [] : which.map((node) => ({ node, atMs: ms, to }));
   const isDown = evidence.killed !== undefined || evidence.cut !== undefined;
-  const isWiped = nodesIn(evidence.wiped).length > 0 || evidence.wiped === true;
+  const isWiped = wipesDisk({ evidence });
   return [
     ...at(atMs, isWiped ? 'wiped' : 'down', isDown || isWiped ? nodes : []),
     // A node that is asked to stop runs until its shutdown is complete.
@@ -117,7 +150,11 @@ function nemesisEffectsOf(history: History): NemesisEffect[] {
   for (let i = 0; i < history.length; i++) {
     if (history.isClient(i) || history.typeAt(i) === 'invoke' || history.pairOf(i) === NONE) continue;
     const { effect } = (history.valueAt(i) ?? {}) as { effect?: Partial<NemesisEffect> };
-    effects.push({ atMs: history.timeNsAt(history.pairOf(i)) / 1e6, evidence: effect?.evidence ?? {} });
+    effects.push({
+      atMs: history.timeNsAt(history.pairOf(i)) / 1e6,
+      completedMs: history.timeNsAt(i) / 1e6,
+      evidence: effect?.evidence ?? {},
+    });
   }
   return effects;
 }
@@ -164,7 +201,7 @@ function clockSpans({ evidence, atMs, untilMs }: FaultRecord, endMs: number): No
   if (typeof evidence.skewsMs !== 'object' || evidence.skewsMs === null) return [];
   return Object.entries(evidence.skewsMs).map(([node, skewMs]) => {
     const seconds = Number(skewMs) / 1000;
-    const label = clip(`clock ${seconds > 0 ? '+' : ''}${seconds} s`, LABEL_CHARS_MAX);
+    const label = `clock ${seconds > 0 ? '+' : ''}${seconds} s`;
     return { node, fromMs: atMs, untilMs: untilMs ?? endMs, kind: 'clock', label };
   });
 }
@@ -185,9 +222,13 @@ function rolesOf({ logs, endMs }: NodeSources): NodeSpan[] {
     const role = became?.[1];
     if (role === 'leader') spans.push(...endCandidates(open, { group, atMs }));
     if (role !== 'leader' && role !== 'candidate') continue;
-    const term = /"term":(\d+)/.exec(text)?.[1];
-    const what = [role, group.replace(/-$/, ''), term === undefined ? '' : `term ${term}`];
-    const label = clip(what.filter((word) => word !== '').join(' '), LABEL_CHARS_MAX);
+    const term = /"term":(\d{1,20})/.exec(text)?.[1];
+    const what = [
+      role,
+      group.replace(/-$/, '').slice(0, GROUP_CHARS_MAX),
+      term === undefined ? '' : `term ${term}`,
+    ];
+    const label = what.filter((word) => word !== '').join(' ');
     open.set(key, { node, fromMs: atMs, untilMs: endMs, kind: role, label });
   }
   return [...spans, ...open.values()];

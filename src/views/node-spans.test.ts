@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { History, type NewOp } from '../../../src/index.ts';
+import { History, type NewOp } from '../index.ts';
 import { nodeSpansOf } from './node-spans.ts';
 
 const fault = (atMs: number, untilMs: number, evidence: Record<string, unknown>) => ({
@@ -59,5 +59,38 @@ it('a leader that exits by itself leads no longer', () => {
   expect(spans.map(({ label, untilMs }) => [label, untilMs])).toEqual([
     ['leader term 2', 7],
     ['down', 100],
+  ]);
+});
+
+/** The heal begins at 2 ms, and takes until 50 ms. */
+const slowRestart = {
+  history: History.of([
+    { process: 'nemesis', f: 'start', type: 'invoke', timeNs: 2e6, value: null },
+    {
+      process: 'nemesis',
+      f: 'start',
+      type: 'info',
+      timeNs: 50e6,
+      value: { effect: { evidence: { started: ['n1'] } } },
+    },
+  ]),
+  logs: [{ node: 'n1', timeNs: 45e6, text: 'became-leader {"term":2}' }],
+  faults: [fault(1, 50, { killed: ['n1'] })],
+  endMs: 100,
+};
+
+it('without a record of outages, a node is down until its restart is complete', () => {
+  expect(nodeSpansOf(slowRestart)[0]).toMatchObject({ kind: 'down', fromMs: 1, untilMs: 50 });
+});
+
+it('a node is down exactly while its process was not running, also if no fault ended it', () => {
+  const outages = [
+    { node: 'n1', fromMs: 1.5, untilMs: 40 },
+    { node: 'n1', fromMs: 70, untilMs: null },
+  ];
+  expect(nodeSpansOf({ ...slowRestart, outages })).toMatchObject([
+    { kind: 'down', fromMs: 1.5, untilMs: 40 },
+    { kind: 'leader', fromMs: 45, untilMs: 70 },
+    { kind: 'down', fromMs: 70, untilMs: 100 },
   ]);
 });
