@@ -1,0 +1,37 @@
+/**
+ * The conclusion of a failure: at most three sentences that tell what happened, in time order. They state
+ * only what the run recorded and what experiments confirmed.
+ */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { bySeverity, invalidBySeverity } from '../../core/verdict/anomalies.ts';
+import type { RunResult } from '../../core/verdict/run-result.ts';
+import { nodesOfScenario } from '../fewer-nodes.ts';
+import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
+import { storyOf } from './story.ts';
+import { outcomeSentence } from './wording/outcome.ts';
+import { leadingSentences } from './wording/sentences.ts';
+
+export type { ConclusionInput };
+
+export function conclusionOf(given: ConclusionInput): readonly string[] {
+  const input = { ...given, faults: given.faults.map(completed) };
+  const story = storyOf(input);
+  return [...leadingSentences(story, input), outcomeSentence(story, input)];
+}
+
+/** The conclusion for the most severe anomaly of a stored run; empty if it has none. */
+export function conclusionOfRun({
+  result: { results, faults, outages, scenario },
+  history,
+  logs,
+}: Pick<ConclusionInput, 'history' | 'logs'> & { readonly result: RunResult }): readonly string[] {
+  const [anomaly] = bySeverity(invalidBySeverity(results)[0]?.anomalies ?? []);
+  if (anomaly === undefined) return [];
+  return conclusionOf({ history, logs, faults, outages, results, anomaly, nodes: nodesOfScenario(scenario) });
+}
+
+/** A run directory that another tool wrote may lack these fields. */
+function completed(fault: FaultRecord): FaultRecord {
+  const { nodes, evidence, untilMs = null } = fault;
+  return { ...fault, nodes: namesIn(nodes), evidence: fieldsOf(evidence), untilMs };
+}

@@ -1,0 +1,126 @@
+/** What a conclusion is made from, and the facts that it can state. Each fact carries its evidence. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import type { History } from '../../core/history/history.ts';
+import type { LogLine } from '../../core/log-line.ts';
+import type { NodeEvent } from '../../core/node-event.ts';
+import type { NodeOutage } from '../../core/outage.ts';
+import type { ProgramAction } from '../../core/program-action.ts';
+import type { SentMessage } from '../../core/sent-message.ts';
+import type { Violation } from '../../core/verdict/first-violation.ts';
+import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
+import type { RunSteps } from '../../views/steps.ts';
+import type { Explanation } from '../explain.ts';
+
+export interface ConclusionInput {
+  readonly history: History;
+  readonly logs: readonly LogLine[];
+  readonly faults: readonly FaultRecord[];
+  readonly results: readonly CheckResult[];
+  readonly anomaly: Anomaly;
+  /** Empty for a history file, whose faults and times are unknown. */
+  readonly nodes: readonly string[];
+  readonly outages?: readonly NodeOutage[] | undefined;
+  readonly actions?: readonly ProgramAction[] | undefined;
+  readonly steps?: RunSteps | undefined;
+  /** All messages between nodes, if the run recorded them. */
+  readonly messages?: readonly SentMessage[] | undefined;
+  readonly events?: readonly NodeEvent[] | undefined;
+  /** Shrinking has confirmed that every fault is necessary. */
+  readonly isMinimal?: boolean | undefined;
+  readonly explanation?: Explanation | undefined;
+}
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+interface Dated<Kind extends string> {
+  readonly kind: Kind;
+  readonly atMs: number;
+}
+
+export interface FaultFact extends Dated<'fault'> {
+  readonly record: FaultRecord;
+  /** The value of the operation that injected it, which has its links and its size. */
+  readonly value: Fields;
+  /** The nodes that it affected. A node that is already down cannot be killed, for example. */
+  readonly victims: readonly string[];
+  /** The node that alone was leader at that time. */
+  readonly leader?: string | undefined;
+  /** How long it lasted, if it was healed before the failure. */
+  readonly lastedMs?: number | undefined;
+  /** It happened at an unknown time up to `atMs`. */
+  readonly isTimeBound?: boolean;
+}
+
+/** More faults than a sentence can list, or faults of which none stands out. */
+export interface FaultSummary extends Dated<'faults'> {
+  readonly records: readonly FaultRecord[];
+  readonly areNecessary: boolean;
+}
+
+export interface NoFault extends Dated<'no-fault'> {
+  /** The whole run has none, as opposed to none before the failure. */
+  readonly isWholeRun: boolean;
+}
+
+export interface Election extends Dated<'election'> {
+  readonly node: string;
+  /** An earlier leader of the same group that had not stepped down when the failure happened. */
+  readonly rival?: string | undefined;
+}
+
+/** An operation of the witness completed. */
+export interface OperationFact extends Dated<'operation'> {
+  readonly op: number;
+  /** A later operation of the witness that repeats this one, whose outcome is unknown. */
+  readonly retry?: number | undefined;
+}
+
+export interface Overlap extends Dated<'overlap'> {
+  readonly ops: readonly [number, number];
+}
+
+export interface ViolationFact extends Dated<'violation'> {
+  readonly violation: Violation;
+}
+
+export interface LogFact extends Dated<'log'> {
+  readonly line: LogLine;
+}
+
+/** Something that happened before the failure. */
+export type Fact =
+  | FaultFact
+  | FaultSummary
+  | NoFault
+  | Election
+  | OperationFact
+  | Overlap
+  | ViolationFact
+  | LogFact;
+
+/** The response that completed the witness. */
+export interface LastResponse {
+  readonly op: number;
+  readonly node: string;
+  /** No message of that node reached another node during the operation. */
+  readonly isLocal: boolean;
+}
+
+export interface Story {
+  /** The faults, and then the other facts from the most important down. */
+  readonly facts: readonly Fact[];
+  /** The faults before the failure that no fact mentions. Any of them may matter. */
+  readonly otherFaults: readonly FaultRecord[];
+  readonly response: LastResponse | undefined;
+}
+
+/** Stored runs and users' plug-ins may have anything in place of an object. */
+export function fieldsOf(value: unknown): Fields {
+  return typeof value === 'object' && value !== null ? (value as Fields) : {};
+}
+
+/** The strings of a list, or the keys of an object. */
+export function namesIn(value: unknown): string[] {
+  if (Array.isArray(value)) return value.filter((each) => typeof each === 'string');
+  return Object.keys(fieldsOf(value));
+}

@@ -1,0 +1,63 @@
+/** What the operations of a witness add to a conclusion. */
+import { type History, NONE } from '../../core/history/history.ts';
+import { isLiveness } from '../../core/verdict/anomalies.ts';
+import type { ConclusionInput, LastResponse, OperationFact, Overlap } from './facts.ts';
+import { endMsOf, type Scope, startMsOf } from './scope.ts';
+
+/** In a larger witness, no single operation stands out. */
+const WITNESS_OPS_MAX = 5;
+
+/** An operation with an argument is taken for an update. */
+function isUpdate(history: History, op: number): boolean {
+  return (history.valueAt(op) ?? null) !== null && !/^(read|get|poll)/.test(history.fAt(op));
+}
+
+function requestOf(history: History, op: number): string {
+  return JSON.stringify([history.fAt(op), history.keyAt(op), history.valueAt(op)]);
+}
+
+/** The update that the failure is about: one that was repeated, or else the last that was acknowledged. */
+export function decisiveUpdate(
+  { history, anomaly }: ConclusionInput,
+  scope: Scope,
+): OperationFact | undefined {
+  if (isLiveness(anomaly.type) || scope.ops.length > WITNESS_OPS_MAX) return undefined;
+  const updates = scope.ops.filter(
+    (op) => isUpdate(history, op) && history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
+  );
+  for (const op of updates.filter((each) => history.outcomeOf(each) === 'info')) {
+    const request = requestOf(history, op);
+    const retry = scope.ops.find((each) => each > history.pairOf(op) && requestOf(history, each) === request);
+    if (retry !== undefined) return { kind: 'operation', atMs: endMsOf(history, op), op, retry };
+  }
+  const op = updates.findLast((each) => history.outcomeOf(each) === 'ok') ?? updates.at(-1);
+  return op === undefined ? undefined : { kind: 'operation', atMs: endMsOf(history, op), op };
+}
+
+/** Two operations of the witness, not both reads, that were in flight together. */
+export function overlapIn({ history, anomaly }: ConclusionInput, { ops }: Scope): Overlap | undefined {
+  if (isLiveness(anomaly.type) || ops.length > WITNESS_OPS_MAX) return undefined;
+  for (const first of ops) {
+    const second = ops.find(
+      (op) => op > first && op < history.pairOf(first) && (isUpdate(history, first) || isUpdate(history, op)),
+    );
+    if (second !== undefined)
+      return { kind: 'overlap', atMs: startMsOf(history, second), ops: [first, second] };
+  }
+  return undefined;
+}
+
+export function lastResponse(input: ConclusionInput, scope: Scope): LastResponse | undefined {
+  const { history, anomaly, messages = [] } = input;
+  const op = scope.ops.findLast((each) => history.outcomeOf(each) !== 'info');
+  if (op === undefined || isLiveness(anomaly.type) || endMsOf(history, op) !== scope.untilMs)
+    return undefined;
+  const node = history.nodeOf(op);
+  if (node === undefined || history.outcomeOf(op) !== 'ok') return undefined;
+  const [fromNs, untilNs] = [history.timeNsAt(op), history.timeNsAt(history.pairOf(op))];
+  const hasContact = messages.some(
+    ({ from, sentNs, arrivesNs }) =>
+      from === node && arrivesNs !== null && sentNs >= fromNs && sentNs <= untilNs,
+  );
+  return { op, node, isLocal: messages.length > 0 && !hasContact };
+}

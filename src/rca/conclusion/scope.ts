@@ -1,0 +1,38 @@
+/** The operations, nodes and period of an anomaly. Facts are selected by their relation to these. */
+import type { History } from '../../core/history/history.ts';
+import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
+
+export interface Scope {
+  /** The client operations of the witness, in order of completion. */
+  readonly ops: readonly number[];
+  /** Empty if they are unknown. */
+  readonly nodes: readonly string[];
+  readonly fromMs: number;
+  /** The time of the failure. Nothing that happened later can be its cause. */
+  readonly untilMs: number;
+}
+
+export function startMsOf(history: History, op: number): number {
+  return history.timeNsAt(op) / 1e6;
+}
+
+/** The time of its completion, or of its invocation if it never completed. */
+export function endMsOf(history: History, op: number): number {
+  return history.timeNsAt(Math.max(op, history.pairOf(op))) / 1e6;
+}
+
+export function scopeOf({ history, anomaly }: ConclusionInput): Scope {
+  const ops = [...new Set(Array.isArray(anomaly.ops) ? anomaly.ops : [])]
+    .filter((op) => Number.isInteger(op) && op >= 0 && op < history.length)
+    .filter((op) => history.isClient(op) && history.typeAt(op) === 'invoke')
+    .sort((a, b) => Math.max(a, history.pairOf(a)) - Math.max(b, history.pairOf(b)));
+  const detail = fieldsOf(anomaly.detail);
+  const named = namesIn([detail.node, detail.nodes].flat());
+  const nodes = [...new Set([...named, ...ops.flatMap((op) => history.nodeOf(op) ?? [])])];
+  // An operation may time out long after the others have proved the anomaly.
+  const provenMs = ops.map((op) => (history.outcomeOf(op) === 'info' ? startMsOf : endMsOf)(history, op));
+  const datedMs = typeof detail.atMs === 'number' ? detail.atMs : (anomaly.atNs ?? Infinity) / 1e6;
+  const untilMs = Math.min(datedMs, ops.length === 0 ? Infinity : provenMs.reduce((a, b) => Math.max(a, b)));
+  const fromMs = ops.reduce((ms, op) => Math.min(ms, startMsOf(history, op)), untilMs);
+  return { ops, nodes, fromMs: Number.isFinite(fromMs) ? fromMs : 0, untilMs };
+}

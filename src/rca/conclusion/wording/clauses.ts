@@ -1,0 +1,97 @@
+/** Words each fact as a clause. */
+import type { History } from '../../../core/history/history.ts';
+import type { Anomaly } from '../../../core/verdict/verdict.ts';
+import {
+  type ConclusionInput,
+  type Fact,
+  type FaultSummary,
+  fieldsOf,
+  type OperationFact,
+} from '../facts.ts';
+import { faultCounts, faultText } from './faults.ts';
+import { clipped, duration, moment, operationText } from './phrases.ts';
+
+/** A fact that follows another this closely is dated relative to it. */
+const SOON_MS = 100;
+const LOG_CHARS_MAX = 80;
+const VIOLATION_CHARS_MAX = 190;
+const INVARIANT_PREFIX = /^(\S+) violated at ([\d.]+ s)( on [^:]*)?: /;
+
+export function clauseOf(
+  fact: Fact,
+  previous: Fact | undefined,
+  { history, nodes }: ConclusionInput,
+): string {
+  const when = whenText(fact, previous);
+  switch (fact.kind) {
+    case 'fault':
+      return faultText(fact, when, nodes);
+    case 'faults':
+      return summaryText(fact);
+    case 'no-fault':
+      return fact.isWholeRun ? 'the failure needs no fault' : 'the failure came before the first fault';
+    case 'election':
+      return `${fact.node} was elected leader ${when}${fact.rival ? ` while ${fact.rival} stayed leader too` : ''}`;
+    case 'operation':
+      return completionText(fact, when, history);
+    case 'overlap':
+      return `${fact.ops.map((op) => servedText(history, op)).join(' and ')} overlapped ${when}`;
+    case 'violation':
+      return clipped(messageText(fact.violation), VIOLATION_CHARS_MAX);
+    case 'log':
+      return `${fact.line.node} logged "${clipped(logText(fact.line.text), LOG_CHARS_MAX)}" ${when}`;
+  }
+}
+
+/** The message of an anomaly. That of an invariant is reordered, so that it starts with what happened. */
+export function messageText({ message }: Anomaly): string {
+  const [prefix, name, time] = INVARIANT_PREFIX.exec(message) ?? [];
+  return prefix === undefined
+    ? String(message)
+    : `at ${time}, ${message.slice(prefix.length)} (invariant ${name})`;
+}
+
+function whenText(fact: Fact, previous: Fact | undefined): string {
+  if (fact.kind === 'fault' && fact.isTimeBound) return `by ${moment(fact.atMs)}`;
+  // After a fault that has a duration, "later" could refer to its start or to its end.
+  const isInstant = previous?.kind === 'operation' || previous?.kind === 'election';
+  const gapMs = isInstant ? fact.atMs - previous.atMs : Infinity;
+  if (gapMs >= SOON_MS) return `at ${moment(fact.atMs)}`;
+  return gapMs === 0 ? 'at that moment' : `${duration(gapMs)} later`;
+}
+
+function summaryText({ records, areNecessary }: FaultSummary): string {
+  const period = `between ${moment(records[0]!.atMs)} and ${moment(records.at(-1)!.atMs)}`;
+  return areNecessary
+    ? `this run needs ${faultCounts(records)}, injected ${period}, to fail`
+    : `${faultCounts(records)} were injected ${period} (which of them matter is not known)`;
+}
+
+function completionText({ op, retry }: OperationFact, when: string, history: History): string {
+  const outcome = history.outcomeOf(op);
+  if (outcome === 'ok')
+    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${operationText(history, op)} ${when}`;
+  const isTimeout = history.errorAt(history.pairOf(op)) === 'timeout';
+  const end = outcome === 'fail' ? 'failed' : isTimeout ? 'timed out' : 'ended with an unknown outcome';
+  return `${servedText(history, op)} ${end} ${when}${retry === undefined ? '' : ' and was sent again'}`;
+}
+
+function servedText(history: History, op: number): string {
+  const node = history.nodeOf(op);
+  return `${operationText(history, op)}${node === undefined ? '' : ` at ${node}`}`;
+}
+
+/** A structured line becomes its name and its scalar fields: `truncated: from 7, to 5`. */
+function logText(text: string): string {
+  const [, event, json] = /^(?:(\S+) )?(\{.*\})$/.exec(text) ?? [];
+  if (json === undefined) return text.replace(/^.{0,30}?\d\d:\d\d:\d\d[.,\d]*(Z| UTC)?\]?\s+/, '');
+  try {
+    const { t, ts, time, level, caller, cause, name, msg, ...fields } = fieldsOf(JSON.parse(json));
+    const scalars = Object.entries(fields).filter(([, value]) => typeof value !== 'object');
+    return [event ?? msg ?? name, scalars.map((field) => field.join(' ')).join(', ')]
+      .filter(Boolean)
+      .join(': ');
+  } catch {
+    return text;
+  }
+}

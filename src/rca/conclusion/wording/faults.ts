@@ -1,0 +1,233 @@
+/** Each kind of fault in plain words, with its victims and its size. */
+import type { FaultRecord } from '../../../core/faults/fault-record.ts';
+import { type FaultFact, type Fields, fieldsOf, namesIn } from '../facts.ts';
+import { linksText, partitionText } from './links.ts';
+import { counted, duration, listed, nodesText, percent } from './phrases.ts';
+
+/** What the sentence about a fault is made of. */
+interface Parts {
+  readonly fact: FaultFact;
+  readonly nodes: readonly string[];
+  readonly value: Fields;
+  readonly evidence: Fields;
+  /** The victims, and the form of "to be" that goes with them. */
+  readonly who: string;
+  readonly was: string;
+  /** `at 0.546 s` or `2 ms later` */
+  readonly when: string;
+  /** The same with the duration, if the fault ended before the failure. */
+  readonly during: string;
+  /** `n1's clock`, `the clocks of n1 and n2` */
+  their(thing: string): string;
+}
+
+/** Returns undefined if the record lacks what the words need. */
+type Wording = (parts: Parts) => string | undefined;
+
+interface FaultKind {
+  /** What faults of this kind are called when they are counted. */
+  readonly noun: string;
+  readonly wording: Wording;
+}
+
+const KINDS_LISTED_MAX = 4;
+
+const DAMAGES: Fields = {
+  flip: 'flipped bits',
+  truncate: 'a truncated file',
+  'misdirected-write': 'a misdirected write',
+  'lost-write': 'a lost write',
+};
+
+const FAILPOINTS: Fields = {
+  'api unreachable': 'the Kubernetes API became unreachable',
+  'api conflicts': 'writes to the Kubernetes API began to conflict',
+  'api lost-replies': 'the Kubernetes API began to lose responses',
+  'watch stale': 'watch events were delayed',
+  'watch dropped': 'watch events were dropped',
+  'watch reordered': 'watch events were reordered',
+  'pods slow': 'pods were slowed down',
+  'pods flapping': 'pods went into a crash loop',
+};
+
+const SHAPES: Readonly<Record<string, (size: number) => string>> = {
+  delayMs: (ms) => `${duration(ms)} of delay`,
+  jitterMs: (ms) => `${duration(ms)} of jitter`,
+  lossRatio: (ratio) => `${percent(ratio)} loss`,
+  duplicateRatio: (ratio) => `${percent(ratio)} duplicates`,
+  bytesPerSecond: (rate) => `a limit of ${rate / 1000} kB/s`,
+};
+
+function restarted({ fact: { lastedMs, victims }, evidence }: Parts): string {
+  const hasStarted = victims.every((node) => namesIn(evidence.started).includes(node));
+  return lastedMs !== undefined && hasStarted ? ' and restarted' : '';
+}
+
+function power(parts: Parts): string {
+  const bytes = Number(parts.evidence.unsyncedBytesLost);
+  const loss =
+    bytes > 0 ? `, which erased ${counted(bytes, 'byte')} not yet synced to disk` : restarted(parts);
+  return `${parts.who} lost power ${parts.when}${loss}`;
+}
+
+function clock({ fact, value: { offsetMs, ratio }, their, when }: Parts): string | undefined {
+  const { f } = fact.record;
+  const reset = fact.lastedMs === undefined ? '' : ` (reset after ${duration(fact.lastedMs)})`;
+  if (f === 'drift-clock' && typeof ratio === 'number')
+    return `${their('clock')} began to run ${percent(Math.abs(ratio))} ${ratio > 0 ? 'fast' : 'slow'} ${when}${reset}`;
+  if (typeof offsetMs !== 'number') return undefined;
+  const size = duration(Math.abs(offsetMs));
+  if (f === 'strobe-clock')
+    return `${their('clock')} began to jump back and forth by ${size} ${when}${reset}`;
+  return `${their('clock')} jumped ${size} ${offsetMs > 0 ? 'ahead' : 'back'} ${when}${reset}`;
+}
+
+function packet({ fact, nodes, value, during }: Parts): string | undefined {
+  const shape = fieldsOf(value.shape);
+  const sizes = Object.entries(SHAPES).flatMap(([name, text]) =>
+    Number(shape[name]) > 0 ? text(Number(shape[name])) : [],
+  );
+  if (sizes.length === 0) return undefined;
+  return `the network added ${listed(sizes)} to messages ${linksText(fact, nodes)} ${during}`;
+}
+
+function crashPoint({ fact, value, evidence, who, was, when }: Parts): string | undefined {
+  if (evidence.crashed === undefined) return undefined;
+  const steps = new Set(fact.victims.map((node) => fieldsOf(evidence.crashedBefore)[node]));
+  const [step] = steps;
+  const before =
+    steps.size === 1 && typeof step === 'string' ? `, just before the file operation "${step}"` : '';
+  return `${who} ${value.crash === 'kill' ? `${was} killed` : 'lost power'} ${when}${before}`;
+}
+
+function corruption({ value, evidence, who, was, when }: Parts): string {
+  const { file } = fieldsOf(Object.values(fieldsOf(evidence.damaged))[0]);
+  const facts = namesIn([DAMAGES[String(value.damage)], file]).join(': ');
+  return `${who} ${was} restarted with a corrupted disk ${when}${facts && ` (${facts})`}`;
+}
+
+function membership({ fact, evidence, who, was, when, their }: Parts): string {
+  if (fact.record.f === 'wipe-member') return `${their('disk')} ${was} wiped ${when}`;
+  const isBack = fact.lastedMs !== undefined && evidence.joined !== undefined;
+  return `${who} ${was} asked to leave the cluster ${when}${isBack ? ' and later rejoined' : ''}`;
+}
+
+function shutdown(parts: Parts): string {
+  const { fact, evidence, who, was, when } = parts;
+  const isOverdue = namesIn(evidence.killedAfterGrace).length === fact.victims.length;
+  const end = isOverdue ? ' and killed after the grace period' : restarted(parts);
+  return `${who} ${was} asked to shut down ${when}${end}`;
+}
+
+function upgrade({ fact, evidence, who, was, when }: Parts): string {
+  const [change] = Object.values(fieldsOf(evidence.version));
+  const what = fact.record.f === 'rollback' ? 'a rollback' : 'an upgrade';
+  return `${who} ${was} stopped for ${what}${typeof change === 'string' ? ` (${change})` : ''} ${when}`;
+}
+
+function reset({ fact, nodes, when, during }: Parts): string {
+  const how = fact.record.f === 'reset-now' ? when : `after a request and before its response ${during}`;
+  return `connections ${linksText(fact, nodes)} were reset ${how}`;
+}
+
+function slowDisk({ value: { stallMs }, who, during }: Parts): string {
+  return `disk syncs on ${who} stalled${typeof stallMs === 'number' ? ` by up to ${duration(stallMs)}` : ''} ${during}`;
+}
+
+function failpoint({ fact, value, during }: Parts): string | undefined {
+  const what = FAILPOINTS[`${fact.record.nemesis} ${value.mode}`];
+  return what === undefined ? undefined : `${what} ${during}`;
+}
+
+/** By the name of the nemesis. */
+const KINDS: ReadonlyMap<string, FaultKind> = new Map(
+  Object.entries<FaultKind>({
+    api: { noun: 'API fault', wording: failpoint },
+    clock: { noun: 'clock skew', wording: clock },
+    cpu: {
+      noun: 'CPU limit',
+      wording: ({ their, was, during }) => `${their('CPU')} ${was} throttled ${during}`,
+    },
+    'crash-point': { noun: 'crash point', wording: crashPoint },
+    disconnect: {
+      noun: 'client disconnect',
+      wording: ({ who, during }) => `clients of ${who} disconnected in mid-request ${during}`,
+    },
+    'disk-corrupt': { noun: 'disk corruption', wording: corruption },
+    'disk-error': {
+      noun: 'disk error',
+      wording: ({ value, who, during }) =>
+        `disk ${value.call === 'fsync' ? 'syncs' : 'writes'} on ${who} failed with EIO ${during}`,
+    },
+    'disk-full': {
+      noun: 'full disk',
+      wording: ({ their, was, during }) => `${their('disk')} ${was} full ${during}`,
+    },
+    'disk-slow': { noun: 'slow disk', wording: slowDisk },
+    dns: { noun: 'DNS failure', wording: ({ who, during }) => `DNS lookups on ${who} failed ${during}` },
+    drop: {
+      noun: 'connection drop',
+      wording: ({ fact, nodes, when }) =>
+        `connections ${linksText(fact, nodes)} were silently dropped ${when}`,
+    },
+    kill: {
+      noun: 'kill',
+      wording: (parts) => `${parts.who} ${parts.was} killed ${parts.when}${restarted(parts)}`,
+    },
+    'lost-disk': {
+      noun: 'lost disk',
+      wording: ({ their, was, when }) => `${their('disk')} ${was} wiped ${when}`,
+    },
+    membership: { noun: 'membership change', wording: membership },
+    memory: {
+      noun: 'memory limit',
+      wording: ({ who, during }) => `${who} ran into a memory limit ${during}`,
+    },
+    packet: { noun: 'packet fault', wording: packet },
+    partition: {
+      noun: 'partition',
+      wording: ({ fact, nodes, during }) => `${partitionText(fact, nodes)} ${during}`,
+    },
+    pause: { noun: 'pause', wording: ({ who, was, during }) => `${who} ${was} paused ${during}` },
+    pods: { noun: 'pod fault', wording: failpoint },
+    power: { noun: 'power failure', wording: power },
+    reset: { noun: 'connection reset', wording: reset },
+    restart: { noun: 'graceful restart', wording: shutdown },
+    upgrade: { noun: 'version change', wording: upgrade },
+    watch: { noun: 'watch fault', wording: failpoint },
+  }),
+);
+
+export function faultText(fact: FaultFact, when: string, nodes: readonly string[]): string {
+  const { record, victims, value, leader, lastedMs } = fact;
+  const who = nodesText(victims, nodes, leader);
+  const isOne = victims.length === 1;
+  const during = lastedMs === undefined ? when : `${when} for ${duration(lastedMs)}`;
+  const their = (thing: string): string => (isOne ? `${who}'s ${thing}` : `the ${thing}s of ${who}`);
+  const parts = {
+    fact,
+    nodes,
+    value,
+    evidence: record.evidence,
+    who,
+    was: isOne ? 'was' : 'were',
+    when,
+    during,
+    their,
+  };
+  const injection = `the fault "${record.f}" was injected${who && ` on ${who}`}`;
+  if (record.effectCount === 0 && !record.isNegligible)
+    return `${injection} ${when} (no effect was observed)`;
+  const hasSubject = victims.length > 0 || namesIn([value.links].flat(2)).length > 0;
+  return (hasSubject ? KINDS.get(record.nemesis)?.wording(parts) : undefined) ?? `${injection} ${during}`;
+}
+
+/** `3 partitions and 1 kill` */
+export function faultCounts(records: readonly FaultRecord[]): string {
+  const counts = new Map<string, number>();
+  for (const { nemesis } of records) counts.set(nemesis, (counts.get(nemesis) ?? 0) + 1);
+  if (counts.size > KINDS_LISTED_MAX) return `${records.length} faults of ${counts.size} kinds`;
+  return listed(
+    [...counts].map(([name, count]) => counted(count, KINDS.get(name)?.noun ?? `"${name}" fault`)),
+  );
+}

@@ -1,0 +1,31 @@
+/** The last sentence of a conclusion: what the client saw, and from which node. */
+import { type ConclusionInput, fieldsOf, type LastResponse, type Story } from '../facts.ts';
+import { endMsOf } from '../scope.ts';
+import { messageText } from './clauses.ts';
+import { clipped, moment, operationText, sentence, valueText } from './phrases.ts';
+
+const MESSAGE_CHARS_MAX = 240;
+
+export function outcomeSentence(story: Story, input: ConclusionInput): string {
+  const { response } = story;
+  const { anomaly, history, nodes } = input;
+  const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
+  if (response === undefined) return sentence(message, nodes);
+  const isNamed = nodes.length === 1 || message.split(/[^\w-]+/).includes(response.node);
+  const served = `${response.node} served "${history.fAt(response.op)}" at ${moment(endMsOf(history, response.op))}`;
+  return sentence(oldValueText(response, input) ?? (isNamed ? message : `${message} (${served})`), nodes);
+}
+
+/** For a read that the linearizability checker has proved to return an overwritten value. */
+function oldValueText(
+  { op, node, isLocal }: LastResponse,
+  { anomaly, history }: ConclusionInput,
+): string | undefined {
+  const { shape, last, unable, fate } = fieldsOf(anomaly.detail);
+  if (shape !== 'returned' || last !== op || unable !== undefined) return undefined;
+  const value = valueText(history.valueAt(history.pairOf(op)));
+  if (value === undefined || !/^(read|get)$/.test(history.fAt(op))) return undefined;
+  const alone = isLocal && fate !== 'lost' ? ', without contacting another node' : '';
+  const read = operationText(history, op);
+  return `at ${moment(endMsOf(history, op))}, ${node} answered ${read} with the old value ${value}${alone}`;
+}

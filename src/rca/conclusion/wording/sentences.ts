@@ -1,0 +1,46 @@
+/** Arranges the facts before a failure in at most two sentences, in time order. */
+import type { ConclusionInput, Fact, Story } from '../facts.ts';
+import { clauseOf } from './clauses.ts';
+import { counted, sentence } from './phrases.ts';
+
+/** Minor facts are left out as long as a sentence is longer. */
+const SENTENCE_CHARS_MAX = 175;
+
+export function leadingSentences(story: Story, input: ConclusionInput): string[] {
+  const sentences = arranged(story, input);
+  const index = story.facts.findLastIndex(isMinor);
+  if (index < 0 || story.facts.length <= 2 || longest(sentences) <= SENTENCE_CHARS_MAX) return sentences;
+  return leadingSentences({ ...story, facts: story.facts.toSpliced(index, 1) }, input);
+}
+
+function isMinor({ kind }: Fact): boolean {
+  return kind === 'log' || kind === 'election' || kind === 'operation' || kind === 'overlap';
+}
+
+function longest(sentences: readonly string[]): number {
+  return Math.max(...sentences.map(({ length }) => length));
+}
+
+/** Splits the clauses where the two sentences are most alike in length. */
+function arranged({ facts, otherFaults }: Story, input: ConclusionInput): string[] {
+  // A fault that a response or a log line triggered has the same time, and comes second.
+  const ordered = facts.toSorted(
+    (a, b) => a.atMs - b.atMs || Number(a.kind === 'fault') - Number(b.kind === 'fault'),
+  );
+  const lastFault = otherFaults.length === 0 ? undefined : ordered.findLast(({ kind }) => kind === 'fault');
+  const caveat = ` (${counted(otherFaults.length, 'other fault')} may matter too)`;
+  const clauses = ordered.map(
+    (fact, i) => clauseOf(fact, ordered[i - 1], input) + (fact === lastFault ? caveat : ''),
+  );
+  const splits = clauses.map((_, i) =>
+    [clauses.slice(0, i + 1), clauses.slice(i + 1)]
+      .filter((part) => part.length > 0)
+      .map((part) => sentence(joined(part), input.nodes)),
+  );
+  return splits.sort((a, b) => longest(a) - longest(b))[0] ?? [];
+}
+
+function joined(clauses: readonly string[]): string {
+  const isSimple = clauses.length === 2 && !clauses.some((clause) => /, | and /.test(clause));
+  return clauses.join(isSimple ? ', and ' : '; ');
+}
