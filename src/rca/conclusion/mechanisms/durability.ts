@@ -1,0 +1,222 @@
+/** Recognizes acknowledged data that was not durable when its node crashed. */
+import type { FileLoss, ProgramAction } from '../../../core/program-action.ts';
+import { appliedAt, type Call, decidingCall, isApplied, NEVER } from './calls.ts';
+import { cited, crashText, firstOf, later, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
+import type { Crash, Recording } from './recording.ts';
+import { isObserved, mayBeMissed, mentions, type Suspect } from './suspects.ts';
+
+type FileAction = Extract<ProgramAction, { kind: 'file' }> & { readonly at: number };
+
+/** A power failure undid a write to a file. */
+export function unsyncedWrite(suspect: Suspect): Sentences {
+  const { run, request, observer, trail } = suspect;
+  if (!mayBeMissed(suspect)) return null;
+  const writes = trail.filter((call) => call.protocol === 'file' && isApplied(call));
+  return firstOf(writes, (call) => {
+    const { node, resource, sent } = call;
+    const { synced, lost } = run.fileWrites.find(({ order }) => order === sent)!;
+    const failure = run.actions.findIndex(
+      (each, at) => at > sent && each.kind === 'power-loss' && each.node === node,
+    );
+    if (failure < 0 || failure > observer.responded) return null;
+    const whose = node === request.node ? 'its' : `${node}'s`;
+    const acknowledged = `${request.node} acknowledged ${nameOf(request)}`;
+    const power = `${node} lost power${failure > request.responded ? ` ${later(run, request.responded, failure)}` : ''}`;
+    if (lost !== undefined)
+      return [
+        `${acknowledged} before ${whose} write to ${resource} was synced${siteOf(run, call)}.`,
+        `${power}, and that write was lost.`,
+      ];
+    const loss = lossesAt(run, failure).find(({ path, isNameLost }) => isNameLost && path === resource);
+    if (loss === undefined || synced === undefined) return null;
+    const after = fileActions(run, node, sent, failure);
+    // The older file that came back may be the one with this write.
+    if (
+      loss.after !== null &&
+      (contains(loss.after, run.actions[sent]!) || loss.file !== fileOf(run.actions[sent]!))
+    )
+      return null;
+    const rename = after.find(({ call, paths }) => call === 'rename' && paths[1] === resource);
+    const step = rename
+      ? `rename of ${rename.paths[0]} to ${resource}${lineOf(rename.stack)}`
+      : `write to the new file ${resource}${siteOf(run, call)}`;
+    return [
+      `${acknowledged} after ${whose} ${step}, but the directory was not synced.`,
+      `${power}, and ${loss.after === null ? `${resource} was gone` : `an older ${resource} came back`}.`,
+    ];
+  });
+}
+
+function fileOf(action: ProgramAction): number | undefined {
+  return action.kind === 'file' ? action.file : undefined;
+}
+
+function contains(content: Uint8Array, write: ProgramAction): boolean {
+  return write.kind === 'file' && write.data!.every((byte, i) => content[write.offset! + i] === byte);
+}
+
+function lossesAt(run: Recording, moment: number): readonly FileLoss[] {
+  const action = run.actions[moment];
+  return action?.kind === 'power-loss' ? action.losses : [];
+}
+
+function fileActions(run: Recording, node: string, from: number, until: number): FileAction[] {
+  return run.actions.flatMap((action, at) =>
+    action.kind === 'file' && action.node === node && at > from && at < until ? [{ ...action, at }] : [],
+  );
+}
+
+/** A later rewrite of the file destroyed the write. */
+export function destroyedFile(suspect: Suspect): Sentences {
+  const { run, observer, trail } = suspect;
+  if (!mayBeMissed(suspect)) return null;
+  return firstOf(trail.filter(({ protocol }) => protocol === 'file').filter(isApplied), (write) => {
+    const crashes = run.crashes.filter(
+      ({ node, at }) => node === write.node && at > write.sent && at < observer.responded,
+    );
+    return firstOf(crashes, (crash) => brokenRewrite(run, crash, write.resource, write.sent));
+  });
+}
+
+/** A node exited while it was starting, after a crash had damaged one of its files. */
+export function damagedAtStart(run: Recording): Sentences {
+  const exit = run.crashes.find(({ how }) => how === 'exited');
+  const crash = exit && run.crashes.findLast(({ node, at }) => node === exit.node && at < exit.at);
+  if (exit === undefined || crash === undefined || run.native.has(exit.node)) return null;
+  if (
+    run.requests.some(
+      ({ node, responded }) => node === exit.node && responded > crash.at && responded < exit.at,
+    )
+  )
+    return null;
+  const path =
+    fileActions(run, exit.node, crash.at, exit.at).findLast(({ call }) => call === 'read')?.paths[0] ??
+    fileActions(run, exit.node, -1, crash.at).at(-1)?.paths.at(-1);
+  if (path === undefined) return null;
+  return brokenRewrite(run, crash, path, -1) ?? tornWrite(run, crash, path);
+}
+
+function tornWrite(run: Recording, crash: Crash, path: string): Sentences {
+  const write = fileActions(run, crash.node, -1, crash.at).findLast(
+    ({ call, paths, data }) => call === 'write' && data && paths[0] === path,
+  );
+  const lost = run.fileWrites.find(({ order }) => order === write?.at)?.lost;
+  const left = lost && lossesAt(run, lost.order).find((loss) => loss.path === path)?.after;
+  if (!write || !left || left.length <= write.offset!) return null;
+  return [
+    `${crashText(run, crash)}, before its write to ${path}${lineOf(write.stack)} was synced, which left a torn record in the file.`,
+  ];
+}
+
+function brokenRewrite(run: Recording, crash: Crash, path: string, from: number): Sentences {
+  const { node } = crash;
+  const actions = fileActions(run, node, from, crash.at);
+  const start = actions.findLast(
+    ({ call, paths, bytes, error }) =>
+      paths.at(-1) === path && !error && (call === 'rename' || call === 'unlink' || bytes === 0),
+  );
+  if (start === undefined) return null;
+  const writes = run.fileWrites.filter(
+    (write) => write.node === node && write.order > from && write.order < crash.at,
+  );
+  const site = lineOf(start.stack);
+  if (start.call === 'rename') {
+    const lost = writes.findLast((write) => write.path === start.paths[0] && write.order < start.at)?.lost;
+    if (!lost || lossesAt(run, lost.order).some((loss) => loss.path === path && loss.isNameLost)) return null;
+    return [
+      `${node} renamed ${start.paths[0]} to ${path}${site} before the new content was synced.`,
+      `${crashText(run, crash)}, which left ${path} incomplete.`,
+    ];
+  }
+  const emptied = `${node} ${start.call === 'unlink' ? 'deleted' : 'truncated'} ${path}`;
+  // A log is emptied on purpose when a snapshot has its content.
+  const previous = writes.findLast(({ order }) => order < start.at);
+  if (previous !== undefined && previous.path !== path) {
+    if (previous.lost === undefined) return null;
+    return [
+      `${emptied}${site} before its write to ${previous.path} was synced.`,
+      `${crashText(run, crash)}, and that write was lost.`,
+    ];
+  }
+  const rewrites = writes.filter(({ order }) => order > start.at);
+  const failed = actions.find(({ at, error, paths }) => at > start.at && error && paths[0] === path);
+  if (failed)
+    return [
+      `${emptied} in place${site}, and its ${failed.call} of the new content failed with ${failed.error}.`,
+      `${crashText(run, crash)}.`,
+    ];
+  if (rewrites.length > 0 && !rewrites.some(({ lost }) => lost)) return null;
+  return [
+    `${emptied}${site}, which held earlier writes.`,
+    `${crashText(run, crash)}, before the new content was ${rewrites.length === 0 ? 'written' : 'synced'}.`,
+  ];
+}
+
+/** A store confirmed a write, and crashed before it had the write on disk. */
+export function volatileStore(suspect: Suspect): Sentences {
+  const { run, request, observer, trail } = suspect;
+  if (!mayBeMissed(suspect)) return null;
+  const writes = trail.filter(
+    (call) => call.protocol !== 'file' && appliedAt(call) < observer.received && call.change !== 'removes',
+  );
+  const observed = writes.filter((call) => isObserved(suspect, call));
+  // Data that a worker has taken from a queue no longer depends on that queue.
+  const last = (observed.length > 0 ? observed : writes).slice(-1).filter(({ change }) => change !== 'takes');
+  return firstOf(last, (write) => {
+    const { peer, received, answered } = decidingCall(write);
+    const crash = run.crashOf(peer, answered, observer.responded);
+    if (crash === undefined || writes.some(({ node }) => node === peer)) return null;
+    const own = run.fileWrites.filter(
+      ({ node, order }) => node === peer && order > received && order < crash.at,
+    );
+    const lost = own.find((each) => each.lost !== undefined && each.lost.order < observer.responded);
+    if (own.some(({ synced }) => (synced?.order ?? NEVER) < crash.at) || (own.length > 0 && !lost))
+      return null;
+    const state = lost
+      ? `syncing ${lost.path
+          .replace(/.*pg_wal\/.*/, 'its WAL')
+          .split('/')
+          .at(-1)}`
+      : 'writing it to disk';
+    return [
+      `${peer} confirmed ${write.transaction ? 'the commit of ' : ''}${cited(run, write)} before ${state}${asynchronousCommit(run, write)}.`,
+      `${request.node} acknowledged ${nameOf(request)}, and ${crashText(run, crash)}, before the data was durable.`,
+    ];
+  });
+}
+
+function asynchronousCommit(run: Recording, write: Call): string {
+  const isOff = run
+    .callsOf(write.node, -1, decidingCall(write).sent)
+    .some(({ session, text }) => session === write.session && /synchronous_commit\W+(TO\W+)?off/i.test(text));
+  return isOff ? ', with synchronous_commit off' : '';
+}
+
+/** The node crashed before it had written or forwarded the data. */
+export function onlyInMemory(suspect: Suspect): Sentences {
+  const { run, request, observer, trail, hasId } = suspect;
+  const { node, received, responded } = request;
+  const crash = run.crashOf(node, responded, observer.responded);
+  if (!mayBeMissed(suspect) || crash === undefined || trail.some(({ kind }) => kind !== 'read')) return null;
+  const acknowledged = `${node} acknowledged ${nameOf(request)}`;
+  const crashed = `${node} ${crash.how} ${later(run, responded, crash.at)}`;
+  const mayCarry = (call: Call) =>
+    call.kind !== 'read' && (!hasId || mentions(call, request.value) || /…|^0x/.test(call.data));
+  const outputs = run
+    .callsOf(node, received, crash.at)
+    .filter((call) => call.received !== NEVER && mayCarry(call));
+  const writes = run.fileWrites.filter(
+    (write) => write.node === node && write.order > received && write.order < crash.at,
+  );
+  if (outputs.some(({ protocol }) => protocol !== 'file')) return null;
+  if (writes.length > 0 && writes.every(({ lost }) => lost))
+    return [
+      `${acknowledged} before its write to ${writes[0]!.path} was synced${lineOf(run.actions[writes[0]!.order]!.stack)}.`,
+      `${crashed}, and that write was lost.`,
+    ];
+  if ((run.native.has(node) ? writes : outputs).length > 0) return null;
+  return [
+    `${acknowledged}${lineOf(request.stack)} without having written it to disk or to another node.`,
+    `${crashed}, and had still not stored it.`,
+  ];
+}

@@ -1,0 +1,426 @@
+/** Each pattern, and the similar runs in which it must not be claimed. */
+import { describe, expect, it } from 'vitest';
+import { ScriptedRun } from './testing/scripted-run.ts';
+
+const SELECT = 'SELECT n FROM t WHERE id = 1';
+const INCREMENT = 'UPDATE t SET n = n + 7 WHERE id = 1';
+const INSERT = 'INSERT INTO t VALUES (7)';
+const DONE = 'UPDATE jobs SET done = true WHERE id = 7';
+const set = (n, id = 1) => `UPDATE t SET n = ${n} WHERE id = ${id}`;
+/** No cause is named. */
+const NO_CLAIM = /^$|^The last write for /;
+
+const fromDb = (run) => run.request('read').call('db', SELECT, '0').end();
+const fromCache = (run) => run.request('read').call('redis', 'GET c', '0', 9).end();
+const fromMemory = (run) => run.request('read').end();
+
+function explained(type, script, read = fromDb) {
+  const run = new ScriptedRun();
+  script(run);
+  read(run);
+  return run.explain(type, type.endsWith('-effect') ? { id: 7 } : undefined);
+}
+
+describe('durability', () => {
+  const lost = (script) => explained('read-too-low', script, fromMemory);
+  const LOSS = { path: 'log', before: '7', after: '' };
+
+  it('names an unsynced write only if the power failure lost it', () => {
+    const script = (loss) => (run) => {
+      run.request('add', 7).write('log', '7', 21).end();
+      run.cutPower('api', loss);
+    };
+    expect(lost(script(LOSS))).toMatchInlineSnapshot(`
+      "api acknowledged add 7 before its write to log was synced (app.js:21).
+      api lost power 3 ms later, and that write was lost."
+    `);
+    expect(lost(script(undefined))).toMatch(NO_CLAIM);
+  });
+
+  it('does not blame the loss of a write that was never acknowledged', () => {
+    const script = (run) => {
+      run.request('add', 7).write('log', '7').end('info');
+      run.cutPower('api', LOSS);
+    };
+    expect(lost(script)).toMatch(NO_CLAIM);
+  });
+
+  it('names an unsynced directory, unless the older file has the write too', () => {
+    const script = (after) => (run) => {
+      run
+        .request('add', 7)
+        .write('new', '7')
+        .file('fsync', ['new'])
+        .file('rename', ['new', 'log'], {}, 5)
+        .end();
+      run.cutPower('api', { ...LOSS, after, isNameLost: true });
+    };
+    expect(lost(script('0'))).toMatchInlineSnapshot(`
+      "api acknowledged add 7 after its rename of new to log (app.js:5), but the directory was not synced.
+      api lost power 3 ms later, and an older log came back."
+    `);
+    expect(lost(script('7'))).toMatch(NO_CLAIM);
+  });
+
+  it('names a rewrite in place, but neither a completed one nor a log that a snapshot replaces', () => {
+    const truncate = (task) => task.file('truncate', ['log'], { bytes: 0 }, 8);
+    const script = (rewrite) => (run) => {
+      run.request('add', 7).write('log', '7').file('fsync', ['log']).end();
+      rewrite(run.task('api'));
+      run.kill('api');
+    };
+    expect(lost(script(truncate))).toMatchInlineSnapshot(`
+      "api truncated log (app.js:8), which held earlier writes.
+      api was killed at 0.007 s, before the new content was written."
+    `);
+    expect(lost(script((task) => truncate(task).write('log', '7')))).toMatch(NO_CLAIM);
+    expect(lost(script((task) => truncate(task.write('snapshot', '7'))))).toMatch(NO_CLAIM);
+  });
+
+  it('names a torn record before an exit, but not a record that was lost whole', () => {
+    const script = (after) => (run) => {
+      run.task('api').call('ledger', 'GET /', '200').write('log', '{"a":7}', 4);
+      run.cutPower('api', { path: 'log', before: '{"a":7}', after });
+      run.task('api').file('read', ['log'], { data: Buffer.from(after) });
+      run.kill('api', { kind: 'exited' });
+    };
+    expect(explained('node-exit', script('{"a'))).toMatchInlineSnapshot(
+      `"api lost power at 0.005 s, before its write to log (app.js:4) was synced, which left a torn record in the file."`,
+    );
+    expect(explained('node-exit', script(''))).toBe('');
+  });
+
+  it('names data that was only in memory, unless a background task stored it', () => {
+    const script = (flush) => (run) => {
+      run.request('add', 7).end();
+      flush(run.task('api'));
+      run.kill('api');
+    };
+    expect(lost(script(() => {}))).toMatchInlineSnapshot(`
+      "api acknowledged add 7 without having written it to disk or to another node.
+      api was killed 3 ms later, and had still not stored it."
+    `);
+    expect(lost(script((task) => task.write('log', '42')))).toMatch(NO_CLAIM);
+    expect(lost(script((task) => task.call('db', set(42), 'UPDATE 1')))).toMatch(NO_CLAIM);
+  });
+
+  it("names a database's unsynced log, but not a synced one", () => {
+    const script = (isSynced) => (run) => {
+      run.add('db', { kind: 'native' });
+      run.request('add', 7).call('db', INCREMENT, 'UPDATE 1', 3).end();
+      const writer = run.task('db').write('pg_wal/01', '7');
+      if (isSynced) writer.file('fsync', ['pg_wal/01']);
+      run.cutPower('db', isSynced ? undefined : LOSS);
+    };
+    expect(explained('read-too-low', script(false))).toMatchInlineSnapshot(`
+      "db confirmed \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) before syncing its WAL.
+      api acknowledged add 7, and db lost power at 0.006 s, before the data was durable."
+    `);
+    expect(explained('read-too-low', script(true))).toMatch(NO_CLAIM);
+  });
+
+  it('does not blame the crash of a cache that the reader did not use', () => {
+    const script = (run) => {
+      run.request('add', 7).call('db', INCREMENT, 'UPDATE 1').call('redis', 'SET c 7', 'OK').end();
+      run.kill('redis');
+    };
+    expect(explained('read-too-low', script)).toMatch(NO_CLAIM);
+  });
+});
+
+describe('a response', () => {
+  const after = (handle) => explained('read-too-low', (run) => handle(run.request('add', 7)));
+
+  it('despite a failed write is named, unless a retry succeeded', () => {
+    const fail = (add) => add.call('db', INCREMENT, 'ERROR', 3);
+    expect(after((add) => fail(add).end())).toMatchInlineSnapshot(
+      `"api acknowledged add 7 although its \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) failed with ERROR 40001: conflict."`,
+    );
+    expect(after((add) => fail(add).call('db', INCREMENT, 'UPDATE 1').end())).toMatch(NO_CLAIM);
+  });
+
+  it('before the write is named, unless the write preceded the read', () => {
+    expect(after((add) => add.end().loseRequest('db', INCREMENT, 3))).toMatchInlineSnapshot(`
+      "api acknowledged add 7 before db had confirmed \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3).
+      That write never reached db (the connection was reset)."
+    `);
+    expect(after((add) => add.end().call('db', INCREMENT, 'UPDATE 1'))).toMatch(NO_CLAIM);
+  });
+
+  it('after an update of no row, or a commit that rolled back, is named', () => {
+    expect(after((add) => add.call('db', set(7), 'UPDATE 0').end())).toMatchInlineSnapshot(
+      `"api acknowledged add 7 although its \`UPDATE t SET n = 7 WHERE id = 1\` had no effect: the reply was UPDATE 0."`,
+    );
+    const aborted = (add) =>
+      add
+        .call('db', 'BEGIN')
+        .call('db', INCREMENT, 'UPDATE 1')
+        .call('db', DONE, 'ERROR')
+        .call('db', 'COMMIT', 'ROLLBACK')
+        .end();
+    expect(after(aborted)).toMatchInlineSnapshot(`
+      "api acknowledged add 7 although its \`UPDATE t SET n = n + 7 WHERE id = 1\` was rolled back.
+      In the same transaction, \`UPDATE jobs SET done = true WHERE id = 7\` had failed with ERROR 40001: conflict."
+    `);
+  });
+
+  it("inside another request's transaction is named", () => {
+    const script = (run) => {
+      const other = run.request('add', 1).call('db', 'BEGIN', 'BEGIN', 2).end('info');
+      run.request('add', 7).useConnectionsOf(other).call('db', INCREMENT, 'UPDATE 1').end();
+    };
+    expect(explained('read-too-low', script)).toMatchInlineSnapshot(`
+      "api acknowledged add 7 after \`UPDATE t SET n = n + 7 WHERE id = 1\`.
+      That connection was still in another request's transaction, begun at 0.002 s (app.js:2), which never committed."
+    `);
+  });
+
+  it('that reports an executed write as failed is named, but not one that reports an unknown outcome', () => {
+    const script = (type) => (run) =>
+      run.request('add', 7).loseReply('db', INCREMENT, 'UPDATE 1', 3).end(type);
+    expect(explained('read-too-high', script('fail'))).toMatchInlineSnapshot(`
+      "api's \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
+      api reported add 7 as failed, but db executed the write."
+    `);
+    expect(explained('read-too-high', script('info'))).toMatch(NO_CLAIM);
+  });
+});
+
+describe('interleaving', () => {
+  const race = (secondResult, firstWrite, secondWrite) =>
+    explained('read-too-low', (run) => {
+      const one = run.request('add', 7).call('db', SELECT, '0', 2);
+      const other = run.request('add', 3, 'api2').call('db', SELECT, secondResult, 2);
+      one.call('db', firstWrite, 'UPDATE 1', 3).end();
+      other.call('db', secondWrite, 'UPDATE 1', 3).end();
+    });
+
+  it('names a lost update, but not with a row lock, increments or different rows', () => {
+    expect(race('0', set(7), set(3))).toMatchInlineSnapshot(`
+      "Two concurrent add requests on api and api2 both got 0 from \`SELECT n FROM t WHERE id = 1\` (app.js:2).
+      Then the second one's \`UPDATE t SET n = 3 WHERE id = 1\` (app.js:3) overwrote the first one's update."
+    `);
+    expect(race('7', set(7), set(10))).toBe('');
+    expect(race('0', INCREMENT, INCREMENT)).toBe('');
+    expect(race('0', set(7), set(3, 2))).toBe('');
+  });
+
+  it('says that a lock expired only if it was not released', () => {
+    const script = (isReleased) => (run) => {
+      const start = (add) => add.call('redis', 'SET lock x NX PX 1', 'OK').call('redis', 'GET c', '0');
+      const one = start(run.request('add', 7));
+      if (isReleased) one.call('redis', 'DEL lock', '1');
+      run.pause('api');
+      start(run.request('add', 3, 'api2'))
+        .call('redis', 'SET c 3', 'OK')
+        .end();
+      one.call('redis', 'SET c 7', 'OK').end();
+    };
+    expect(explained('read-too-low', script(false), fromCache)).toMatchInlineSnapshot(`
+      "Two concurrent add requests on api2 and api both got 0 from \`GET c\`.
+      api's lock \`lock\` expired during a pause of api, and the second one's \`SET c 7\` overwrote the first one's update."
+    `);
+    expect(explained('read-too-low', script(true), fromCache)).toContain('was released too early');
+  });
+
+  it('names a read between two writes, unless they are in one transaction', () => {
+    const script = (isAtomic) => (run) => {
+      const transfer = run.request('transfer', 7);
+      if (isAtomic) transfer.call('db', 'BEGIN');
+      transfer.call('db', set(3), 'UPDATE 1');
+      run.request('read').call('db', 'SELECT n FROM t', '3').end();
+      transfer.call('db', set(17, 2), 'UPDATE 1').call('db', 'COMMIT').end('info');
+    };
+    expect(explained('wrong-total', script(false), () => {})).toMatchInlineSnapshot(`
+      "api applied transfer 7 in separate steps, not in one transaction: first \`UPDATE t SET n = 3 WHERE id = 1\`.
+      A concurrent read ran before the next step, \`UPDATE t SET n = 17 WHERE id = 2\`, had completed."
+    `);
+    expect(explained('wrong-total', script(true), () => {})).toMatch(NO_CLAIM);
+  });
+
+  it('names a commit between two queries, unless they share a snapshot', () => {
+    const script = (begin) => (run) => {
+      const read = run.request('read').call('db', begin).call('db', SELECT, '10');
+      run
+        .request('transfer', 7)
+        .call('db', 'BEGIN')
+        .call('db', set(3), 'UPDATE 1')
+        .call('db', set(17, 2), 'UPDATE 1')
+        .call('db', 'COMMIT')
+        .end();
+      read.call('db', 'SELECT n FROM t WHERE id = 2', '17').end();
+    };
+    expect(explained('wrong-total', script('BEGIN'), () => {})).toMatchInlineSnapshot(`
+      "api answered the read with 2 separate queries, such as \`SELECT n FROM t WHERE id = 1\`.
+      The transfer 7 committed between that query and \`SELECT n FROM t WHERE id = 2\`."
+    `);
+    expect(explained('wrong-total', script('BEGIN ISOLATION LEVEL REPEATABLE READ'), () => {})).toMatch(
+      NO_CLAIM,
+    );
+  });
+
+  it('names a cursor that passed an uncommitted row, unless a later poll returned the row', () => {
+    const script = (result) => (run) => {
+      const slow = run
+        .request('submit', 7)
+        .call('db', 'BEGIN')
+        .call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1');
+      run.request('submit', 8).call('db', 'INSERT INTO jobs VALUES (8)', 'INSERT 0 1').end();
+      const worker = run.task('worker').call('db', 'SELECT id FROM jobs WHERE seq > 0', '8');
+      slow.call('db', 'COMMIT').end();
+      worker.call('db', 'SELECT id FROM jobs WHERE seq > 2', result);
+    };
+    expect(explained('lost-effect', script('SELECT 0'))).toMatchInlineSnapshot(`
+      "For submit 7, api's \`INSERT INTO jobs VALUES (7)\` committed only after a later insert had.
+      worker had read that later row by then, and its next \`SELECT id FROM jobs WHERE seq > 2\` skipped the earlier one."
+    `);
+    expect(explained('lost-effect', script('7'))).toMatch(NO_CLAIM);
+  });
+});
+
+describe('a repeated write', () => {
+  const retry = (fail, sql = INCREMENT, type = 'read-too-high') =>
+    explained(type, (run) => fail(run.request('add', 7), sql).call('db', sql, 'UPDATE 1', 3).end());
+  const loseReply = (add, sql) => add.loseReply('db', sql, 'UPDATE 1', 3);
+
+  it('is named after a lost reply', () => {
+    expect(retry(loseReply)).toMatchInlineSnapshot(`
+      "For add 7, api's \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
+      api retried it 1 ms later, and db executed both attempts."
+    `);
+  });
+
+  it('is not named if the first attempt had no effect, the write is idempotent, or data is missing', () => {
+    expect(retry((add, sql) => add.loseRequest('db', sql))).toMatch(NO_CLAIM);
+    expect(retry((add, sql) => loseReply(add.call('db', 'BEGIN'), sql))).toMatch(NO_CLAIM);
+    expect(retry(loseReply, set(7))).toMatch(NO_CLAIM);
+    expect(retry(loseReply, INCREMENT, 'read-too-low')).toMatch(NO_CLAIM);
+  });
+
+  it('is traced to the crash of a worker, and not confused with the job of another id', () => {
+    const script = (first) => (run) => {
+      run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
+      run.task('worker').call('db', first, 'INSERT 0 1', 5);
+      run.kill('worker');
+      run.task('worker').call('db', INSERT, 'INSERT 0 1', 5).call('db', DONE, 'UPDATE 1', 6);
+    };
+    expect(explained('duplicated-effect', script(INSERT))).toMatchInlineSnapshot(`
+      "worker ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7, and was killed 3 ms later.
+      Its next step, \`UPDATE jobs SET done = true WHERE id = 7\` (app.js:6), was not done, and worker repeated the INSERT at 0.007 s."
+    `);
+    expect(explained('duplicated-effect', script('INSERT INTO t VALUES (17)'))).toMatch(NO_CLAIM);
+  });
+
+  it('is traced to a check that both requests passed, but only if they overlapped', () => {
+    const check = (run) => run.request('submit', 7).call('db', SELECT, 'SELECT 0', 4);
+    const insert = (submit) => submit.call('db', INSERT, 'INSERT 0 1', 5).end();
+    expect(
+      explained('duplicated-effect', (run) => [check(run), check(run)].map(insert)),
+    ).toMatchInlineSnapshot(`
+      "Two concurrent tasks on api both got no rows from \`SELECT n FROM t WHERE id = 1\` (app.js:4).
+      Both then ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7: the check and the write are not atomic."
+    `);
+    expect(
+      explained('duplicated-effect', (run) => [insert(check(run)), insert(check(run))]),
+    ).toMatchInlineSnapshot(`
+      "api ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7 at 0.003 s.
+      api ran it again for the client's retry 3 ms later."
+    `);
+  });
+});
+
+describe('unfinished work', () => {
+  it('names a job that a worker took before it crashed, unless it finished the job or took another', () => {
+    const script = (job, isFinished) => (run) => {
+      run.request('submit', 7).call('redis', 'LPUSH jobs 7', '1').end();
+      const worker = run.task('worker').call('redis', 'RPOP jobs', job, 4);
+      if (isFinished) worker.call('db', INSERT, 'INSERT 0 1');
+      run.kill('worker');
+    };
+    expect(explained('lost-effect', script('7', false))).toMatchInlineSnapshot(`
+      "worker took submit 7 from redis with \`RPOP jobs\` (app.js:4).
+      But worker was killed 3 ms later, before its next write, and no node finished the work."
+    `);
+    expect(explained('lost-effect', script('7', true))).toMatch(NO_CLAIM);
+    expect(explained('lost-effect', script('8', false))).toMatch(NO_CLAIM);
+  });
+
+  it('names an idempotency key that outlived its failed request', () => {
+    const script = (run) => {
+      run
+        .request('submit', 7)
+        .call('redis', 'SET k:7 x NX', 'OK', 2)
+        .loseRequest('db', INSERT, 3)
+        .end('info');
+      run.request('submit', 7).call('redis', 'SET k:7 x NX', 'nil', 2).end();
+    };
+    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
+      "api ran \`SET k:7 x NX\` (app.js:2), but the next step, \`INSERT INTO t VALUES (7)\` (app.js:3), never reached db (the connection was reset).
+      The client's retry of submit 7 got nil from the first of these steps, and was acknowledged without doing the work."
+    `);
+  });
+
+  it('names half a transfer, but not one that the crash rolled back', () => {
+    const script = (first) => (run) => {
+      run.request('transfer', 7).call('db', first).call('db', set(3), 'UPDATE 1', 2);
+      run.kill('api');
+    };
+    expect(explained('wrong-total', script('SELECT 0'))).toMatchInlineSnapshot(`
+      "For transfer 7, api ran \`UPDATE t SET n = 3 WHERE id = 1\` (app.js:2) outside a transaction.
+      That write stayed, but api was killed 3 ms later, before its next write."
+    `);
+    expect(explained('wrong-total', script('BEGIN'))).toMatch(NO_CLAIM);
+  });
+});
+
+describe('a stale read', () => {
+  const STEPS = {
+    query: ({ read }) => read.call('db', SELECT, '0'),
+    fill: ({ read }) => read.call('redis', 'SET c 0', 'OK', 11).end(),
+    write: ({ add }) => add.call('db', INCREMENT, 'UPDATE 1'),
+    invalidate: ({ add }) => add.call('redis', 'DEL c', '1', 4),
+    fail: ({ add }) => add.loseRequest('redis', 'DEL c', 4),
+  };
+  const cached = (order) => {
+    const script = (run) => {
+      const tasks = { read: run.request('read'), add: run.request('add', 7) };
+      for (const name of order.split(' ')) STEPS[name](tasks);
+      tasks.add.end();
+    };
+    return explained('read-too-low', script, fromCache);
+  };
+
+  it('is traced to the order of the steps around a cache', () => {
+    expect(cached('query write invalidate fill')).toMatchInlineSnapshot(`
+      "A read on api got 0 from db; then api stored add 7 in db and ran \`DEL c\` (app.js:4) on the cache.
+      Only after that did the earlier request put its old value into the cache, with \`SET c 0\` (app.js:11)."
+    `);
+    expect(cached('invalidate query fill write')).toMatchInlineSnapshot(`
+      "api ran \`DEL c\` (app.js:4) on the cache before add 7 was committed in db.
+      A concurrent read still got 0 from db, and put that old value back into the cache with \`SET c 0\` (app.js:11)."
+    `);
+    expect(cached('query fill write fail')).toMatchInlineSnapshot(`
+      "api stored add 7 in db and acknowledged it, but its \`DEL c\` (app.js:4) never reached redis (the connection was reset).
+      api then answered a read from the old cache entry in redis, with \`GET c\` (app.js:9)."
+    `);
+  });
+
+  it('is not blamed on a cache that was filled or invalidated after the write', () => {
+    expect(cached('write invalidate query fill')).toMatch(NO_CLAIM);
+    expect(cached('query fill write invalidate')).toMatch(NO_CLAIM);
+  });
+
+  it('is traced to memory or a replica, unless the reader asked the node with the write', () => {
+    const add = (run) => run.request('add', 7).call('db', INCREMENT, 'UPDATE 1').end();
+    const fromReplica = (run) => run.request('read').call('replica', SELECT, '0', 9).end();
+    expect(explained('read-too-low', add, fromMemory)).toMatchInlineSnapshot(`
+      "api stored add 7 in db and acknowledged it at 0.002 s.
+      api answered a read at 0.003 s from its own state, without asking db."
+    `);
+    expect(explained('read-too-low', add, fromReplica)).toMatchInlineSnapshot(`
+      "api stored add 7 in db and acknowledged it at 0.002 s.
+      api answered a read at 0.004 s from replica (app.js:9), without asking db."
+    `);
+    expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
+  });
+});

@@ -1,0 +1,133 @@
+/** The parts of which the sentences about mechanisms are made. */
+import type { CallStack } from '../../../core/program-action.ts';
+import type { StackFrame } from '../../../core/stack.ts';
+import { type Call, decidingCall, isSameStatement, NEVER } from './calls.ts';
+import type { Crash, Recording, Request } from './recording.ts';
+
+/** Null if the pattern does not fit. */
+export type Sentences = readonly string[] | null;
+
+const STATEMENT_LENGTH_MAX = 64;
+const VALUE_LENGTH_MAX = 36;
+/** Applied in this order, until a statement is short enough. */
+const ABBREVIATIONS: readonly (readonly [RegExp, string])[] = [
+  [/\b([\da-f]{4})[-\da-f]{16,}/g, '$1…'],
+  [/ RETURNING .*/i, ''],
+  [/(?<=^INSERT INTO \S+) ?\([^)]*\)/i, ''],
+  [/\( ?SELECT .*\)/i, '(…)'],
+  [/(?<=^SELECT ).{12,}?(?= FROM )/i, '…'],
+  [/ ON CONFLICT.*?DO (?=UPDATE)/i, ' … '],
+  [/ VALUES .* … UPDATE/i, ' …'],
+  [/ (ORDER BY|ON CONFLICT)\b.*/i, ' …'],
+];
+const NETWORK_FAULTS: ReadonlyMap<string, string> = new Map([
+  ['partition', 'a partition'],
+  ['packet', 'packet delay or loss'],
+  ['drop', 'packet loss'],
+  ['reset', 'connection resets'],
+]);
+
+export function clipped(text: string, length = VALUE_LENGTH_MAX): string {
+  return text.length <= length ? text : `${text.slice(0, length - 1).replace(/ \S{0,12}$/, ' ')}…`;
+}
+
+/** Such as `add 3 on key 0`, or `transfer {from: 1, to: 2, amount: 3}`. */
+export function nameOf({ f, key, value }: Request): string {
+  const on = key === undefined ? '' : ` on key ${clipped(String(key))}`;
+  if (value === undefined || value === null) return `the ${f}${on}`;
+  const text = JSON.stringify(value).replace(
+    /(,?)"(\w+)":/g,
+    (_, comma, name) => `${comma && ', '}${name}: `,
+  );
+  return `${f} ${clipped(text)}${on}`;
+}
+
+export function quoted({ text }: Call): string {
+  const short = ABBREVIATIONS.reduce(
+    (rest, [pattern, by]) => (rest.length > STATEMENT_LENGTH_MAX ? rest.replace(pattern, by) : rest),
+    text,
+  );
+  return `\`${clipped(short, STATEMENT_LENGTH_MAX)}\``;
+}
+
+/** The statement with its source line. */
+export function cited(run: Recording, call: Call): string {
+  return quoted(call) + siteOf(run, call);
+}
+
+/** A line that sends different statements is in a shared helper, so the line of its caller says more. */
+export function siteOf(run: Recording, call: Call): string {
+  const others = run.calls.filter(
+    (each) => each.kind !== 'other' && each.protocol === call.protocol && !each.isRejected,
+  );
+  const isShared = ({ file, line }: StackFrame) =>
+    others.some(
+      (each) =>
+        each.stack.some((frame) => frame.line === line && frame.file === file) &&
+        !isSameStatement({ ...each, peer: call.peer }, call),
+    );
+  const own = call.stack.find((frame) => !isShared(frame));
+  return lineOf(own === undefined ? call.stack : [own]);
+}
+
+/** The innermost frame in parentheses, after a space. Empty for a native program. */
+export function lineOf([frame]: CallStack): string {
+  return frame === undefined ? '' : ` (${frame.file.split(/[/\\]/).at(-1)}:${frame.line})`;
+}
+
+export function replyOf({ reply, protocol }: Call): string {
+  if (protocol === 'http') return clipped(reply.startsWith('200 ') ? reply.slice(4) : `HTTP ${reply}`);
+  return clipped(reply.replace(/^\(([^(),]*)\)$/, '$1'), /^(ERROR|FATAL) /.test(reply) ? 60 : undefined);
+}
+
+export function timeOf(run: Recording, moment: number): string {
+  return `${(run.msAt(moment) / 1000).toFixed(3)} s`;
+}
+
+function duration(ms: number): string {
+  if (ms < 1) return 'less than 1 ms';
+  return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+}
+
+export function later(run: Recording, from: number, until: number): string {
+  return `${duration(run.msAt(until) - run.msAt(from))} later`;
+}
+
+export function crashText(run: Recording, { node, how, at }: Crash): string {
+  return `${node} ${how} at ${timeOf(run, at)}`;
+}
+
+/** Names a pause or a network fault that affected the call's nodes between two moments, after a space. */
+export function during(run: Recording, { node, peer, sent }: Call, until: number, from = sent): string {
+  const faults = run.faultsOn([node, peer], from, until);
+  const pause = faults.find(({ nemesis }) => nemesis === 'pause');
+  if (pause !== undefined) return ` during a pause of ${pause.nodes.includes(node) ? node : peer}`;
+  const name = faults.map(({ nemesis }) => NETWORK_FAULTS.get(nemesis)).find(Boolean);
+  return name === undefined ? '' : ` during ${name}`;
+}
+
+/** Why the node had no confirmation of a call at the moment `until`. It follows the call as its subject. */
+export function failureOf(run: Recording, write: Call, until: number): string {
+  const call = write.confirmed < until ? decidingCall(write) : write;
+  const { peer, sent, closing } = call;
+  if (call.kind === 'rollback' || call.reply === 'ROLLBACK') return 'was rolled back';
+  if (call.confirmed < until)
+    return call.isRejected ? `failed with ${replyOf(call)}` : 'was left in an open transaction';
+  const isUnsent = call.received === NEVER;
+  const lost = call === write ? `never reached ${peer}` : 'was never committed';
+  const what = isUnsent ? lost : `got no reply${call === write ? '' : ` to its ${call.text}`}`;
+  const end = Math.min(until, closing?.order ?? NEVER);
+  const crash = run.crashOf(peer, sent, end);
+  if (crash !== undefined) return `${what} (${crashText(run, crash)})`;
+  if (closing?.error === 'ECONNRESET' && closing.order < until) return `${what} (the connection was reset)`;
+  return `${what}${isUnsent ? '' : ' in time'}${during(run, call, end)}`;
+}
+
+/** The first result that is not null. */
+export function firstOf<T>(items: readonly T[], explain: (item: T) => Sentences): Sentences {
+  for (const item of items) {
+    const sentences = explain(item);
+    if (sentences !== null) return sentences;
+  }
+  return null;
+}

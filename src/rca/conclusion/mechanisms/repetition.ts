@@ -1,0 +1,163 @@
+/** Recognizes a write that was performed twice, and what happened between the two. */
+import { type Call, decidingCall, isApplied, isSameStatement, mayHaveApplied } from './calls.ts';
+import {
+  cited,
+  crashText,
+  during,
+  failureOf,
+  firstOf,
+  later,
+  nameOf,
+  quoted,
+  replyOf,
+  type Sentences,
+  timeOf,
+} from './phrases.ts';
+import { isObserved, mentions, type Suspect } from './suspects.ts';
+
+type Pair = readonly [Call, Call];
+
+/** A request with more writes is polling or retrying in a loop, and its first writes show that. */
+const WRITES_MAX = 100;
+
+export function repeatedWrite(suspect: Suspect): Sentences {
+  if (suspect.symptom === 'missing') return null;
+  const writes = suspect.trail.filter(mayHaveApplied).slice(0, WRITES_MAX);
+  const pairs = writes.flatMap((second, i): Pair[] => {
+    const first = writes.slice(0, i).find((each) => isRepetition(suspect, each, second));
+    return first === undefined ? [] : [[first, second]];
+  });
+  const observed = pairs.filter(([first]) => isObserved(suspect, first));
+  const effects = observed.length > 0 ? observed : pairs.toReversed();
+  const retry = (pair: Pair) => retried(suspect, pair);
+  if (suspect.symptom !== 'extra') return firstOf(effects, retry);
+  return (
+    firstOf(effects, retry) ??
+    firstOf(effects, (pair) => redone(suspect, pair) ?? checkedTwice(suspect, pair)) ??
+    firstOf(pairs, retry) ??
+    firstOf(effects, (pair) => ranTwice(suspect, pair))
+  );
+}
+
+function isRepetition(suspect: Suspect, first: Call, second: Call): boolean {
+  const { hasId, request, symptom } = suspect;
+  const { change, protocol } = second;
+  if (change === 'takes' || change === 'removes' || !isSameStatement(first, second)) return false;
+  if (first.transaction !== undefined && first.transaction === second.transaction) return false;
+  const isEqual = first.text === second.text && first.data === second.data;
+  // Storing the same value again is harmless, but a retry may have computed a new value from the first one.
+  if (change === 'replaces')
+    return !isEqual && symptom === 'extra' && protocol !== 'file' && isObserved(suspect, first);
+  // The peer may have recognized the second request, unless the clients saw a duplicate.
+  if (change === 'unknown' && symptom !== 'extra') return false;
+  if (isEqual) return true;
+  if (hasId) return protocol !== 'file' && [first, second].every((call) => mentions(call, request.value));
+  return symptom === 'extra' && decidingCall(first).confirmed > second.sent;
+}
+
+/** The node sent the write again because it had no reply. */
+function retried({ run, request }: Suspect, [first, second]: Pair): Sentences {
+  const { node, peer } = first;
+  const { confirmed, received } = decidingCall(first);
+  if (confirmed < second.sent || second.node !== node || run.crashOf(node, first.sent, second.sent))
+    return null;
+  if (second.operation !== undefined && second.operation !== first.operation) return null;
+  const crash = run.crashOf(peer, received, second.received);
+  const verb = isApplied(first) && isApplied(second) ? 'executed' : 'received';
+  return [
+    `For ${nameOf(request)}, ${node}'s ${cited(run, first)} ${failureOf(run, first, second.sent)}.`,
+    `${node} retried it ${later(run, first.sent, second.sent)}, and ${peer} ${verb} both attempts${crash ? ', with a restart in between' : ''}.`,
+  ];
+}
+
+/** The node did not get to record that the write was done. */
+function redone(suspect: Suspect, [first, second]: Pair): Sentences {
+  const { run, request, observer } = suspect;
+  const { node } = first;
+  const record = nextWrite(suspect, second, observer.responded);
+  const crash = run.crashOf(node, first.sent, second.sent);
+  const own = nextWrite(suspect, first, crash?.at ?? second.sent);
+  const isRecorded = own !== undefined && mayHaveApplied(own) && own.received < second.sent;
+  const ran = `${node} ran ${cited(run, first)} for ${nameOf(request)}`;
+  const again = `${second.node} repeated the ${second.text.split(' ')[0]}${retryText(suspect, [first, second])} at ${timeOf(run, second.sent)}`;
+  if (isRecorded) {
+    const restart = run.crashOf(own.peer, own.received, second.sent);
+    if (restart === undefined) return null;
+    return [`${ran}, and then ${quoted(own)} on ${own.peer}.`, `${crashText(run, restart)}, and ${again}.`];
+  }
+  if (crash !== undefined) {
+    const pending =
+      record === undefined ? 'After that' : `Its next step, ${cited(run, record)}, was not done`;
+    return [
+      `${ran}, and ${crash.how} ${later(run, first.sent, crash.at)}.`,
+      `${pending}, ${record ? 'and ' : ''}${again}.`,
+    ];
+  }
+  if (own === undefined || (own.confirmed < second.sent && !own.isRejected)) return null;
+  // A write that is merely in flight indicates a race.
+  if (mayHaveApplied(own) && during(run, own, second.sent) === '') return null;
+  return [
+    `${ran}, and ${again}.`,
+    `In between, its next step, ${cited(run, own)}, ${failureOf(run, own, second.sent)}.`,
+  ];
+}
+
+/** The node's next write for the same work, outside the transaction of this one. */
+function nextWrite({ run }: Suspect, write: Call, until: number): Call | undefined {
+  const next = run
+    .callsOf(write.node, decidingCall(write).sent, until)
+    .find(({ kind, operation }) => kind === 'write' && operation === write.operation);
+  return next === undefined || next.change === 'takes' || isSameStatement(next, write) ? undefined : next;
+}
+
+function retryText({ run, attempts }: Suspect, pair: Pair): string {
+  const [one, other] = pair.map((call) => attempts.find((each) => each === run.requestOf(call)));
+  return one && other && one !== other ? " for the client's retry" : '';
+}
+
+/** Both writers had made the same check, or had taken the same job. */
+function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
+  const { run, request, attempts } = suspect;
+  const checkOf = (write: Call) =>
+    run.calls.findLast(
+      (call) =>
+        call.node === write.node &&
+        call.confirmed < write.sent &&
+        call.answered > attempts[0]!.received &&
+        (call.change === 'takes'
+          ? suspect.trail.includes(call)
+          : call.kind === 'read' && call.operation === write.operation),
+    );
+  const [one, other] = [first, second]
+    .flatMap((write) => checkOf(write) ?? [])
+    .sort((a, b) => a.answered - b.answered);
+  if (one === undefined || other === undefined || one === other) return null;
+  const both = `Both then ran ${cited(run, first)}`;
+  const fault = during(run, one, other.answered, one.answered);
+  if (other.change === 'takes' && one.node !== other.node && attempts.length === 1)
+    return [
+      `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, and${fault} ${other.node} took it too, with ${cited(run, other)}.`,
+      `${one.node} and ${other.node} both ran ${cited(run, first)}.`,
+    ];
+  const done = decidingCall(nextWrite(suspect, first, suspect.observer.responded) ?? first).confirmed;
+  if (other.kind !== 'read' || one.text !== other.text || one.reply !== other.reply || other.sent > done)
+    return null;
+  const who =
+    one.node === other.node ? `Two concurrent tasks on ${one.node}` : `${one.node} and ${other.node}`;
+  return [
+    `${who} both got ${replyOf(one)} from ${cited(run, one)}${fault}.`,
+    `${both} for ${nameOf(request)}: the check and the write are not atomic.`,
+  ];
+}
+
+function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
+  const { run, request } = suspect;
+  const isUnconfirmed = decidingCall(first).confirmed > second.sent;
+  const outcome = isUnconfirmed
+    ? `, and ${failureOf(run, first, second.sent)}`
+    : ` at ${timeOf(run, first.sent)}`;
+  return [
+    `${first.node} ran ${cited(run, first)} for ${nameOf(request)}${outcome}.`,
+    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}${isUnconfirmed ? `, and ${first.peer} received both` : during(run, first, second.sent)}.`,
+  ];
+}

@@ -1,0 +1,104 @@
+/** Selects the requests that an anomaly is about, and follows each of them into background work. */
+import type { Anomaly } from '../../../core/verdict/verdict.ts';
+import type { Call } from './calls.ts';
+import type { Recording, Request } from './recording.ts';
+
+/** What the clients saw of a write: too little, too much, only a part, or a state that may be any of these. */
+export type Symptom = 'missing' | 'extra' | 'partial' | 'inconsistent';
+
+/** A write whose handling may explain the anomaly. */
+export interface Suspect {
+  readonly run: Recording;
+  readonly symptom: Symptom;
+  readonly request: Request;
+  /** The request and the client's retries of it. */
+  readonly attempts: readonly Request[];
+  /** The anomaly is about the request's value, which is a unique id. */
+  readonly hasId: boolean;
+  /** The calls that the attempts caused, and the background calls that contain the id. */
+  readonly trail: readonly Call[];
+  /** The last operation of the witness, which revealed the anomaly. */
+  readonly observer: Request;
+}
+
+/** In a run with more writes, a write outside the witness probably has nothing to do with the anomaly. */
+const FEW_WRITES = 6;
+const SUSPECTS_MAX = 40;
+
+/** The witness's writes come first, and later writes before earlier ones. */
+export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
+  const witness = run.requests.filter(({ index }) => anomaly.ops.includes(index));
+  const observer = witness
+    .filter(({ outcome }) => outcome !== 'info')
+    .sort((a, b) => a.responded - b.responded)
+    .at(-1);
+  if (observer === undefined || !witness.some(({ outcome }) => outcome === 'ok')) return [];
+  const key = anomaly.key ?? observer.key;
+  const writes = run.requests.filter(
+    (each) =>
+      !each.isRead && each.received < observer.responded && (each.key === key || witness.includes(each)),
+  );
+  const id = idOf(anomaly);
+  const attempts = writes.filter(({ value }) => id !== undefined && value === id);
+  const common = { run, observer, symptom: symptomOf(anomaly.type, writes) };
+  const isInTime = ({ sent }: Call) => sent < observer.responded;
+  if (attempts.length > 0) {
+    const request = attempts.find(({ outcome }) => outcome === 'ok') ?? attempts[0]!;
+    return [{ ...common, request, attempts, hasId: true, trail: trailOf(run, attempts).filter(isInTime) }];
+  }
+  const named = writes.filter((each) => witness.includes(each));
+  const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
+  const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
+  return [...others, ...named]
+    .slice(-SUSPECTS_MAX)
+    .reverse()
+    .map((request) => {
+      const calls = writes.length === 1 ? trailOf(run, [request]) : request.calls;
+      return { ...common, request, attempts: [request], hasId: false, trail: calls.filter(isInTime) };
+    });
+}
+
+function idOf({ detail }: Anomaly): unknown {
+  const { id, element, value, lost } = (detail ?? {}) as Record<string, unknown>;
+  return id ?? element ?? value ?? (Array.isArray(lost) ? lost[0] : undefined);
+}
+
+function symptomOf(type: string, writes: readonly Request[]): Symptom {
+  if (type === 'wrong-total') return 'partial';
+  // A counter is also too high if a decrement is missing.
+  if (type.startsWith('read-too-') && writes.some(({ value }) => Number(value) < 0)) return 'inconsistent';
+  if (/^(lost|stale$|stale-read|read-too-low)/.test(type)) return 'missing';
+  return /^(duplicate(?!-id|-token)|unexpected|aborted|read-too-high)/.test(type) ? 'extra' : 'inconsistent';
+}
+
+function trailOf(run: Recording, attempts: readonly Request[]): Call[] {
+  const { value, received } = attempts[0]!;
+  return run.calls.filter((call) => {
+    const cause = run.requestOf(call);
+    const isOwn = cause !== undefined && attempts.includes(cause);
+    // A blocking pop is sent before the request whose data it returns.
+    if (call.change === 'takes') return call.answered > received && mentions(call, value);
+    const isBackground = cause === undefined || cause.isRead || call.sent > cause.responded;
+    return isOwn || (isBackground && call.kind === 'write' && call.sent > received && mentions(call, value));
+  });
+}
+
+/** Whether the value is a whole word of the data that the call wrote or took. */
+export function mentions({ change, data, reply }: Call, value: unknown): boolean {
+  const text = change === 'takes' ? reply.replace(/^[A-Z]+ \d+|\d{10,}-\d+/g, '') : data;
+  return text.split(/[^\w.]+/).includes(String(value));
+}
+
+/** Whether the observer read the data that this call wrote. */
+export function isObserved({ observer }: Suspect, write: Call): boolean {
+  return observer.calls.some(
+    ({ kind, peer, protocol, resource }) =>
+      kind === 'read' && peer === write.peer && (protocol === 'http' || resource === write.resource),
+  );
+}
+
+/** Whether the write was acknowledged before the observer started, and may be what the observer missed. */
+export function mayBeMissed({ symptom, request, observer }: Suspect): boolean {
+  const isLoss = symptom === 'missing' || symptom === 'inconsistent';
+  return isLoss && request.outcome === 'ok' && request.responded < observer.received;
+}

@@ -1,0 +1,168 @@
+/** Writes the actions of a run by hand, with the real bytes of each protocol. Each step takes 1 ms. */
+import { History } from '../../../../core/history/history.ts';
+import { mechanismOf } from '../mechanism.ts';
+
+const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'replica', 'redis', 'ledger'];
+
+const int = (value, bytes = 4) => Buffer.from(value.toString(16).padStart(2 * bytes, '0'), 'hex');
+const joined = (parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
+const packet = (type, ...parts) => joined([type, int(joined(parts).length + 4), ...parts]);
+const bulk = (text) => `$${text.length}\r\n${text}\r\n`;
+const READY = packet('Z', 'I');
+
+function sqlResult(text) {
+  if (text === 'ERROR') return [packet('E', 'SERROR\0C40001\0Mconflict\0\0')];
+  if (/^[A-Z]/.test(text)) return [packet('C', `${text}\0`)];
+  return [packet('D', int(1, 2), int(text.length), text), packet('C', 'SELECT 1\0')];
+}
+
+const SQL = {
+  request: (text) => packet('Q', `${text}\0`),
+  reply: (text) => joined([...sqlResult(text), READY]),
+};
+const REDIS = {
+  request: (text) => `*${text.split(' ').length}\r\n${text.split(' ').map(bulk).join('')}`,
+  reply: (text) => (text === 'nil' ? '$-1\r\n' : bulk(text)),
+};
+const HTTP = {
+  request: (text) => `${text} HTTP/1.1\r\n\r\n`,
+  reply: (text) => `HTTP/1.1 ${text} X\r\ncontent-length: 0\r\n\r\n`,
+};
+
+/** A request's handler, or a background task. */
+class Task {
+  #run;
+  #connections = new Map();
+
+  constructor(run, node, operation) {
+    this.#run = run;
+    Object.assign(this, { node, operation });
+  }
+
+  #add(node, detail, line) {
+    const stack = line ? [{ file: '/app/app.js', line, column: 1, name: '' }] : [];
+    this.#run.add(node, { ...detail, operation: this.operation, stack });
+  }
+
+  #transmit(from, to, flow, text, line) {
+    const data = Buffer.from(text);
+    this.#add(from, { kind: 'send', ...flow, data }, line);
+    return () => this.#add(to, { kind: 'receive', ...flow, isOpener: !flow.isOpener, bytes: data.length });
+  }
+
+  useConnectionsOf(other) {
+    this.#connections = other.#connections;
+    return this;
+  }
+
+  /** Returns the further stages of the call. */
+  send(peer, text, line) {
+    const { node } = this;
+    const protocol = { db: SQL, replica: SQL, redis: REDIS }[peer] ?? HTTP;
+    const isNew = !this.#connections.has(peer);
+    if (isNew) this.#connections.set(peer, this.#run.actions.length);
+    const connection = this.#connections.get(peer);
+    const [out, back] = [true, false].map((isOpener) => ({ connection, isOpener }));
+    if (isNew) this.#add(node, { kind: 'connect', ...out, peer, port: 1 });
+    if (isNew && protocol === SQL) {
+      this.#transmit(node, peer, out, packet('', int(3 << 16), 'user\0u\0\0'))();
+      this.#transmit(peer, node, back, joined([packet('K', int(connection), int(0)), READY]))();
+    }
+    this.#run.timeNs += 1e6;
+    return {
+      deliver: this.#transmit(node, peer, out, protocol.request(text), line),
+      answer: (reply) => this.#transmit(peer, node, back, protocol.reply(reply)),
+      reset: () => {
+        this.#add(node, { kind: 'close', ...out, error: 'ECONNRESET' });
+        this.#connections.delete(peer);
+      },
+    };
+  }
+
+  call(peer, text, reply = text, line = 0) {
+    const call = this.send(peer, text, line);
+    call.deliver();
+    call.answer(reply)();
+    return this;
+  }
+
+  loseReply(peer, text, reply, line) {
+    const call = this.send(peer, text, line);
+    call.deliver();
+    call.answer(reply);
+    call.reset();
+    return this;
+  }
+
+  loseRequest(peer, text, line) {
+    this.send(peer, text, line).reset();
+    return this;
+  }
+
+  file(call, paths, fields = {}, line = 0) {
+    this.#run.timeNs += 1e6;
+    const durableChanges = call === 'fsync' ? 1 : 0;
+    this.#add(this.node, { kind: 'file', call, paths, file: 1, changes: 1, durableChanges, ...fields }, line);
+    return this;
+  }
+
+  write(path, text, line) {
+    return this.file('write', [path], { offset: 0, data: Buffer.from(text) }, line);
+  }
+}
+
+export class ScriptedRun {
+  actions = [];
+  faults = [];
+  timeNs = 0;
+  #history = new History();
+  #ops = [];
+
+  add(node, detail) {
+    this.actions.push({ node, timeNs: this.timeNs, stack: [], ...detail });
+  }
+
+  /** The handler's `end(type)` responds. */
+  request(f, value = null, node = 'api') {
+    const op = { process: this.#ops.length, f, value };
+    const index = this.#history.append({ ...op, type: 'invoke', timeNs: this.timeNs });
+    this.#ops.push(index);
+    const call = new Task(this, 'client', index).send(node, `POST /${f}`);
+    call.deliver();
+    const handler = new Task(this, node, index);
+    handler.end = (type = 'ok') => {
+      call.answer(type === 'ok' ? '200' : '500')();
+      this.#history.append({ ...op, type, timeNs: this.timeNs });
+      return handler;
+    };
+    return handler;
+  }
+
+  task(node) {
+    return new Task(this, node, undefined);
+  }
+
+  kill(node, what = { kind: 'killed' }) {
+    this.timeNs += 3e6;
+    this.add(node, { kind: 'lifecycle', what });
+  }
+
+  /** `loss` has the file's content before and after. */
+  cutPower(node, loss) {
+    this.kill(node, { kind: 'killed', ending: { how: 'power' } });
+    const contents = loss && { before: Buffer.from(loss.before), after: Buffer.from(loss.after) };
+    this.add(node, { kind: 'power-loss', losses: loss ? [{ file: 1, ...loss, ...contents }] : [] });
+  }
+
+  pause(node) {
+    const atMs = this.timeNs / 1e6;
+    this.faults.push({ nemesis: 'pause', f: 'pause', nodes: [node], atMs, untilMs: null, effectCount: 1 });
+  }
+
+  /** The sentences for an anomaly whose witness has every operation. */
+  explain(type, detail) {
+    const { actions, faults } = this;
+    const anomaly = { type, message: '', ops: this.#ops, detail };
+    return mechanismOf({ history: this.#history, faults, nodes: NODES, actions, anomaly })?.join('\n') ?? '';
+  }
+}
