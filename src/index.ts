@@ -372,6 +372,7 @@ export type {
   SuiteSummary,
   VerdictCounts,
 } from './views/site.ts';
+export { splitParameters } from './views/steps.ts';
 export {
   bisectableOf,
   type CellChange,

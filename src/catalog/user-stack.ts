@@ -59,7 +59,7 @@ function sourceFrames(thrown: unknown): StackFrame[] {
 }
 
 /** Node maps frames itself, unless a test runner has replaced `Error.prepareStackTrace`. */
-function mapToSource(frame: StackFrame): StackFrame {
+export function mapToSource(frame: StackFrame): StackFrame {
   if (!frame.file.endsWith('module.mjs')) return frame;
   const entry = findSourceMap(frame.file)?.findEntry(frame.line - 1, frame.column - 1);
   if (entry === undefined || !('originalSource' in entry)) return frame;

@@ -1,4 +1,4 @@
-/** What the programs of a simulated run did, as its kernel saw it. Only `explain` has this recorded. */
+/** What the programs of a simulated run did, as the simulator saw it. Only `explain` has this recorded. */
 import type { NodeId } from './node.ts';
 import type { NodeHappening } from './node-event.ts';
 import type { StackFrame } from './stack.ts';
@@ -53,6 +53,19 @@ export type ActionDetail =
   | { readonly kind: 'ready' }
   | { readonly kind: 'lifecycle'; readonly what: NodeHappening }
   | { readonly kind: 'log'; readonly text: string }
+  /** A message on `Env`. */
+  | {
+      readonly kind: 'message';
+      readonly id: number;
+      readonly peer: NodeId;
+      /** The sender or the recipient, if it is a client. */
+      readonly client: NodeId | undefined;
+      readonly message: unknown;
+      /** A fault has cut its link. */
+      readonly isBlocked: boolean;
+    }
+  /** The recipient handles the message with this id. */
+  | { readonly kind: 'delivery'; readonly id: number }
   | FileCall
   /** A crash point has ended the node before this call. */
   | { readonly kind: 'interrupted'; readonly call: string; readonly path: string }
@@ -61,7 +74,12 @@ export type ActionDetail =
   | (Flow & { readonly kind: 'send'; readonly data: Uint8Array })
   | (Flow & { readonly kind: 'datagram'; readonly peer: NodeId; readonly data: Uint8Array })
   /** The program has read this much of what the other end sent. */
-  | (Flow & { readonly kind: 'receive'; readonly bytes: number })
+  | (Flow & {
+      readonly kind: 'receive';
+      readonly bytes: number;
+      /** The operations whose promises the data has resumed; undefined stands for background work. */
+      readonly resumed?: readonly (number | undefined)[] | undefined;
+    })
   | (Flow & { readonly kind: 'packet-lost' })
   /** Without an error, the end's own program has closed it. */
   | (Flow & { readonly kind: 'close'; readonly error?: string });
@@ -71,6 +89,6 @@ export type ProgramAction = ActionDetail & {
   readonly timeNs: number;
   /** Empty if no program code made the call. */
   readonly stack: CallStack;
-  /** The history index of the invocation that led to it, without a timer of a node in between. */
+  /** The history index of the invocation that led to it. */
   readonly operation: number | undefined;
 };

@@ -36,7 +36,7 @@ export function messageText(message: unknown): string {
 }
 
 /** A message may be anything: bytes, text and numbers have no fields. */
-function unwrapped(message: unknown): Readonly<Record<string, unknown>> {
+export function unwrapped(message: unknown): Readonly<Record<string, unknown>> {
   if (typeof message !== 'object' || message === null || ArrayBuffer.isView(message)) return {};
   const fields = message as Readonly<Record<string, unknown>>;
   return typeof fields.message === 'object' && fields.message !== null ? unwrapped(fields.message) : fields;

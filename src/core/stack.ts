@@ -36,3 +36,17 @@ export function captureStack(framesMax: number): Error {
   Error.stackTraceLimit = limit;
   return probe;
 }
+
+/** The frames of the caller as V8 has them, without source maps. */
+export function callSites(sitesMax: number): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const holder: { stack?: unknown } = {};
+  Error.prepareStackTrace = (_, sites) => sites;
+  Error.stackTraceLimit = sitesMax;
+  Error.captureStackTrace(holder, callSites);
+  const { stack } = holder;
+  Error.prepareStackTrace = prepareStackTrace;
+  Error.stackTraceLimit = stackTraceLimit;
+  // V8 does not call the hook from within itself, as when a program's own hook logs.
+  return Array.isArray(stack) ? stack : [];
+}

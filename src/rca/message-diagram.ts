@@ -8,6 +8,7 @@ import type { MessageEvent } from '../core/message-event.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
 import { invocationText, isProcessLane, processLane } from './lamport-diagram.ts';
+import { bodyText } from './plain-text.ts';
 
 /** A longer witness is represented by its first and last operations. */
 const OPS_MAX = 6;
@@ -133,7 +134,7 @@ function messageRow({ id, timeNs, at, to, body = '' }: Send, receipts: readonly 
     kind: 'message',
     atMs: timeNs / 1e6,
     lanes: [laneOf(at), laneOf(to)],
-    text: clipped(body) + (second === undefined ? '' : ' (delivered twice)'),
+    text: clipped(bodyText(body)) + (second === undefined ? '' : ' (delivered twice)'),
     ...(first === undefined ? { isStopped: true } : { arrivesMs: first.timeNs / 1e6 }),
   };
 }

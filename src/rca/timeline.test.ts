@@ -27,7 +27,7 @@ it('lists the operations of an anomaly, and the faults and log lines around them
   const rows = timelineOf({ history, logs, faults }, anomaly, NO_RERUNS);
   expect(rows.map(({ text }) => text)).toEqual([
     'kill',
-    'leads {"term":2}',
+    'leads term 2',
     'write key 1 7',
     'ok 7',
     'read key 1 on n3',

@@ -9,6 +9,7 @@ import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { invocationText, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
+import { eventText, valueText } from './plain-text.ts';
 
 export interface RecordedEvents {
   readonly history: History;
@@ -70,11 +71,11 @@ function operationRows(history: History, invocation: number): DiagramRow[] {
     value: history.valueAt(invocation),
   };
   const node = history.nodeOf(invocation);
-  const text = `${invocationText(invoked)}${node === undefined ? '' : ` on ${node}`}`;
+  const text = `${invocationText(invoked, valueText)}${node === undefined ? '' : ` on ${node}`}`;
   const rows = [row('operation', history.timeNsAt(invocation) / 1e6, lanes, text)];
   const completion = history.pairOf(invocation);
   if (completion !== NONE) {
-    const response = `${history.typeAt(completion)} ${JSON.stringify(history.valueAt(completion) ?? null)}`;
+    const response = `${history.typeAt(completion)} ${valueText(history.valueAt(completion))}`;
     rows.push(row('result', history.timeNsAt(completion) / 1e6, lanes, response));
   }
   return rows.map((each) => ({ ...each, isWitness: true }));
@@ -92,13 +93,7 @@ function logRows(groups: readonly LogGroup[]): DiagramRow[] {
 
 /** Without the time, which the row has already, and fields that say little. */
 function logText(text: string): string {
-  if (!text.startsWith('{')) return text.replace(TIMESTAMP_PREFIX, '');
-  try {
-    const { t, ts, time, level, caller, name, msg, ...fields } = JSON.parse(text) as Record<string, unknown>;
-    return `${String(name ?? msg ?? '')} ${JSON.stringify(fields)}`.trim();
-  } catch {
-    return text;
-  }
+  return eventText(text.startsWith('{') ? text : text.replace(TIMESTAMP_PREFIX, ''));
 }
 
 function faultRows({ nemesis, f, nodes, atMs, untilMs }: FaultRecord): DiagramRow[] {

@@ -1,11 +1,12 @@
 /**
- * Records what programs do through the kernel, with the call stack and the client operation behind each
- * action. It draws no random number and schedules no event, so a recorded run has the same trace.
+ * Records what programs do through the kernel or `Env`, with the call stack and the client operation behind
+ * each action. It draws no random number and schedules no event, so a recorded run has the same trace.
  */
 import type { NodeId } from '../core/node.ts';
 import type { ActionDetail, CallStack, FileCall, FileLoss, ProgramAction } from '../core/program-action.ts';
 import type { SimEvent } from './event-queue.ts';
 import type { Inode } from './inode.ts';
+import { clientProcessOf, OperationTracker } from './operation-tracker.ts';
 import type { Machine } from './process.ts';
 
 /** The stack of a runtime's running program; undefined if none of its programs is running. */
@@ -15,29 +16,26 @@ type Listener = (action: ProgramAction) => void;
 
 export class ActionLog {
   readonly stackSources: StackSource[] = [];
+  readonly operations: OperationTracker;
   readonly #clock: { readonly nowNs: number };
   #listener: Listener;
   readonly #ids = new WeakMap<object, number>();
   #idCount = 0;
   #pinned: CallStack | undefined;
   #historyLength = 0;
-  /** The latest invocation of each client process. */
-  readonly #invocations = new Map<number, number>();
-  /** The operation behind each turn, and behind the latest data of each sender. */
-  readonly #operationOfTurn = new Map<number, number | undefined>();
-  readonly #operationOfSender = new WeakMap<object, number | undefined>();
-  /** The operation whose data each thread of a native program has read last. */
-  readonly #operationOfThread = new WeakMap<object, number | undefined>();
-  #thread: object | undefined;
-  #turn = 0;
+  /** The envelope that each event delivers. */
+  readonly #envelopes = new WeakMap<SimEvent, object>();
 
   constructor(clock: { readonly nowNs: number }, listener: Listener) {
+    this.operations = new OperationTracker(clock);
     this.#clock = clock;
     this.#listener = listener;
   }
 
   add(node: NodeId, detail: ActionDetail, stack: CallStack = this.stack()): void {
-    const operation = this.#operationOfTurn.get(this.#turn);
+    // A restart does not belong to the operation during which the node has crashed.
+    if (detail.kind === 'lifecycle') this.operations.current = undefined;
+    const operation = this.operations.current?.operation;
     this.#listener({ ...detail, node, timeNs: this.#clock.nowNs, stack, operation });
   }
 
@@ -78,45 +76,38 @@ export class ActionLog {
 
   // ---- operations -------------------------------------------------------------------------------
 
-  /** Call for each entry of the history; with its process if it is the invocation of a client. */
-  onHistory(invoker?: number): void {
-    if (invoker !== undefined) this.#invocations.set(invoker, this.#historyLength);
+  /** Call for each entry of the history. */
+  onHistory(process: number | 'nemesis', type: string): void {
+    if (process !== 'nemesis') this.operations.onHistory(this.#historyLength, process, type);
     this.#historyLength++;
     this.add('', { kind: 'history' }, []);
   }
 
-  /** The current turn starts the operation of this client process. */
-  onInvoke(process: number): void {
-    this.#operationOfTurn.set(this.#turn, this.#invocations.get(process));
+  onTurn(turn: number, event: SimEvent): void {
+    this.operations.onTurn(turn, event);
+    const envelope = this.#envelopes.get(event);
+    if (envelope === undefined) return;
+    this.operations.onMessage(envelope, event.process);
+    this.add(event.process.machine.id, { kind: 'delivery', id: this.idOf(envelope) }, []);
   }
 
-  onTurn(turn: number, { process, caller, cause }: SimEvent): void {
-    const { machine } = process;
-    // Otherwise an operation that resets a timer would account for every later heartbeat.
-    const isNodeTimer = typeof caller === 'number' && machine.storage !== null && process === machine.process;
-    this.#turn = turn;
-    if (!isNodeTimer) this.#operationOfTurn.set(turn, this.#operationOfTurn.get(cause));
+  // ---- messages on Env --------------------------------------------------------------------------
+
+  /** `message` is a copy that no program can modify. */
+  onMessage(from: Machine, to: Machine, envelope: object, message: unknown): void {
+    const { operations } = this;
+    const outer = operations.current;
+    const client = [from, to].find(({ storage }) => storage === null)?.id;
+    if (client === from.id) operations.enterClient(clientProcessOf(client));
+    else if (client === to.id) operations.enterReply(clientProcessOf(client));
+    operations.save(envelope);
+    const isBlocked = from.links[to.index]?.cut === true;
+    this.add(from.id, { kind: 'message', id: this.idOf(envelope), peer: to.id, client, message, isBlocked });
+    operations.current = outer;
   }
 
-  /** The current turn runs this thread, whichever event has caused the turn. */
-  onThread(thread: object): void {
-    this.#thread = thread;
-    this.#operationOfTurn.set(this.#turn, this.#operationOfThread.get(thread));
-  }
-
-  afterTurn(): void {
-    this.#thread = undefined;
-    this.#turn = 0;
-  }
-
-  /** A packet may arrive through a retransmission that earlier data has started. */
-  onSend(sender: object): void {
-    this.#operationOfSender.set(sender, this.#operationOfTurn.get(this.#turn));
-  }
-
-  onReceive(sender: object): void {
-    if (this.#turn !== 0) this.#operationOfTurn.set(this.#turn, this.#operationOfSender.get(sender));
-    if (this.#thread) this.#operationOfThread.set(this.#thread, this.#operationOfSender.get(sender));
+  onEnqueue(event: SimEvent, envelope: object): void {
+    this.#envelopes.set(event, envelope);
   }
 
   // ---- files ------------------------------------------------------------------------------------

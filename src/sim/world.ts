@@ -294,6 +294,7 @@ export class SimWorld {
     const event = new SimEvent(this.nowNs + delayNs, this.#seq++, process, null, fn, CALLBACK_DIGEST);
     event.caller = caller;
     event.cause = this.#turn;
+    this.actions?.operations.save(event);
     this.#queue.push(event);
     return event;
   }
@@ -308,6 +309,7 @@ export class SimWorld {
       return;
     }
     if (from.storage !== null) for (const each of this.observers) each.onSend?.(from, toId, envelope.message);
+    this.actions?.onMessage(from, to, envelope, this.#copier.envelope(protocol, digest, 0).message);
     if (from.storage === null || to.storage === null) this.#carry(from, to, envelope);
     else this.#carryNumbered(from, to, envelope);
   }
@@ -343,11 +345,13 @@ export class SimWorld {
     return this.#enqueue(to, from.id, envelope, arrivalNs);
   }
 
-  #enqueue(to: Machine, from: NodeId, { message, digest, cause }: Envelope, arrivalNs: number): number {
+  #enqueue(to: Machine, from: NodeId, envelope: Envelope, arrivalNs: number): number {
+    const { message, digest, cause } = envelope;
     // No process is listening, so the connection is refused.
     if (to.process === null) return LOST;
     const event = new SimEvent(arrivalNs, this.#seq++, to.process, from, message, digest);
     event.cause = cause;
+    this.actions?.onEnqueue(event, envelope);
     this.#queue.push(event);
     return arrivalNs;
   }
@@ -385,6 +389,7 @@ export class SimWorld {
   #enqueuePacket(from: Machine, receiver: Process, packet: Packet, arrivalNs: number): number {
     const event = new SimEvent(arrivalNs, this.#seq++, receiver, from.id, packet, packet.digest);
     event.cause = this.#turn;
+    this.actions?.operations.save(event);
     this.#queue.push(event);
     return arrivalNs;
   }
@@ -483,7 +488,7 @@ export class SimWorld {
       this.#turn = 0;
       this.#event = null;
       this.#onTurn?.(null);
-      this.actions?.afterTurn();
+      this.actions?.operations.afterTurn();
     }
   }
 

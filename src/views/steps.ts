@@ -42,8 +42,16 @@ export interface Step {
   readonly isRoutine?: true;
   /** Of a step of the kind `fault` that ends one. */
   readonly isHeal?: true;
-  /** It belongs to an operation of the anomaly. */
+  /** The history index of the invocation that caused it. */
+  readonly operation?: number | undefined;
+  /** An operation of the anomaly has caused it, or it is a worker's step with the id of such an operation. */
   readonly isWitness?: true;
+  /** It has no known part in the anomaly, and is shown only on request, as routine steps are. */
+  readonly isFolded?: true;
+  /** The run passes if this message is dropped, or delivered despite a fault. */
+  readonly isDecisive?: true;
+  /** What went wrong with a file operation. */
+  readonly mishap?: 'failed' | 'lost' | 'prevented' | undefined;
   /** Indices of frames, innermost first. */
   readonly stack?: readonly number[];
   /** The position in `stack` of the first frame that is not in a shared helper. */
@@ -57,4 +65,21 @@ export interface SourceFrame {
   readonly name: string;
   /** The lines around it, if the file could be read. */
   readonly excerpt?: { readonly firstLine: number; readonly lines: readonly string[] };
+}
+
+const LANDMARKS: readonly Step['kind'][] = ['fault', 'start', 'stop', 'loss'];
+const LEADER_CHANGE =
+  /\b(?:bec[ao]m\w+|elected|promoted|now|new)[ -](?:as |to |the )*(?:leader|primary|master)\b|^\S*leads\b/i;
+const FAILURE = /^(?:assertion violated:|exited )/;
+const SQL_PARAMETERS = / \[(?<=\$\d.*)(?!.*\$\d)/;
+
+/** A fault, a start, a crash, a loss, a new leader or a violated assertion. These are never folded. */
+export function isLandmark({ kind, body = '' }: Pick<Step, 'kind' | 'body'>): boolean {
+  return LANDMARKS.includes(kind) || (kind === 'log' && (LEADER_CHANGE.test(body) || FAILURE.test(body)));
+}
+
+/** Splits the body of a step before its SQL parameters, which must stay visible when the rest is cut. */
+export function splitParameters(body: string): [statement: string, parameters: string] {
+  const at = body.endsWith(']') ? body.search(SQL_PARAMETERS) : -1;
+  return at < 0 ? [body, ''] : [body.slice(0, at), body.slice(at)];
 }

@@ -34,7 +34,7 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     page.on('dialog', (dialog) => errors.push(dialog.message()));
     await page.goto(pathToFileURL(file).href);
     const text = (selector) => page.locator(selector).textContent();
-    return { page, text, rows: page.locator('.step-list li:visible') };
+    return { page, text, rows: page.locator('.step-list [role=option]:visible') };
   }
 
   it.each(WIDTHS)('steps through a run at a width of %i', async (width) => {
@@ -61,8 +61,12 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     expect(row.y + row.height).toBeLessThanOrEqual(list.y + list.height + 1);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width);
 
-    expect(await rows.count()).toBe(run.steps.filter(({ isRoutine }) => !isRoutine).length);
-    await page.getByLabel('routine steps').check();
+    const shown = run.steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded);
+    expect(await rows.count()).toBe(shown.length);
+    const firstRun = run.steps.indexOf(shown[0]);
+    await page.getByText(`▸ ${firstRun} steps`).first().click();
+    expect(await rows.count()).toBe(shown.length + firstRun);
+    await page.getByLabel('folded steps').check();
     expect(await rows.count()).toBe(run.steps.length);
     await page.getByLabel('Filter the steps').fill('rename');
     expect(await rows.count()).toBe(1);

@@ -6,10 +6,13 @@
   const list = root.querySelector('.step-list');
   const panel = root.querySelector('.step-details');
   const filter = root.querySelector('input[type=search]');
-  const routine = root.querySelector('input[type=checkbox]');
+  const showsAll = root.querySelector('input[type=checkbox]');
   const rows = [...list.children];
   const KEY_KINDS = ['operation', 'result', 'fault'];
   const PAGE = 10;
+  /** The row that stands for each run of folded steps, with those steps. */
+  const folds = new Map();
+  const expanded = new Set();
   let selected = null;
 
   function element(tag, text, className) {
@@ -97,12 +100,40 @@
     if (next !== undefined) select(next);
   }
 
+  function addFolds() {
+    const runs = [[]];
+    for (const row of rows) {
+      if ('folded' in row.dataset) runs.at(-1).push(row);
+      else runs.push([]);
+    }
+    for (const run of runs.filter(({ length }) => length > 0)) {
+      const fold = element('li', `▸ ${run.length} ${run.length === 1 ? 'step' : 'steps'}`, 'step-fold');
+      // The checkbox does the same for a keyboard or a screen reader.
+      fold.setAttribute('aria-hidden', 'true');
+      run[0].before(fold);
+      folds.set(fold, run);
+    }
+  }
+
+  function onClick(row) {
+    const run = folds.get(row);
+    if (run !== undefined) {
+      for (const each of [row, ...run]) {
+        expanded.add(each);
+        each.hidden = each === row;
+      }
+    }
+    select(run?.[0] ?? row);
+  }
+
   function applyFilters() {
+    const isUnfolded = (row) => showsAll.checked || filter.value.trim() !== '' || expanded.has(row);
+    for (const fold of folds.keys()) fold.hidden = isUnfolded(fold);
     const words = filter.value.toLowerCase().split(/\s+/);
     for (const [i, row] of rows.entries()) {
       const text = `${row.textContent} ${details[i].fields.map(([, value]) => value)}`.toLowerCase();
       row.hidden =
-        ('routine' in row.dataset && !routine.checked) || !words.every((word) => text.includes(word));
+        ('folded' in row.dataset && !isUnfolded(row)) || !words.every((word) => text.includes(word));
     }
     const from = Math.max(0, rows.indexOf(selected));
     select(rows.slice(from).find((row) => !row.hidden) ?? visibleRows().at(-1));
@@ -124,13 +155,17 @@
     event.stopPropagation();
     KEYS[event.key]();
   });
-  list.addEventListener('click', ({ target }) => target.closest('li') && select(target.closest('li')));
+  list.addEventListener('click', ({ target }) => target.closest('li') && onClick(target.closest('li')));
   for (const button of root.querySelectorAll('[data-move]')) {
     const by = button.dataset.move;
     button.addEventListener('click', () => (by === 'key' ? jump(1) : move(Number(by))));
   }
   filter.addEventListener('input', applyFilters);
-  routine?.addEventListener('change', applyFilters);
+  showsAll?.addEventListener('change', () => {
+    expanded.clear();
+    applyFilters();
+  });
+  addFolds();
   select(visibleRows().find((row) => 'witness' in row.dataset) ?? visibleRows().at(-1));
   if (selected !== null) list.scrollTop = selected.offsetTop - list.clientHeight / 2;
 })();

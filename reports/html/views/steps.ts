@@ -1,5 +1,5 @@
 /** The step viewer of the shrunk run: the list, and the details of each step. */
-import type { Cause } from '../../../src/index.ts';
+import { type Cause, splitParameters } from '../../../src/index.ts';
 import { scriptData } from '../compose.ts';
 import { clip, countText, plural } from '../format.ts';
 
@@ -18,29 +18,35 @@ const LABELS: Readonly<Record<string, string>> = {
 
 export function stepsView({ steps, frames, addresses, omitted }: RunSteps) {
   if (steps.length === 0) return null;
-  const routineCount = steps.filter(({ isRoutine }) => isRoutine).length;
+  const foldedCount = steps.filter(isHidden).length;
   return {
     rows: steps.map(rowOf),
-    routineCount: routineCount === 0 ? null : countText(routineCount),
+    folded: foldedCount === 0 ? null : plural(foldedCount, 'folded step'),
     omitted: omitted === 0 ? null : plural(omitted, 'more step'),
     addresses: addresses.map(({ node, address }) => `${node} is ${address}`).join(', '),
     data: scriptData({ details: steps.map((step) => detailsOf(step, frames.length)), frames }),
   };
 }
 
+function isHidden({ isRoutine, isFolded }: Step): boolean {
+  return isRoutine === true || isFolded === true;
+}
+
 function rowOf(step: Step) {
   const { kind, atMs, title, body, response, notes = [], repeats } = step;
   const isOperation = kind === 'operation' || kind === 'result';
-  const data = isOperation ? '' : [body, response && `⇒ ${response}`].filter(Boolean).join(' ');
+  const [data, parameters] = splitParameters(isOperation ? '' : (body ?? ''));
+  const outcome = isOperation || response === undefined ? '' : ` ⇒ ${response}`;
   return {
     kind,
     at: secondsText(atMs),
     who: whoOf(step),
     title: clip(title, SUMMARY_LENGTH_MAX),
     data: clip(data, SUMMARY_LENGTH_MAX),
+    tail: clip(parameters + outcome, SUMMARY_LENGTH_MAX).trim(),
     note: notes.join('; '),
     repeats: repeats === undefined ? null : `×${countText(repeats.count + 1)}`,
-    isRoutine: step.isRoutine === true,
+    isFolded: isHidden(step),
     isWitness: step.isWitness === true,
   };
 }

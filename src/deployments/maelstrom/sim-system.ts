@@ -156,7 +156,10 @@ export class MaelstromSystem implements SimSystem {
       cwd: dataDirectory(id),
       hasInput: true,
       onStdout: events.onStdout,
-      onStderr: (text) => log.push(text),
+      onStderr: (text) => {
+        this.#world.actions?.add(id, { kind: 'log', text: text.trim().replaceAll('\n', ' ⏎ ') });
+        log.push(text);
+      },
       onExit: ({ code, signal }) => events.onExit(signal === null ? `with code ${code}` : `on ${signal}`),
     });
     return (text) => input!.write(text);

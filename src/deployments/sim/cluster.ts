@@ -60,7 +60,11 @@ export class SimCluster implements Cluster {
       nodes: spec.nodes,
       settings: spec.settings,
       recordTrace: spec.recordTrace ?? false,
-      onLog: (node, timeNs, event) => spec.onLog({ node, timeNs, text: logText(event) }),
+      onLog: (node, timeNs, event) => {
+        const text = logText(event);
+        this.world.actions?.add(node, { kind: 'log', text });
+        spec.onLog({ node, timeNs, text });
+      },
     });
     this.triggers = spec.triggers && new SimTriggers(this.world, { ...spec, ...spec.triggers });
     if (this.triggers !== undefined) this.world.observers.push(this.triggers);
@@ -149,7 +153,7 @@ export class SimCluster implements Cluster {
     const words = [op.type, op.f, `${op.key ?? ''}`, valueText(op.value), `${op.error ?? ''}`];
     if (op.process === 'nemesis') this.world.isFaultFree = false;
     this.world.note(kind, process, words);
-    this.world.actions?.onHistory(op.type === 'invoke' ? process : undefined);
+    this.world.actions?.onHistory(op.process, op.type);
   }
 
   ready(): MaybePromise<void> {

@@ -6,6 +6,7 @@ import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { asProgram } from '../../env/assertions/ambient.ts';
+import { envStackSource } from '../../runtimes/env/env-stacks.ts';
 import { MonitoredClient } from '../../runtimes/env/monitored-client.ts';
 import { SimEnv } from '../../runtimes/env/sim-env.ts';
 import { Guard } from '../../sim/guard.ts';
@@ -40,6 +41,7 @@ export class EnvSystem implements SimSystem {
       invariants && new InvariantChecker(world, { invariants, workload: spec.workload, programOf });
     if (this.#invariants !== undefined) world.observers.push(this.#invariants);
     this.faults = ownFaults(this.#target, this.#open.bind(this));
+    world.actions?.stackSources.push(envStackSource());
     this.#setDistances();
     for (const node of spec.nodes) this.boot(node);
   }

@@ -350,7 +350,7 @@ export class ServerSystem implements SimSystem {
       invoke: (op, done) => {
         this.#inFlight.set(process, this.#world.nowNs);
         this.#control.later(0, () => {
-          this.#world.actions?.onInvoke(process);
+          this.#world.actions?.operations.enterClient(process);
           client.invoke(op, (completion) => {
             if (isClosed) return;
             this.#inFlight.delete(process);

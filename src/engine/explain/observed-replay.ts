@@ -12,7 +12,6 @@ import { type Anomaly, mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { changed } from '../../rca/change.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
-import { diagramOf } from '../../rca/lamport-diagram.ts';
 import type { RecordedReplay } from '../../rca/recorded-replay.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
 import { stepsOf } from '../../rca/steps/steps.ts';
@@ -70,8 +69,12 @@ export function isOnKernel({ actions }: ObservedReplay): boolean {
   return actions.some(({ kind }) => kind === 'connect' || kind === 'datagram');
 }
 
-export function stepsOfReplay(replay: ObservedReplay, nodes: readonly string[]): RunSteps {
-  return stepsOf({ ...replay, nodes, untilNs: endNsOf(replay), locate: sourceLocator() });
+export function stepsOfReplay(
+  replay: ObservedReplay,
+  nodes: readonly string[],
+  decisive: readonly SentMessage[] = [],
+): RunSteps {
+  return stepsOf({ ...replay, nodes, decisive, untilNs: endNsOf(replay), locate: sourceLocator() });
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */
@@ -90,24 +93,21 @@ export async function timelinesOf(
   catalog: Catalog,
 ): Promise<Pick<Cause, 'story' | 'twin' | 'steps'>> {
   const nodes = nodesOfScenario(smallest.scenario);
-  if (!isOnKernel(replay))
-    return {
-      story: diagramOf(replay, nodes, explanation.decisive),
-      twin: passingRunDiagramOf(explanation, nodes),
-    };
-  const steps = stepsOfReplay(replay, nodes);
+  const change = explanation.nearestPassing?.change;
+  const changedMessages = change !== undefined && 'message' in change ? [change.message] : [];
+  const steps = stepsOfReplay(replay, nodes, [...explanation.decisive, ...changedMessages]);
   const story = diagramOfSteps(steps.steps, nodes, replay.faults);
   if (explanation.nearestPassing === null) return { story, twin: null, steps };
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {
     hasActions: true,
   });
   const lastMs = steps.steps.findLast(({ isRoutine }) => !isRoutine)?.atMs ?? 0;
-  const shown = stepsOfReplay(passing, nodes).steps.filter(
+  const shown = stepsOfReplay(passing, nodes, changedMessages).steps.filter(
     ({ atMs, kind }) => atMs <= lastMs || kind === 'result',
   );
   return {
     story,
-    twin: passingRunDiagramOf(explanation, nodes, diagramOfSteps(shown, nodes, passing.faults)),
+    twin: passingRunDiagramOf(explanation.nearestPassing, diagramOfSteps(shown, nodes, passing.faults)),
     steps,
   };
 }

@@ -1,6 +1,9 @@
 /** Finds the source of the frames of a simulated program, through the source maps of the user's build. */
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { mapToSource } from '../../catalog/user-stack.ts';
 import type { StackFrame } from '../../core/stack.ts';
+import { LinkedMap } from '../../runtimes/node/loader/source-maps.ts';
 import { displayPath } from '../../text/format.ts';
 import type { SourceFrame } from '../../views/steps.ts';
 
@@ -10,7 +13,16 @@ const LINE_LENGTH_MAX = 200;
 
 export function sourceLocator(): (frame: StackFrame) => SourceFrame {
   const files = new Map<string, readonly string[]>();
-  return ({ file, line, name }) => {
+  const maps = new Map<string, LinkedMap | undefined>();
+  /** The frames of programs on `Env` are in compiled modules. */
+  const authored = (compiled: StackFrame): StackFrame => {
+    const frame = mapToSource(compiled);
+    const file = frame.file.startsWith('file:') ? fileURLToPath(frame.file) : frame.file;
+    if (!maps.has(file)) maps.set(file, LinkedMap.of(file, linesOf(file).join('\n')));
+    return { ...frame, file, ...maps.get(file)?.locate(frame) };
+  };
+  return (frame) => {
+    const { file, line, name } = frame.file.startsWith('file:') ? authored(frame) : frame;
     if (!files.has(file)) files.set(file, linesOf(file));
     const firstLine = Math.max(1, line - CONTEXT_LINES);
     const lines = files

@@ -37,17 +37,17 @@ export function diagramOfSteps(
 }
 
 function rowOf(step: Step): DiagramRow {
-  const { kind, atMs, lanes, receivedMs, isRoutine, isWitness } = step;
+  const { kind, atMs, lanes, receivedMs, isRoutine, isFolded, isDecisive, isWitness } = step;
   const isOperation = kind === 'operation' || kind === 'result';
   const isOutline = isOperation || ['fault', 'start', 'stop', 'loss'].includes(kind);
   const node = kind === 'result' && lanes.length > 1 ? lanes[0] : undefined;
   return {
     kind: ROW_KINDS[kind],
-    detail: isRoutine ? 'all' : isOutline ? 'outline' : 'steps',
+    detail: isRoutine || (isFolded && !isDecisive && !isOutline) ? 'all' : isOutline ? 'outline' : 'steps',
     atMs,
     lanes: isOperation ? [kind === 'result' ? lanes.at(-1)! : lanes[0]!] : lanes,
-    text: clipped(isOperation ? step.title : textOf(step)),
-    ...(isWitness && { isWitness }),
+    text: clipped(isOperation ? step.title : kind === 'log' ? (step.body ?? '') : textOf(step)),
+    ...(isWitness && isOperation && { isWitness }),
     ...(node !== undefined && { node }),
     ...(receivedMs === null && { isStopped: true }),
     ...(typeof receivedMs === 'number' && { arrivesMs: receivedMs }),

@@ -7,10 +7,6 @@ export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes'> {
   readonly order: number;
   readonly stack: CallStack;
   readonly notes: readonly string[];
-  /** The history index of the invocation that led to it. */
-  readonly operation?: number | undefined;
-  /** What went wrong with a file operation. */
-  readonly mishap?: 'failed' | 'lost' | 'prevented' | undefined;
   /** Of a request whose response may have a step of its own. */
   readonly laterResponse?: string;
   /** Of a timely response, which is routine if its request is. */

@@ -6,9 +6,14 @@ import { concatenated, payloadText } from './payload.ts';
 
 type Call = Extract<ProgramAction, { kind: 'file' }> & Moment;
 
+/** Whether the data would mean nothing to a reader. */
+type Opacity = (data: Uint8Array) => boolean;
+
 export interface FileWrite extends Moment {
   readonly node: string;
   readonly path: string;
+  /** It holds a database's pages or binary records, which are often left unsynced on purpose. */
+  readonly isOpaque: boolean;
   /** When a sync has covered it. */
   synced?: Moment;
   /** The power failure that has lost some of it. */
@@ -25,8 +30,14 @@ const CALLS_MAX = 6;
 /** Each call of a native program takes time, so none are simultaneous. */
 const NATIVE_GAP_NS = 100e3;
 const PAGE_BYTES_MIN = 512;
+const TAB = 9;
 
 export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet<string>): FileSteps {
+  const isOnEnv = actions.some(({ kind }) => kind === 'message');
+  const opacityOn =
+    (node: string): Opacity =>
+    (data) =>
+      isOnEnv ? isBinary(data) : native.has(node) && isPage(data);
   const writes = new Map<number, FileWrite>();
   const steps: Draft[] = [];
   const groups: Call[][] = [];
@@ -42,7 +53,7 @@ export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet
           writes.get(call.order)!.lost = { order, timeNs };
       unsynced.delete(node);
       const step = { kind: 'loss', order, atMs: timeNs / 1e6, lanes: [node], stack: [], notes: [] } as const;
-      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss, native.has(node)) });
+      for (const loss of action.losses) steps.push({ ...step, ...lossText(loss, opacityOn(node)) });
     }
     if (action.kind !== 'file') {
       if (action.kind !== 'receive' && action.kind !== 'close') open.delete(node);
@@ -50,7 +61,7 @@ export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet
     }
     const call = { ...action, order };
     if (call.call === 'write' && call.error === undefined) {
-      writes.set(order, { order, timeNs, node, path: call.paths[0]! });
+      writes.set(order, { order, timeNs, node, path: call.paths[0]!, isOpaque: opacityOn(node)(call.data!) });
       pending.push(call);
     }
     const isCovered = ({ file, changes }: Call) => file === call.file && changes! <= call.durableChanges!;
@@ -68,25 +79,26 @@ export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet
       groups.push(open.get(node)!);
     }
   });
-  const calls = groups.map((group) => stepOf(group, writes, native.has(group[0]!.node)));
+  const calls = groups.map((group) => stepOf(group, writes, opacityOn(group[0]!.node)));
   return { steps: [...steps, ...calls], writes: [...writes.values()] };
 }
 
 /** A step has one read or write, which may take many calls, and the simultaneous calls after it. */
 function continues(group: readonly Call[], call: Call, gapNs: number): boolean {
   const last = group.at(-1)!;
+  if (call.operation !== last.operation) return false;
   const isSimultaneous = call.timeNs - last.timeNs <= gapNs;
   if (call.data === undefined) return isSimultaneous && group.filter(({ data }) => !data).length < CALLS_MAX;
   if (call.call !== last.call || call.file !== last.file) return false;
-  return call.call === 'read' || (isSimultaneous && call.offset === last.offset! + last.data!.length);
+  return call.call === 'read' || (isSimultaneous && call.offset === last.offset! + (last.data?.length ?? 0));
 }
 
-function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, isNative: boolean): Draft {
+function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, opacity: Opacity): Draft {
   const { order, timeNs, node, stack, operation, call, paths } = group[0]!;
   const transfers = group.filter(({ data }) => data !== undefined);
   const data = concatenated(transfers.map((each) => each.data!));
   const titles = group.slice(Math.max(1, transfers.length)).map((each) => callText(each, paths[0]));
-  const isOpaque = isNative && isPage(data);
+  const isOpaque = opacity(data);
   const size = call === 'read' || isOpaque ? ` (${byteCount(data.length)})` : '';
   const write = writes.get(transfers.at(-1)?.order ?? -1);
   return {
@@ -108,6 +120,10 @@ function isPage(data: Uint8Array): boolean {
   return data.length >= PAGE_BYTES_MIN && data.includes(0);
 }
 
+function isBinary(data: Uint8Array): boolean {
+  return data.some((byte) => byte < TAB);
+}
+
 function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
   const on = paths.length === 1 && paths[0] === known ? '' : ` ${paths.map(pathText).join(' to ')}`;
   return `${call}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
@@ -117,8 +133,9 @@ function pathText(path: string): string {
   return path === '.' ? 'the data directory' : path;
 }
 
-function fateOf({ synced, lost }: FileWrite, lastOrder: number): string[] {
+function fateOf({ synced, lost, isOpaque }: FileWrite, lastOrder: number): string[] {
   if (lost !== undefined) return [`not synced, lost in the power failure at ${at(lost.timeNs)}`];
+  if (isOpaque) return [];
   if (synced === undefined) return ['not synced'];
   return synced.order <= lastOrder ? [] : [`not synced until ${at(synced.timeNs)}`];
 }
@@ -132,9 +149,9 @@ function isLost({ file, offset, data }: Call, loss: FileLoss): boolean {
 
 function lossText(
   { path, isNameLost, before, after }: FileLoss,
-  isNative: boolean,
+  opacity: Opacity,
 ): Pick<Draft, 'title' | 'body'> {
-  const textOf = (data: Uint8Array) => (isNative && isPage(data) ? '' : payloadText(data));
+  const textOf = (data: Uint8Array) => (opacity(data) ? '' : payloadText(data));
   const cause = 'its directory was not synced';
   if (after === null) return { title: `loses the file ${path}: ${cause}`, body: textOf(before!) };
   if (before === null) return { title: `has the file ${path} again: ${cause}`, body: textOf(after) };

@@ -4,8 +4,8 @@ import { HistorySteps } from './history-steps.ts';
 
 it.each([
   [{ nodes: ['n1'], delayMs: 5 }, 'delayMs: 5'],
-  ['leader', 'value: "leader"'],
-  [['n1', 'n2'], 'value: ["n1","n2"]'],
+  ['leader', 'value: leader'],
+  [['n1', 'n2'], 'value: [n1, n2]'],
   [0, 'value: 0'],
   [null, ''],
 ])('a fault shows its value %j whole', (value, body) => {

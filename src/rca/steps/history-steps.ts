@@ -1,6 +1,7 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
 import { type History, NONE } from '../../core/history/history.ts';
 import { invocationText, processLane } from '../lamport-diagram.ts';
+import { plainText, valueText } from '../plain-text.ts';
 import type { Draft } from './draft.ts';
 import type { FileWrite } from './file-steps.ts';
 import { fateOf, isLate, messageText } from './message-steps.ts';
@@ -54,7 +55,7 @@ export class HistorySteps {
     const between = Array.isArray(links) ? linksText(links) : '';
     const body = [
       between && `on ${between}`,
-      ...fields.map(([name, value]) => `${name}: ${JSON.stringify(value)}`),
+      ...fields.map(([name, value]) => `${name}: ${plainText(value)}`),
     ];
     const lanes = between === '' && Array.isArray(nodes) ? nodes.map(String) : [];
     return {
@@ -74,11 +75,14 @@ export class HistorySteps {
     const node =
       requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
     const lanes = [processLane(history.processAt(index)), ...(node === undefined ? [] : [node])];
-    const title = invocationText({
-      f: history.fAt(index),
-      key: history.keyAt(index),
-      value: history.valueAt(index),
-    });
+    const title = invocationText(
+      {
+        f: history.fAt(index),
+        key: history.keyAt(index),
+        value: history.valueAt(index),
+      },
+      valueText,
+    );
     const common = { operation: index, ...(witness.has(index) && { isWitness: true as const }) };
     const only = requests.length === 1 ? requests[0] : undefined;
     if (only !== undefined) this.absorbed.add(only);
@@ -92,7 +96,7 @@ export class HistorySteps {
     ];
     const [argument, returned] = [history.valueAt(index), value].map((each) => JSON.stringify(each ?? null));
     const isNews = returned === 'null' ? type === 'ok' && argument === 'null' : returned !== argument;
-    const outcome = [type === 'info' ? 'info (outcome unknown)' : type, isNews && returned, error];
+    const outcome = [type === 'info' ? 'info (outcome unknown)' : type, isNews && valueText(value), error];
     const response =
       only?.response?.received === undefined || isLate(only.response) ? undefined : only.response;
     if (response !== undefined) this.absorbed.add(response);
@@ -123,6 +127,7 @@ export class HistorySteps {
     const unsynced = writes.filter(
       (write) =>
         write.node === node &&
+        (!write.isOpaque || write.lost !== undefined) &&
         isMeanwhile(write.order) &&
         (write.synced?.order ?? response.order) >= response.order,
     );

@@ -14,6 +14,11 @@ export interface Moment {
   readonly timeNs: number;
 }
 
+interface Receipt extends Moment {
+  /** The operations whose promises the data has resumed. */
+  readonly resumed?: readonly (number | undefined)[] | undefined;
+}
+
 /** How one end of a connection was closed. */
 export interface Closing extends Moment {
   readonly error?: string | undefined;
@@ -25,9 +30,9 @@ export interface Message extends Pick<Frame, 'title' | 'body' | 'isHandshake'>, 
   readonly from: string;
   readonly to: string;
   readonly stack: CallStack;
-  readonly operation: number | undefined;
+  operation: number | undefined;
   /** When the recipient's program had read all of it. */
-  readonly received: Moment | undefined;
+  readonly received: Receipt | undefined;
   /** The network has dropped a packet while it was in flight. */
   readonly wasDropped: boolean;
   /** The run ended too soon after it for a receipt or a response to be expected. */
@@ -45,7 +50,7 @@ type Numbered<K> = Extract<ProgramAction, { kind: K }> & Moment;
 interface End {
   readonly writes: Numbered<'send'>[];
   /** With the total that it has read so far. */
-  readonly reads: (Moment & { readonly total: number })[];
+  readonly reads: (Receipt & { readonly total: number })[];
   readonly drops: Moment[];
   closing?: Closing;
 }
@@ -63,6 +68,7 @@ export function messagesOf(actions: readonly ProgramAction[]): Message[] {
   const endOf = ({ connection, isOpener }: Flow) =>
     connections.get(connection)![isOpener ? 'opener' : 'acceptor'];
   actions.forEach((each, order) => {
+    if (!('connection' in each)) return;
     const action = { ...each, order };
     if (action.kind === 'connect' || action.kind === 'datagram')
       connections.set(action.connection, { first: action, opener: newEnd(), acceptor: newEnd() });
@@ -71,7 +77,8 @@ export function messagesOf(actions: readonly ProgramAction[]): Message[] {
     else if (action.kind === 'close') endOf(action).closing = action;
     else if (action.kind === 'receive') {
       const { reads } = endOf(action);
-      reads.push({ order, timeNs: action.timeNs, total: (reads.at(-1)?.total ?? 0) + action.bytes });
+      const { timeNs, bytes, resumed } = action;
+      reads.push({ order, timeNs, resumed, total: (reads.at(-1)?.total ?? 0) + bytes });
     }
   });
   const messages = [...connections.values()].flatMap(messagesOn).sort((a, b) => a.order - b.order);
@@ -112,8 +119,20 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
     .forEach((response, i) => {
       response.request = requests[i]!;
       requests[i]!.response = response;
+      response.operation = requests[i]!.operation = ownerOf(requests[i]!, response);
     });
   return [...out, ...back];
+}
+
+/**
+ * A pool with callbacks sends a waiting request in the turn of the operation that releases the connection.
+ * The request belongs to the operation that has awaited its response.
+ */
+function ownerOf({ operation }: Message, { received }: Message): number | undefined {
+  const resumed = received?.resumed ?? [];
+  return resumed.includes(operation)
+    ? operation
+    : (resumed.findLast((each) => each !== undefined) ?? operation);
 }
 
 function sentBy(

@@ -28,7 +28,7 @@ it("shows a native node's writes, one step of a burst, and none of its reads", (
   const shown = withBurstsFolded(fileSteps(actions, native).steps, native).filter((step) => !step.isRoutine);
   expect(shown.map(({ title, body, notes }) => [title, body, ...notes].filter(Boolean))).toEqual([
     ['read config (4 bytes)', 'text'],
-    ['write wal (8192 bytes)', 'not synced'],
+    ['write wal (8192 bytes)'],
     ['fsync table-0', 'followed by 99 more file operations until 1.099 s'],
     ['fsync wal fails with EIO'],
   ]);

@@ -8,6 +8,8 @@ const MAJOR_VERSION = 3;
 const ENCRYPTION_REQUESTS: readonly number[] = [80877103, 80877104];
 const ENCRYPTION_REQUEST_BYTES = 8;
 const ROWS_MAX = 20;
+/** Leaves room for the parameters within the limit of a body. */
+const STATEMENT_LENGTH_MAX = 700;
 const SECRET_STATEMENT = /(\bPASSWORD\s+)E?'.*/is;
 
 /** Reads the fields of a message. Past its end, they are zero or empty. */
@@ -118,7 +120,7 @@ function frontendFrames(bytes: Uint8Array, offset: number): Frame[] {
       const [portal, sql] = [fields.string(), statements.get(fields.string()) ?? '(unknown statement)'];
       fields.take(2 * fields.integer(2));
       const values = fields.values();
-      portals.set(portal, values.length === 0 ? sql : `${sql} [${values.join(', ')}]`);
+      portals.set(portal, values.length === 0 ? sql : `${shortened(sql)} [${values.join(', ')}]`);
     } else if (type === 'E') executed.push(portals.get(fields.string()) ?? '(unknown portal)');
     else if (type === 'S' || type === 'F') {
       const other = type === 'S' ? 'Sync' : 'FunctionCall';
@@ -130,6 +132,12 @@ function frontendFrames(bytes: Uint8Array, offset: number): Frame[] {
     else if (type === 'c' || type === 'f') add('data', type === 'c' ? 'CopyDone' : 'CopyFail', end);
   }
   return frames;
+}
+
+function shortened(sql: string): string {
+  const half = STATEMENT_LENGTH_MAX / 2;
+  const safe = sql.replace(SECRET_STATEMENT, '$1…');
+  return safe.length > STATEMENT_LENGTH_MAX ? `${safe.slice(0, half)}…${safe.slice(-half)}` : safe;
 }
 
 /** A response ends with ReadyForQuery, a fatal error or the start of replication. */

@@ -29,6 +29,7 @@ export function withRepeatsFolded(steps: readonly Draft[], isEssential: (step: D
     const key = [
       step.kind,
       step.lanes,
+      step.isWitness,
       starts.get(step.lanes[0]!),
       shapeOf(`${step.title} ${step.body ?? ''}`),
     ].join('\n');
@@ -39,6 +40,8 @@ export function withRepeatsFolded(steps: readonly Draft[], isEssential: (step: D
   for (const members of series.values()) {
     // A line that is logged twice, such as one about a failover, is two events.
     if (members[0]!.kind !== 'message' && members.length < PERIODIC_MIN) continue;
+    // A worker that handles an id twice may be the bug.
+    if (members[0]!.isWitness && members.length < PERIODIC_MIN) continue;
     const counters = countersOf(members.filter((step) => !isEssential(step)));
     let first = members[0]!;
     for (const step of members.slice(1)) {

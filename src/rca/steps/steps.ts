@@ -3,17 +3,21 @@ import type { FaultRecord } from '../../core/faults/faults.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import type { NodeHappening } from '../../core/node-event.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
+import type { SentMessage } from '../../core/sent-message.ts';
 import type { StackFrame } from '../../core/stack.ts';
-import type { RunSteps, SourceFrame, Step } from '../../views/steps.ts';
+import { isLandmark, type RunSteps, type SourceFrame, type Step } from '../../views/steps.ts';
 import { endingText, processLane, readableAssertions } from '../lamport-diagram.ts';
+import { eventText } from '../plain-text.ts';
 import { siteChooser } from './call-sites.ts';
 import type { Draft } from './draft.ts';
+import { envMessagesOf } from './env-messages.ts';
 import { fileSteps } from './file-steps.ts';
 import { HistorySteps } from './history-steps.ts';
 import { messageSteps } from './message-steps.ts';
-import { messagesOf } from './messages.ts';
+import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
 import { withRepeatsFolded } from './repeats.ts';
+import { withOthersFolded, withWitnessMarked } from './witness-steps.ts';
 
 export interface StepsInput {
   readonly actions: readonly ProgramAction[];
@@ -24,34 +28,45 @@ export interface StepsInput {
   readonly witness: readonly number[];
   /** When the anomaly is complete; undefined if that is unknown. */
   readonly untilNs: number | undefined;
+  /** The messages whose fate decides the failure. */
+  readonly decisive?: readonly SentMessage[];
   /** Finds the user's source of a frame. */
   readonly locate: (frame: StackFrame) => SourceFrame;
 }
 
 const STEPS_MAX = 2000;
-/** Kept in addition, however early they are. */
-const WITNESS_MAX = 40;
+/** Of more messages than this, only the last ones and those of the witness become steps. */
+const MESSAGES_MAX = 10_000;
 const LOG_LENGTH_MAX = 1000;
 /** A node may replicate a write only after it has responded. */
 const AFTERMATH_MS = 20;
 const STARTUP_MS = 20;
 
 export function stepsOf(input: StepsInput): RunSteps {
-  const { history, nodes } = input;
+  const { history, decisive = [] } = input;
   const actions = withoutNativeReads(input.actions);
   const native = nativeNodesOf(actions);
   const invocationOf = (index: number) =>
     history.typeAt(index) === 'invoke' ? index : history.pairOf(index);
   const witness = new Set(input.witness.map(invocationOf));
   const orders = actions.flatMap(({ kind }, order) => (kind === 'history' ? [order] : []));
-  const messages = messagesOf(actions);
+  const onEnv = envMessagesOf(actions);
+  const messages = [...messagesOf(actions), ...onEnv];
+  // Maelstrom's services are no clients.
+  const nodes = [...new Set([...input.nodes, ...onEnv.map(({ from }) => from)])].filter(
+    (id) => id !== 'client',
+  );
   const files = fileSteps(actions, native);
   const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
   const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
   const others = inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]);
-  const sent = messageSteps(messages, others, operations.absorbed);
+  const relevant = relevantMessages(messages, witness, input.untilNs);
+  const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));
+  const sent = messageSteps(relevant, others, operations.absorbed).map(
+    (step): Draft => (deciding.has(`${step.lanes} ${step.atMs}`) ? { ...step, isDecisive: true } : step),
+  );
   const ready = native.size === 0 ? -1 : actions.findIndex(({ kind }) => kind === 'ready');
-  const isRoutine = routineTest(input, orders[0] ?? actions.length, ready);
+  const isRoutine = routineTest({ ...input, nodes }, orders[0] ?? actions.length, ready);
   const drafts = inOrder([...others, ...sent]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
@@ -65,8 +80,30 @@ export function stepsOf(input: StepsInput): RunSteps {
   const addresses = actions.flatMap((each) =>
     each.kind === 'address' && nodes.includes(each.node) ? [{ node: each.node, address: each.address }] : [],
   );
-  const folded = withRepeatsFolded(withBurstsFolded(drafts, native), isPartOfOperation);
-  return { ...finished(folded, input.locate), addresses };
+  const isEssential = (step: Draft) =>
+    isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true;
+  const folded = withRepeatsFolded(
+    withBurstsFolded(withWitnessMarked(drafts, history, witness), native),
+    isEssential,
+  );
+  const { steps, frames } = finished(withOthersFolded(folded, witness), input.locate);
+  return {
+    steps,
+    frames,
+    addresses,
+    omitted: drafts.length - steps.length + messages.length - relevant.length,
+  };
+}
+
+function relevantMessages(
+  messages: readonly Message[],
+  witness: ReadonlySet<number>,
+  untilNs = Number.POSITIVE_INFINITY,
+): Message[] {
+  const last = messages.findLastIndex(({ timeNs }) => timeNs <= untilNs);
+  return messages.filter(
+    ({ operation }, i) => (i > last - MESSAGES_MAX && i <= last + STEPS_MAX) || witness.has(operation ?? -1),
+  );
 }
 
 function inOrder(steps: readonly Draft[]): Draft[] {
@@ -100,7 +137,12 @@ function processSteps(action: ProgramAction, order: number): Draft[] {
     case 'log':
       return readableAssertions({ node, timeNs, text: action.text })
         .filter(({ text }) => !text.includes('"name":"client-error"'))
-        .map(({ text }) => ({ ...step, kind: 'log', title: 'log', body: text.slice(0, LOG_LENGTH_MAX) }));
+        .map(({ text }) => ({
+          ...step,
+          kind: 'log',
+          title: 'log',
+          body: eventText(text).slice(0, LOG_LENGTH_MAX),
+        }));
     case 'interrupted':
       return [
         {
@@ -123,19 +165,17 @@ function lifecycleOf(what: NodeHappening): Pick<Draft, 'kind' | 'title'> {
   return what.kind === 'started' ? { kind: 'start', title: 'starts' } : { kind: 'stop', title: 'exits' };
 }
 
-function finished(drafts: readonly Draft[], locate: StepsInput['locate']): Omit<RunSteps, 'addresses'> {
-  const siteOf = siteChooser(drafts);
+function finished(
+  drafts: readonly Draft[],
+  locate: StepsInput['locate'],
+): Pick<RunSteps, 'steps' | 'frames'> {
+  const priorityOf = ({ kind, isRoutine, isFolded, isWitness }: Draft) => {
+    if (isWitness && (kind === 'operation' || kind === 'result')) return 3;
+    return isRoutine ? 0 : isFolded ? 1 : 2;
+  };
   // The anomaly is at the end.
-  const notable = drafts.filter(({ isRoutine }) => !isRoutine).slice(-STEPS_MAX);
-  const routine = drafts
-    .filter(({ isRoutine }) => isRoutine)
-    .toReversed()
-    .slice(0, STEPS_MAX - notable.length);
-  const kept = new Set([
-    ...notable,
-    ...routine,
-    ...drafts.filter(({ isWitness }) => isWitness).slice(0, WITNESS_MAX),
-  ]);
+  const kept = new Set(drafts.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(-STEPS_MAX));
+  const siteOf = siteChooser([...kept]);
   const frames: SourceFrame[] = [];
   const indices = new Map<string, number>();
   const indexOf = (frame: StackFrame): number => {
@@ -146,9 +186,9 @@ function finished(drafts: readonly Draft[], locate: StepsInput['locate']): Omit<
   const steps = drafts
     .filter((draft) => kept.has(draft))
     .map((draft): Step => {
-      const { order, operation, laterResponse, requestOrder, mishap, stack, notes, body, ...step } = draft;
+      const { order, laterResponse, requestOrder, stack, notes, body, ...step } = draft;
       const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
       return { ...step, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };
     });
-  return { steps, frames, omitted: drafts.length - steps.length };
+  return { steps, frames };
 }

@@ -3,6 +3,7 @@
  * Syncs of a file that are requested while one is in flight share the next.
  */
 import type { FileStep } from '../../core/cluster.ts';
+import type { ActionDetail } from '../../core/program-action.ts';
 import type { Random } from '../../core/random.ts';
 import type { Disk, DiskDone, DiskError, DiskRead } from '../../env/disk.ts';
 import { checkFileName, checkOffset } from '../../env/disk-checks.ts';
@@ -20,6 +21,8 @@ export interface DiskHost {
   crash(): void;
   /** A file, or the directory, was synced. */
   synced?(file: string | null): void;
+  /** Adds to the action log, if the run has one. */
+  readonly record?: ((action: ActionDetail, inode?: Inode) => void) | undefined;
 }
 
 const QUICK_NS = 20_000;
@@ -66,6 +69,7 @@ class Names implements Syncable {
 type ReadDone<T> = (error: DiskError | null, seen: T) => void;
 
 interface Write {
+  readonly file: string;
   readonly offset: number;
   readonly bytes: Uint8Array;
   readonly done: DiskDone | undefined;
@@ -112,7 +116,9 @@ export class SimDisk implements Disk {
 
   /** A possible crash point; if the power fails here, the step is not taken. */
   #crashPoint(step: FileStep, file: string): void {
-    if (this.#storage.crashPoint !== null && this.#storage.failsBefore(step, file)) this.#host.crash();
+    if (this.#storage.crashPoint === null || !this.#storage.failsBefore(step, file)) return;
+    this.#host.record?.({ kind: 'interrupted', call: step, path: file });
+    this.#host.crash();
   }
 
   /** The file's inode, after validation; null if the process is dead. */
@@ -158,23 +164,35 @@ export class SimDisk implements Disk {
   write(file: string, offset: number, bytes: Uint8Array, done?: DiskDone): void {
     checkOffset(offset);
     const inode = this.#open(file, true)?.inode;
-    if (inode !== undefined) this.#put(inode, { offset, bytes, done });
+    if (inode !== undefined) this.#put(inode, { file, offset, bytes, done });
   }
 
   append(file: string, bytes: Uint8Array, done?: DiskDone): void {
     const inode = this.#open(file, true)?.inode;
-    if (inode !== undefined) this.#put(inode, { offset: inode.size, bytes, done });
+    if (inode !== undefined) this.#put(inode, { file, offset: inode.size, bytes, done });
   }
 
   /** A full disk accepts what fits, and rejects the rest. */
-  #put(inode: Inode, { offset, bytes, done }: Write): void {
+  #put(inode: Inode, { file, offset, bytes, done }: Write): void {
     if (bytes.length > 0 && this.#storage.fails('write', this.#random)) {
+      this.#host.record?.({ kind: 'file', call: 'write', paths: [file], error: 'EIO' });
       if (done !== undefined) this.#complete(this.#laneOf(inode), QUICK_NS, () => done('EIO'));
       return;
     }
     const end = bytes.length === 0 ? offset : this.#storage.roomFor(inode, offset + bytes.length);
     const isWhole = end === offset + bytes.length;
     inode.write(offset, isWhole ? bytes : bytes.subarray(0, Math.max(0, end - offset)), isWhole);
+    this.#host.record?.(
+      {
+        kind: 'file',
+        call: 'write',
+        paths: [file],
+        offset,
+        data: new Uint8Array(bytes),
+        ...(!isWhole && { error: 'ENOSPC' }),
+      },
+      inode,
+    );
     if (done !== undefined)
       this.#complete(this.#laneOf(inode), QUICK_NS, () => done(isWhole ? null : 'ENOSPC'));
   }
@@ -184,6 +202,7 @@ export class SimDisk implements Disk {
     this.#crashPoint('truncate', file);
     const opened = this.#open(file, false);
     opened?.inode?.resize(size);
+    if (opened?.inode) this.#host.record?.({ kind: 'file', call: 'truncate', paths: [file], bytes: size });
     if (opened !== null) this.#quick(opened.inode, done);
   }
 
@@ -191,14 +210,20 @@ export class SimDisk implements Disk {
     checkFileName(to);
     this.#crashPoint('rename', to);
     const opened = this.#open(from, false);
-    if (opened?.inode !== undefined) this.#storage.rename(from, to);
+    if (opened?.inode !== undefined) {
+      this.#storage.rename(from, to);
+      this.#host.record?.({ kind: 'file', call: 'rename', paths: [from, to] });
+    }
     if (opened !== null) this.#quick(opened.inode, done);
   }
 
   remove(file: string, done?: DiskDone): void {
     this.#crashPoint('remove', file);
     const opened = this.#open(file, false);
-    if (opened?.inode !== undefined) this.#storage.remove(file);
+    if (opened?.inode !== undefined) {
+      this.#storage.remove(file);
+      this.#host.record?.({ kind: 'file', call: 'unlink', paths: [file] });
+    }
     if (opened !== null) this.#quick(opened.inode, done);
   }
 
@@ -239,6 +264,15 @@ export class SimDisk implements Disk {
       lane.syncError = null;
       if (!(what instanceof Inode)) what.synced(count);
       else if (!this.#storage.writeBack(what, count, this.#random)) lane.syncError = 'EIO';
+      this.#host.record?.(
+        {
+          kind: 'file',
+          call: 'fsync',
+          paths: [file ?? '.'],
+          ...(lane.syncError && { error: lane.syncError }),
+        },
+        what instanceof Inode ? what : undefined,
+      );
       if (count > 0 && lane.syncError === null) this.#host.synced?.(file);
       done(lane.syncError);
     });

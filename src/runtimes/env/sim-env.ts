@@ -53,6 +53,7 @@ export class SimEnv<M> implements Env<M> {
     this.unreachable = assertions.unreachable;
     this.#startedMs = machine.clock.monotonicMs(world.nowNs);
     const later = (delayNs: number, fn: () => void) => void world.callLater(process, delayNs, fn, 'disk');
+    const { actions } = world;
     this.disk =
       machine.storage === null
         ? new NoDisk((fn) => later(0, fn))
@@ -64,6 +65,13 @@ export class SimEnv<M> implements Env<M> {
               later,
               crash: () => void world.crash(machine),
               synced: (file) => world.emit(machine, { kind: 'synced', file }),
+              record:
+                actions === null
+                  ? undefined
+                  : (action, inode) => {
+                      if (process.alive)
+                        actions.add(machine.id, { ...action, ...(inode && actions.fileFields(inode)) });
+                    },
             },
             { random: machine.random, conditions: world.conditions },
           );

@@ -5,7 +5,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import type { CallStack } from '../../core/program-action.ts';
-import type { StackFrame } from '../../core/stack.ts';
+import { callSites, type StackFrame } from '../../core/stack.ts';
+import type { OperationTracker } from '../../sim/operation-tracker.ts';
 import { authoredLocation, isProgramFile, sourcePosition, WRAPPER } from './loader/compile.ts';
 import { fileOf } from './loader/module-id.ts';
 
@@ -18,17 +19,19 @@ const IN_PACKAGE = /[\\/]node_modules[\\/]/;
 export class CallStacks {
   /** That of the code which scheduled the running callback. */
   inherited: CallStack = [];
+  readonly operations: OperationTracker;
   readonly #frames = new Map<string, StackFrame>();
   readonly #outside: <T>(fn: () => T) => T;
 
   /** `outside` runs code that reads the real disk. */
-  constructor(outside: <T>(fn: () => T) => T) {
+  constructor(outside: <T>(fn: () => T) => T, operations: OperationTracker) {
+    this.operations = operations;
     this.#outside = outside;
   }
 
   /** The user's frames. Only if there are none, even inherited, those of packages. */
   current(): CallStack {
-    const sites = callSites().filter((site) => {
+    const sites = callSites(SITES_MAX).filter((site) => {
       const file = site.getFileName() ?? '';
       const isWrapper = (site.getLineNumber() ?? 0) < 1 || site.getFunctionName() === WRAPPER;
       return isProgramFile(file) && !isWrapper && !file.startsWith(OWN_DIRECTORY);
@@ -39,16 +42,19 @@ export class CallStacks {
     return (own.length > 0 ? own : sites).slice(0, FRAMES_MAX).map((site) => this.#frameOf(site));
   }
 
-  /** Makes `fn` inherit the present stack. */
+  /** Makes `fn` inherit the present stack and operation. */
   bind<A extends unknown[]>(fn: (...args: A) => void): (...args: A) => void {
     const stack = this.current();
+    const context = this.operations.current;
     return (...args) => {
-      const outer = this.inherited;
+      const [outer, outerContext] = [this.inherited, this.operations.current];
+      this.operations.current = context;
       this.inherited = stack;
       try {
         fn(...args);
       } finally {
         this.inherited = outer;
+        this.operations.current = outerContext;
       }
     };
   }
@@ -67,17 +73,4 @@ export class CallStacks {
     }
     return this.#frames.get(key)!;
   }
-}
-
-function callSites(): readonly NodeJS.CallSite[] {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  const holder: { stack?: unknown } = {};
-  Error.prepareStackTrace = (_, sites) => sites;
-  Error.stackTraceLimit = SITES_MAX;
-  Error.captureStackTrace(holder, callSites);
-  const { stack } = holder;
-  Error.prepareStackTrace = prepareStackTrace;
-  Error.stackTraceLimit = stackTraceLimit;
-  // V8 does not call the hook from within itself, as when a program's own hook logs.
-  return Array.isArray(stack) ? stack : [];
 }

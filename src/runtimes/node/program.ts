@@ -157,12 +157,16 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     if (!this.isAlive) return;
     if (this.#runtime.turns.current === this) fn();
     else if (this.#waiting.length === 0 && this.#busyUntilNs <= this.world.nowNs) this.#turn(fn);
-    else if (this.#waiting.push(fn) === 1) this.#resumeWhenIdle();
+    else {
+      this.world.actions?.operations.save(fn);
+      if (this.#waiting.push(fn) === 1) this.#resumeWhenIdle();
+    }
   }
 
   #resumeWhenIdle(): void {
     this.world.callLater(this.process, this.#nowNs() - this.world.nowNs, () => {
       if (!this.isAlive) return;
+      this.world.actions?.operations.restore(this.#waiting[0]!);
       this.#turn(this.#waiting[0]!);
       this.#waiting.shift();
       if (this.#waiting.length > 0 && this.isAlive) this.#resumeWhenIdle();

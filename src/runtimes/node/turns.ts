@@ -12,6 +12,7 @@ import { toStringWithoutProbes } from './loader/coverage-probes.ts';
 import type { Assignment } from './loader/scan.ts';
 import { keepHttpParsers } from './net/http-parsers.ts';
 import { Patches } from './patches.ts';
+import { trackPromises } from './promise-tracking.ts';
 import { type Overlay, SharedObjects } from './shared-objects.ts';
 import { notSimulated, prepareStackTrace } from './stack-trace.ts';
 import { isMachineInUtc, TimeZone } from './time-zone.ts';
@@ -69,6 +70,7 @@ export class Turns {
   /** Globals that programs have defined. As variables, they refer to the current program's. */
   readonly #exposed = new Set<string>();
   #realGlobals: ReadonlySet<string> = new Set();
+  #stopTracking: (() => void) | undefined;
   #isDrainProven = false;
   #error: FaultlineError | null = null;
 
@@ -92,11 +94,13 @@ export class Turns {
     keepHttpParsers(this.#patches);
     this.#leaks.start(this.#patches);
     this.#shared.arm(this.#patches);
+    this.#stopTracking = this.callStacks && trackPromises(this.callStacks.operations);
   }
 
   disarm(): void {
     this.current = null;
     this.#lastTenant = null;
+    this.#stopTracking?.();
     this.#shared.disarm();
     this.#leaks.stop();
     this.#patches.restore();
@@ -195,10 +199,15 @@ export class Turns {
       else {
         // `CallStacks.bind` would add a frame, and so change the stack traces that the program sees.
         const [stacks, stack] = [this.callStacks, this.callStacks.current()];
+        const context = stacks.operations.current;
         real(() => {
+          const outer = stacks.operations.current;
+          stacks.operations.current = context;
           stacks.inherited = stack;
           tenant.guarded(() => callback(...args));
           stacks.inherited = [];
+          // A tick that has read data passes its operation on to the promises that it has resolved.
+          if (stacks.operations.current === context) stacks.operations.current = outer;
         });
       }
     };

@@ -1,6 +1,5 @@
 /** Describes the nearest passing run: where it diverges from the failing one, and with what effect. */
-import type { Explanation } from '../../rca/explain.ts';
-import { invocationText, passingRunRows } from '../../rca/lamport-diagram.ts';
+import { invocationText } from '../../rca/lamport-diagram.ts';
 import type { Difference, Outcome, PassingRun } from '../../rca/nearest-passing-run.ts';
 import type { LamportDiagram, PassingRunDiagram } from '../../views/report.ts';
 import { moment } from '../format.ts';
@@ -9,16 +8,8 @@ import { changeText } from './counterfactual.ts';
 const DIFFERENCES_MAX = 3;
 
 /** The passing run as the report shows it, from where it diverges. */
-export function passingRunDiagramOf(
-  { nearestPassing, decisive }: Explanation,
-  nodes: readonly string[],
-  /** Of the whole passing run, if it has steps. */
-  diagram?: LamportDiagram,
-): PassingRunDiagram | null {
-  if (nearestPassing === null) return null;
-  const rows =
-    diagram?.rows.filter(({ atMs }) => atMs >= nearestPassing.divergesNs / 1e6) ??
-    passingRunRows(nearestPassing, nodes, decisive);
+export function passingRunDiagramOf(nearestPassing: PassingRun, whole: LamportDiagram): PassingRunDiagram {
+  const rows = whole.rows.filter(({ atMs }) => atMs >= nearestPassing.divergesNs / 1e6);
   return { partsMs: nearestPassing.divergesNs / 1e6, sentences: differenceLines(nearestPassing), rows };
 }
 

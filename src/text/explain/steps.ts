@@ -1,95 +1,79 @@
 /** The steps of the shrunk run as console text. */
-import type { RunSteps, SourceFrame, Step } from '../../views/steps.ts';
+import { type RunSteps, type SourceFrame, type Step, splitParameters } from '../../views/steps.ts';
 import { moment, plural } from '../format.ts';
+import { type StepRow, selectedRows } from './step-selection.ts';
 
-const STEPS_MAX = 120;
-const BODY_LENGTH_MAX = 150;
-/** Of a longer body: the fields after a large one. */
-const TAIL_LENGTH = 30;
+const LINE_LENGTH_MAX = 180;
+const WHO_LENGTH_MAX = 44;
+/** Longer lists of nodes overflow their column. */
+const WHO_WIDTH_MAX = 24;
+const SOURCE_LENGTH_MAX = 50;
+/** Of a text that is cut, this share is taken from its end: the fields after a large one. */
+const TAIL_RATIO = 0.25;
 const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
-/** Operations, faults and their effects on nodes. */
-const OUTLINE: readonly Step['kind'][] = ['operation', 'result', 'fault', 'start', 'stop', 'loss'];
 const DIRECTED: readonly Step['kind'][] = ['operation', 'result', 'message'];
 
-export function runStepLines({ steps, frames, addresses }: RunSteps): string[] {
-  const notable = steps.filter(({ isRoutine }) => !isRoutine);
-  const shown = mostRelevant(notable);
-  const width = Math.max(
-    0,
-    ...[...shown].filter(({ kind }) => kind !== 'fault').map((step) => whoOf(step).length),
-  );
-  const indent = ' '.repeat(width + 16);
-  const lines: string[] = [];
-  let skipped = 0;
-  for (const step of notable) {
-    if (!shown.has(step)) {
-      skipped++;
-      continue;
-    }
-    if (skipped > 0) lines.push(`${indent}… ${plural(skipped, 'step')}, see the report`);
-    skipped = 0;
-    const source = sourceText(step, frames);
-    const mark = step.isWitness ? '!' : ' ';
-    lines.push(
-      `${mark} ${moment(step.atMs * 1e6).padStart(10)}  ${whoOf(step).padEnd(width)}  ${whatOf(step)}${source && `  (${source})`}`,
-      ...detailsOf(step).map((detail) => `${indent}↳ ${detail}`),
-    );
-  }
-  if (skipped > 0) lines.push(`${indent}… ${plural(skipped, 'step')}, see the report`);
+export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): string[] {
+  const rows = selectedRows(steps, (step) => (detailOf(step) === '' ? 1 : 2));
+  const width = Math.min(WHO_WIDTH_MAX, Math.max(0, ...rows.map((row) => whoOf(row).length)));
   const names = new Map(addresses.map(({ node, address }) => [address, `<${node}>`]));
-  const named = lines.map((line) => line.replace(IP_ADDRESS, (address) => names.get(address) ?? address));
+  const named = (text: string) => text.replace(IP_ADDRESS, (address) => names.get(address) ?? address);
+  const lines = rows.flatMap((row) => {
+    const { step } = row;
+    const head = `${step.isWitness ? '!' : ' '} ${moment(step.atMs * 1e6).padStart(10)}  ${whoOf(row).padEnd(width)}  `;
+    const source = sourceText(step, frames);
+    const own = source.length > SOURCE_LENGTH_MAX ? source.split(' ← ')[0]! : source;
+    const tail = own && `  (${clipped(own, SOURCE_LENGTH_MAX)})`;
+    const what = whatOf(step, named, LINE_LENGTH_MAX - head.length - tail.length);
+    const detail = named(detailOf(step));
+    const below = detail === '' ? [] : [clipped(`${' '.repeat(width + 16)}↳ ${detail}`, LINE_LENGTH_MAX)];
+    return [head + what + tail, ...below];
+  });
+  const folded = rows.reduce((count, { others }) => count - 1 - others.length, steps.length + omitted);
+  const name = [...names.values()].find((each) => lines.some((line) => line.includes(each)));
   const legend = [
-    ...(notable.some(({ isWitness }) => isWitness) ? ['! marks the operations of the anomaly.'] : []),
-    ...(named.some((line, i) => line !== lines[i])
-      ? [`<${addresses[0]!.node}> stands for that node's IP address.`]
-      : []),
-  ];
-  return [...named, ...(legend.length === 0 ? [] : [`  ${legend.join(' ')}`])];
+    rows.some(({ step }) => step.isWitness) && '! marks the operations of the anomaly and their steps.',
+    folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see the report.`,
+    name && `${name} stands for that node's IP address.`,
+  ].filter(Boolean);
+  return [...lines, ...(legend.length === 0 ? [] : [`  ${legend.join(' ')}`])];
 }
 
-/** Of too many steps: the outline, and then those nearest to an operation of the anomaly or to a fault. */
-function mostRelevant(steps: readonly Step[]): Set<Step> {
-  const distanceTo = (anchors: readonly Step[], { atMs }: Step) =>
-    anchors.reduce(
-      (least, anchor) => Math.min(least, Math.abs(anchor.atMs - atMs)),
-      Number.POSITIVE_INFINITY,
-    );
-  const witness = [...steps.filter(({ isWitness }) => isWitness), ...steps.slice(-1)];
-  const outline = steps.filter(({ kind }) => OUTLINE.includes(kind));
-  const isLongRun = outline.length > STEPS_MAX / 2;
-  const anchors = isLongRun
-    ? witness
-    : [...outline, ...steps.filter(({ kind }) => kind === 'log' || kind === 'receipt')];
-  const costOf = (step: Step) => {
-    if (step.isWitness || (!isLongRun && OUTLINE.includes(step.kind))) return -1;
-    return distanceTo(anchors, step) + distanceTo(witness, step) / 100;
-  };
-  const ranked = steps.map((step) => ({ step, cost: costOf(step) })).sort((a, b) => a.cost - b.cost);
-  return new Set(ranked.slice(0, STEPS_MAX).map(({ step }) => step));
+function whoOf({ step, others }: StepRow): string {
+  if (step.kind === 'fault') return step.isHeal ? 'HEAL' : 'FAULT';
+  const ends = step.lanes.map((_, i) =>
+    [...new Set([step, ...others].map(({ lanes }) => lanes[i]))].join(', '),
+  );
+  return clipped(ends.join(DIRECTED.includes(step.kind) ? ' → ' : ' '), WHO_LENGTH_MAX);
 }
 
-function whoOf({ kind, lanes, isHeal }: Step): string {
-  if (isHeal) return 'HEAL';
-  return kind === 'fault' ? 'FAULT' : lanes.join(DIRECTED.includes(kind) ? ' → ' : ' ');
-}
-
-function whatOf({ kind, lanes, title, body, response }: Step): string {
-  if (kind === 'fault') return [title, lanes.join(', '), body].filter(Boolean).join(' ');
+/** The text of a step, in at most `room` characters. */
+function whatOf(step: Step, named: (text: string) => string, room: number): string {
+  const { kind, lanes } = step;
+  const [title, body, response] = [named(step.title), named(step.body ?? ''), named(step.response ?? '')];
+  if (kind === 'fault') return clipped([title, lanes.join(', '), body].filter(Boolean).join(' '), room);
   if (kind === 'operation' || kind === 'result') {
-    const wire = body ?? response;
-    return wire === undefined ? clipped(title) : `${clipped(title)}  [${clipped(wire)}]`;
+    const wire = body || response;
+    return fitted([title, wire && `  [${wire}]`], room);
   }
+  const [statement, parameters] = splitParameters(body);
   const isLabelled = kind === 'file' || kind === 'loss' || kind === 'log';
-  const data = body && clipped(body, kind === 'file' && title.startsWith('read '));
-  const sent = [clipped(title), data].filter(Boolean).join(isLabelled ? ': ' : ' ');
-  return response === undefined ? sent : `${sent} ⇒ ${clipped(response)}`;
+  const sent = [title, statement].filter(Boolean).join(isLabelled ? ': ' : ' ');
+  return fitted([sent, parameters, response && ` ⇒ ${response}`], room);
 }
 
-function detailsOf({ notes = [], repeats }: Step): string[] {
-  if (repeats === undefined) return notes.length === 0 ? [] : [notes.join('; ')];
-  const last = repeats.last === undefined ? '' : `, last as ${clipped(repeats.last)}`;
+/** Joins the parts, and cuts the longest ones until they fit. */
+function fitted(parts: readonly string[], room: number): string {
+  let limit = room;
+  while (parts.reduce((sum, { length }) => sum + Math.min(length, limit), 0) > room) limit--;
+  return parts.map((part) => clipped(part, limit)).join('');
+}
+
+function detailOf({ notes = [], repeats }: Step): string {
+  if (repeats === undefined) return notes.join('; ');
+  const last = repeats.last === undefined ? '' : `, last as ${repeats.last}`;
   const again = `${plural(repeats.count, 'more time')} until ${moment(repeats.untilMs * 1e6)}${last}`;
-  return [[...notes, again].join('; ')];
+  return [...notes, again].join('; ');
 }
 
 /** The step's own line and a caller: `store.js:34 append ← :120 update`. */
@@ -116,9 +100,8 @@ function shortName(file: string, frames: readonly SourceFrame[]): string {
     : baseOf(file);
 }
 
-function clipped(text: string, keepsEnd = false): string {
-  if (text.length <= BODY_LENGTH_MAX) return text;
-  return keepsEnd
-    ? `…${text.slice(1 - BODY_LENGTH_MAX)}`
-    : `${text.slice(0, BODY_LENGTH_MAX - TAIL_LENGTH - 1)}…${text.slice(-TAIL_LENGTH)}`;
+function clipped(text: string, lengthMax: number): string {
+  if (text.length <= lengthMax) return text;
+  const tail = Math.ceil(lengthMax * TAIL_RATIO);
+  return `${text.slice(0, lengthMax - tail - 1)}…${text.slice(-tail)}`;
 }

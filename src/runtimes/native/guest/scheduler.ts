@@ -79,7 +79,7 @@ export class Scheduler {
   readonly #turn = (): void => {
     const { kernel, incarnation, clock } = this.#machine;
     const thread = this.#takeRunnable();
-    kernel.world.actions?.onThread(thread);
+    kernel.world.actions?.operations.onThread(thread);
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
     try {

@@ -67,7 +67,7 @@ export class DatagramSocket extends Channel {
     if (datagram === undefined) return new Errno('EAGAIN');
     const { world, machine } = this.#stack;
     const { data } = datagram;
-    world.actions?.onReceive(data);
+    world.actions?.operations.onReceive(data, 1, false);
     world.actions?.add(
       machine.id,
       { kind: 'receive', connection: world.actions.idOf(data), isOpener: false, bytes: data.length },
@@ -100,7 +100,7 @@ export class DatagramSocket extends Channel {
       const { actions } = stack.world;
       if (actions === null) return;
       const flow = { connection: actions.idOf(data), isOpener: true };
-      actions.onSend(data);
+      actions.operations.onSend(data, 1);
       actions.add(stack.machine.id, { kind: 'datagram', ...flow, peer: peer.machine.id, data });
       if (arrivalNs === LOST) actions.add(stack.machine.id, { kind: 'packet-lost', ...flow }, []);
     });

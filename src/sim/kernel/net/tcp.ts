@@ -220,8 +220,8 @@ export class Endpoint {
   read(bytesMax: number): Uint8Array {
     const data = this.#received.take(Math.min(bytesMax, this.#received.length));
     const { actions } = this.#stack.world;
-    actions?.onReceive(this.#peer!);
-    actions?.add(this.machine.id, { kind: 'receive', ...this.#flow, bytes: data.length }, []);
+    const resumed = actions?.operations.onReceive(this.#peer!, data.length, !this.isActiveOpen);
+    actions?.add(this.machine.id, { kind: 'receive', ...this.#flow, bytes: data.length, resumed }, []);
     this.#creditOwed += data.length;
     if (this.#creditOwed >= BUFFER_BYTES / 2) this.#flush();
     return data;
@@ -232,7 +232,7 @@ export class Endpoint {
     const count = Math.min(data.length, this.roomBytes);
     this.lastUsedNs = this.#stack.world.nowNs;
     const { actions } = this.#stack.world;
-    actions?.onSend(this);
+    actions?.operations.onSend(this, count);
     actions?.add(this.machine.id, {
       kind: 'send',
       ...this.#flow,

@@ -1,0 +1,19 @@
+/** Carries the client operation across the `await`s of Node programs, while a run is being recorded. */
+import { promiseHooks } from 'node:v8';
+import type { OperationContext, OperationTracker } from '../../sim/operation-tracker.ts';
+
+/** Returns a function that ends the tracking. */
+export function trackPromises(operations: OperationTracker): () => void {
+  let outer: OperationContext | undefined;
+  const stop = promiseHooks.createHook({
+    init: (promise) => operations.save(promise),
+    before: (promise) => {
+      outer = operations.current;
+      operations.resume(promise);
+    },
+    after: () => {
+      operations.current = outer;
+    },
+  });
+  return () => stop();
+}

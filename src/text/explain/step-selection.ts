@@ -1,0 +1,92 @@
+/** Chooses the steps that fit into the console. The report has all of them. */
+import { shapeOf } from '../../rca/steps/repeats.ts';
+import { isLandmark, type Step } from '../../views/steps.ts';
+
+/** One step, or the same step of several nodes, such as a broadcast. */
+export interface StepRow {
+  readonly step: Step;
+  readonly others: Step[];
+}
+
+const LINES_MAX = 28;
+/** Faults and the operations of the anomaly may take more lines. */
+const OUTLINE_LINES_MAX = 50;
+/** However long the outline is, this many lines remain for what the programs did. */
+const DETAIL_LINES_MIN = 10;
+/** A power failure may change many files of a database. */
+const LOSSES_MAX = 2;
+const SIMULTANEOUS_MS = 5;
+const SHAPE_LENGTH = 24;
+
+/** In the order of the steps. */
+export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => number): StepRow[] {
+  const rows = mergedRows(
+    steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded).map(withoutRecipient),
+  );
+  const counts = new Map<string, number>();
+  // The anomaly is at the end, and of many attempts the last one has usually succeeded.
+  const ranked = rows.toReversed().map((row) => {
+    const series = seriesOf(row.step);
+    const repetition = counts.get(series) ?? 0;
+    counts.set(series, repetition + 1);
+    return { row, rank: rankOf(row.step, repetition) };
+  });
+  const chosen = new Set<StepRow>();
+  const take = (candidates: typeof ranked, linesMax: number): number => {
+    let lines = 0;
+    for (const { row } of candidates.toSorted((a, b) => a.rank - b.rank)) {
+      if (lines + heightOf(row.step) > linesMax) break;
+      lines += heightOf(row.step);
+      chosen.add(row);
+    }
+    return lines;
+  };
+  const [outline, details] = [ranked.filter(({ rank }) => rank <= 0), ranked.filter(({ rank }) => rank > 0)];
+  take(details, Math.max(DETAIL_LINES_MIN, LINES_MAX - take(outline, OUTLINE_LINES_MAX)));
+  return rows.filter((row) => chosen.has(row));
+}
+
+function seriesOf({ kind, operation, lanes, atMs, title, body = '' }: Step): string {
+  if (kind === 'loss') return `${lanes} ${atMs}`;
+  return `${kind} ${operation} ${shapeOf(`${lanes} ${title} ${body}`.slice(0, `${lanes}`.length + SHAPE_LENGTH))}`;
+}
+
+/** Lower ranks are shown first. Those up to 0 are the outline. */
+function rankOf(step: Step, repetition: number): number {
+  const { kind, isWitness, isDecisive, mishap, body } = step;
+  if (kind === 'operation' || kind === 'result') return isWitness ? -1 : 3;
+  if (kind === 'loss' && repetition >= LOSSES_MAX) return 6;
+  if (isLandmark(step)) return 0;
+  const isOpaque = kind === 'file' && body === undefined;
+  const own = isWitness ? (mishap ? 1 : isOpaque ? 3 : 2) : mishap || isDecisive ? 3 : 4;
+  return own + 2 * repetition;
+}
+
+/** The line names the recipient already, and the notes of a dropped broadcast then are equal. */
+function withoutRecipient(step: Step): Step {
+  const named = `never received by ${step.lanes[1]}`;
+  return { ...step, notes: (step.notes ?? []).map((note) => note.replace(named, 'never received')) };
+}
+
+function mergedRows(steps: readonly Step[]): StepRow[] {
+  const rows: StepRow[] = [];
+  for (const step of steps) {
+    const last = rows.at(-1);
+    if (last !== undefined && [last.step, ...last.others].every((each) => isAlike(each, step)))
+      last.others.push(step);
+    else rows.push({ step, others: [] });
+  }
+  return rows;
+}
+
+/** They differ only in one node. */
+function isAlike(one: Step, other: Step): boolean {
+  const contentOf = ({ kind, title, body, response, notes, operation, isWitness, repeats }: Step) =>
+    JSON.stringify([kind, title, body, response, notes, operation, isWitness, repeats?.count]);
+  return (
+    one.kind !== 'fault' &&
+    other.atMs - one.atMs <= SIMULTANEOUS_MS &&
+    one.lanes.filter((lane, i) => lane !== other.lanes[i]).length === 1 &&
+    contentOf(one) === contentOf(other)
+  );
+}

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { runStepLines } from './steps.ts';
+
+const linesOf = (steps) => runStepLines({ steps, frames: [], addresses: [], omitted: 0 });
+const message = (more) => ({ kind: 'message', atMs: 1, lanes: ['n1', 'n2'], title: 'append', ...more });
+
+it('cuts long SQL, but not its parameters or its result', () => {
+  const body = `jobs SET ${'a = a + 1, '.repeat(50)}b = $1 WHERE id = $2 [a rather long first parameter, 17]`;
+  const lines = linesOf([message({ title: 'UPDATE', body, response: 'UPDATE 1', notes: ['x'.repeat(300)] })]);
+  expect(lines[0]).toMatch(
+    /UPDATE jobs SET .*….* id = \$2 \[a rather long first parameter, 17\] ⇒ UPDATE 1$/,
+  );
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(200);
+});
+
+it('shows a broadcast in one line, and counts the folded steps', () => {
+  expect(linesOf([message(), message({ lanes: ['n1', 'n3'] }), message({ isFolded: true })])).toEqual([
+    '     0.001 s  n1 → n2, n3  append',
+    '  1 more step is folded; see the report.',
+  ]);
+});
+
+it('keeps an early fault and a new leader among many steps of the witness', () => {
+  const lines = linesOf([
+    { kind: 'fault', atMs: 0, lanes: ['n1'], title: 'kill' },
+    { kind: 'log', atMs: 0, lanes: ['n2'], title: 'log', body: 'n2 became leader' },
+    ...Array.from({ length: 200 }, () => message({ isWitness: true })),
+  ]);
+  expect(lines.join('\n')).toMatch(/kill n1\n.*became leader/);
+  expect(lines.length).toBeLessThanOrEqual(30);
+});
