@@ -1,59 +1,87 @@
-/** `faultline explain`: shrinks a failing run and looks for its cause. */
+/** `faultline explain`: prints the conclusion about a failing run as soon as it has one, and refines it. */
+import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { quoted } from '../core/escaping/shell-word.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
-import { explainRealRun, timelineOfRun } from '../engine/explain/real-run.ts';
+import { causeOfStored } from '../engine/explain/original-run.ts';
+import { explainRealRun } from '../engine/explain/real-run.ts';
 import { canSimulate, type Search, searchSimulator } from '../engine/explain/simulator-search.ts';
-import { explain as explainRun } from '../engine/explain.ts';
-import { failureOf, isDeterministic, type ShrinkRequest } from '../engine/shrink.ts';
-import { TimeBudget } from '../engine/time-budget.ts';
+import { storeCause } from '../engine/explain/stored-cause.ts';
+import { type ExplainRequest, explain as explainRun } from '../engine/explain.ts';
+import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../engine/shrink.ts';
+import { cutoffOf, TimeBudget } from '../engine/time-budget.ts';
 import { readRun } from '../store/stored-run.ts';
-import { curveLines, diagramLines, rowLines } from '../text/explain/explanation.ts';
-import { violationLines } from '../text/explain/first-violation.ts';
+import {
+  commandLine,
+  conclusionLines,
+  cutoffLines,
+  paragraph,
+  pathLine,
+  readyLines,
+  timelineLines,
+} from '../text/explain/console.ts';
+import { mainFindingsOf } from '../text/explain/explanation.ts';
 import { suspectLines } from '../text/explain/suspects.ts';
 import { displayPath, duration, labelled, plural } from '../text/format.ts';
-import { effortText, sizeJson } from '../text/shrink.ts';
-import { rateLines, scheduleJson, scheduleLines } from '../text/shrink-schedule.ts';
+import { sizeJson, strictDiskLines } from '../text/shrink.ts';
+import { rateLines, scheduleJson, shrunkScheduleLines } from '../text/shrink-schedule.ts';
+import type { Explained } from '../views/explained.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { runsDirOf, shrinkRequestOf } from './inputs.ts';
-import { realFooter, SHRINK_NOTICE } from './shrink.ts';
+import { resumeLine, SHRINK_NOTICE } from './shrink.ts';
 
 /** Of the budget of a real run, for finding its failure in the simulator. */
 const SEARCH_SHARE = 0.2;
+const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
 
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
   const request = shrinkRequestOf(options, 'explain', session.terminal);
-  if (await isDeterministic(request.stored, contextOf(session))) return explainSimulated(request, session);
-  return explainReal(request, runsDirOf(options), session);
+  if (!(await isDeterministic(request.stored, contextOf(session))))
+    return explainReal(request, runsDirOf(options), session);
+  const explained = await explainSimulated(request, session);
+  session.terminal.print(closingLines(explained, request));
+  return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
 };
 
-async function explainSimulated(request: ShrinkRequest, session: Session): Promise<CommandOutcome> {
-  const { shrinking, explanation, cause, report } = await explainRun(request, contextOf(session));
-  const sections = [
-    violationLines(cause.firstViolation),
-    cause.anomaly === undefined || cause.firstViolation?.message === cause.anomaly
-      ? []
-      : [`Anomaly: ${cause.anomaly}`],
-    [cause.summary, ...diagramLines(cause)],
-    cause.findings,
-    curveLines(explanation),
-    suspectLines(cause.suspects, cause.basis),
-  ];
-  session.terminal.print([
-    ...paragraphs(sections),
-    labelled('shrunk with', effortText(shrinking)),
-    labelled('report', quoted(displayPath(report))),
-    labelled('keep', `npx --no-install faultline keep ${quoted(displayPath(shrinking.file))}`),
-    labelled('reproduce', cause.reproduce),
-  ]);
-  return { exitCode: EXIT.invalid, json: { ...cause, report: path.resolve(report), ...sizeJson(shrinking) } };
+/** Prints the result of each step when it ends. */
+async function explainSimulated(request: ShrinkRequest, session: Session): Promise<Explained> {
+  const { terminal } = session;
+  let printed: readonly string[] = [];
+  const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
+    onConclusion({ cause, report, shrinking, cutoff }) {
+      printed = cause.conclusion;
+      const continues = shrinking !== undefined && cutoff !== 'interrupted';
+      terminal.print([...conclusionLines(cause), ...(continues ? readyLines(report) : [])]);
+    },
+    onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {
+      const isRefined = conclusion.some((sentence) => !printed.includes(sentence));
+      terminal.print([
+        ...paragraph(isRefined ? ['The experiments refine the conclusion:', ...conclusion] : []),
+        ...paragraph([...mainFindingsOf(explanation), ...strictDiskLines(shrinking)]),
+      ]);
+    },
+  };
+  const explained = await explainRun({ ...request, ...listeners }, contextOf(session));
+  terminal.print(paragraph(suspectLines(explained.cause)));
+  return explained;
+}
+
+function closingLines({ shrinking, report, cutoff }: Explained, request: ShrinkRequest): string[] {
+  const next = shrinking?.isMinimal
+    ? commandLine('keep', shrinking.file)
+    : resumeLine('explain', request, cutoff);
+  return [...cutoffLines(cutoff), next, pathLine('report', report)];
+}
+
+function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {
+  const size = shrinking ? sizeJson(shrinking) : { failure: failureOf(stored, anomaly), isMinimal: false };
+  return { ...cause, report: path.resolve(report), ...size, cutoff };
 }
 
 /**
- * A failure that the simulator also shows is explained there, where experiments are exact and cheap. Any
- * other is explained by reruns.
+ * The run's own conclusion comes first. A failure that the simulator also shows is then examined there, where
+ * experiments are exact and cheap. Any other is examined by reruns.
  */
 async function explainReal(
   request: ShrinkRequest,
@@ -62,48 +90,65 @@ async function explainReal(
 ): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
+  const budget = new TimeBudget(request.budgetMs, context);
   const { stored, jobs } = request;
   const { scenario, dir } = stored;
   const failure = failureOf(stored, request.anomaly);
-  const budget = new TimeBudget(request.budgetMs, context);
-  const json = { realRun: path.resolve(dir), failure, similar: [] };
-  let search: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
-  if (await canSimulate(scenario, context)) {
+  const cause = causeOfStored(stored, failure);
+  const report = await storeCause(dir, cause, context);
+  terminal.print([...conclusionLines(cause), ...readyLines(report)]);
+
+  let search = NO_SEARCH;
+  if (!budget.isOver && (await canSimulate(scenario, context))) {
     terminal.note('looking for the same failure in the simulator: same target, workload and kinds of faults');
-    const budgetMs = budget.part(SEARCH_SHARE).leftMs;
-    search = await searchSimulator({ scenario, failure, jobs, runsDir, budgetMs }, context);
-    const others = [...new Set(search.otherFailures)].map((reason) => `  another failure there: ${reason}`);
-    if (search.seeds > 0) terminal.print([searchLine(search), ...others, '']);
+    search = await searchSimulator(
+      { scenario, failure, jobs, runsDir, budget, share: SEARCH_SHARE },
+      context,
+    );
+    terminal.print(paragraph(searchLines(search, scenario.on)));
+  }
+  const real = { realRun: path.resolve(dir), realConclusion: cause.conclusion, failure, search };
+  const outcomeOf = (json: object, around = cause.story.rows): CommandOutcome => ({
+    exitCode: EXIT.invalid,
+    json: { similar: [], ...json, ...real, around },
+  });
+  if (search.found !== null) {
+    const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
+    await storeCause(dir, { ...cause, simulatedRun }, context);
+    const simulated = { ...request, stored: readRun(search.found) };
+    const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs }, session);
+    terminal.print(closingLines({ ...explained, report }, simulated));
+    return outcomeOf(jsonOf(explained, simulated));
   }
   const rest = { ...request, budgetMs: budget.leftMs };
-  if (search.found !== null) {
-    const { message, rows } = timelineOfRun(stored, failure);
-    terminal.print([`On ${scenario.on}: ${message}`, ...rowLines(rows), '', 'In the simulator:']);
-    const outcome = await explainSimulated({ ...rest, stored: readRun(search.found) }, session);
-    return { ...outcome, json: { ...outcome.json, ...json, around: rows, search } };
+  const rerun = await explainRealRun(rest, runsDir, context).catch(nullIfOutOfTime);
+  if (rerun === null) {
+    const explained = { cause, report, cutoff: cutoffOf(context) };
+    terminal.print(closingLines(explained, request));
+    return outcomeOf(jsonOf(explained, request));
   }
-  const { shrinking, message, cause, report } = await explainRealRun(rest, runsDir, context);
-  terminal.print([
-    ...paragraphs([
-      violationLines(cause.firstViolation),
-      [cause.summary, ...scheduleLines(shrinking.schedule).map((line) => `  ${line}`), ...cause.findings],
-      [message, ...rowLines(cause.story.rows)],
-    ]),
-    ...realFooter(shrinking, report),
-  ]);
-  const evidence = { around: cause.story.rows, similar: rateLines(shrinking), search };
-  return {
-    exitCode: EXIT.invalid,
-    json: { ...cause, ...json, ...evidence, ...scheduleJson(shrinking), report: path.resolve(report) },
-  };
+  const { shrinking, cutoff } = rerun;
+  terminal.print(paragraph(shrunkScheduleLines(shrinking)));
+  if (shrinking.run !== null) {
+    const heading = 'In a failing rerun of that schedule, which the report now describes:';
+    terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
+  }
+  terminal.print([...cutoffLines(cutoff), labelled('next', shrinking.reproduce), pathLine('report', report)]);
+  const rates = { ...scheduleJson(shrinking), similar: rateLines(shrinking) };
+  return outcomeOf(
+    { ...rerun.cause, ...rates, report: path.resolve(report), cutoff },
+    rerun.cause.story.rows,
+  );
 }
 
-function paragraphs(sections: readonly (readonly string[])[]): string[] {
-  return sections.flatMap((lines) => (lines.length === 0 ? [] : [...lines, '']));
-}
-
-function searchLine({ found, seeds, simulatedMs }: Search): string {
-  const tried = `${plural(seeds, 'simulated run')}, ${duration(simulatedMs)} of simulated time`;
-  if (found === null) return `None of ${tried} fails in this way.`;
-  return `After ${tried}, one fails in the same way. It is another run, ${displayPath(found)}, and may have a different cause.`;
+function searchLines({ found, seeds, simulatedMs, otherFailures }: Search, deployment: string): string[] {
+  if (found !== null)
+    return [
+      `The text above describes the run on ${deployment}. The text below describes a simulated run with the same anomaly, ` +
+        `which may have a different cause: ${displayPath(found)}`,
+    ];
+  if (seeds === 0) return [];
+  const tried = `${plural(seeds, 'simulated run')} (${duration(simulatedMs)} of simulated time)`;
+  const other = otherFailures.slice(0, 1).map((reason) => `The simulator found another failure: ${reason}`);
+  return [`None of ${tried} fails in this way.`, ...other];
 }

@@ -1,93 +1,151 @@
-/** Explains a failing simulated run: shrinks it, tries counterfactuals, and localizes the fault. */
-
-import path from 'node:path';
+/**
+ * Explains a failing simulated run. Shrinking yields the conclusion; counterfactuals and then fault
+ * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
+ */
 import { quoted } from '../core/escaping/shell-word.ts';
-import type { Reproduction } from '../core/reproduction.ts';
-import { type Explanation, explain as explanationOf } from '../rca/explain.ts';
+import { conclusionOf } from '../rca/conclusion/conclusion.ts';
+import { type Explanation, explain as explanationOf, NOT_MEASURED } from '../rca/explain.ts';
 import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { dataPackets } from '../rca/steps/diagram.ts';
 import { nativeNodesOf } from '../rca/steps/native.ts';
-import { writeContained } from '../store/contained-file.ts';
-import { FILES } from '../store/run-directory.ts';
-import { storedText } from '../store/stored-json.ts';
-import { readRun } from '../store/stored-run.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
 import { firstViolationOf } from '../text/explain/first-violation.ts';
-import { basisOf, nativeLimit, suspectsOf } from '../text/explain/suspects.ts';
+import { basisOf, NO_SUSPECT, nativeLimit, suspectsOf } from '../text/explain/suspects.ts';
 import { displayPath } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
+import type { Explained } from '../views/explained.ts';
 import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { isOnKernel, observe, timelinesOf } from './explain/observed-replay.ts';
-import { writeReport } from './report.ts';
-import { type ShrinkRequest, withShrunk } from './shrink.ts';
+import { isOnKernel, type ObservedReplay, observe, timelinesOf } from './explain/observed-replay.ts';
+import { explainUnshrunk } from './explain/original-run.ts';
+import { storeCause } from './explain/stored-cause.ts';
+import { nullIfOutOfTime, type ShrinkRequest, type ShrinkSession, withShrunk } from './shrink.ts';
+import { cutoffOf, type TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
-const SHRINK_SHARE = 0.5;
-const COUNTERFACTUAL_SHARE = 0.5;
+const SHARES = { shrinking: 0.75, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
 
-export interface Explained {
+interface ExplainedShrunk extends Explained {
   readonly shrinking: Shrinking;
   readonly explanation: Explanation;
-  /** The content of `explanation.json`. */
-  readonly cause: Cause & Required<Pick<Cause, 'suspects' | 'basis' | 'reproduce'>>;
-  /** Path of the report, which includes the cause. */
-  readonly report: string;
 }
 
-export async function explain(request: ShrinkRequest, context: Context): Promise<Explained> {
-  const { catalog } = context;
-  const record = (reproduction: Reproduction) => observe(reproduction, catalog);
-  const found = await withShrunk(
-    { ...request, share: SHRINK_SHARE, withBaseline: true },
-    context,
-    async (shrinking, { pool, budget, tracker, variants }) => {
-      const { smallest: reproduction, pairs } = shrinking;
-      tracker.phase('counterfactuals');
-      const replay = await observe(reproduction, catalog, { hasActions: true });
-      pool.continueUntil(budget.part(COUNTERFACTUAL_SHARE).signal());
-      const messages = isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages;
-      const explanation = await explanationOf({
-        reproduction,
-        pairs,
-        trials: pool,
-        replay,
-        messages,
-        record,
-      });
-      const native = [...nativeNodesOf(replay.actions)];
-      // Only the clients could be patched, and that would blame them for what a server did.
-      if (native.length === nodesOfScenario(reproduction.scenario).length)
-        return { shrinking, replay, explanation, native, blame: undefined };
-      tracker.phase('patching the program');
-      const blamePool = new BlamePool(request.jobs, () => pool.runs++);
-      const blame = await blamePool
-        .blame({ ...shrinking, variants }, budget, catalog)
-        .finally(() => blamePool.close());
-      return { shrinking, replay, explanation, native, blame };
-    },
-  );
-  const { shrinking, explanation, replay, native, blame } = found;
-  const cause = {
-    summary: summaryLine(shrinking),
-    firstViolation: firstViolationOf(replay.results),
-    reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
-    findings: findingsOf(explanation),
-    ...(replay.anomaly && { anomaly: replay.anomaly.message }),
-    ...(await timelinesOf(shrinking, replay, explanation, catalog)),
-    suspects: blame === undefined ? [] : suspectsOf(blame),
-    basis: [blame ? basisOf(blame) : 'No suspect was identified.', ...nativeLimit(native)].join(' '),
-    ...explanationJson(explanation),
+export interface ExplainRequest extends ShrinkRequest {
+  /** Receives the first conclusion, which is already stored. */
+  onConclusion?(explained: Explained): void;
+  /** Receives the results of the counterfactuals, before the search for suspect functions starts. */
+  onCounterfactuals?(explained: ExplainedShrunk): void;
+}
+
+export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
+  const explainShrunk = async (shrinking: Shrinking, session: ShrinkSession): Promise<Explained | null> => {
+    session.tracker.phase('recording the shrunk run');
+    const signal = session.budget.signalWithGrace();
+    const replay = await observe(shrinking.smallest, context.catalog, { hasActions: true, signal });
+    return signal.aborted ? null : new Investigation(request, session, replay, context).run(shrinking);
   };
-  const report = await storeCause(path.dirname(shrinking.file), cause, context);
-  return { shrinking, explanation, cause, report };
+  const shrunk = withShrunk({ ...request, share: SHARES.shrinking }, context, explainShrunk);
+  const explained = await shrunk.catch(nullIfOutOfTime);
+  if (explained !== null) return explained;
+  const unshrunk = await explainUnshrunk(request, context);
+  request.onConclusion?.(unshrunk);
+  return unshrunk;
 }
 
-/** Writes `explanation.json`, and renders the run's report with it. Returns the path of the report. */
-export async function storeCause(dir: string, cause: Cause, { catalog }: Context): Promise<string> {
-  writeContained(dir, FILES.explanation, storedText('explanation', cause));
-  const stored = readRun(dir);
-  return writeReport({ ...stored, result: stored.result! }, catalog);
+/** The steps that follow shrinking. */
+class Investigation {
+  readonly #request: ExplainRequest;
+  readonly #session: ShrinkSession;
+  readonly #replay: ObservedReplay;
+  readonly #context: Context;
+
+  constructor(request: ExplainRequest, session: ShrinkSession, replay: ObservedReplay, context: Context) {
+    this.#request = request;
+    this.#session = session;
+    this.#replay = replay;
+    this.#context = context;
+  }
+
+  async run(shrunk: Shrinking): Promise<ExplainedShrunk> {
+    const session = this.#session;
+    const leftMs = session.budget.leftMs;
+    const first = await this.#conclude(shrunk, NOT_MEASURED);
+    this.#request.onConclusion?.(first);
+    // The last report must be rendered within the budget too, and takes about as long as the first.
+    const budget = session.budget.less(leftMs - session.budget.leftMs);
+    if (budget.isOver) return { ...first, cutoff: cutoffOf(this.#context) };
+
+    const shrinking = { ...shrunk, strictDisk: await session.strictDisk(budget.part(SHARES.strictDisk)) };
+    const variants = await session.measureBaseline(budget.part(SHARES.baseline));
+    const explanation = await this.#counterfactuals(shrinking, budget.part(SHARES.counterfactuals));
+    const refined = await this.#conclude(shrinking, explanation);
+    this.#request.onCounterfactuals?.(refined);
+    if (budget.isOver) return { ...refined, cutoff: cutoffOf(this.#context) };
+
+    const native = [...nativeNodesOf(this.#replay.actions)];
+    // Only the clients could be patched, and that would blame them for what a server did.
+    if (native.length === nodesOfScenario(shrinking.smallest.scenario).length) return refined;
+    session.tracker.phase('looking for suspect functions');
+    const pool = new BlamePool(this.#request.jobs, () => session.pool.runs++);
+    const blame = await pool
+      .blame({ ...shrinking, variants }, budget, this.#context.catalog)
+      .finally(() => pool.close());
+    const basis = [basisOf(blame, cutoffOf(this.#context)), ...nativeLimit(native)].join(' ');
+    const cause = { ...refined.cause, suspects: suspectsOf(blame), basis };
+    const cutoff = this.#context.signal.aborted ? 'interrupted' : refined.cutoff;
+    return { ...refined, cause, report: await this.#store(cause), cutoff };
+  }
+
+  #counterfactuals({ smallest, pairs }: Shrinking, budget: TimeBudget): Promise<Explanation> {
+    const { pool, tracker } = this.#session;
+    const replay = this.#replay;
+    tracker.phase('trying counterfactuals');
+    pool.continueUntil(budget.signal());
+    return explanationOf({
+      reproduction: smallest,
+      pairs,
+      trials: pool,
+      replay,
+      messages: isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages,
+      record: (reproduction) => observe(reproduction, this.#context.catalog),
+    });
+  }
+
+  /** Describes the shrunk run with what has been measured so far, and stores that. */
+  async #conclude(shrinking: Shrinking, explanation: Explanation): Promise<ExplainedShrunk> {
+    const replay = this.#replay;
+    const { history, lines: logs, faults, results, anomaly, messages, events } = replay;
+    const { smallest, isMinimal } = shrinking;
+    const isMeasured = explanation !== NOT_MEASURED;
+    const timelines = await timelinesOf(shrinking, replay, explanation, this.#context.catalog);
+    const nodes = nodesOfScenario(smallest.scenario);
+    const facts = { history, logs, faults, results, nodes, messages, events, isMinimal };
+    const evidence = {
+      ...(timelines.steps && { steps: timelines.steps }),
+      ...(isMeasured && { explanation }),
+    };
+    const cause = {
+      conclusion: anomaly === undefined ? [] : conclusionOf({ ...facts, ...evidence, anomaly }),
+      summary: summaryLine(shrinking),
+      firstViolation: firstViolationOf(results),
+      reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
+      findings: isMeasured ? findingsOf(explanation, cutoffOf(this.#context)) : [],
+      ...(anomaly && { anomaly: anomaly.message }),
+      ...timelines,
+      suspects: [],
+      basis: [NO_SUSPECT, ...nativeLimit([...nativeNodesOf(replay.actions)])].join(' '),
+      ...explanationJson(explanation),
+    };
+    const isCutShort = !isMinimal || (isMeasured && !explanation.isComplete);
+    const cutoff = isCutShort ? cutoffOf(this.#context) : null;
+    return { shrinking, explanation, cause, report: await this.#store(cause), cutoff };
+  }
+
+  #store(cause: Cause): Promise<string> {
+    const { history, lines: logs, faults, results } = this.#replay;
+    this.#session.tracker.phase('rendering the report');
+    return storeCause(this.#request.stored.dir, cause, this.#context, { history, logs, faults, results });
+  }
 }

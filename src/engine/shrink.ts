@@ -31,10 +31,10 @@ import { type Recording, recordedRun } from './recorded-run.ts';
 import { versionChanges } from './replay-comparison.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
-import { TimeBudget } from './time-budget.ts';
+import { cutoffOf, TimeBudget } from './time-budget.ts';
 
-/** Of the time that is left after shrinking, if further steps follow. */
-const BASELINE_SHARE = 0.2;
+/** Of the baseline's budget. In the rest, the worker ends its last variant and sends the results. */
+const VARIANTS_SHARE = 0.8;
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -44,8 +44,6 @@ export interface ShrinkRequest {
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
-  /** Also measure the baseline for the check of a fix, which cannot be done once the code is fixed. */
-  readonly withBaseline?: boolean;
 }
 
 /** Shrinks, and stores the result as a run of its own. */
@@ -54,32 +52,49 @@ export async function shrinkAndRecord(
   recording: Recording,
   context: Context,
 ): Promise<{ readonly shrinking: Shrinking; readonly run: RecordedRun }> {
-  const shrinking = await withShrunk(request, context, async (shrunk) => shrunk);
-  const { smallest, file } = shrinking;
-  const scenario = { ...smallest.scenario, file: displayPath(file) };
-  return { shrinking, run: await recordedRun({ scenario, plan: smallest.plan, ...recording }, context) };
+  const shrinking = await withShrunk(request, context, async (shrunk, { strictDisk, budget }) => ({
+    ...shrunk,
+    strictDisk: await strictDisk(budget),
+  }));
+  return { shrinking, run: await recordedRun({ ...replayOf(shrinking), ...recording }, context) };
+}
+
+/** The scenario and the plan with which the shrunk run is stored as a run of its own. */
+export function replayOf({ smallest, file }: Shrinking): Pick<Reproduction, 'scenario' | 'plan'> {
+  return { scenario: { ...smallest.scenario, file: displayPath(file) }, plan: smallest.plan };
+}
+
+/** A rejection handler for a caller that can do without shrinking if there is no time for a single run. */
+export function nullIfOutOfTime(thrown: unknown): null {
+  if (thrown instanceof BadInputError && thrown.code === 'no-time') return null;
+  throw thrown;
 }
 
 export interface ShrinkSession {
   readonly pool: TrialPool;
   readonly budget: TimeBudget;
   readonly tracker: ShrinkTracker;
-  /** Those of the baseline. */
-  readonly variants: readonly Variant[];
+  /** Measures `Shrinking.strictDisk`. */
+  strictDisk(budget: TimeBudget): Promise<Shrinking['strictDisk']>;
+  /**
+   * Adds the baseline for the check of a fix to `shrunk.json`, and returns its variants. It cannot be
+   * measured once the code is fixed.
+   */
+  measureBaseline(budget: TimeBudget): Promise<readonly Variant[]>;
 }
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, jobs, share = 1, withBaseline = false }: ShrinkRequest,
+  { stored, anomaly, budgetMs, jobs, share = 1 }: ShrinkRequest,
   context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
   const { catalog, observer, launcher } = context;
+  const budget = new TimeBudget(budgetMs, context);
   const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);
   const { pairs } = plugins;
-  const budget = new TimeBudget(budgetMs, context);
   const log = path.join(stored.dir, FILES.trials);
   const pool = new TrialPool({ jobs, launcher, signal: budget.part(share).signal(), log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
@@ -87,6 +102,7 @@ export async function withShrunk<T>(
   try {
     const trial = await pool.begin(original);
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
+    if (trial?.fails) onSmaller(original);
     const areReplaysSlow = trial?.nativeFiles !== undefined;
     const input = {
       reproduction: original,
@@ -97,9 +113,7 @@ export async function withShrunk<T>(
     };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
-      const part =
-        share < 1 ? `, in the ${Math.round(100 * share)} % of the budget that is for shrinking` : '';
-      const message = `there was no time to run ${displayPath(stored.dir)} even once${part}; give it more with --budget`;
+      const message = `there was no time to run ${displayPath(stored.dir)} even once; give it more with --budget`;
       throw new BadInputError('no-time', message);
     }
     if (shrunk === null) throw await notReproduced(stored, trial);
@@ -109,17 +123,25 @@ export async function withShrunk<T>(
     };
     const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
-    const strictDisk = trial?.nativeFiles && (await strictDiskNeed(smallest, pool));
+    const cutoff = isMinimal ? null : cutoffOf(context);
     const wallMs = performance.now() - startMs;
-    if (withBaseline) tracker.phase('variants');
-    const deadline = budget.part(share === 1 ? 1 : BASELINE_SHARE).signal();
-    const measured = withBaseline ? await pool.measure(smallest, deadline) : null;
-    const { baseline, variants = [] } = measured ?? {};
-    if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
-      writeContained(stored.dir, FILES.shrunk, reproductionText({ ...smallest, baseline }));
+    const strictDisk: ShrinkSession['strictDisk'] = async (time) => {
+      if (trial?.nativeFiles === undefined) return undefined;
+      tracker.phase('comparing disk models');
+      pool.continueUntil(time.signal());
+      return strictDiskNeed(smallest, pool);
+    };
+    const measureBaseline: ShrinkSession['measureBaseline'] = async (time) => {
+      tracker.phase('running variants, for the check of a fix');
+      const deadline = time.part(VARIANTS_SHARE).signal();
+      const { baseline, variants = [] } = (await pool.measure(smallest, deadline, time.signal())) ?? {};
+      if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
+        writeContained(stored.dir, FILES.shrunk, reproductionText({ ...smallest, baseline }));
+      return variants;
+    };
     return await next(
-      { original, smallest, pairs, isMinimal, strictDisk, runs: pool.runs, wallMs, file },
-      { pool, budget, tracker, variants },
+      { original, smallest, pairs, isMinimal, cutoff, runs: pool.runs, wallMs, file },
+      { pool, budget, tracker, strictDisk, measureBaseline },
     );
   } finally {
     tracker.end();

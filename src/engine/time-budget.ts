@@ -1,7 +1,10 @@
 /** Divides a time budget among steps, so that the first leaves something for the last. */
+import type { Cutoff } from '../views/shrinking.ts';
 
 /** A longer timer would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
+/** How long after an interrupt a command may take to record what it has found. */
+const GRACE_MS = 5000;
 
 /** The clock on which budgets are spent. Tests replace it, to be independent of the machine's speed. */
 export interface BudgetClock {
@@ -41,6 +44,16 @@ export class TimeBudget {
     return Math.max(0, this.#endMs - this.#context.clock.nowMs());
   }
 
+  /** The time is up, or the user has interrupted. */
+  get isOver(): boolean {
+    return this.leftMs === 0 || this.#context.signal.aborted;
+  }
+
+  /** The time that is left, without a reserve. */
+  less(reserveMs: number): TimeBudget {
+    return new TimeBudget(this.leftMs - reserveMs, this.#context);
+  }
+
   /** This share of the time that is left. */
   part(share: number): TimeBudget {
     return new TimeBudget(share * this.leftMs, this.#context);
@@ -51,4 +64,19 @@ export class TimeBudget {
     const { clock, signal } = this.#context;
     return AbortSignal.any([signal, clock.timeout(this.leftMs)]);
   }
+
+  /** Aborted when the time is up, or a few seconds after the user interrupts. */
+  signalWithGrace(): AbortSignal {
+    const { clock, signal } = this.#context;
+    const graceIsOver = new AbortController();
+    const startGrace = () => clock.timeout(GRACE_MS).addEventListener('abort', () => graceIsOver.abort());
+    if (signal.aborted) startGrace();
+    else signal.addEventListener('abort', startGrace, { once: true });
+    return AbortSignal.any([graceIsOver.signal, clock.timeout(this.leftMs)]);
+  }
+}
+
+/** Why a step has ended early, given that it has. */
+export function cutoffOf({ signal }: BudgetContext): Cutoff {
+  return signal.aborted ? 'interrupted' : 'budget';
 }

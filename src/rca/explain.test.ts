@@ -21,7 +21,7 @@ const REPLAY: RecordedReplay = {
 };
 
 /** The run fails if it has the kill, and it is kept until `decidedNs`. */
-async function findings(replaysMax: number, decidedNs = 3e8): Promise<string[]> {
+async function findings(replaysMax: number, decidedNs = 6e8): Promise<string[]> {
   let left = replaysMax;
   const observe = async (runs: readonly Reproduction[]) =>
     runs
@@ -41,27 +41,29 @@ async function findings(replaysMax: number, decidedNs = 3e8): Promise<string[]> 
   const pairs = [{ begin: 'kill', end: 'start' }];
   return findingsOf(
     await explain({ reproduction: RUN, pairs, trials, replay: REPLAY, record: async () => REPLAY }),
+    'budget',
   );
 }
 
-it('does not say that the failure becomes likely in the first millisecond', async () => {
-  expect((await findings(Infinity, 0)).join('\n')).not.toContain('becomes likely');
+it('states one rate for a fault, and none for the time before it', async () => {
+  const all = await findings(Infinity, 3e8);
+  expect(all.filter((line) => /\/30|Timing/.test(line))).toEqual([
+    'The fault kill on n1 at 0.400 s is necessary: 30/30 reruns from that moment fail with it, 0/30 without.',
+  ]);
 });
 
-it('finds the necessary fault, and the millisecond that decides the failure', async () => {
-  const text = (await findings(Infinity)).join('\n');
-  expect(text).toContain(
-    'The fault kill on n1 at 0.400 s is necessary: 30/30 reruns fail with it, 0/30 without.',
-  );
-  expect(text).toMatch(/becomes likely between 0\.(299|300) s and 0\.30[01] s/);
-  expect(text).toContain('None of 1 message between nodes is decisive');
+it('finds the millisecond that decides the failure', async () => {
+  expect((await findings(Infinity)).slice(0, 2)).toEqual([
+    'The shrunk run depends on its timing: with other latencies, 0/30 reruns fail.',
+    expect.stringMatching(/^Timing matters most between 0\.(599|600) s and 0\.60[01] s/),
+  ]);
 });
 
 it.each([0, 45, 75, 200])('concludes nothing from what %i replays could not measure', async (replays) => {
-  const text = (await findings(replays)).join('\n');
-  expect(text).not.toMatch(/\/0\b|becomes likely|decisive|shifted/);
+  const text = (await findings(replays, 3e8)).join('\n');
+  expect(text).not.toMatch(/\/0\b|Timing matters|is lost|shifted/);
   expect(text.includes('is necessary')).toBe(replays >= 90);
-  expect(text).toContain('The budget ran out');
+  expect(text).toContain('the budget ran out');
 });
 
 it('does not shift a fault past its heal', () => {

@@ -59,7 +59,7 @@ export interface Explanation {
   readonly remedies: readonly Remedy[];
   /** The nearest passing run; null if none was found. */
   readonly nearestPassing: PassingRun | null;
-  /** In time order, from the start of the run. */
+  /** In time order, from the first fault or the first operation of the witness. */
   readonly curve: readonly CurvePoint[];
   /** The steepest rise of the curve; null if it is not significant, or comes with the first start. */
   readonly decided: Decision | null;
@@ -84,6 +84,21 @@ export interface ExplainInput {
   /** Replays another run and records its events. */
   readonly record: (run: Reproduction) => Promise<RecordedReplay>;
 }
+
+/** The explanation before any experiment. */
+export const NOT_MEASURED: Explanation = {
+  baseline: { failing: 0, futures: 0 },
+  counterfactuals: [],
+  decisive: [],
+  messageCount: 0,
+  messagesTried: 0,
+  isComplete: false,
+  changeResults: [],
+  remedies: [],
+  nearestPassing: null,
+  curve: [],
+  decided: null,
+};
 
 /** Continuations per ratio. */
 const RERUNS = 30;
@@ -110,7 +125,11 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
   for (const fault of reproduction.plan.ops.filter((op) => isFault(op, pairs)))
     for (const { plain, other } of await compared({ kind: 'without', fault }, fault.timeNs))
       counterfactuals.push({ fault, withIt: plain, without: other });
-  const curve = await curveOf((atNs) => ratioOf(reproduction, atNs), reproduction.plan.endNs ?? 0);
+  const curve = await curveOf(
+    (atNs) => ratioOf(reproduction, atNs),
+    curveStartNs(input),
+    reproduction.plan.endNs ?? 0,
+  );
   const drops = await tryChanges(input, lostChanges(messages));
   const lost = drops.filter(({ passes }) => passes);
   const decisive = lost
@@ -160,7 +179,7 @@ async function nearestAmong(
   const latest = changes.toSorted((a, b) => latestNsOf(b) - latestNsOf(a)).slice(0, PASSING_RUNS_MAX);
   const candidates = [];
   for (const change of latest) {
-    if (input.trials.isOver && candidates.length > 0) break;
+    if (input.trials.isOver) break;
     candidates.push({ change, replay: await record(changed(reproduction, change, pairs)) });
   }
   return nearestPassingRun(replay, candidates, reproduction.scenario.concurrency);
@@ -171,8 +190,22 @@ async function failureRatio(trials: Trials, of: Reproduction, atNs: number): Pro
   return { failing: fails.filter(Boolean).length, futures: fails.length };
 }
 
+/**
+ * Before the first fault and the witness, the curve would show only what the shrunk plan assumes, such as
+ * which node wins the first election.
+ */
+function curveStartNs({ reproduction, pairs, replay }: ExplainInput): number {
+  const faults = reproduction.plan.ops.filter((op) => isFault(op, pairs)).map(({ timeNs }) => timeNs);
+  const times = [...faults, ...replay.witness.map((index) => replay.history.timeNsAt(index))];
+  return times.length === 0 ? 0 : Math.min(...times);
+}
+
 /** Empty unless all of the evenly spaced points could be measured. */
-async function curveOf(ratioAt: (atNs: number) => Promise<Ratio>, endNs: number): Promise<CurvePoint[]> {
+async function curveOf(
+  ratioAt: (atNs: number) => Promise<Ratio>,
+  startNs: number,
+  endNs: number,
+): Promise<CurvePoint[]> {
   const curve: CurvePoint[] = [];
   const add = async (timeNs: number): Promise<boolean> => {
     const atNs = Math.round(timeNs);
@@ -182,7 +215,8 @@ async function curveOf(ratioAt: (atNs: number) => Promise<Ratio>, endNs: number)
     curve.sort((a, b) => a.atNs - b.atNs);
     return true;
   };
-  for (let i = 0; i <= CURVE.intervals; i++) if (!(await add((endNs * i) / CURVE.intervals))) return [];
+  for (let i = 0; i <= CURVE.intervals; i++)
+    if (!(await add(startNs + ((endNs - startNs) * i) / CURVE.intervals))) return [];
   for (let i = 0; i < CURVE.halvings; i++) {
     const rise = steepest(curve);
     if (rise === null || rise.toNs - rise.fromNs < 2 * NOISE_BUCKET_NS) break;

@@ -271,6 +271,7 @@ const runSteps = v.object({
 
 const explanation = v.object({
   conclusion: v.optional(strings),
+  simulatedRun: v.optional(string),
   anomaly: v.optional(string),
   steps: v.optional(runSteps),
   summary: string,

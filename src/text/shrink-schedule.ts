@@ -5,11 +5,13 @@ import type { Failure } from '../core/reproduction.ts';
 import type { Schedule } from '../rca/schedule/schedule.ts';
 import type { ShrunkSchedule } from '../rca/schedule/shrink-schedule.ts';
 import { pValue, SIGNIFICANCE, type Tally } from '../rca/tally.ts';
+import type { Cutoff } from '../views/shrinking.ts';
 import { duration, plural } from './format.ts';
 
 export interface ScheduleShrinking extends ShrunkSchedule {
   readonly original: Schedule;
   readonly failure: Failure;
+  readonly cutoff: Cutoff | null;
   /** Path of the schedule file; null if there are no faults. */
   readonly file: string | null;
   /** The command that runs the schedule. */
@@ -22,7 +24,7 @@ export function scheduleSizeText({ faults, nodes, timeLimitS }: Schedule): strin
   return `${plural(faults.length, 'fault')}, ${plural(nodes, 'node')}, ${duration(1000 * timeLimitS)}`;
 }
 
-export function scheduleSummary({ original, schedule, isComplete }: ScheduleShrinking): string {
+export function scheduleSummary({ original, schedule, isComplete, cutoff }: ScheduleShrinking): string {
   const textOf = (each: Schedule) =>
     [
       scheduleSizeText(each),
@@ -34,7 +36,14 @@ export function scheduleSummary({ original, schedule, isComplete }: ScheduleShri
   const [before, after] = [textOf(original), textOf(schedule)];
   const result =
     before === after ? `No schedule smaller than ${before} was found` : `Shrunk to ${after}, from ${before}`;
-  return `${result}${isComplete ? '' : '; the budget ended the search'}.`;
+  if (isComplete) return `${result}.`;
+  return `${result}; ${cutoff === 'interrupted' ? 'the search was interrupted' : 'the budget ended the search'}.`;
+}
+
+/** The smallest schedule with its rates, as the console shows it. */
+export function shrunkScheduleLines(shrinking: ScheduleShrinking): string[] {
+  const faults = scheduleLines(shrinking.schedule).map((line) => `  ${line}`);
+  return [scheduleSummary(shrinking), ...faults, ...rateLines(shrinking)];
 }
 
 /** The measured rates, and what follows from them. */
@@ -42,7 +51,7 @@ export function rateLines({ schedule, rate, without, inconclusive }: ScheduleShr
   const { faults } = schedule;
   const others = `${plural(inconclusive, 'rerun')} had an unknown verdict or another failure, and did not count.`;
   const rest = inconclusive === 0 ? [] : [others];
-  if (rate.runs === 0) return ['The reproduction rate was not measured; increase --budget.', ...rest];
+  if (rate.runs === 0) return ['The reproduction rate was not measured.', ...rest];
   const which =
     faults.length === 1
       ? `only ${faultText(faults[0]!)}`

@@ -5,7 +5,7 @@ import type { FaultPair } from '../core/faults/nemesis.ts';
 import { isSameFailure, type Reproduction } from '../core/reproduction.ts';
 import { isFault } from '../rca/planned-faults.ts';
 import { pValue, SIGNIFICANCE, type Tally } from '../rca/tally.ts';
-import type { Shrinking } from '../views/shrinking.ts';
+import type { Cutoff, Shrinking } from '../views/shrinking.ts';
 import { duration, plural } from './format.ts';
 
 interface Size {
@@ -29,19 +29,28 @@ export function sizeText({ faults, operations, nodes, lengthMs }: Size): string 
   return `${parts.join(', ')}, ${duration(lengthMs)}`;
 }
 
-export function summaryLine({ original, smallest, pairs, isMinimal, strictDisk }: Shrinking): string {
-  const proof = isMinimal
-    ? 'removing any one fault or operation makes it pass'
-    : 'the budget ran out, so it may not be minimal; run the command again to continue';
+export const CUTOFF_TEXTS: Readonly<Record<Cutoff, string>> = {
+  budget: 'the budget ran out',
+  interrupted: 'the command was interrupted',
+};
+
+export function summaryLine(shrinking: Shrinking): string {
+  const { original, smallest, pairs, cutoff } = shrinking;
+  const proof =
+    cutoff === null
+      ? 'removing any one fault or operation makes it pass'
+      : `${CUTOFF_TEXTS[cutoff]}, so it may not be minimal`;
   const { type } = original.failure;
   const instead = isSameFailure(original.failure, smallest.failure)
     ? ''
     : ` It shows the first violation, ${smallest.failure.type}, because ${type} needs many faults; ` +
       `--anomaly ${type} follows that instead.`;
-  return (
-    `Shrunk to ${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}: ` +
-    `${proof}.${instead}${strictDisk === undefined ? '' : ` The failure ${strictDiskText(strictDisk)}.`}`
-  );
+  const sizes = `${sizeText(sizeOf(smallest, pairs))}, from ${sizeText(sizeOf(original, pairs))}`;
+  return [`Shrunk to ${sizes}: ${proof}.${instead}`, ...strictDiskLines(shrinking)].join(' ');
+}
+
+export function strictDiskLines({ strictDisk }: Shrinking): string[] {
+  return strictDisk === undefined ? [] : [`The failure ${strictDiskText(strictDisk)}.`];
 }
 
 /** Continues "The failure". */
@@ -51,10 +60,6 @@ export function strictDiskText({ failing, runs }: Tally): string {
     `${isEstablished ? 'needs' : 'may need'} the strict disk model, disk: 'posix': with 'ext4' this run passes, ` +
     `and 0/${runs} reruns fail instead of ${failing}/${runs}`
   );
-}
-
-export function effortText({ runs, wallMs }: Shrinking): string {
-  return `${plural(runs, 'replay')} in ${duration(wallMs)}`;
 }
 
 export function sizeJson({

@@ -33,6 +33,8 @@ export type ExplainedRun = Pick<ReportInput, 'history' | 'logs'> &
 export interface Cause {
   /** What happened, in at most three sentences. Missing in runs of older releases. */
   readonly conclusion?: readonly string[];
+  /** For a real run: the directory of a simulated run with the same anomaly, relative to its own. */
+  readonly simulatedRun?: string;
   /** The size of the shrunk run. */
   readonly summary: string;
   /** Null if no assertion or invariant was violated, and no node crashed. */

@@ -2,12 +2,17 @@
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 
+/** What ended a search early: its time budget, or a signal. */
+export type Cutoff = 'budget' | 'interrupted';
+
 export interface Shrinking {
   readonly original: Reproduction;
   readonly smallest: Reproduction;
   readonly pairs: readonly FaultPair[];
   /** False if the budget ran out first. */
   readonly isMinimal: boolean;
+  /** Null if the run is minimal. */
+  readonly cutoff: Cutoff | null;
   /** Set if it passes on the `ext4` disk, as all its reruns do: how many of those fail on `posix`. */
   readonly strictDisk?: { readonly failing: number; readonly runs: number } | undefined;
   /** Number of replays. */

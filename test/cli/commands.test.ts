@@ -8,10 +8,10 @@ import path from 'node:path';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
-import { BlamePool } from '../../src/engine/explain/blame-pool.ts';
 import { EXAMPLES } from '../maelstrom/examples.ts';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
+import { withoutSuspects } from './without-suspects.ts';
 
 const README = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
 const SUITE =
@@ -91,8 +91,7 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
 
   /** Without fault localization, which patches the program in worker processes. */
   async explain() {
-    const blame = vi.spyOn(BlamePool.prototype, 'blame').mockResolvedValue(undefined);
-    onTestFinished(() => blame.mockRestore());
+    withoutSuspects();
     const { stdout, exitCode } = await user.runHere(`explain ${invalid} -j 1`);
     expect(stdout).toMatch(/Shrunk to 0 faults, 1 operation,/);
     expect([exitCode, exists(invalid, 'explanation.json')]).toEqual([1, true]);

@@ -26,7 +26,7 @@ it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS
   );
 });
 
-it('leads with a violated assertion, and finds the bug in an unmodified Node server', {
+it('names a violated assertion, and finds the bug in an unmodified Node server', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const example = (name: string) =>
@@ -45,7 +45,7 @@ it('leads with a violated assertion, and finds the bug in an unmodified Node ser
   });
   // The sample has a budget of 40 trials. Patches of the program do not count.
   const { stdout } = await user.runHere(`explain latest -j 1 ${NO_HURRY}`, { jobMs: scaled(90_000, 0) });
-  expect(stdout).toMatch(/^First violated assertion: always "compared" was false on n1/);
+  expect(stdout).toMatch(/^First violated assertion: always "compared" was false on n1/m);
   expect(stdout).toMatch(
     /1\. server\.mjs:\d+ .*\n +With `String\(registers\[key\]\) === expected` in line \d+ negated/,
   );

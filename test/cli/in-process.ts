@@ -31,26 +31,36 @@ export class InProcessUser extends User {
     return EXHAUSTIVE ? super.run(words) : this.runHere(words);
   }
 
-  /** In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. */
-  runHere(words: string, { jobMs = 0 } = {}): Promise<CliResult> {
+  /**
+   * In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. The user
+   * interrupts the command when that clock reaches `interruptMs`.
+   */
+  runHere(words: string, { jobMs = 0, interruptMs = Infinity } = {}): Promise<CliResult> {
     const args = words.split(' ').filter((word) => word !== '');
-    const answer = queue.then(() => runIn(this.dir, args, jobMs));
+    const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs));
     queue = answer.catch(() => {});
     return answer;
   }
 }
 
-async function runIn(directory: string, args: readonly string[], jobMs: number): Promise<CliResult> {
+async function runIn(
+  directory: string,
+  args: readonly string[],
+  jobMs: number,
+  interruptMs: number,
+): Promise<CliResult> {
   const [stdout, stderr] = [capture(), capture()];
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
   const terminal = new Terminal({ json: args.includes('--json'), ...streams, env: process.env });
   const { clock, launcher } = inlineWorkers({ jobMs });
+  const interrupt = new Interrupt();
+  clock.timeout(interruptMs).addEventListener('abort', () => interrupt.abort());
   const previous = process.cwd();
   process.chdir(directory);
   try {
     const exitCode = await new Invocation(args, {
       terminal,
-      interrupt: new Interrupt(),
+      interrupt,
       clock,
       launcher,
     }).run();

@@ -16,6 +16,7 @@ export function causeOf(cause: Cause) {
       cause.anomaly === undefined || cause.anomaly === cause.firstViolation?.message
         ? null
         : clip(cause.anomaly, LENGTH_MAX),
+    simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),
     reproduce: cause.reproduce === undefined ? null : commandPieces(cause.reproduce),
@@ -33,6 +34,11 @@ export function causeOf(cause: Cause) {
     basis,
     curve: curveOf(cause),
   };
+}
+
+/** The directory comes from a stored file, and must not turn the link into an absolute URL. */
+function reportUrlOf(dir: string): string {
+  return ['.', ...dir.split(/[\\/]/).map(encodeURIComponent), 'report.html'].join('/');
 }
 
 function violationOf({ firstViolation = null }: Cause) {

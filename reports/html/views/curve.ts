@@ -48,6 +48,6 @@ function decidedOf({ fromMs, toMs }: NonNullable<Cause['decided']>, xOf: Scale) 
     x: middle,
     y: PLOT.top - 8,
     side: middle < WIDTH / 2 ? 'after' : 'before',
-    text: `the failure became likely at ${momentText(toMs)}`,
+    text: `timing matters most at ${momentText(toMs)}`,
   };
 }

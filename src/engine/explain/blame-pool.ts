@@ -41,6 +41,7 @@ export class BlamePool {
     const { file, plugin } = await catalog.target(runs.original.scenario.target);
     const [home, { isExternal }] = [sourceDirectoryOf(file), traitsOf(plugin)];
     const probe: Probe = async (experiments, share, onOutcome) => {
+      if (budget.isOver) return false;
       let [count, isStopped] = [0, false];
       await this.#pool.run({
         jobs: experiments.map((experiment) => ({ warmUp: runs.smallest, experiment })),

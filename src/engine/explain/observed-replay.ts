@@ -34,7 +34,7 @@ export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'result
 export async function observe(
   { scenario, plan, failure }: Reproduction,
   catalog: Catalog,
-  { hasActions = false } = {},
+  { hasActions = false, signal }: { readonly hasActions?: boolean; readonly signal?: AbortSignal } = {},
 ): Promise<ObservedReplay> {
   // A replay blocks this process; between two, the progress line and signals get their turn.
   await setImmediate();
@@ -52,6 +52,7 @@ export async function observe(
     recorder,
     onSend,
     onNodeEvent,
+    ...(signal && { signal }),
     ...(hasActions && { onAction: (action: ProgramAction) => actions.push(action) }),
   });
   const [anomaly] = anomaliesLike(failure, results);

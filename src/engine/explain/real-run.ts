@@ -2,68 +2,41 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
-
-import type { Failure } from '../../core/reproduction.ts';
-import { isProcessLane } from '../../rca/lamport-diagram.ts';
-import type { ComparedLogs } from '../../rca/log-templates.ts';
-import { timelineOf } from '../../rca/timeline.ts';
-import { anomaliesLike } from '../../run/trial.ts';
-import { readRun, type StoredRun } from '../../store/stored-run.ts';
-import { firstViolationOf } from '../../text/explain/first-violation.ts';
+import { readRun } from '../../store/stored-run.ts';
 import { plural } from '../../text/format.ts';
 import { rateLines, scheduleSummary } from '../../text/shrink-schedule.ts';
-import type { Cause, DiagramRow } from '../../views/report.ts';
+import type { Explained } from '../../views/explained.ts';
 import type { Context } from '../context.ts';
-import { storeCause } from '../explain.ts';
 import { type RealShrinking, shrinkRealRun } from '../shrink/real-run.ts';
 import type { ShrinkRequest } from '../shrink.ts';
+import { causeOfStored } from './original-run.ts';
+import { storeCause } from './stored-cause.ts';
 
-export interface ExplainedRealRun {
+export interface ExplainedRealRun extends Omit<Explained, 'shrinking'> {
   readonly shrinking: RealShrinking;
-  /** The message of the anomaly that the timeline shows. */
-  readonly message: string;
-  readonly cause: Cause;
-  readonly report: string;
 }
 
+/** The cause describes a failing rerun of the smallest schedule, or the original run if none failed. */
 export async function explainRealRun(
   request: ShrinkRequest,
   runsDir: string,
   context: Context,
 ): Promise<ExplainedRealRun> {
   const shrinking = await shrinkRealRun(request, runsDir, context);
-  const { run, logs, failure } = shrinking;
-  const shown = run === null ? request.stored : readRun(run.dir);
-  const { message, rows } = timelineOfRun(shown, failure, logs);
-  const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
+  const { run, logs, failure, cutoff } = shrinking;
+  const described = run === null ? request.stored : readRun(run.dir);
   const source = run === null ? 'the original run' : 'a failing rerun';
   const selection =
     logs.passing.length === 0
       ? 'its rare log lines near the witness'
       : `log lines that none of ${plural(logs.passing.length, 'passing rerun')} has`;
   const cause = {
+    ...causeOfStored(described, failure, logs),
     summary: scheduleSummary(shrinking),
-    firstViolation: firstViolationOf(shown.result!.results),
     findings: [...rateLines(shrinking), `The timeline shows ${source}, with ${selection}.`],
-    curve: [],
-    story: {
-      lanes: [...lanes.filter(isProcessLane), ...lanes.filter((lane) => !isProcessLane(lane)).sort()],
-      leftOut: 0,
-      rows,
-    },
     reproduce: shrinking.reproduce,
   };
-  return { shrinking, message, cause, report: await storeCause(request.stored.dir, cause, context) };
-}
-
-export function timelineOfRun(
-  { history, logs, result }: StoredRun,
-  failure: Failure,
-  others: ComparedLogs = { failing: [], passing: [] },
-): { readonly message: string; readonly rows: DiagramRow[] } {
-  const anomaly = anomaliesLike(failure, result!.results)[0]!;
-  return {
-    message: anomaly.message,
-    rows: timelineOf({ history, logs, faults: result!.faults }, anomaly, others),
-  };
+  const shown =
+    run === null ? undefined : { ...run.result, history: described.history, logs: described.logs };
+  return { shrinking, cause, cutoff, report: await storeCause(request.stored.dir, cause, context, shown) };
 }

@@ -7,11 +7,11 @@ import { assemble } from '../../run/assemble.ts';
 import { isOptIn } from '../../run/capabilities.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type SeedResult, totalsOf } from '../../views/seed.ts';
-import type { Context } from '../context.ts';
-import { recordedRun } from '../recorded-run.ts';
+import { completeRun } from '../complete-run.ts';
+import { type Context, inStep } from '../context.ts';
 import { runSeeds, seedRange } from '../seeds/seed-loop.ts';
 import { givenSettings } from '../shrink/rerunner.ts';
-import { TimeBudget } from '../time-budget.ts';
+import type { TimeBudget } from '../time-budget.ts';
 
 const SEEDS_MAX = 1000;
 /** If no operation succeeds in this many seeds, the program needs something that is not simulated. */
@@ -29,7 +29,9 @@ export interface Search {
 export interface SearchRequest {
   readonly scenario: Scenario;
   readonly failure: Failure;
-  readonly budgetMs: number;
+  readonly budget: TimeBudget;
+  /** The share of the budget for running seeds. Storing the one that fails may take the rest. */
+  readonly share: number;
   readonly jobs: number;
   readonly runsDir: string;
 }
@@ -38,7 +40,7 @@ export interface SearchRequest {
  * Ends at the first seed that fails in the same way, with the budget, or if the target cannot be simulated.
  */
 export async function searchSimulator(request: SearchRequest, context: Context): Promise<Search> {
-  const { scenario, failure, budgetMs, jobs, runsDir } = request;
+  const { scenario, failure, budget, share, jobs, runsDir } = request;
   const results: SeedResult[] = [];
   const matches = ({ anomalies }: SeedResult) =>
     anomalies.some(({ checker, type }) => checker === failure.checker && type === failure.type);
@@ -47,7 +49,7 @@ export async function searchSimulator(request: SearchRequest, context: Context):
     {
       jobs: seedRange({ input: simulatedInput(scenario), seed: 0, open: 'sampled' }, SEEDS_MAX),
       execution: { kind: 'parallel', workers: jobs, ordered: true },
-      deadline: new TimeBudget(budgetMs, context).signal(),
+      deadline: budget.part(share).signal(),
       tracker,
       onOutcome(outcome) {
         if ('error' in outcome) {
@@ -64,10 +66,15 @@ export async function searchSimulator(request: SearchRequest, context: Context):
     context,
   ).finally(() => tracker.end());
   const match = results.find(matches);
-  const run = match && (await recordedRun({ scenario: match.scenario, runsDir, report: true }, context));
+  const run =
+    match &&
+    (await inStep('storing the simulated run', context, () =>
+      completeRun({ scenario: match.scenario, runsDir, report: true }, budget.signal(), context),
+    ));
   return {
     found: run?.dir ?? null,
-    seeds: results.length,
+    // A failing seed that there was no time to store must not count as one that passed.
+    seeds: results.length - Number(run === null),
     simulatedMs: totalsOf(results).ownMs,
     otherFailures: results
       .filter((each) => each.valid === false && each !== match)

@@ -19,7 +19,7 @@ import type { RecordedRun } from '../../views/seed.ts';
 import type { Context } from '../context.ts';
 import { nemesesOf } from '../recheck.ts';
 import { failureOf, type ShrinkRequest } from '../shrink.ts';
-import { TimeBudget } from '../time-budget.ts';
+import { cutoffOf, TimeBudget } from '../time-budget.ts';
 import { hasLeader } from './has-leader.ts';
 import { Rerunner } from './rerunner.ts';
 
@@ -72,7 +72,8 @@ export async function shrinkRealRun(
     const file =
       schedule.faults.length === 0 ? null : writeContained(dir, FILES.schedule, scheduleYaml(schedule));
     const effort = { runs: reruns.runs, wallMs: performance.now() - startMs };
-    return { ...shrunk, original, failure, file, reproduce, ...effort, ...reruns.finish(schedule) };
+    const cutoff = shrunk.isComplete && !context.signal.aborted ? null : cutoffOf(context);
+    return { ...shrunk, cutoff, original, failure, file, reproduce, ...effort, ...reruns.finish(schedule) };
   } catch (thrown) {
     reruns.finish(null);
     throw thrown;

@@ -56,7 +56,7 @@ export class Rerunner implements Reruns {
 
   async run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null> {
     const { stored, runsDir, budgets } = this.#request;
-    const { signal } = this.#context;
+    const signal = budgets.measure.signal();
     const loadMs = 1000 * (schedule.timeLimitS + (schedule.faults.length === 0 ? 0 : schedule.recoveryS));
     if (signal.aborted || loadMs + this.#overheadMs > budgets[phase].leftMs) return null;
     const scenario = await this.scenarioOf(schedule).catch((thrown) => {
@@ -66,7 +66,7 @@ export class Rerunner implements Reruns {
     });
     if (scenario === null) return 'inconclusive';
     const startMs = performance.now();
-    const run = await recordedRun({ scenario, runsDir, report: false }, this.#context);
+    const run = await recordedRun({ scenario, runsDir, report: false }, { ...this.#context, signal });
     if (signal.aborted) {
       discard(run);
       return null;

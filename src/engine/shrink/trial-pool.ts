@@ -115,12 +115,20 @@ export class TrialPool implements Trials {
     return trials.slice(0, missing === -1 ? trials.length : missing).map((trial) => trial!);
   }
 
-  /** Runs variants in a worker, because it is warm. At the deadline it returns what it has measured. */
-  async measure(shrunk: Reproduction, deadline: AbortSignal): Promise<Measurement | null> {
+  /**
+   * Runs variants in a worker, because it is warm. At the deadline the worker returns what it has measured;
+   * at the signal, it is no longer waited for.
+   */
+  async measure(
+    shrunk: Reproduction,
+    deadline: AbortSignal,
+    signal: AbortSignal,
+  ): Promise<Measurement | null> {
     let measurement: Measurement | null = null;
     await (this.#pool as unknown as WorkerPool<BaselineJob, Measurement | null>).run({
       jobs: [{ shrunk }],
       deadline,
+      signal,
       inOrder(result) {
         measurement = result;
         return true;

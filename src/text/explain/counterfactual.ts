@@ -5,7 +5,7 @@ import { type Change, LATE_MS } from '../../rca/change.ts';
 import type { ChangeResult } from '../../rca/counterfactuals.ts';
 import type { Explanation, Remedy } from '../../rca/explain.ts';
 import { nodesOf } from '../../rca/planned-faults.ts';
-import { moment, plural } from '../format.ts';
+import { moment } from '../format.ts';
 
 /** The change as a clause: `cut-power on n1 comes 3 ms earlier`. */
 export function changeText(change: Change): string {
@@ -41,20 +41,19 @@ function directionOf(byMs: number): string {
   return byMs < 0 ? 'earlier' : 'later';
 }
 
-/** The counterfactuals other than removing a fault or dropping a message. */
-export function changeLines({ changeResults, remedies }: Explanation): string[] {
+/** The changes to this exact run, other than removing a fault or dropping a message. */
+export function changeLines({ changeResults }: Explanation): string[] {
   return [
-    ...remedies.map(remedyLine),
-    ...changeResults.filter(isIneffective).map(({ change }) => `It still fails if ${changeText(change)}.`),
+    ...changeResults
+      .filter(isIneffective)
+      .map(({ change }) => `The shrunk run still fails if ${changeText(change)}.`),
     ...blockedLines(changeResults),
-    ...lateLines(changeResults),
   ];
 }
 
-function remedyLine({ change, withIt, without }: Remedy): string {
-  const passing = withIt.futures - withIt.failing;
-  const otherwise = `${without.futures - without.failing}/${without.futures} otherwise`;
-  return `If ${changeText(change)}, ${passing}/${withIt.futures} reruns pass, against ${otherwise}.`;
+export function remedyLine({ change, withIt, without }: Remedy): string {
+  const instead = `instead of ${without.failing}/${without.futures}`;
+  return `If ${changeText(change)}, ${withIt.failing}/${withIt.futures} reruns fail ${instead}.`;
 }
 
 /** A remedy that was tried and did not help. */
@@ -65,18 +64,10 @@ function isIneffective({ change, passes }: ChangeResult): boolean {
 function blockedLines(changeResults: readonly ChangeResult[]): string[] {
   const stopped = changeResults.filter(({ change }) => change.kind === 'delivered');
   const helpful = stopped.filter(({ passes }) => passes);
-  if (stopped.length === 0) return [];
-  const among = `of the ${plural(stopped.length, 'message')} that faults blocked`;
-  if (helpful.length === 0) return [`None ${among} would have prevented the failure.`];
-  return [`For ${helpful.length} ${among}, delivering it makes the run pass.`];
-}
-
-function lateLines(changeResults: readonly ChangeResult[]): string[] {
-  const late = changeResults.filter(({ change }) => change.kind === 'late');
-  const passing = late.filter(({ passes }) => passes).length;
-  if (late.length === 0) return [];
-  const decisive = plural(late.length, 'decisive message');
-  return [`For ${passing} of ${decisive}, a delay of ${LATE_MS} ms is enough to make the run pass.`];
+  if (helpful.length === 0) return [];
+  const which =
+    helpful.length === 1 ? 'one particular blocked message' : `any one of ${helpful.length} blocked messages`;
+  return [`The shrunk run passes if ${which} is delivered.`];
 }
 
 /** How precisely the fault must be timed for this run to fail; undefined if that was not tried. */
@@ -89,9 +80,9 @@ export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]
   const limits = [earlier, later].filter((limit) => limit !== null);
   if (moves.length === 0) return undefined;
   if (limits.length === 0)
-    return `This run still fails if it is shifted by up to ${Math.max(...moves.map(({ byMs }) => Math.abs(byMs)))} ms.`;
+    return `The shrunk run still fails if ${faultAt(fault)} is shifted by up to ${Math.max(...moves.map(({ byMs }) => Math.abs(byMs)))} ms.`;
   const named = limits.map((byMs) => `${Math.abs(byMs)} ms ${directionOf(byMs)}`).join(' or ');
-  return `This run passes if it comes ${named}.`;
+  return `The shrunk run passes if ${faultAt(fault)} comes ${named}.`;
 }
 
 /** The smallest shift with which the run passes. */

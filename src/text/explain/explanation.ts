@@ -1,6 +1,5 @@
 /** The explanation of a failure, as console text and JSON. */
 import { messageText } from '../../core/sent-message.ts';
-import type { ChangeResult } from '../../rca/counterfactuals.ts';
 import {
   type Counterfactual,
   type CurvePoint,
@@ -8,83 +7,66 @@ import {
   type Explanation,
   isHigher,
   type Ratio,
-  share,
 } from '../../rca/explain.ts';
 import { nodesOf } from '../../rca/planned-faults.ts';
-import type { Cause, DiagramRow } from '../../views/report.ts';
-import { moment, plural } from '../format.ts';
-import { changeLines, changeText, faultAt, timingText } from './counterfactual.ts';
-import { runStepLines } from './steps.ts';
+import type { DiagramRow } from '../../views/report.ts';
+import type { Cutoff } from '../../views/shrinking.ts';
+import { moment } from '../format.ts';
+import { CUTOFF_TEXTS } from '../shrink.ts';
+import { changeLines, changeText, faultAt, remedyLine, timingText } from './counterfactual.ts';
 
-const BAR_WIDTH = 20;
 /** A ratio of fewer reruns says nothing. */
 const SAMPLE_MIN = 10;
+const MAIN_FINDINGS_MAX = 4;
+const ROW_CHARS_MAX = 160;
 
-/** What the failure needs, and when it was decided. */
-export function findingsOf(explanation: Explanation): string[] {
-  const { baseline, counterfactuals, decisive, messageCount, messagesTried, decided } = explanation;
-  const messages = `${plural(messagesTried, 'message')} between nodes`;
-  const among = messagesTried === messageCount ? `of ${messages}` : `of the last ${messages}`;
+/** What the failure needs whatever the timing. The console shows only these findings. */
+export function mainFindingsOf(explanation: Explanation): string[] {
+  return rateLines(explanation).slice(0, MAIN_FINDINGS_MAX);
+}
+
+/** All findings, for the report. `cutoff` is the reason if the explanation is incomplete. */
+export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
+  const { counterfactuals, changeResults, decisive, decided, isComplete } = explanation;
   return [
-    ...(baseline.futures < SAMPLE_MIN ? [] : [latencyLine(baseline)]),
-    ...counterfactualLines(counterfactuals, explanation.changeResults),
+    ...rateLines(explanation),
     ...(decided === null ? [] : [decisionLine(decided)]),
-    ...(messagesTried === 0 ? [] : [decisiveText(decisive.length, among)]),
+    ...counterfactuals.flatMap(({ fault }) => timingText(fault, changeResults) ?? []),
     ...changeLines(explanation),
-    ...(explanation.isComplete ? [] : ['The budget ran out before all counterfactuals were measured.']),
+    ...(decisive.length === 0 ? [] : [decisiveLine(decisive.length)]),
+    ...(isComplete ? [] : [`Some experiments were not run, because ${CUTOFF_TEXTS[cutoff]}.`]),
   ];
+}
+
+/**
+ * Reruns that diverge at different times fail at different rates, which would read as a contradiction. So
+ * the rate of the whole run is stated only if there is no other, and each fault's rate says where its
+ * reruns start.
+ */
+function rateLines({ baseline, counterfactuals, remedies }: Explanation): string[] {
+  const faults = counterfactuals.filter(({ withIt, without }) => isHigher(withIt, without));
+  const lines = [
+    ...faults.map(faultLine),
+    ...remedies.filter(({ withIt, without }) => isHigher(without, withIt)).map(remedyLine),
+  ];
+  return lines.length > 0 || baseline.futures < SAMPLE_MIN ? lines : [latencyLine(baseline)];
+}
+
+function faultLine({ fault, withIt, without }: Counterfactual): string {
+  const effect = without.failing === 0 ? 'is necessary' : 'makes the failure more likely';
+  const rates = `${ratio(withIt)} reruns from that moment fail with it, ${ratio(without)} without`;
+  return `The fault ${faultAt(fault)} ${effect}: ${rates}.`;
 }
 
 /** Shrinking leaves no slack in the timing, so this does not say how rare the bug is. */
 function latencyLine(baseline: Ratio): string {
-  const meaning =
-    baseline.failing === 0 ? ': the shrunk run needs its exact timing, though the bug may not' : '';
-  return `With different latencies, ${of(baseline)}${meaning}.`;
+  const needs = baseline.failing === baseline.futures ? 'needs no special' : 'depends on its';
+  return `The shrunk run ${needs} timing: with other latencies, ${ratio(baseline)} reruns fail.`;
 }
 
-function decisiveText(count: number, among: string): string {
-  if (count === 0) return `None ${among} is decisive on its own.`;
-  const verdict =
-    count === 1
-      ? 'is decisive: the run passes without it'
-      : 'are decisive: the run passes without any one of them';
-  return `${count} ${among} ${verdict}.`;
-}
-
-function counterfactualLines(
-  all: readonly Counterfactual[],
-  changeResults: readonly ChangeResult[],
-): string[] {
-  const measured = all.filter(({ withIt }) => isHigher(withIt, { ...withIt, failing: 0 }));
-  return measured.map(({ fault, withIt, without }) => {
-    const ratios = `${of(withIt)} with it, ${without.failing}/${without.futures} without`;
-    const verdict = `The fault ${faultAt(fault)} ${necessity(withIt, without)}: ${ratios}.`;
-    return [verdict, timingText(fault, changeResults)].filter((each) => each !== undefined).join(' ');
-  });
-}
-
-/** The steps or the Lamport diagram as text, followed by the nearest passing run from where it diverges. */
-export function diagramLines({ story, twin, steps }: Pick<Cause, 'story' | 'twin' | 'steps'>): string[] {
-  if (steps !== undefined) return [...runStepLines(steps), ...(twin ? ['', ...twin.sentences] : [])];
-  const { leftOut } = story;
-  const rows = story.rows.filter(isShown);
-  const earlier = leftOut === 0 ? [] : [`  … after ${plural(leftOut, 'earlier row')}`];
-  if (twin === undefined || twin === null) return [...earlier, ...rowLines(rows)];
-  const past = rows.filter(({ atMs }) => atMs < twin.partsMs);
-  const divergence = `  ${moment(twin.partsMs * 1e6).padStart(10)}  ${'─'.repeat(12)} the nearest passing run diverges here`;
-  return [
-    ...earlier,
-    ...rowLines(past),
-    divergence,
-    ...rowLines(rows.slice(past.length)),
-    '',
-    ...twin.sentences,
-    ...rowLines(twin.rows.filter(isShown)),
-  ];
-}
-
-function isShown({ detail }: DiagramRow): boolean {
-  return detail !== 'all';
+function decisiveLine(count: number): string {
+  const which = count === 1 ? 'one particular message' : `any one of ${count} messages`;
+  return `The shrunk run passes if ${which} between nodes is lost.`;
 }
 
 export function rowLines(rows: readonly DiagramRow[]): string[] {
@@ -92,13 +74,9 @@ export function rowLines(rows: readonly DiagramRow[]): string[] {
   const width = Math.max(...locations.map((location) => location.length));
   return rows.map(({ atMs, text, kind, isWitness }, i) => {
     const mark = isWitness && kind === 'result' ? '  ← anomaly' : '';
-    return `  ${moment(atMs * 1e6).padStart(10)}  ${locations[i]!.padEnd(width)}  ${text}${mark}`;
+    const row = `  ${moment(atMs * 1e6).padStart(10)}  ${locations[i]!.padEnd(width)}  ${text}`;
+    return `${row.length > ROW_CHARS_MAX ? `${row.slice(0, ROW_CHARS_MAX)}…` : row}${mark}`;
   });
-}
-
-export function curveLines({ curve, decided }: Explanation): string[] {
-  if (decided === null) return [];
-  return ['Probability of the failure, given the run up to this time:', ...cornersOf(curve).map(pointLine)];
 }
 
 /** Omits the inner points of flat stretches. */
@@ -108,25 +86,12 @@ function cornersOf(curve: readonly CurvePoint[]): CurvePoint[] {
   });
 }
 
-function pointLine(at: CurvePoint): string {
-  const filled = Math.round(share(at) * BAR_WIDTH);
-  const bar = '█'.repeat(filled) + '·'.repeat(BAR_WIDTH - filled);
-  return `  ${moment(at.atNs).padStart(10)}  ${bar}  ${of(at)}`;
+function decisionLine({ fromNs, toNs }: Decision): string {
+  return `Timing matters most between ${moment(fromNs)} and ${moment(toNs)}.`;
 }
 
-function decisionLine({ fromNs, toNs, before, after }: Decision): string {
-  const rise = `${of(before)} before, ${of(after)} after`;
-  return `The failure becomes likely between ${moment(fromNs)} and ${moment(toNs)}: ${rise}.`;
-}
-
-/** This run may need a fault that the failure in general does not. */
-function necessity(withIt: Ratio, without: Ratio): string {
-  if (!isHigher(withIt, without)) return 'may not matter';
-  return without.failing === 0 ? 'is necessary' : 'makes the failure more likely';
-}
-
-function of({ failing, futures }: Ratio): string {
-  return `${failing}/${futures} reruns fail`;
+function ratio({ failing, futures }: Ratio): string {
+  return `${failing}/${futures}`;
 }
 
 export function explanationJson(explanation: Explanation) {

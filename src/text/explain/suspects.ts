@@ -3,8 +3,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { ConfirmedPatch } from '../../rca/blame/confirm.ts';
 import type { PatchKind } from '../../rca/blame/experiment.ts';
 import type { Blame } from '../../rca/blame.ts';
-import type { Suspect } from '../../views/report.ts';
+import type { Cause, Suspect } from '../../views/report.ts';
+import type { Cutoff } from '../../views/shrinking.ts';
 import { displayPath, grouped, plural } from '../format.ts';
+import { CUTOFF_TEXTS } from '../shrink.ts';
+
+export const NO_SUSPECT = 'No suspect was identified.';
 
 const LINES_MAX = 12;
 const RUN_NAMES: Readonly<Record<Blame['sample'], string>> = { seeds: 'new seed', variants: 'variant' };
@@ -50,14 +54,14 @@ function asWritten(code: string): string {
 }
 
 /** What was tried, and why there is no suspect if there is none. */
-export function basisOf({ reason, seeds, sample, patches }: Blame): string {
+export function basisOf({ reason, seeds, sample, patches }: Blame, cutoff: Cutoff): string {
   const none = 'No suspect was identified:';
   const tried = `${grouped(patches.tried)} of ${grouped(patches.possible)} single-site patches were tried`;
   switch (reason) {
     case null:
       return `${tried}. A patch shows where the failure can be prevented; it need not be the right fix.`;
     case 'no-time':
-      return `${none} the time ran out; increase --budget.`;
+      return `${none} ${CUTOFF_TEXTS[cutoff]}.`;
     case 'not-instrumented':
       return `${none} the code of this target cannot be instrumented.`;
     case 'rare':
@@ -76,8 +80,8 @@ export function nativeLimit(nodes: readonly string[]): string[] {
   return [`${subject} cannot be instrumented, so they have no source lines or suspects.`];
 }
 
-export function suspectLines(suspects: readonly Suspect[], basis: string): string[] {
-  if (suspects.length === 0) return [basis];
+export function suspectLines({ suspects = [], basis = '' }: Cause): string[] {
+  if (suspects.length === 0) return [];
   const lines = suspects.flatMap(({ name, place, evidence }, i) => {
     return [`  ${i + 1}. ${place} ${name}`, `     ${evidence}`];
   });

@@ -1,0 +1,56 @@
+/** What a stored run's own history, faults and logs say about its failure, without any replay or rerun. */
+import type { Failure } from '../../core/reproduction.ts';
+import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
+import { isProcessLane } from '../../rca/lamport-diagram.ts';
+import type { ComparedLogs } from '../../rca/log-templates.ts';
+import { timelineOf } from '../../rca/timeline.ts';
+import { anomaliesLike } from '../../run/trial.ts';
+import type { StoredRun } from '../../store/stored-run.ts';
+import { firstViolationOf } from '../../text/explain/first-violation.ts';
+import type { Explained } from '../../views/explained.ts';
+import type { Context } from '../context.ts';
+import { writeReport } from '../report.ts';
+import { failureOf, type ShrinkRequest } from '../shrink.ts';
+import { cutoffOf } from '../time-budget.ts';
+import { storeCause } from './stored-cause.ts';
+
+/** `others` are the logs of reruns, which help to select the log lines of the timeline. */
+export function causeOfStored(
+  { scenario, history, logs, result }: StoredRun,
+  failure: Failure,
+  others: ComparedLogs = { failing: [], passing: [] },
+): Explained['cause'] {
+  const { faults, results } = result!;
+  const anomaly = anomaliesLike(failure, results)[0]!;
+  const rows = timelineOf({ history, logs, faults }, anomaly, others);
+  const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
+  return {
+    conclusion: conclusionOf({ history, logs, faults, results, anomaly, nodes: nodesOfScenario(scenario) }),
+    summary:
+      "This conclusion comes from the original run's history, faults and logs; no experiment has confirmed it.",
+    firstViolation: firstViolationOf(results),
+    anomaly: anomaly.message,
+    findings: [],
+    curve: [],
+    story: {
+      lanes: [...lanes.filter(isProcessLane), ...lanes.filter((lane) => !isProcessLane(lane)).sort()],
+      leftOut: 0,
+      rows,
+    },
+  };
+}
+
+/** The result when there was no time to shrink. An earlier explanation knows at least as much, and stays. */
+export async function explainUnshrunk(
+  { stored, anomaly }: ShrinkRequest,
+  context: Context,
+): Promise<Explained> {
+  const cause = causeOfStored(stored, failureOf(stored, anomaly));
+  const cutoff = cutoffOf(context);
+  if (stored.cause === undefined || anomaly !== undefined)
+    return { cause, cutoff, report: await storeCause(stored.dir, cause, context) };
+  const report = await writeReport({ ...stored, result: stored.result! }, context.catalog);
+  const { conclusion } = stored.cause;
+  return { cause: conclusion === undefined ? cause : { ...stored.cause, conclusion }, cutoff, report };
+}

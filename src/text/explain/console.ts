@@ -1,0 +1,70 @@
+/** The console output of `explain` and `shrink`: the conclusion, its evidence, and what to do next. */
+import { quoted } from '../../core/escaping/shell-word.ts';
+import type { Explained } from '../../views/explained.ts';
+import type { Cause, DiagramRow } from '../../views/report.ts';
+import type { Cutoff } from '../../views/shrinking.ts';
+import { displayPath, labelled, plural } from '../format.ts';
+import { rowLines } from './explanation.ts';
+import { violationLines } from './first-violation.ts';
+import { runStepLines } from './steps.ts';
+
+const ROWS_MAX = 16;
+
+/** Ends the lines with an empty one, unless there are none. */
+export function paragraph(lines: readonly string[]): string[] {
+  return lines.length === 0 ? [] : [...lines, ''];
+}
+
+/** The conclusion, followed by the run that it describes. */
+export function conclusionLines(cause: Explained['cause']): string[] {
+  const { conclusion, anomaly, firstViolation, summary } = cause;
+  const isRepeated = anomaly === undefined || anomaly === firstViolation?.message;
+  return [
+    ...paragraph(conclusion),
+    ...paragraph([...violationLines(firstViolation), ...(isRepeated ? [] : [`Anomaly: ${anomaly}`])]),
+    summary,
+    ...timelineLines(cause),
+    '',
+  ];
+}
+
+/** A long timeline keeps its witness and then its faults, and fills the remaining rows from its end. */
+export function timelineLines({ steps, story }: Pick<Cause, 'steps' | 'story'>): string[] {
+  if (steps !== undefined) return runStepLines(steps);
+  const { rows } = story;
+  const rankOf = ({ isWitness, kind }: DiagramRow) => (isWitness ? 2 : Number(kind === 'fault'));
+  const shown = new Set(rows.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(-ROWS_MAX));
+  const omitted = rows.length - shown.size;
+  return [
+    ...rowLines(rows.filter((row) => shown.has(row))),
+    ...(omitted === 0 ? [] : [`  The report has ${plural(omitted, 'more row')}.`]),
+  ];
+}
+
+/** Follows the first conclusion, while the command continues. */
+export function readyLines(report: string): string[] {
+  return [
+    'The report is ready. Experiments now add to it; Ctrl-C stops them.',
+    pathLine('report', report),
+    '',
+  ];
+}
+
+export function cutoffLines(cutoff: Cutoff | null): string[] {
+  if (cutoff === null) return [];
+  return paragraph([
+    cutoff === 'interrupted'
+      ? 'The command was interrupted; what it had found is stored.'
+      : 'The budget ran out; what the command had found is stored.',
+  ]);
+}
+
+export function pathLine(label: string, file: string): string {
+  return labelled(label, quoted(displayPath(file)));
+}
+
+/** The line that suggests running a command of faultline on a run or a file. */
+export function commandLine(command: string, file: string, options: readonly string[] = []): string {
+  const args = [displayPath(file), ...options].map((arg) => quoted(arg));
+  return labelled('next', `npx --no-install faultline ${command} ${args.join(' ')}`);
+}

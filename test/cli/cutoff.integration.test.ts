@@ -1,0 +1,105 @@
+/** `explain` and `shrink` print and store a conclusion wherever the budget or a signal ends them. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { quietContext } from '../../src/engine/context.ts';
+import { BlamePool } from '../../src/engine/explain/blame-pool.ts';
+import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
+import { reproductionOf } from '../../src/engine/shrink.ts';
+import { TimeBudget } from '../../src/engine/time-budget.ts';
+import { readRun } from '../../src/store/stored-run.ts';
+import { ManualClock } from '../inline-workers.ts';
+import { InProcessUser } from './in-process.ts';
+import { withoutSuspects } from './without-suspects.ts';
+
+const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
+const user = new InProcessUser({ 'hopeful.ts': CORRECT.replace('if (message.done)', 'if (true)') });
+/** Each replay takes a second of the budget. */
+const jobMs = 1000;
+
+/** A run on another deployment is a simulated one that claims so. */
+async function failingRun(on = 'sim'): Promise<string> {
+  const { run, valid } = await user.runJson('test ./hopeful.ts -t 1 --rate 30 --seed 1 --no-report');
+  expect(valid).toBe(false);
+  const dir = `runs/${path.basename(run)}`;
+  user.write(`${dir}/scenario.json`, JSON.stringify({ ...JSON.parse(user.read(dir, 'scenario.json')), on }));
+  return dir;
+}
+
+const causeIn = (run: string) => JSON.parse(user.read(run, 'explanation.json'));
+const unwrapped = (text: string) => text.replace(/\s+/g, ' ');
+
+function expectToOpenWithConclusion(stdout: string, run: string): void {
+  const conclusion = causeIn(run).conclusion.join(' ');
+  expect(conclusion).toMatch(/\w.*\.$/);
+  expect(unwrapped(stdout.replace(/^INVALID.*\n/, '')).slice(0, conclusion.length)).toBe(conclusion);
+  expect(stdout.split('\n').slice(-3)).toEqual([
+    '',
+    expect.stringMatching(/^\w+ +npx --no-install faultline /),
+    expect.stringMatching(`^report +${run}/report.html$`),
+  ]);
+}
+
+describe.each(['explain', 'shrink'])('%s', (command) => {
+  it('describes the original run if the budget ends during the first replay', async () => {
+    const run = await failingRun();
+    const runs = user.runs();
+    const { stdout, exitCode } = await user.runHere(`${command} ${run} --budget 1`, { jobMs });
+    expectToOpenWithConclusion(stdout, run);
+    expect(stdout).toMatch(/original run.*The budget ran out.* --budget \d+\n/s);
+    expect([exitCode, user.runs()]).toEqual([1, runs]);
+  });
+
+  it('describes the smallest run so far if it is interrupted', async () => {
+    const words = `${command} ${await failingRun()} --json`;
+    const json = JSON.parse((await user.runHere(words, { jobMs, interruptMs: 3000 })).stdout);
+    expect(json).toMatchObject({ exitCode: 1, cutoff: 'interrupted', isMinimal: false });
+    expect(json.conclusion).not.toEqual([]);
+    expect(json.size.operations).toBeLessThan(json.originalSize.operations);
+    expect(JSON.parse(user.read('runs/latest/result.json')).valid).toBe(false);
+  });
+});
+
+it('explain stores its conclusion before any experiment, and says nothing about missing suspects', async () => {
+  const run = await failingRun();
+  let early = {};
+  const measure = vi.spyOn(TrialPool.prototype, 'measure').mockImplementation(async () => {
+    early = { ...causeIn(run), report: user.read(run, 'report.html') };
+    return null;
+  });
+  onTestFinished(() => measure.mockRestore());
+  withoutSuspects();
+  const { stdout } = await user.runHere(`explain ${run} --budget 100`, { jobMs });
+  const cause = causeIn(run);
+  expect(early).toMatchObject({ conclusion: cause.conclusion, findings: [] });
+  expect(early.report).toContain('Shrunk to');
+  expect(cause.findings).not.toEqual([]);
+  expectToOpenWithConclusion(stdout, run);
+  expect(stdout).not.toMatch(/suspect|.{201}/i);
+
+  const again = await user.runHere(`explain ${run}`, { jobMs, interruptMs: 1000 });
+  expect(again.stdout).toContain('The command was interrupted');
+  expect(causeIn(run)).toEqual(cause);
+});
+
+it("a real run keeps its own conclusion, and links to the simulated run's report", async () => {
+  const run = await failingRun('local');
+  const { stdout } = await user.runHere(`explain ${run}`, { jobMs, interruptMs: 6000 });
+  expectToOpenWithConclusion(stdout, run);
+  expect(stdout).toContain('The text above describes the run on local.');
+  expect(stdout).not.toContain('budget');
+  const [, link] = /href="([^"]+)">A simulated run/.exec(user.read(run, 'report.html'))!;
+  expect(user.read(run, link)).toContain('Shrunk to');
+});
+
+it("the search for suspects ends when the budget's clock says so", async () => {
+  const original = reproductionOf(readRun(path.join(user.dir, await failingRun())));
+  const run = { ...original, scenario: { ...original.scenario, target: path.join(user.dir, 'hopeful.ts') } };
+  const context = { ...quietContext(), clock: new ManualClock() };
+  const onRun = vi.fn(() => context.clock.advance(3_600_000));
+  const pool = new BlamePool(1, onRun);
+  onTestFinished(() => pool.close());
+  const budget = new TimeBudget(3_600_000, context);
+  const { reason } = await pool.blame({ original: run, smallest: run }, budget, context.catalog);
+  expect([reason, onRun.mock.calls.length]).toEqual(['no-time', 1]);
+});
