@@ -31,6 +31,8 @@ function tier({ exclude = [], setupFiles = [], ...options }: Options): TestProje
       hookTimeout: 180_000,
       expect: { poll: { timeout: 60_000 } },
       ...options,
+      // Where a message wraps depends on the length of temporary paths. test/cli/console.test.ts wraps.
+      env: { FAULTLINE_NO_WRAP: '1', ...options.env },
     },
   };
 }

@@ -1,5 +1,6 @@
 /** `faultline debug`: stops a simulated run in a debugger, or writes out its disks. */
 import { BadInputError } from '../core/errors.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
 import type { DiskEntry } from '../core/inspection.ts';
 import { EXIT, exitCodeOf } from '../core/verdict/verdict.ts';
 import { secondsOf } from '../engine/debug/moment.ts';
@@ -89,7 +90,7 @@ async function writeDisks(debugged: DebuggedRun, dir: string, terminal: Terminal
       each.type === 'symlink' ? `${nameOf(each)} -> ${each.target}` : [],
     );
     terminal.print([
-      labelled(node, `${plural(files.length, 'file')} in ${displayPath(directory)}`),
+      labelled(node, `${plural(files.length, 'file')} in ${quoted(displayPath(directory))}`),
       ...unsynced.map((name) => labelled('', `not synced: ${name}`)),
       ...links.map((link) => labelled('', `symbolic link, not written: ${link}`)),
     ]);

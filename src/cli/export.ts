@@ -83,7 +83,7 @@ function losses({ history, realtime }: LoadedHistory, format: ExportFormat): str
 async function print(pieces: Iterable<string>, terminal: Terminal): Promise<number> {
   let lines = 0;
   for (const piece of pieces) {
-    terminal.out(piece.slice(0, -1));
+    terminal.verbatim(piece.slice(0, -1));
     lines += lineCount(piece);
     await terminal.drained();
   }

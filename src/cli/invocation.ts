@@ -57,7 +57,7 @@ export class Invocation {
     const diagnostic = diagnosticOf(thrown);
     terminal.live('');
     terminal.note(`faultline: ${diagnostic.message}`);
-    if (this.#argv.includes('--debug')) terminal.note(stackOf(thrown));
+    if (this.#argv.includes('--debug')) terminal.verbatim(stackOf(thrown), 'stderr');
     terminal.json(errorJson(diagnostic));
     this.#results.writeError(diagnostic);
     return diagnostic.exitCode;
@@ -68,11 +68,11 @@ export class Invocation {
     const columns = Math.min(process.stdout.columns ?? HELP_COLUMNS, HELP_COLUMNS);
     const page = pageFor(this.#argv, columns);
     if (page !== null) {
-      terminal.out(page);
+      terminal.verbatim(page);
       return EXIT.valid;
     }
     if (this.#argv.length === 0) {
-      terminal.note(overview(columns));
+      terminal.verbatim(overview(columns), 'stderr');
       return EXIT.badArguments;
     }
     const { spec, options: given } = await this.#parse(this.#argv);

@@ -1,5 +1,6 @@
 /** `faultline serve`: all stored runs in a browser, including those in progress, or as static files. */
 import type { AddressInfo } from 'node:net';
+import { quoted } from '../core/escaping/shell-word.ts';
 import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
@@ -75,6 +76,6 @@ async function exported({ site, directory, render, session }: Exporting): Promis
   const damaged = await exportSite({ site, directory, render });
   for (const { message } of damaged) session.terminal.note(`faultline: ${message}`);
   const page = path.join(directory, 'index.html');
-  session.terminal.out(labelled('site', displayPath(page)));
+  session.terminal.out(labelled('site', quoted(displayPath(page))));
   return { exitCode: EXIT.valid, json: { site: path.resolve(page), runs, damaged } };
 }

@@ -5,7 +5,7 @@ import { Terminal } from './terminal.ts';
 /** A terminal on captured streams: a TTY of the given width, or a pipe. */
 function terminal(given: { tty?: boolean; json?: boolean; env?: Record<string, string>; columns?: number }) {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()].map((stream) =>
-    Object.assign(stream, { isTTY: given.tty === true, columns: given.columns ?? 80 }),
+    Object.assign(stream, { isTTY: given.tty === true, columns: given.tty ? (given.columns ?? 80) : undefined }),
   ) as unknown as [NodeJS.WriteStream, NodeJS.WriteStream];
   const shown = new Terminal({ json: given.json === true, stdout, stderr, env: given.env ?? {} });
   // Since Node 26, `read()` without a size returns one chunk.
@@ -42,6 +42,23 @@ it('text is escaped on every path, also where it imitates a colour', () => {
   const [line, lines] = ['\\u001b[31m\\n::error::x', '\\u001b[31m\n\\u003a:error::x\n'];
   expect(out()).toBe(`\u001b[1m${line}\u001b[0m\n${lines}`);
   expect(err()).toBe(`${lines}\r\u001b[2K${line}`);
+});
+
+it.each([
+  [{ tty: true, columns: 60 }, 59],
+  [{ tty: true, columns: 0 }, 199],
+  [{ tty: true, columns: 500 }, 199],
+  [{ tty: false }, 199],
+  [{ env: { FAULTLINE_NO_WRAP: '1' } }, 599],
+])('wraps results and notes, but not data: %o', (given, width) => {
+  const { shown, out, err } = terminal(given);
+  const text = 'a '.repeat(300).trim();
+  const widest = (printed) => Math.max(...printed.split('\n').map((line) => line.length));
+  shown.print([text]);
+  shown.note(text);
+  expect([widest(out()), widest(err())]).toEqual([width, width]);
+  shown.verbatim(text);
+  expect(out()).toBe(`${text}\n`);
 });
 
 describe('the progress line', () => {

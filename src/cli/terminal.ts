@@ -3,13 +3,16 @@
  * so that a pipe receives only the result. With `--json`, all other writes to standard output, including
  * those of user modules, are redirected to standard error. A reader that exits early (`| head`) is not an
  * error. All text is escaped here, because any of it may quote the system under test or a stored file.
+ * Long lines are wrapped here too, so that no formatter needs to know the width.
  */
 import { FaultlineError } from '../core/errors.ts';
 import { terminalJson, terminalLine, terminalText } from '../core/escaping/terminal-text.ts';
 import { Painter } from '../text/painter.ts';
+import { COLUMNS_MAX, wrapLine } from '../text/wrap.ts';
 
 const CLEAR_LINE = '\r\u001b[2K';
 const DEFAULT_COLUMNS = 80;
+const COLUMNS_MIN = 40;
 /** The reader closed the pipe, or the terminal is gone. */
 const READER_GONE = new Set(['EPIPE', 'EIO', 'ERR_STREAM_DESTROYED']);
 
@@ -28,6 +31,8 @@ export class Terminal {
   /** Standard error is a terminal, so that a line can be rewritten. */
   readonly isLive: boolean;
   readonly #json: boolean;
+  readonly #wraps: boolean;
+  readonly #stdout: Stream;
   readonly #stderr: Stream;
   readonly #print: (text: string, done?: () => void) => void;
   /** Stands for `ESC [` in painted text until it has been escaped. No input can guess it. */
@@ -42,6 +47,8 @@ export class Terminal {
     this.paint = new Painter(stdout.isTTY === true && !plain && !dumb, this.#introducer);
     this.isLive = stderr.isTTY === true && !dumb;
     this.#json = json;
+    this.#wraps = !env.FAULTLINE_NO_WRAP;
+    this.#stdout = stdout;
     this.#stderr = stderr;
     this.#print = stdout.write.bind(stdout);
     stdout.on('error', (error) => this.#onWriteError(error));
@@ -56,16 +63,18 @@ export class Terminal {
 
   /** Prints part of the result; it may have several lines. */
   out(line = ''): void {
-    if (this.#json || this.#isOver) return;
-    const live = this.#line;
-    this.live('');
-    this.#print(`${this.#render(line)}\n`);
-    this.live(live);
+    this.#writeToStdout(this.#wrap(this.#render(line), this.#stdout));
   }
 
-  /** Prints each string as exactly one line of the result. */
+  /** Prints each string as one line of the result, which may wrap. A newline in a string is escaped. */
   print(lines: readonly string[]): void {
     for (const line of lines) this.out(terminalLine(line));
+  }
+
+  /** Prints data, or a page that has its own layout, without wrapping it. */
+  verbatim(text: string, stream: 'stdout' | 'stderr' = 'stdout'): void {
+    if (stream === 'stdout') this.#writeToStdout(this.#render(text));
+    else this.#writeToStderr(this.#render(text));
   }
 
   /** The one object that `--json` promises; nothing without it. */
@@ -75,7 +84,7 @@ export class Terminal {
 
   /** Prints a note or an error. */
   note(line: string): void {
-    this.#writeToStderr(this.#render(line));
+    this.#writeToStderr(this.#wrap(this.#render(line), this.#stderr));
   }
 
   /** Prints a workflow command for the CI runner, unescaped. The caller has escaped its arguments. */
@@ -88,6 +97,14 @@ export class Terminal {
     if (this.#isOver) return;
     if (stream === 'stderr') this.#stderr.write(text);
     else if (!this.#json) this.#print(text);
+  }
+
+  #writeToStdout(line: string): void {
+    if (this.#json || this.#isOver) return;
+    const live = this.#line;
+    this.live('');
+    this.#print(`${line}\n`);
+    this.live(live);
   }
 
   #writeToStderr(line: string): void {
@@ -123,6 +140,13 @@ export class Terminal {
 
   #render(text: string): string {
     return terminalText(text).replaceAll(this.#introducer, '\u001b[');
+  }
+
+  /** A pipe has no columns, and a terminal of unknown size reports 0. */
+  #wrap(text: string, stream: Stream): string {
+    if (!this.#wraps) return text;
+    const columns = Math.max(COLUMNS_MIN, Math.min(stream.columns || COLUMNS_MAX, COLUMNS_MAX));
+    return text.split('\n').flatMap((line) => wrapLine(line, columns)).join('\n');
   }
 
   #onWriteError(error: NodeJS.ErrnoException): void {

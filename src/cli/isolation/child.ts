@@ -10,7 +10,7 @@ import type { Assignment, ChildMessage } from './protocol.ts';
 
 /** Runs the command for the assigned history, and ends the process. */
 export async function runAssignment(
-  { task, messageFd, isStdoutTty }: Assignment,
+  { task, messageFd, isStdoutTty, columns }: Assignment,
   argv: readonly string[],
   parse: Parser,
 ): Promise<never> {
@@ -21,7 +21,7 @@ export async function runAssignment(
       send({ type: 'output', stream, text: chunk.toString() });
       done();
     };
-    return Object.assign(new Writable({ write }), { isTTY }) as NodeJS.WriteStream;
+    return Object.assign(new Writable({ write }), { isTTY, columns: columns[stream] }) as NodeJS.WriteStream;
   };
   const terminal = new Terminal({
     json: false,

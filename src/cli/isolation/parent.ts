@@ -74,6 +74,7 @@ async function startChild(task: CheckTask, argv: readonly string[]): Promise<Chi
     task,
     messageFd: stdio.length,
     isStdoutTty: process.stdout.isTTY === true,
+    columns: { stdout: process.stdout.columns, stderr: process.stderr.columns },
   };
   return spawn(process.execPath, [...process.execArgv, process.argv[1]!, ...argv], {
     stdio: [...stdio, 'pipe'],

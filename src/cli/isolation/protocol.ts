@@ -28,6 +28,8 @@ export interface Assignment {
   /** The child writes its messages to this descriptor, as JSON Lines. */
   readonly messageFd: number;
   readonly isStdoutTty: boolean;
+  /** The widths of the parent's streams, if they are terminals. */
+  readonly columns: { readonly stdout?: number; readonly stderr?: number };
 }
 
 export type ChildMessage =

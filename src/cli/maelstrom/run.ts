@@ -42,7 +42,7 @@ const test: Command = async (given, session) => {
   const input = await maelstromScenario(options, repaired.args);
   const logsStderr = options.flag('log-stderr');
   const onLog = ({ node, text }: LogLine) => {
-    if (node === 'net' || logsStderr) terminal.note(`${node}: ${text}`);
+    if (node === 'net' || logsStderr) terminal.verbatim(`${node}: ${text}`, 'stderr');
   };
   const runStored = (run: RecordedRun) => {
     const { result } = run;
