@@ -1,10 +1,11 @@
 /** `faultline replay`: repeats a stored run. */
 import path from 'node:path';
+import { endingLines } from './run-ending.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { replay as replayRun } from '../engine/replay.ts';
 import { labelled } from '../text/format.ts';
 import { caseOfRun } from '../text/results/case.ts';
-import { findingLines, nextStepLines } from '../text/run.ts';
+import { findingLines } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
 import type { Command } from './command.ts';
 import { contextOf } from './context.ts';
@@ -20,7 +21,7 @@ export const replay: Command = async (options, session) => {
     ...(comparison?.fingerprintChanges ?? []).map((change) => labelled('fingerprint', change)),
     ...(comparison === null ? [] : [labelled('replay', comparison.summary)]),
     ...(search === undefined ? [] : [labelled('search', search.summary)]),
-    ...(isStored ? nextStepLines(run) : []),
+    ...(isStored ? endingLines(run) : []),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),

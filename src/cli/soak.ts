@@ -1,5 +1,6 @@
 /** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
 import { BadInputError } from '../core/errors.ts';
+import { endingLines } from './run-ending.ts';
 import { JOBS_MAX } from '../core/limits.ts';
 import { parseQuantity } from '../core/quantity.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
@@ -36,6 +37,7 @@ export const soak: Command = async (options, session) => {
     context,
   );
   terminal.print(soakLines(result, terminal.paint));
+  if (result.failure !== null) terminal.print(endingLines(result.failure));
   if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
   return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
 };

@@ -1,6 +1,7 @@
 /** `faultline test`: runs one scenario, or a shrunk run and its variants. */
 
 import path from 'node:path';
+import { endingLines } from './run-ending.ts';
 import { BadInputError } from '../core/errors.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -13,7 +14,7 @@ import { test as runTest, type TestRequest } from '../engine/test.ts';
 import { isReproductionFile } from '../store/reproduction-file.ts';
 import { labelled } from '../text/format.ts';
 import { caseOfRun, incompleteCase } from '../text/results/case.ts';
-import { announcement, mark, runLines } from '../text/run.ts';
+import { announcement, findingLines, mark } from '../text/run.ts';
 import { runJson } from '../text/run-json.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
@@ -39,7 +40,7 @@ export const test: Command = async (options, session) => {
     address === undefined ? null : await (await import('./run-metrics.ts')).RunMetrics.serve(address);
   const { trackRun } = contextOf(session).observer;
   return testSubject(subject, options, session, {
-    runStored: (run) => terminal.print(runLines(run, terminal.paint)),
+    runStored: (run) => terminal.print([...findingLines(run.result, terminal.paint), ...endingLines(run)]),
     trackRun(scenario, position) {
       if (position === undefined && isShortSimulation(scenario)) tuneForSingleRun();
       const tracker = trackRun(scenario, position);
@@ -100,11 +101,13 @@ async function testFile(file: string, options: Options, session: Session): Promi
   const given = options.list('module') ?? [];
   const known = readShrunk({ source: file, given, note: (text) => terminal.note(text) });
   const { scenario, plan } = known;
-  const runStored = (run: RecordedRun): void => {
+  const runStored = (run: RecordedRun, variants?: string): void => {
     const changes = fingerprintChanges(known.fingerprint, run.result.fingerprint);
     terminal.print([
-      ...runLines(run, terminal.paint),
+      ...findingLines(run.result, terminal.paint),
       ...changes.map((each) => labelled('fingerprint', each)),
+      ...(variants === undefined ? [] : [labelled('variants', variants)]),
+      ...endingLines(run),
     ]);
   };
   if (options.flag('exact') || !isSimulated(scenario))
@@ -113,8 +116,7 @@ async function testFile(file: string, options: Options, session: Session): Promi
   const job = { kind: 'test', known, recording: recordingOf(options) } as const;
   const { summary: check, run, notes } = await inWorker(job, contextOf(session));
   for (const note of notes) terminal.note(note);
-  runStored(run);
-  terminal.print([labelled('variants', check.message)]);
+  runStored(run, check.message);
   const { status, message, now, before } = check;
   return {
     exitCode: exitCodeOf(run.result.valid),

@@ -139,22 +139,27 @@ export function activityLines(result: RunResult): string[] {
   ];
 }
 
-/** Where the files are, and the commands to run next. */
-export function nextStepLines({ dir, result, report, replayed }: RecordedRun): string[] {
-  const path = quoted(displayPath(dir));
-  const { on, file } = result.scenario;
+/**
+ * The end of a run's output. A failure ends with one command and the report. The command that reproduces it
+ * needs no stored file, because a CI log may be all that is left. `name` is how a command refers to the run.
+ */
+export function nextStepLines({ dir, result, report, replayed }: RecordedRun, name = displayPath(dir)): string[] {
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
     : `NOT the same: ${replayed?.difference}`;
-  const canExplain = result.valid === false && isSimulated({ on }) && file === undefined;
   return [
-    labelled('run', path),
-    ...(report === null ? [] : [labelled('report', quoted(displayPath(report)))]),
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
-    ...(result.valid === true ? [] : [labelled('replay', `npx --no-install faultline replay ${path}`)]),
-    ...(canExplain ? [labelled('explain', `npx --no-install faultline explain ${path}`)] : []),
-    ...(canExplain ? [labelled('debug', `npx --no-install faultline debug ${path}`)] : []),
-    ...(canExplain ? [labelled('keep', `npx --no-install faultline keep ${path}`)] : []),
     labelled('reproduce', result.reproduce),
+    ...(result.valid === false ? ['', nextLine('explain', name)] : []),
+    locationLine({ dir, report }),
   ];
+}
+
+export function nextLine(command: string, argument: string): string {
+  return labelled('next', `npx --no-install faultline ${command} ${quoted(argument)}`);
+}
+
+/** The path of the report, or that of the run if it has no report. */
+export function locationLine({ dir, report }: Pick<RecordedRun, 'dir' | 'report'>): string {
+  return labelled(report === null ? 'run' : 'report', quoted(displayPath(report ?? dir)));
 }

@@ -15,7 +15,7 @@ import { assertionLines } from './assertions.ts';
 import { coverageJson, coverageLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
-import { runLines } from './run.ts';
+import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
 import { qualifiedVerdict, seedWarnings, soakWarnings, warningLines } from './warnings.ts';
 
@@ -30,7 +30,7 @@ export function soakAnnouncement(subject: SoakSubject): string {
   return `${target} ${workload}${planted} on ${on}: ${range}, ${jobs} at a time`;
 }
 
-/** The first failure in full, then the summary. */
+/** The findings of the first failure, then the summary. */
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
   const { target, workload, bug, on } = subject;
@@ -46,7 +46,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const assertions = assertionsOf(results);
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
   return [
-    ...(failure === null ? [] : [...runLines(failure, paint), '']),
+    ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
     ...warningLines(valid === false ? [] : seedWarnings(results), paint),
     ...seedLines(listed, false),

@@ -38,7 +38,7 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     expect(stdout).toMatch(/✓ linearizable: \d+ keys/);
     expect(stdout).toMatch(/\noperations +ok [\d,]+, fail [\d,]+, info [\d,]+; [\d,]+ ops\/s\n/);
     expect(stdout).toMatch(/\nkill +\d+ faults took effect; .*on n\d.*; killed \d+/);
-    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7$/);
+    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7\nreport +\S+$/);
     expect(stderr).toMatch(
       /^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults partition, kill, seed 7/,
     );

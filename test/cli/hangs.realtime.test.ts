@@ -22,7 +22,7 @@ describe('the watchdog', () => {
       /hang: the target hung at \d\.\d+ s of virtual time: a handler of n1 did not return/,
     );
     expect(stdout).toMatch(/at .*onMessage .*t\.mjs:1\d:/);
-    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test \.\/t\.mjs .*--seed 5$/);
+    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test \.\/t\.mjs .*--seed 5\n/);
     expect(exitCode).toBe(1);
     expect(await user.runJson('check latest')).toMatchObject({ valid: false });
   });

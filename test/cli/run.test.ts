@@ -68,8 +68,8 @@ describe.concurrent('a faulty system', () => {
     expect(stdout).toMatch(/✗ linearizable: .*\n +nonlinearizable: key .*\n +1\. process \d/);
     expect(stdout).toMatch(/\nreplayed +same trace hash [0-9a-f]{16}\n/);
     expect(exitCode).toBe(1);
-    const command = /\nreplay +npx --no-install faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
-    const again = await user.run(command!);
+    const run = /\nreport +(runs\/\S+)\/report\.html$/.exec(stdout)?.[1];
+    const again = await user.run(`replay ${run}`);
     expect(again.stdout).toMatch(/\nreplay +same trace hash [0-9a-f]{16}$/);
     expect(again.exitCode).toBe(1);
   });

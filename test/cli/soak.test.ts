@@ -22,8 +22,8 @@ describe.concurrent('soak', () => {
     expect(stdout).toMatch(/\nreplayed +same trace hash/);
     expect(stdout).toMatch(/\nINVALID {2}soak of \.\/forgetful\.ts register: 1 seed of 50, 1 invalid\n/);
     expect(exitCode).toBe(1);
-    const command = /\nreplay +npx --no-install faultline (replay runs\/\S+)\n/.exec(stdout)?.[1];
-    expect(await user.run(command!)).toMatchObject({
+    const run = /\nreport +(runs\/\S+)\/report\.html$/.exec(stdout)?.[1];
+    expect(await user.run(`replay ${run}`)).toMatchObject({
       exitCode: 1,
       stdout: expect.stringMatching(/same trace hash/),
     });

@@ -1,11 +1,12 @@
 /** `faultline maelstrom`: Maelstrom's commands and options, and its files in the run directory. */
 import type { LogLine } from '../../core/cluster.ts';
+import { endingLines } from '../run-ending.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { unknownName } from '../../core/nearest.ts';
 import { writeMaelstromFiles } from '../../engine/maelstrom-files.ts';
 import { closingLine, stableLatencyLines, stricterCheckLines } from '../../text/maelstrom.ts';
-import { findingLines, nextStepLines } from '../../text/run.ts';
+import { findingLines } from '../../text/run.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { type Command, type CommandOutcome, optionsOf, type Session } from '../command.ts';
 import { Options } from '../option.ts';
@@ -50,7 +51,7 @@ const test: Command = async (given, session) => {
       ...findingLines(result, terminal.paint),
       ...stableLatencyLines(result),
       ...stricterCheckLines(result),
-      ...nextStepLines(run),
+      ...endingLines(run),
     ]);
     try {
       writeMaelstromFiles(run.dir, result);
