@@ -4,7 +4,7 @@ import path from 'node:path';
 import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { dottedPath, findProblem, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
+import { dottedPath, findProblem, flag, duration, listOf, secondsOf, strictFields, text } from '../core/schema.ts';
 import type { Setting } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
@@ -26,7 +26,7 @@ const UPGRADE = v.optional(v.union([text, v.record(v.string(), text)], 'a file, 
 const OPTIONS = strictFields({
   upgrade: UPGRADE,
   jobs: v.optional(listOf(text)),
-  startTimeoutS: v.optional(integerFrom(1)),
+  startTimeoutS: v.optional(duration('at least 1 s')),
   waitForSetup: v.optional(flag),
   survivesLostDisks: v.optional(flag),
   share: v.optional(listOf(text)),
@@ -148,7 +148,7 @@ function optionsOf(model: ComposeModel): Options {
 function settingsOf(options: Options): Record<string, Setting> {
   const { startTimeoutS = START_TIMEOUT_S, waitForSetup, share = [], empty = [] } = options;
   return {
-    startTimeoutS: { doc: 'Seconds for all services to become healthy.', default: startTimeoutS, min: 1 },
+    startTimeoutS: { doc: 'Seconds for all services to become healthy.', default: secondsOf(startTimeoutS), min: 1 },
     waitForSetup: {
       doc: 'Whether the load also waits for a service to report antithesis_setup.',
       default: waitForSetup ? 'yes' : 'no',

@@ -24,7 +24,7 @@ export const bisect: Command = async (options, session) => {
     throw new BadInputError('missing-argument', 'name a commit without the failure, as in "--good v1.2"');
   const request = {
     ...stored,
-    budgetMs: 1000 * (options.whole('budget', 1) ?? BISECT_BUDGET_S),
+    budgetMs: options.budgetMs() ?? 1000 * BISECT_BUDGET_S,
     good,
     bad: options.text('bad'),
     build: options.text('build'),

@@ -20,7 +20,7 @@ const DEFAULT_PORT = 9229;
 
 export const debug: Command = async (options, session) => {
   const { terminal } = session;
-  const [op, atS, dir] = [options.whole('op', 0), options.number('at'), options.text('disk')];
+  const [op, atS, dir] = [options.whole('op', 0), options.duration('at'), options.text('disk')];
   const port = options.whole('port', 0, 65_535) ?? DEFAULT_PORT;
   if (op !== undefined && atS !== undefined)
     throw new BadInputError('bad-option', 'give --op or --at, not both');

@@ -52,6 +52,6 @@ export function withModules(
 export function shrinkRequestOf(options: Options, command: string, terminal: Terminal): ShrinkRequest {
   const stored = withModules(storedRun(options, command), options, terminal);
   const defaultS = stored.result?.traceHash === null ? RERUN_BUDGET_S : SHRINK_BUDGET_S;
-  const budgetMs = 1000 * (options.whole('budget', 1) ?? defaultS);
+  const budgetMs = options.budgetMs() ?? 1000 * defaultS;
   return { stored, anomaly: options.text('anomaly'), budgetMs, jobs: jobsOf(options) };
 }

@@ -3,6 +3,7 @@
  * that an error can quote the one and name the other.
  */
 import { BadInputError } from '../core/errors.ts';
+import { DURATION_EXAMPLES, parseDuration, type TimeUnit } from '../core/quantity.ts';
 
 /** An option of the command line, and a key of the configuration file. */
 export interface OptionSpec {
@@ -58,6 +59,23 @@ export class Options {
     const number = Number(text);
     if (text.trim() !== '' && Number.isFinite(number)) return number;
     throw bad(this.#values.get(name)!, `must be a number, not "${text}"`);
+  }
+
+  /** A duration in `unit`, which is also the unit of a bare number. */
+  duration(name: string, unit: TimeUnit = 's'): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const duration = parseDuration(text, unit);
+    if (duration !== undefined) return duration;
+    throw bad(this.#values.get(name)!, `must be ${DURATION_EXAMPLES[unit]}, not "${text}"`);
+  }
+
+  /** The positive duration of `--budget`. */
+  budgetMs(): number | undefined {
+    const seconds = this.duration('budget');
+    if (seconds === undefined) return undefined;
+    if (seconds > 0) return 1000 * seconds;
+    throw bad(this.#values.get('budget')!, `must be a duration above 0, not "${this.text('budget')}"`);
   }
 
   /** An integer from `min` to `max`. */

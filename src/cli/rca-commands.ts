@@ -7,7 +7,7 @@ const positionals = { run: RUN_DOC };
 
 const RERUN_OPTIONS = {
   anomaly: { takes: 'TYPE', doc: "Follow this one of the run's anomalies (default: the most severe)" },
-  budget: { takes: 'S', doc: 'Time budget in seconds (default: 300; 600 for a run on a real deployment)' },
+  budget: { takes: 'TIME', doc: 'Time budget (default: 300s; 600s for a run on a real deployment)' },
   jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },
   ...MODULE_OPTION,
   ...RUNS_OPTION,
@@ -58,7 +58,7 @@ export const debug: CommandSpec = {
   groups: {
     'Debug:': {
       op: { takes: 'N', doc: 'Stop at this index of the history (default: at the first violation)' },
-      at: { takes: 'S', doc: 'Stop at this virtual time, in seconds' },
+      at: { takes: 'TIME', doc: 'Stop at this virtual time' },
       node: { takes: 'NODE', doc: 'Stop only on this node; write only its disk' },
       port: { takes: 'N', doc: 'Port of the inspector on 127.0.0.1 (default: 9229; 0 picks one)' },
       disk: { takes: 'DIR', doc: 'Start no debugger, but write the disks into this new directory' },
@@ -90,7 +90,7 @@ export const keep: CommandSpec = {
       out: { takes: 'FILE', doc: 'The .json file to write (default: a new one in regressions/)' },
       vitest: { doc: 'Also write a vitest test beside it' },
       ...RERUN_OPTIONS,
-      budget: { takes: 'S', doc: 'Seconds for shrinking, if the run is not shrunk yet (default: 300)' },
+      budget: { takes: 'TIME', doc: 'Time for shrinking, if the run is not shrunk yet (default: 300s)' },
     },
     'General:': GENERAL_OPTIONS,
   },
@@ -120,7 +120,7 @@ export const bisect: CommandSpec = {
       },
       keep: { list: true, takes: 'PATHS', doc: 'Take these from your checkout in every revision' },
       ...RERUN_OPTIONS,
-      budget: { takes: 'S', doc: 'Seconds of reruns per revision (default: 30)' },
+      budget: { takes: 'TIME', doc: 'Time for reruns per revision (default: 30s)' },
     },
     'General:': GENERAL_OPTIONS,
   },

@@ -3,6 +3,7 @@
  * stay undefined: `test` takes their defaults, and `soak` samples them.
  */
 import { BadInputError } from '../core/errors.ts';
+import { parseDuration } from '../core/quantity.ts';
 import type { Fork } from '../core/random.ts';
 import type { QuietWindows } from '../core/scenario.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
@@ -37,8 +38,8 @@ export const TARGET_OPTIONS = {
   seed: { short: 's', takes: 'N', doc: 'Determines every random choice (default: random, and printed)' },
   branch: {
     list: true,
-    takes: 'S:SEED',
-    doc: 'From this virtual second on, take the random choices from another seed; a soak prints it',
+    takes: 'TIME:SEED',
+    doc: 'From this virtual time on, take the random choices from another seed; a soak prints it',
   },
 } as const satisfies OptionSpecs;
 
@@ -55,21 +56,21 @@ export const LOAD_OPTIONS = {
   },
   'time-limit': {
     short: 't',
-    takes: 'S',
-    doc: `Seconds of load with faults (default: ${DEFAULTS.timeLimitS})`,
+    takes: 'TIME',
+    doc: `Duration of the load with faults (default: ${DEFAULTS.timeLimitS}s)`,
   },
   recovery: {
-    takes: 'S',
-    doc: `Seconds that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS})`,
+    takes: 'TIME',
+    doc: `Time that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS}s)`,
   },
   'recovery-rate': { takes: 'N', doc: 'Operations per second after the time limit (default: as --rate)' },
   'op-timeout': {
-    takes: 'S',
-    doc: `Seconds that a client waits for a response (default: ${DEFAULTS.opTimeoutS})`,
+    takes: 'TIME',
+    doc: `Time that a client waits for a response (default: ${DEFAULTS.opTimeoutS}s)`,
   },
   'start-timeout': {
-    takes: 'S',
-    doc: "Seconds for a real node to start and get ready (default: the target's limit, or 60; Compose: 120)",
+    takes: 'TIME',
+    doc: "Time for a real node to start and get ready (default: the target's limit, or 60s; Compose: 120s)",
   },
   'ops-per-key': {
     takes: 'N',
@@ -123,8 +124,8 @@ export const FAULT_OPTIONS = {
     doc: 'Size and aim of faults, as in delay=2s,from=api,to=db,port=5432; NEMESIS.NAME=VALUE for only one nemesis',
   },
   'nemesis-interval': {
-    takes: 'S',
-    doc: `Mean seconds between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}; longer with many kinds)`,
+    takes: 'TIME',
+    doc: `Mean time between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}s; longer with many kinds)`,
   },
   pace: {
     takes: 'adaptive',
@@ -136,7 +137,7 @@ export const FAULT_OPTIONS = {
     doc: 'Simulator: add faults right after events: any, start, role, log, file, send, unsynced-send; also log:NAME',
   },
   quiet: {
-    takes: 'S/S',
+    takes: 'TIME/TIME',
     doc: 'Time to recover: 10/60 keeps the last 10 s of every 60 s free of faults',
   },
   rotate: {
@@ -162,11 +163,11 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     seed: options.number('seed'),
     concurrency: options.text('concurrency'),
     rate: options.number('rate'),
-    timeLimitS: options.number('time-limit'),
-    recoveryS: options.number('recovery'),
+    timeLimitS: options.duration('time-limit'),
+    recoveryS: options.duration('recovery'),
     recoveryRate: options.number('recovery-rate'),
-    opTimeoutS: options.number('op-timeout'),
-    startTimeoutS: options.number('start-timeout'),
+    opTimeoutS: options.duration('op-timeout'),
+    startTimeoutS: options.duration('start-timeout'),
     opsPerKey: options.number('ops-per-key'),
     keyCount: options.number('key-count'),
     keyDist: options.text('key-dist'),
@@ -179,7 +180,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     nemeses: options.list('nemesis'),
     nemesisTargets: options.list('nemesis-targets'),
     nemesisOptions: options.pairs('nemesis-option'),
-    nemesisIntervalS: options.number('nemesis-interval'),
+    nemesisIntervalS: options.duration('nemesis-interval'),
     pace: options.text('pace') as ScenarioInput['pace'],
     triggers: options.list('trigger'),
     forks: options.list('branch')?.map(forkOf),
@@ -193,8 +194,9 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
 
 /** `3.25:17`: the random choices of seed 17, from 3.25 s on. */
 function forkOf(text: string): Fork {
-  const match = /^(\d{1,7}(?:\.\d+)?):(\d{1,16})$/.exec(text);
-  if (match !== null) return { atNs: Math.round(Number(match[1]) * 1e9), seed: Number(match[2]) };
+  const [, time = '', seed] = /^(\d{1,7}(?:[.a-z][^:]*)?):(\d{1,16})$/.exec(text) ?? [];
+  const atS = parseDuration(time, 's');
+  if (atS !== undefined) return { atNs: Math.round(atS * 1e9), seed: Number(seed) };
   throw new BadInputError(
     'bad-option',
     `--branch must be a time in seconds and a seed, as in 3.25:17, not "${text}"`,
@@ -205,8 +207,8 @@ function forkOf(text: string): Fork {
 function quietOf(options: Options): QuietWindows | undefined {
   const text = options.text('quiet');
   if (text === undefined) return undefined;
-  const match = /^(\d+(?:\.\d+)?)\/(\d+(?:\.\d+)?)$/.exec(text);
-  if (match !== null) return { lengthS: Number(match[1]), everyS: Number(match[2]) };
+  const [lengthS, everyS, ...surplus] = text.split('/').map((part) => parseDuration(part, 's'));
+  if (lengthS !== undefined && everyS !== undefined && surplus.length === 0) return { lengthS, everyS };
   const message = `--quiet must be a length and a longer period in seconds, as in 10/60, not "${text}"`;
   throw new BadInputError('bad-option', message);
 }

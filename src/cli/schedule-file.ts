@@ -8,18 +8,17 @@
  */
 import * as v from 'valibot';
 import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
-import { finiteNumber, type Path } from '../core/schema.ts';
+import { duration, finiteNumber, type Path, secondsOf } from '../core/schema.ts';
 import { NODE_SEPARATOR } from '../run/fault-parameters.ts';
 import { readYaml } from './yaml-file.ts';
 
 const EXAMPLE = '"- { at: 5, fault: kill, on: leader, for: 10 }"';
-const SECONDS = 'a number of seconds';
 const FAULTS = `a list of faults, as in ${EXAMPLE}`;
 
 const FAULT = v.objectWithRest(
   {
-    at: v.pipe(finiteNumber(SECONDS), v.minValue(0, SECONDS)),
-    for: v.pipe(finiteNumber(`${SECONDS} above 0`), v.gtValue(0, `${SECONDS} above 0`)),
+    at: duration('at least 0'),
+    for: duration('above 0'),
     fault: v.string('the name of a fault'),
     on: v.optional(v.union([v.string(), v.array(v.string())], 'a node, a node selector, or a list of them')),
   },
@@ -36,9 +35,9 @@ export async function readSchedule(file: string): Promise<FaultSchedule> {
   const faults = yaml.parse(SCHEDULE, { nameOf, example: EXAMPLE });
   return {
     file,
-    faults: faults.map(({ at, for: forS, fault, on = [], ...parameters }, i) => ({
-      atS: at,
-      forS,
+    faults: faults.map(({ at, for: length, fault, on = [], ...parameters }, i) => ({
+      atS: secondsOf(at),
+      forS: secondsOf(length),
       fault,
       on: [on].flat(),
       ...byType(parameters),

@@ -1,8 +1,6 @@
 /** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
-import { BadInputError } from '../core/errors.ts';
 import { endingLines } from './run-ending.ts';
 import { JOBS_MAX } from '../core/limits.ts';
-import { parseQuantity } from '../core/quantity.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { soak as runSoak } from '../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../text/results/case.ts';
@@ -19,7 +17,7 @@ export const soak: Command = async (options, session) => {
   const { terminal } = session;
   const context = contextOf(session);
   const lcov = options.text('lcov');
-  const budgetMs = budgetMsOf(options.text('budget'));
+  const budgetMs = options.budgetMs();
   const result = await runSoak(
     {
       ...(await soakInput(options, context.catalog)),
@@ -41,14 +39,6 @@ export const soak: Command = async (options, session) => {
   if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
   return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
 };
-
-/** A bare number is in seconds, as in the other commands. */
-function budgetMsOf(given: string | undefined): number | undefined {
-  if (given === undefined) return undefined;
-  const ms = parseQuantity(Number.isNaN(Number(given)) ? given : `${given}s`, 'ms');
-  if (ms !== undefined && ms > 0) return ms;
-  throw new BadInputError('bad-option', `--budget must be a duration such as 90s or 10m, not "${given}"`);
-}
 
 function casesOf({ subject, results, runs, gaps, skippedSeeds, coverage }: SoakResult): Case[] {
   const outage = outageWarnings(coverage, subject.workload).map((text) => `over all seeds, ${text}`);

@@ -27,15 +27,39 @@ export const QUANTITY_EXAMPLES: Readonly<Record<BaseUnit, string>> = {
 };
 
 const QUANTITY = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?) ?(.*)$/;
+/** A duration as Compose and Go write it: `1m30s`. */
+const COMPOUND = /^(?:\d{1,9}(?:\.\d+)?(?:us|ms|s|min|m|h|d)){2,}$/;
 /** Fewer than a double has, so that 7 % is 0.07. */
 const DIGITS = 12;
 
 /** The quantity in its base unit, which a bare number has. Undefined if it is not such a quantity. */
 export function parseQuantity(given: string | number, base: BaseUnit): number | undefined {
+  const parts = base === 'ms' && COMPOUND.test(String(given)) ? String(given).match(/[\d.]+[a-z]+/g)! : [];
+  if (parts.length > 0) return parts.reduce((sum, part) => sum + parseQuantity(part, base)!, 0);
   const [, digits, unit = ''] = QUANTITY.exec(String(given).trim()) ?? [];
   const multiples: Readonly<Record<string, number>> = MULTIPLES[base];
   if (unit !== '' && !Object.hasOwn(multiples, unit)) return undefined;
   const value =
     unit === '' ? Number(digits) : Number((Number(digits) * multiples[unit]!).toPrecision(DIGITS));
   return Number.isFinite(value) && (base !== 'integer' || Number.isInteger(value)) ? value : undefined;
+}
+
+export type TimeUnit = 's' | 'ms';
+
+/** What a duration must be, for error messages. */
+export const DURATION_EXAMPLES: Readonly<Record<TimeUnit, string>> = {
+  s: 'a duration such as 90s or 10m, or a number of seconds',
+  ms: 'a duration such as 250ms or 2s, or a number of milliseconds',
+};
+
+/** The duration in `unit`, which is also the unit of a bare number. Undefined if it is not a duration. */
+export function parseDuration(given: string | number, unit: TimeUnit): number | undefined {
+  if (String(given).trim() !== '' && Number.isFinite(Number(given))) return Number(given);
+  const ms = parseQuantity(given, 'ms');
+  return ms === undefined ? undefined : Number((ms / MULTIPLES.ms[unit]).toPrecision(DIGITS));
+}
+
+/** The unit at the end of a name such as `boundMs` or `startTimeoutS`. A name such as `opsPerS` has none. */
+export function timeUnitOf(name: string): TimeUnit | undefined {
+  return /(?<=[a-z\d])(?<!Per)(?:Ms|S)$/.exec(name)?.[0].toLowerCase() as TimeUnit | undefined;
 }

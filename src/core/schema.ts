@@ -8,6 +8,7 @@
 import * as v from 'valibot';
 import type { Range } from './limits.ts';
 import { nearest } from './nearest.ts';
+import { DURATION_EXAMPLES, parseDuration } from './quantity.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -46,6 +47,21 @@ export function inRange({ min, max, isInteger }: Range) {
 
 export function finiteNumber(expected = 'a number') {
   return v.pipe(v.number(expected), v.finite(expected));
+}
+
+/** A duration with a unit, or a number of seconds. `secondsOf` converts a value that conforms. */
+export function duration(least: 'above 0' | 'at least 0' | 'at least 1 s') {
+  const isLongEnough = (seconds: number): boolean =>
+    ({ 'above 0': seconds > 0, 'at least 0': seconds >= 0, 'at least 1 s': seconds >= 1 })[least];
+  return v.pipe(
+    v.union([v.number(), v.string()], DURATION_EXAMPLES.s),
+    v.check((given) => parseDuration(given, 's') !== undefined, DURATION_EXAMPLES.s),
+    v.check((given) => isLongEnough(secondsOf(given)), least),
+  );
+}
+
+export function secondsOf(given: string | number): number {
+  return parseDuration(given, 's') ?? Number.NaN;
 }
 
 export function listOf<Item extends v.GenericSchema>(item: Item, expected = 'a list') {

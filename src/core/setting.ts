@@ -45,6 +45,8 @@ export interface Setting {
   readonly choices?: readonly SettingValue[];
   /** The smallest number allowed. Defaults to 0. */
   readonly min?: number;
+  /** The unit of a duration, which may then be given as `2s`. A name that ends in `Ms` or `S` implies it. */
+  readonly unit?: 's' | 'ms';
 }
 
 /** A value and its source: the user, the seed, or the target's default. */

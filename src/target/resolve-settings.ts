@@ -1,5 +1,6 @@
 /** Resolves a target's settings for one run: the user's value, else the seed's draw, else the default. */
 import { BadInputError } from '../core/errors.ts';
+import { parseDuration, timeUnitOf } from '../core/quantity.ts';
 import { unknownName } from '../core/nearest.ts';
 import {
   type ChosenSetting,
@@ -97,13 +98,14 @@ function valuesIn(
 
 /** Command-line values are strings. They are parsed as numbers if the default is a number. */
 function parseValue(name: string, setting: Setting, given: SettingValue): SettingValue {
-  const { choices, min = 0 } = setting;
+  const { choices, min = 0, unit = timeUnitOf(name) } = setting;
   const text = String(given).trim();
   const type = typeof settingDefault(name, setting);
   const isNumber = type === 'number';
   // The type `Setting` has no booleans, but a target need not be type-checked, and "false" would be truthy.
   const isBoolean = type === 'boolean' && (text === 'true' || text === 'false');
-  const value: SettingValue = isNumber ? Number(text) : isBoolean ? JSON.parse(text) : text;
+  const number = (unit && parseDuration(text, unit)) ?? Number(text);
+  const value: SettingValue = isNumber ? number : isBoolean ? JSON.parse(text) : text;
   const invalid = (expected: string) =>
     new BadInputError('bad-option', `--set ${name} must be ${expected}, not "${given}"`);
   if (choices !== undefined && !choices.includes(value))

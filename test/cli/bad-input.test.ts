@@ -46,7 +46,7 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['test raft --schedule gone.yaml', /--schedule: cannot read gone\.yaml/],
   ['test raft --schedule list.yaml', /list\.yaml, line 1: a fault must be a map, as in "- \{ at: 5/],
   ['test raft --schedule timeless.yaml', /timeless\.yaml, line 2: "at" is missing/],
-  ['test raft --schedule wordy.yaml', /wordy\.yaml, line 3: "for" must be a number.*, not "long"/],
+  ['test raft --schedule wordy.yaml', /wordy\.yaml, line 3: "for" must be a duration.*, not "long"/],
   ['test raft --schedule stranger.yaml', /stranger\.yaml, line 1: unknown fault "kil"; did you mean "kill"/],
   ['test raft --nemesis kill --quiet 10', /--quiet must be a length and a longer period.*, not "10"/],
   ['test raft --bug stale-raed', /unknown bug of raft "stale-raed"; did you mean "stale-read"\?/],

@@ -23,7 +23,7 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
     'tests: [{ targets: raft, nemeses: [kil] }]',
     /line 1: unknown nemesis "kil"; did you mean "kill"/,
   ],
-  ['no time', 'budget: 0\ntests: [{ targets: raft }]', /line 1: budget must be an integer from 1, not 0/],
+  ['no time', 'budget: 0\ntests: [{ targets: raft }]', /line 1: budget must be above 0, not 0/],
   ['nothing', 'name: nothing', /line 1: there is nothing to run/],
   ['no list', 'tests: raft', /line 1: tests must be a list, not "raft"/],
   [

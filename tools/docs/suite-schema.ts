@@ -5,7 +5,8 @@ import { SUITE_SCHEMA } from '../../src/cli/suite/fields.ts';
 export function suiteSchema(): object {
   return {
     title: 'A faultline suite',
-    ...toJsonSchema(SUITE_SCHEMA),
+    // JSON Schema cannot express the range of a duration that has a unit.
+    ...toJsonSchema(SUITE_SCHEMA, { ignoreActions: ['check'] }),
     anyOf: [{ required: ['tests'] }, { required: ['regressions'] }],
   };
 }

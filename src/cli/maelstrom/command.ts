@@ -32,7 +32,7 @@ export const maelstrom: CommandSpec = {
     'Load:': {
       concurrency: { takes: 'N', doc: 'Clients; 2n means two for each node (default: 1n)' },
       rate: { takes: 'N', doc: 'Requests per second, all clients together (default: 5)' },
-      'time-limit': { takes: 'S', doc: 'Seconds of load (default: 60)' },
+      'time-limit': { takes: 'TIME', doc: 'Duration of the load (default: 60s)' },
       'test-count': { takes: 'N', doc: 'Runs; stops at the first that is not valid (default: 1)' },
       'key-count': { takes: 'N', doc: 'Keys in use at a time (default: 10 in transactions and kafka)' },
       'max-txn-length': { takes: 'N', doc: 'Most micro-operations in a transaction (default: 4)' },
@@ -46,8 +46,8 @@ export const maelstrom: CommandSpec = {
       'latency-dist': { takes: 'NAME', doc: 'constant, uniform or exponential (default: constant)' },
       nemesis: { list: true, takes: 'NAMES', doc: 'partition, kill, pause or packet (default: none)' },
       'nemesis-interval': {
-        takes: 'S',
-        doc: 'Mean seconds between two actions of a nemesis (default: 10, or a sixth of a short run)',
+        takes: 'TIME',
+        doc: 'Mean time between two actions of a nemesis (default: 10s, or a sixth of a short run)',
       },
     },
     'Checks:': {
@@ -71,15 +71,15 @@ export const maelstrom: CommandSpec = {
       'max-median-latency': { takes: 'MS', doc: 'Limit on the median stable latency (broadcast, g-set)' },
       'max-latency': { takes: 'MS', doc: 'Limit on the greatest stable latency' },
       recovery: {
-        takes: 'S',
-        doc: 'Seconds of quiet before final reads; without those, of load after the last fault (default: 10)',
+        takes: 'TIME',
+        doc: 'Period of quiet before final reads; without those, of load after the last fault (default: 10s)',
       },
       'op-timeout': {
-        takes: 'S',
-        doc: 'Seconds that a client waits (default: 5; lin-kv: 1, or ten latencies)',
+        takes: 'TIME',
+        doc: 'Time that a client waits (default: 5s; lin-kv: 1s, or ten latencies)',
       },
-      'init-timeout': { takes: 'S', doc: 'Seconds for a node to reply to init (default: 10)' },
-      'start-timeout': { takes: 'S', doc: 'As --init-timeout, but only for --on local' },
+      'init-timeout': { takes: 'TIME', doc: 'Time for a node to reply to init (default: 10s)' },
+      'start-timeout': { takes: 'TIME', doc: 'As --init-timeout, but only for --on local' },
       'nemesis-targets': FAULT_OPTIONS['nemesis-targets'],
       'nemesis-option': FAULT_OPTIONS['nemesis-option'],
       schedule: FAULT_OPTIONS.schedule,

@@ -39,7 +39,7 @@ export async function maelstromScenario(options: Options, args: readonly string[
   );
   const count = options.whole('node-count', 1);
   const nodeNames = count === undefined ? nodeNamesOf(options) : [];
-  const latencyMs = options.number('latency') ?? 0;
+  const latencyMs = options.duration('latency', 'ms') ?? 0;
   return {
     on: 'local',
     nemesisIntervalS: nemesisIntervalS(input.timeLimitS ?? DEFAULTS.timeLimitS),
@@ -86,8 +86,9 @@ function settingsOf(options: Options): Settings {
       settings[name] = text;
       continue;
     }
+    const read = () => ('unit' in setting ? options.duration(name, setting.unit) : options.number(name));
     const [value, min] = [
-      name === 'availability' && text === 'total' ? 1 : options.number(name)!,
+      name === 'availability' && text === 'total' ? 1 : read()!,
       'min' in setting ? setting.min : 0,
     ];
     if (value < min) throw reject(`at least ${min}`);

@@ -1,6 +1,6 @@
 /** The schema of suite files. It validates them, and `docs/suite.schema.json` is generated from it. */
 import * as v from 'valibot';
-import { flag, integerFrom, strictFields, text } from '../../core/schema.ts';
+import { duration, flag, integerFrom, strictFields, text } from '../../core/schema.ts';
 import { optionFields } from '../config-file.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../scenario-options.ts';
 
@@ -57,10 +57,10 @@ const ACKNOWLEDGEMENT = strictFields(
 export const SUITE_SCHEMA = strictFields(
   {
     name: field(text, 'Name of the suite (default: the file name)'),
-    budget: field(integerFrom(1), 'Seconds for all runs together, not counting shrinking'),
+    budget: field(duration('above 0'), 'Time for all runs together, as in 30m, not counting shrinking'),
     shrink: field(
-      integerFrom(0),
-      'Most seconds to spend shrinking a failure (default: 60); 0: do not shrink',
+      duration('at least 0'),
+      'Time limit for shrinking a failure (default: 60s); 0: do not shrink',
     ),
     'fail-fast': field(flag, 'Stop at the first failure that is not known (default: false)'),
     regressions: field(

@@ -1,5 +1,6 @@
 /** Reads a suite from its YAML file (docs/guides/ci.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
+import { secondsOf } from '../../core/schema.ts';
 import path from 'node:path';
 import type { BadInputError } from '../../core/errors.ts';
 import { isSignature } from '../../engine/suite/failure-kind.ts';
@@ -56,10 +57,12 @@ const SEEDS = 100;
 export async function readSuite(file: string): Promise<SuiteFile> {
   const yaml = await readYaml({ file, option: 'FILE', code: 'bad-suite' });
   const fields = yaml.parse(SUITE_SCHEMA, { example: '"- { targets: all, seeds: 20 }"' });
-  const { regressions = [], tests = [], acknowledged = [], budget: budgetS = null } = fields;
+  const { regressions = [], tests = [], acknowledged = [] } = fields;
+  const budgetS = fields.budget === undefined ? null : secondsOf(fields.budget);
+  const shrinkS = secondsOf(fields.shrink ?? SHRINK_S);
   for (const [i, { failure }] of acknowledged.entries()) {
     const reject = (what: string) => yaml.error(yaml.lineOf(['acknowledged', i]), what);
-    if (fields.shrink === 0)
+    if (shrinkS === 0)
       throw reject('an acknowledged failure is recognized by shrinking; remove "shrink: 0"');
     if (!isSignature(failure))
       throw reject(
@@ -79,7 +82,7 @@ export async function readSuite(file: string): Promise<SuiteFile> {
   const suite = {
     name: fields.name ?? path.basename(file).replace(/\.ya?ml$/, ''),
     budgetS,
-    shrinkS: fields.shrink ?? SHRINK_S,
+    shrinkS,
     failFast: fields['fail-fast'] === true,
     regressions: entries.flatMap(({ found, line }) => found.map((text) => ({ text, line }))),
     acknowledged,

@@ -7,7 +7,7 @@ import { SERVICES } from './services.ts';
 import { TOPOLOGY_NAMES } from './topology.ts';
 
 export const MAELSTROM_SETTINGS = {
-  latency: { doc: 'Mean delay of messages between nodes and services, in milliseconds', default: 0 },
+  latency: { doc: 'Mean delay of messages between nodes and services, in milliseconds', default: 0, unit: 'ms' },
   'latency-dist': {
     doc: 'Distribution of the delay',
     default: 'constant',
@@ -22,9 +22,10 @@ export const MAELSTROM_SETTINGS = {
   'max-median-latency': {
     doc: 'Limit on the median stable latency, in milliseconds; 0 for none',
     default: 0,
+    unit: 'ms',
   },
-  'max-latency': { doc: 'Limit on the greatest stable latency, in milliseconds; 0 for none', default: 0 },
-  'init-timeout': { doc: 'Seconds for a node to reply to init', default: 10, min: 0.1 },
+  'max-latency': { doc: 'Limit on the greatest stable latency, in milliseconds; 0 for none', default: 0, unit: 'ms' },
+  'init-timeout': { doc: 'Seconds for a node to reply to init', default: 10, min: 0.1, unit: 's' },
   'node-names': { doc: 'Names of the nodes, separated by spaces; empty for n0, n1, …', default: '' },
   'log-net': {
     doc: 'Messages to write to the log "net"',
