@@ -45,7 +45,7 @@ export interface CommandSpec {
   readonly summary: string;
   /** Options under the headings that --help shows. */
   readonly groups: Readonly<Record<string, OptionSpecs>>;
-  /** The options that most runs need. --help moves them from their groups to the top. */
+  /** The options that most runs need. --help shows only these, and --help-all starts with them. */
   readonly common?: readonly string[];
   /** Examples, shown below the options in --help. */
   readonly epilogue: string;

@@ -49,7 +49,7 @@ const test: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run one scenario: load, faults, heal, verdict',
-  common: ['nemesis', 'time-limit', 'workload', 'on', 'seed', 'set'],
+  common: ['nemesis', 'time-limit', 'workload', 'on', 'seed', 'set', 'nodes', 'rate', 'concurrency', 'nemesis-targets', 'nemesis-interval', 'bug', 'config', 'results', 'json'],
   groups: {
     'Scenario:': TARGET_OPTIONS,
     'Load:': LOAD_OPTIONS,
@@ -95,7 +95,7 @@ const soak: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run many seeds; omitted options are sampled per seed',
-  common: ['budget', 'seeds', 'nemesis', 'workload', 'on', 'set'],
+  common: ['budget', 'seeds', 'nemesis', 'workload', 'on', 'set', 'time-limit', 'nodes', 'nemesis-targets', 'bug', 'jobs', 'keep-going', 'config', 'results', 'json'],
   groups: {
     'Seeds:': {
       seeds: { takes: 'N', doc: 'Seeds to run (default: 100, or the budget of a planted bug)' },
@@ -119,8 +119,8 @@ const soak: CommandSpec = {
       },
     },
     'Scenario:': without(TARGET_OPTIONS, 'seed', 'branch'),
-    'Load (sampled if omitted):': LOAD_OPTIONS,
-    'Faults (sampled if omitted):': FAULT_OPTIONS,
+    'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit'),
+    'Faults:': sampled(FAULT_OPTIONS, 'nemesis', 'nemesis-targets', 'nemesis-interval'),
     'Hosts (--on ssh):': HOST_OPTIONS,
     'Run:': {
       'no-report': { doc: 'Skip the HTML report of a failure' },
@@ -178,7 +178,7 @@ const check: CommandSpec = {
   },
   takesMany: true,
   summary: 'Check a stored run again, or a history from another tool',
-  common: ['checker', 'model', 'consistency-models', 'preview'],
+  common: ['checker', 'model', 'consistency-models', 'preview', 'checker-option', 'format', 'fields', 'functions', 'outcomes', 'merge', 'out', 'results', 'json'],
   groups: {
     'Check:': {
       checker: {
@@ -389,11 +389,18 @@ export const OVERVIEW = `Examples:
   faultline test raft --nemesis partition,kill    one run under faults, simulated, replayable
   faultline soak raft --seeds 200                 many runs, all different
   faultline list targets                          what can be tested, and which bugs can be planted
-  faultline test --help                           all options of a command
+  faultline test --help                           the common options of a command; --help-all has all
 
 ${EXIT_CODES}
-Colours are for terminals only; NO_COLOR=1 turns them off.`;
+Colours are for terminals only; NO_COLOR=1 turns them off.
+Long lines wrap; FAULTLINE_NO_WRAP=1 keeps them whole.`;
 
 function without(specs: OptionSpecs, ...names: string[]): OptionSpecs {
   return Object.fromEntries(Object.entries(specs).filter(([each]) => !names.includes(each)));
+}
+
+/** The options, with the default that the named ones have in a soak. */
+function sampled(specs: OptionSpecs, ...names: string[]): OptionSpecs {
+  const docOf = (name: string): string => specs[name]!.doc.replace(/\(default: .*\)$/, '(default: chosen per seed)');
+  return { ...specs, ...Object.fromEntries(names.map((name) => [name, { ...specs[name], doc: docOf(name) }])) };
 }

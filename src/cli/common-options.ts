@@ -4,13 +4,16 @@ import type { OptionSpecs } from './option.ts';
 export const EXIT_CODES =
   'Exit codes: 0 valid, 1 invalid, 2 unknown, 254 bad arguments, 255 faultline itself failed.';
 
+export const TIME_DOC = 'TIME is a duration such as 500ms, 90s, 10m or 1h30m. A bare number is in seconds.';
+
 export const RUN_DOC = 'Directory or name of a stored run, or "latest"';
 
 /** Every command has these. */
 export const GENERAL_OPTIONS = {
   json: { doc: 'Print one JSON object on standard output, and nothing else there' },
   debug: { doc: 'Show stack traces with errors' },
-  help: { short: 'h', doc: 'Show this page' },
+  help: { short: 'h', doc: 'Show the common options, and examples' },
+  'help-all': { doc: 'Show every option' },
 } as const satisfies OptionSpecs;
 
 export const RUNS_OPTION = {

@@ -28,7 +28,7 @@ async function readConfig(file: string, spec: CommandSpec): Promise<Options> {
     {
       expected: 'a map of options, as in "nodes: 5"',
       noun: 'option',
-      hint: `"faultline ${spec.name} --help" lists the options`,
+      hint: `"faultline ${spec.name} --help-all" lists the options`,
     },
   );
   const fields: Record<string, unknown> = { ...yaml.parse(schema) };

@@ -1,7 +1,9 @@
 /** Lays out --help. It does not use the parser, so that help appears without loading one. */
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
+import { wrapLine } from '../text/wrap.ts';
 import { COMMAND_GROUPS, COMMANDS, OVERVIEW } from './commands.ts';
-import type { OptionSpec } from './option.ts';
+import { TIME_DOC } from './common-options.ts';
+import { type OptionSpec, visibleOptions } from './option.ts';
 
 const INDENT = 2;
 const GAP = 2;
@@ -17,24 +19,26 @@ export function overview(columns: number): string {
   return [
     'faultline COMMAND [options]',
     '',
-    'Chaos testing for distributed systems: inject faults, record histories, check and replay them.',
+    ...prose('Chaos testing for distributed systems: inject faults, record histories, check and replay them.', columns),
     ...Object.entries(COMMAND_GROUPS).flatMap(([heading, specs]) => [
       '',
       heading,
       ...table(specs.map(rowOf), columns, leftColumns),
     ]),
     '',
-    OVERVIEW,
+    ...prose(OVERVIEW, columns),
   ].join('\n');
 }
 
 /** The page of one command. */
-export function helpOf(spec: CommandSpec, columns: number): string {
+export function helpOf(spec: CommandSpec, columns: number, showsAll: boolean): string {
+  const sections = sectionsOf(spec);
+  const omitted = showsAll || spec.common === undefined ? [] : sections.splice(1).flatMap(([, options]) => options);
   const positionals = Object.entries(spec.positionals).map(([name, doc]) => ({
     left: name.toUpperCase(),
     doc,
   }));
-  const groups = sectionsOf(spec).map(([heading, options]) => ({
+  const groups = sections.map(([heading, options]) => ({
     heading,
     rows: options.map(([name, option]) => ({
       left: optionText(name, option),
@@ -43,15 +47,20 @@ export function helpOf(spec: CommandSpec, columns: number): string {
   }));
   const rows = [...positionals, ...groups.flatMap((group) => group.rows)];
   const leftColumns = widest(rows);
+  const notes = [
+    ...(rows.some(({ left }) => left.includes(' TIME')) ? [TIME_DOC] : []),
+    ...(omitted.length === 0 ? [] : [`"faultline ${spec.name} --help-all" shows ${omitted.length} more options.`]),
+  ];
   return [
     ['faultline', spec.name, ...takesOf(spec), '[options]'].join(' '),
     '',
-    spec.summary,
+    ...prose(spec.summary, columns),
     '',
     ...table(positionals, columns, leftColumns),
     ...groups.flatMap((group) => ['', group.heading, ...table(group.rows, columns, leftColumns)]),
     '',
-    spec.epilogue,
+    ...(notes.length === 0 ? [] : [...prose(notes.join('\n'), columns), '']),
+    ...prose(spec.epilogue, columns),
   ].join('\n');
 }
 
@@ -65,7 +74,7 @@ function sectionsOf(spec: CommandSpec): Section[] {
     ...Object.entries(spec.groups).map(
       ([heading, options]): Section => [
         heading,
-        Object.entries(options).filter(([name]) => !common.includes(name)),
+        visibleOptions(options).filter(([name]) => !common.includes(name)),
       ],
     ),
   ];
@@ -90,20 +99,12 @@ function widest(rows: readonly Row[]): number {
 /** Two columns; long text wraps within the second. */
 function table(rows: readonly Row[], columns: number, leftColumns: number): string[] {
   const start = INDENT + leftColumns + GAP;
-  const room = Math.max(DOC_COLUMNS_MIN, columns - start);
-  return rows.flatMap(({ left, doc }) => {
-    const [first = '', ...rest] = wrapped(doc, room);
-    const head = `${' '.repeat(INDENT)}${left.padEnd(leftColumns)}${' '.repeat(GAP)}${first}`;
-    return [head, ...rest.map((line) => ' '.repeat(start) + line)];
-  });
+  return rows.flatMap(({ left, doc }) =>
+    wrapLine(`${' '.repeat(INDENT)}${left}`.padEnd(start) + doc, Math.max(columns, start + DOC_COLUMNS_MIN), start),
+  );
 }
 
-function wrapped(text: string, room: number): string[] {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1)!;
-    if (line !== '' && line.length + 1 + word.length > room) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines;
+/** Wraps every line but the commands of the examples. */
+function prose(text: string, columns: number): string[] {
+  return text.split('\n').flatMap((line) => (line.startsWith('  faultline ') ? line : wrapLine(line, columns)));
 }

@@ -65,7 +65,7 @@ export class Invocation {
 
   async #dispatch(handleSignals: () => void): Promise<number> {
     const { terminal } = this.#session;
-    const columns = Math.min(process.stdout.columns ?? HELP_COLUMNS, HELP_COLUMNS);
+    const columns = Math.min(process.stdout.columns || HELP_COLUMNS, HELP_COLUMNS);
     const page = pageFor(this.#argv, columns);
     if (page !== null) {
       terminal.verbatim(page);
@@ -98,9 +98,10 @@ export class Invocation {
 /** What --help or --version prints; null if neither was given. */
 function pageFor(argv: readonly string[], columns: number): string | null {
   if (argv[0] === '--version') return faultlineVersion();
-  if (argv[0] !== 'help' && !argv.includes('--help') && !argv.includes('-h')) return null;
+  const showsAll = argv.includes('--help-all');
+  if (!showsAll && argv[0] !== 'help' && !argv.includes('--help') && !argv.includes('-h')) return null;
   const spec = argv
     .map((word) => COMMANDS.find(({ name }) => name === word))
     .find((each) => each !== undefined);
-  return spec === undefined ? overview(columns) : helpOf(spec, columns);
+  return spec === undefined ? overview(columns) : helpOf(spec, columns, showsAll);
 }

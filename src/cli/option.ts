@@ -13,6 +13,8 @@ export interface OptionSpec {
   readonly takes?: string;
   /** It takes several values, comma-separated or repeated. */
   readonly list?: true;
+  /** The option still works, but the help and the suggestions omit it. */
+  readonly isHidden?: true;
 }
 
 export type OptionSpecs = Readonly<Record<string, OptionSpec>>;
@@ -25,11 +27,33 @@ export interface GivenValue {
   readonly items?: readonly string[];
 }
 
+/** Other names of options. A hidden `OptionSpec` makes a command accept one. */
+const ALIASES: ReadonlyMap<string, string> = new Map([
+  ['quiet', 'fault-free-period'],
+  ['nemeses', 'nemesis'],
+]);
+
+export function mainNameOf(option: string): string {
+  return ALIASES.get(option) ?? option;
+}
+
+export function visibleOptions(specs: OptionSpecs): [name: string, spec: OptionSpec][] {
+  return Object.entries(specs).filter(([, { isHidden }]) => isHidden !== true);
+}
+
 export class Options {
   readonly #values: ReadonlyMap<string, GivenValue>;
 
   constructor(values: Iterable<readonly [string, GivenValue]>) {
-    this.#values = new Map(values);
+    const given = new Map(values);
+    for (const [alias, name] of ALIASES)
+      if (given.has(alias) && given.has(name))
+        throw bad(given.get(alias)!, `is another name for "${name}"; give only one of them`);
+    this.#values = new Map([...given].map(([name, value]) => [mainNameOf(name), value]));
+  }
+
+  #get(name: string): GivenValue | undefined {
+    return this.#values.get(mainNameOf(name));
   }
 
   /** These options, with `other` as defaults. */
@@ -38,16 +62,16 @@ export class Options {
   }
 
   has(name: string): boolean {
-    return this.#values.has(name);
+    return this.#get(name) !== undefined;
   }
 
   flag(name: string): boolean {
-    const given = this.#values.get(name);
+    const given = this.#get(name);
     return given !== undefined && given.text !== 'false';
   }
 
   text(name: string): string | undefined {
-    const given = this.#values.get(name);
+    const given = this.#get(name);
     if (given === undefined) return undefined;
     if (given.text === true || given.text === '') throw bad(given, 'needs a value');
     return given.text;
@@ -58,7 +82,7 @@ export class Options {
     if (text === undefined) return undefined;
     const number = Number(text);
     if (text.trim() !== '' && Number.isFinite(number)) return number;
-    throw bad(this.#values.get(name)!, `must be a number, not "${text}"`);
+    throw bad(this.#get(name)!, `must be a number, not "${text}"`);
   }
 
   /** A duration in `unit`, which is also the unit of a bare number. */
@@ -67,7 +91,7 @@ export class Options {
     if (text === undefined) return undefined;
     const duration = parseDuration(text, unit);
     if (duration !== undefined) return duration;
-    throw bad(this.#values.get(name)!, `must be ${DURATION_EXAMPLES[unit]}, not "${text}"`);
+    throw bad(this.#get(name)!, `must be ${DURATION_EXAMPLES[unit]}, not "${text}"`);
   }
 
   /** The positive duration of `--budget`. */
@@ -75,24 +99,24 @@ export class Options {
     const seconds = this.duration('budget');
     if (seconds === undefined) return undefined;
     if (seconds > 0) return 1000 * seconds;
-    throw bad(this.#values.get('budget')!, `must be a duration above 0, not "${this.text('budget')}"`);
+    throw bad(this.#get('budget')!, `must be a duration above 0, not "${this.text('budget')}"`);
   }
 
   /** An integer from `min` to `max`. */
   whole(name: string, min: number, max = Number.POSITIVE_INFINITY): number | undefined {
     const number = this.number(name);
     if (number !== undefined && number > max)
-      throw bad(this.#values.get(name)!, `must be at most ${max}, not ${number}`);
+      throw bad(this.#get(name)!, `must be at most ${max}, not ${number}`);
     if (number === undefined || (Number.isSafeInteger(number) && number >= min)) return number;
-    throw bad(this.#values.get(name)!, `must be an integer of at least ${min}, not ${number}`);
+    throw bad(this.#get(name)!, `must be an integer of at least ${min}, not ${number}`);
   }
 
   list(name: string): string[] | undefined {
-    const given = this.#values.get(name)?.items;
+    const given = this.#get(name)?.items;
     if (given !== undefined) return [...given];
     const text = this.text(name);
     const items = text === undefined ? undefined : itemsOf(text).map((item) => item.trim());
-    if (items?.includes('')) throw bad(this.#values.get(name)!, `has an empty name in "${this.text(name)}"`);
+    if (items?.includes('')) throw bad(this.#get(name)!, `has an empty name in "${this.text(name)}"`);
     return items;
   }
 
@@ -100,7 +124,7 @@ export class Options {
   pairs(name: string): Readonly<Record<string, string>> | undefined {
     const pairs = this.list(name)?.map((text): [string, string] => {
       const at = text.indexOf('=');
-      if (at < 1) throw bad(this.#values.get(name)!, `must be NAME=VALUE, not "${text}"`);
+      if (at < 1) throw bad(this.#get(name)!, `must be NAME=VALUE, not "${text}"`);
       return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
     });
     return pairs === undefined ? undefined : Object.fromEntries(pairs);

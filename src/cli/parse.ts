@@ -128,7 +128,7 @@ function unknownOption(name: string, spec: CommandSpec): BadInputError {
   const names = name.length === 1 ? [] : Object.keys(optionsOf(spec)).map((each) => `--${each}`);
   const other = COMMANDS.find((each) => name in optionsOf(each));
   const hint =
-    other === undefined ? `"faultline ${spec.name} --help" shows all` : `it is an option of ${other.name}`;
+    other === undefined ? `"faultline ${spec.name} --help-all" shows all` : `it is an option of ${other.name}`;
   return new BadInputError(
     'unknown-name',
     unknown({ kind: 'option', typed, of: ` of ${spec.name}`, names, hint }),

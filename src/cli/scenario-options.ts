@@ -21,7 +21,7 @@ export const TARGET_OPTIONS = {
   set: {
     list: true,
     takes: 'NAME=VALUE',
-    doc: 'Settings of the target; "faultline list targets" has them (default: the simulator samples some)',
+    doc: 'Settings of the target; "faultline list targets NAME" has them (default: the simulator samples some)',
   },
   on: {
     takes: 'NAME',
@@ -29,7 +29,7 @@ export const TARGET_OPTIONS = {
       'sim (simulator: replays exactly), local (processes), docker, netns, ssh or compose (default: ' +
       'local for servers and non-Node Maelstrom nodes, compose for a Compose file, otherwise sim)',
   },
-  netns: { doc: "With --on local: a network namespace for each node, and the kernel's faults (root)" },
+  netns: { isHidden: true, doc: 'The same as --on netns' },
   nodes: {
     list: true,
     takes: 'N|HOSTS',
@@ -111,12 +111,13 @@ export const FAULT_OPTIONS = {
   nemesis: {
     list: true,
     takes: 'NAMES',
-    doc: 'Faults, as in partition,kill; groups: net, process, clock, disk; or all (default: none; a soak samples them)',
+    doc: 'Faults, as in partition,kill; groups: net, process, clock, disk; or all (default: none)',
   },
+  nemeses: { isHidden: true, list: true, takes: 'NAMES', doc: 'The same as nemesis' },
   'nemesis-targets': {
     list: true,
     takes: 'WORDS',
-    doc: 'Nodes, roles, or selectors as in leader,one; "faultline list nemeses" has the selectors (default: all)',
+    doc: 'Nodes, roles, or selectors as in leader,one; "faultline list nemeses NAME" has the selectors (default: all)',
   },
   'nemesis-option': {
     list: true,
@@ -136,12 +137,13 @@ export const FAULT_OPTIONS = {
     takes: 'EVENTS',
     doc: 'Simulator: add faults right after events: any, start, role, log, file, send, unsynced-send; also log:NAME',
   },
-  quiet: {
+  quiet: { isHidden: true, takes: 'TIME/TIME', doc: 'The same as fault-free-period' },
+  'fault-free-period': {
     takes: 'TIME/TIME',
-    doc: 'Time to recover: 10/60 keeps the last 10 s of every 60 s free of faults',
+    doc: 'Time to recover: 10s/1m keeps the last 10 s of every minute free of faults',
   },
   rotate: {
-    doc: 'One nemesis in each such period, in turn, then all together (default period: --quiet 10/60)',
+    doc: 'One nemesis in each such period, in turn, then all together (default period: 10s/1m)',
   },
   schedule: {
     takes: 'FILE',
@@ -205,11 +207,11 @@ function forkOf(text: string): Fork {
 
 /** `10/60`: ten seconds of every minute. */
 function quietOf(options: Options): QuietWindows | undefined {
-  const text = options.text('quiet');
+  const text = options.text('fault-free-period');
   if (text === undefined) return undefined;
   const [lengthS, everyS, ...surplus] = text.split('/').map((part) => parseDuration(part, 's'));
   if (lengthS !== undefined && everyS !== undefined && surplus.length === 0) return { lengthS, everyS };
-  const message = `--quiet must be a length and a longer period in seconds, as in 10/60, not "${text}"`;
+  const message = `--fault-free-period must be a length and a longer period, as in 10s/1m, not "${text}"`;
   throw new BadInputError('bad-option', message);
 }
 

@@ -18,7 +18,6 @@ export const suite: CommandSpec = {
   stopsGracefully: true,
   positionals: { file: 'YAML file of the suite; see docs/guides/ci.md' },
   summary: 'Run a matrix of targets, workloads and faults, and compare with the previous run',
-  common: ['out', 'results', 'previous', 'jobs'],
   groups: {
     'Suite:': {
       jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },

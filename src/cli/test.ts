@@ -21,7 +21,7 @@ import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { HOST_OPTIONS } from './host-options.ts';
 import { recordingOf } from './inputs.ts';
-import type { Options } from './option.ts';
+import { mainNameOf, type Options } from './option.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, scenarioInput, TARGET_OPTIONS } from './scenario-options.ts';
 
 /** Up to about this many operations, compiling the simulator takes longer than it saves. */
@@ -84,7 +84,7 @@ export async function testSubject(
 
 /** Options that the file of a shrunk run fixes. */
 const FIXED_BY_FILE = [
-  ...Object.keys({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS, ...HOST_OPTIONS }),
+  ...Object.keys({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS, ...HOST_OPTIONS }).map(mainNameOf),
   'test-count',
   'metrics',
 ];

@@ -23,7 +23,7 @@ import { nodeSelectors, nodesNamed } from './node-targets.ts';
 import { roundCount, roundsPerRotation } from './rounds.ts';
 import { nemesisFor } from './scheduled-faults.ts';
 
-/** The default for `--rotate` without `--quiet`. */
+/** The default for `--rotate` without `--fault-free-period`. */
 export const DEFAULT_QUIET: QuietWindows = { lengthS: 10, everyS: 60 };
 
 /** What the faults must fit. */
@@ -87,7 +87,7 @@ async function selectedFaults(input: FaultInput, setting: FaultSetting): Promise
   return { nemeses, quiet, ...(input.rotates ? { rotates: true } : {}) };
 }
 
-const OPTIONS = { nemeses: '--nemesis', quiet: '--quiet', rotates: '--rotate' } as const;
+const OPTIONS = { nemeses: '--nemesis', quiet: '--fault-free-period', rotates: '--rotate' } as const;
 
 function reject(message: string): never {
   throw new BadInputError('bad-option', message);
@@ -96,7 +96,7 @@ function reject(message: string): never {
 function checkRounds(quiet: QuietWindows, rounds: number, timeLimitS: number): void {
   const { lengthS, everyS } = quiet;
   if (!(lengthS > 0 && everyS > lengthS))
-    reject(`--quiet must be a length and a longer period in seconds, as in 10/60, not ${lengthS}/${everyS}`);
+    reject(`--fault-free-period must be a length and a longer period, as in 10s/1m, not ${lengthS}/${everyS}`);
   if (roundCount(timeLimitS, quiet) >= rounds) return;
   const turn =
     rounds === 1 ? 'one round' : `${rounds} rounds, one for each nemesis and one for all together,`;

@@ -25,9 +25,10 @@ const UNBREAKABLE = [
 const WORD = new RegExp(`(\\s*)((?:${UNBREAKABLE.map(({ source }) => source).join('|')}|\\S)+)`, 'g');
 const COPYABLE = /npx --no-install |"faultline |^[^{[]*\//;
 
-export function wrapLine(line: string, columns: number): string[] {
+/** Without `givenIndent`, the line's own layout decides where continuation lines start. */
+export function wrapLine(line: string, columns: number, givenIndent?: number): string[] {
   if (line.length <= columns || widthOf(line) <= columns) return [line];
-  const indent = indentOf(stripVTControlCharacters(line), columns);
+  const indent = givenIndent ?? indentOf(stripVTControlCharacters(line), columns);
   const lines = [''];
   let width = 0;
   for (const [, space = '', word = ''] of line.trimEnd().matchAll(WORD)) {

@@ -1,14 +1,22 @@
 /** Generates docs/reference/cli.md from the command definitions that also produce `--help`. */
 import { type CommandSpec, takesOf } from '../../src/cli/command.ts';
 import { COMMAND_GROUPS, COMMANDS } from '../../src/cli/commands.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, RUN_DOC } from '../../src/cli/common-options.ts';
-import type { OptionSpecs } from '../../src/cli/option.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, RUN_DOC, TIME_DOC } from '../../src/cli/common-options.ts';
+import { type OptionSpecs, visibleOptions } from '../../src/cli/option.ts';
 import { type OwnRows, type Row, splitShared } from './shared-rows.ts';
 
 const HEAD = `# Command line
 
-\`npm run docs\` generates this page from the same definitions as \`faultline COMMAND --help\`,
+\`npm run docs\` generates this page from the same definitions as \`faultline COMMAND --help-all\`,
 which also has examples.`;
+
+const CONVENTIONS = `${TIME_DOC} Units also work in YAML files, in options that take \`MS\`, and in settings and checker
+options whose names end in \`Ms\` or \`S\`, where a bare number has that unit.
+
+Lines wrap at the terminal's width, and at 200 characters in a pipe, unless \`FAULTLINE_NO_WRAP=1\` is set. Commands, paths, \`--json\` and
+exported histories stay whole.
+
+Three other spellings work too: \`--quiet\` for \`--fault-free-period\`, \`--nemeses\` for \`--nemesis\`, and \`--netns\` for \`--on netns\`.`;
 
 const link = (name: string): string => `[${name}](#${name})`;
 
@@ -17,7 +25,7 @@ function list(rows: readonly Row[]): string {
 }
 
 function rowsOf(options: OptionSpecs): Row[] {
-  return Object.entries(options).map(([name, { short, takes, doc }]) => [
+  return visibleOptions(options).map(([name, { short, takes, doc }]) => [
     `${short === undefined ? '' : `\`-${short}\`, `}\`--${name}${takes === undefined ? '' : ` ${takes}`}\``,
     doc,
   ]);
@@ -65,6 +73,7 @@ export function cliPage(): string {
       .map(([heading, commands]) => `- ${heading} ${commands.map(({ name }) => link(name)).join(', ')}`)
       .join('\n'),
     EXIT_CODES,
+    CONVENTIONS,
     '`RUN` is the directory or name of a stored run, or `latest`. Every command has these options:',
     list(rowsOf(GENERAL_OPTIONS)),
     ...COMMANDS.flatMap((command) => section(command, split.get(command.name)!)),

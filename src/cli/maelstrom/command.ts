@@ -15,7 +15,7 @@ export const maelstrom: CommandSpec = {
   },
   takesRest: true,
   summary: "Test a node in any language, with Maelstrom's protocol and options",
-  common: ['bin', 'workload', 'node-count', 'time-limit', 'rate', 'nemesis'],
+  common: ['bin', 'workload', 'node-count', 'time-limit', 'rate', 'nemesis', 'concurrency', 'latency', 'topology', 'consistency-models', 'availability', 'log-stderr', 'on', 'seed', 'json'],
   groups: {
     'Nodes:': {
       bin: { takes: 'FILE', doc: 'The program of a node (required)' },

@@ -17,7 +17,7 @@ const names = oneOrMore(text, 'a name or a list of names');
 /** The other fields of a test are options of `faultline soak`, under the same names. */
 const TEST_OPTIONS = Object.fromEntries(
   Object.entries({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS }).filter(
-    ([name]) => !['workload', 'nemesis', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
+    ([name]) => !['workload', 'nemesis', 'nemeses', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
   ),
 );
 
@@ -30,6 +30,7 @@ const MATRIX_FIELDS = {
     oneOrMore(names, 'a list whose items are names or lists of names'),
     'Columns of the matrix: a fault, a group, or a list of them; drawn (default): randomized per seed',
   ),
+  nemesis: field(names, 'In place of nemeses: a single column with these faults together, as with --nemesis'),
   on: field(
     names,
     'Deployments (default: sim, or as for "faultline test" if a server is not a Node program)',

@@ -130,7 +130,9 @@ function namesIn(folder: string): string[] {
 }
 
 function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: number | null): GivenTest {
-  const { name, targets, except = [], workloads = ALL, nemeses = DRAWN, on, seeds, ...options } = fields;
+  const { name, targets, except = [], workloads = ALL, nemeses, nemesis, on, seeds, ...options } = fields;
+  if (nemeses !== undefined && nemesis !== undefined)
+    throw yaml.error(yaml.lineOf(['tests', index, 'nemesis']), 'give "nemeses" or "nemesis", not both');
   // An inner list of nemeses is one column, and becomes `a,b`.
   const list = (value: string | readonly unknown[]) => [value].flat().map(String);
   return {
@@ -139,7 +141,7 @@ function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: numb
     targets: list(targets),
     except: list(except),
     workloads: list(workloads),
-    nemeses: list(nemeses),
+    nemeses: list(nemeses ?? [nemesis ?? DRAWN]),
     on: on === undefined ? null : list(on),
     seeds: seeds ?? (budgetS === null ? SEEDS : null),
     options: optionsAt(yaml, ['tests', index], options),
