@@ -82,7 +82,7 @@ const test: CommandSpec = {
   faultline test raft --nemesis partition,kill --on local --time-limit 20
       the same with real processes, real SIGKILL, real sockets
   faultline test raft --bug stale-read --nemesis partition --nemesis-targets leader --nemesis-interval 1
-      see a planted bug caught; "faultline list targets" names the bugs
+      see a planted bug caught; "faultline list bugs raft" names the bugs
   faultline test ./my-target.ts --workload register --config nightly.yaml
       your own system, with options from a file such as:  nemesis: [partition, kill]
 
@@ -314,14 +314,19 @@ Anyone who can reach the port can read all runs, so it listens on loopback by de
 const list: CommandSpec = {
   name: 'list',
   isOptional: true,
-  positionals: { kind: 'targets, workloads, nemeses, checkers, deployments or runs (default: all but runs)' },
+  positionals: {
+    kind: 'targets, bugs, workloads, nemeses, checkers, deployments or runs (default: all but bugs and runs)',
+    name: 'The item to show in detail; for bugs, also the target whose bugs to list',
+  },
   summary: 'List targets and their bugs, workloads, nemeses, checkers',
-  groups: { 'List:': RUNS_OPTION, 'General:': GENERAL_OPTIONS },
+  groups: { 'List:': { details: { doc: 'Show every item in detail' }, ...RUNS_OPTION }, 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:
   faultline list
-  faultline list targets
-      each target with its workloads and its planted bugs
-  faultline list deployments
+  faultline list targets raft
+      its workloads, planted bugs and settings
+  faultline list bugs raft
+      what each of its planted bugs does
+  faultline list deployments --details
       the deployments available here, and the faults that each supports`,
   load: async () => (await import('./list.ts')).list,
 };
@@ -388,7 +393,7 @@ export const OVERVIEW = `Examples:
   faultline init                                  a starting point for testing your own system
   faultline test raft --nemesis partition,kill    one run under faults, simulated, replayable
   faultline soak raft --seeds 200                 many runs, all different
-  faultline list targets                          what can be tested, and which bugs can be planted
+  faultline list targets                          the bundled systems that can be tested
   faultline test --help                           the common options of a command; --help-all has all
 
 ${EXIT_CODES}

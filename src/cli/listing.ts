@@ -3,6 +3,7 @@
  * build stores the entries in a manifest, which is used as long as the directories hold the same plug-ins.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import type { Bug } from '../target/target.ts';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Catalog } from '../catalog.ts';
 import { describeSettings, settingDefault } from '../core/setting.ts';
@@ -11,11 +12,15 @@ import { labelled } from '../text/format.ts';
 /** An entry as JSON and as console lines. */
 export interface Entry {
   readonly json: Readonly<Record<string, unknown>> & { readonly name: string; readonly summary?: string };
+  /** The columns of its line after the name. Default: its summary. */
+  readonly columns?: readonly string[];
+  /** The details. */
   readonly lines: readonly string[];
 }
 
 const LISTERS = {
   targets: listTargets,
+  bugs: listBugs,
   workloads: listWorkloads,
   nemeses: listNemeses,
   checkers: listCheckers,
@@ -34,7 +39,7 @@ const MANIFEST = new URL('../../bundle/manifest.json.gz', import.meta.url);
 export async function entriesOf(kind: ListedKind, catalog: Catalog, file = MANIFEST): Promise<Entry[]> {
   const manifest = readManifest(file);
   const isCurrent = manifest?.files.join() === catalog.files().join();
-  return isCurrent ? manifest!.entries[kind]! : LISTERS[kind](catalog);
+  return (isCurrent ? manifest!.entries[kind] : undefined) ?? LISTERS[kind](catalog);
 }
 
 /** For the build. */
@@ -59,25 +64,15 @@ async function listTargets(catalog: Catalog): Promise<Entry[]> {
       const found = await catalog.target(name);
       const { summary, nodeCount, clients, settings = {} } = found.plugin;
       const names = catalog.bugNames(found);
-      const bugs = await Promise.all(names.map(async (bug) => (await catalog.findBug(found, bug)).plugin));
+      const bugs = await bugsOf(name, catalog);
       const workloads = Object.keys(clients);
       const lines = [
         labelled('workloads', workloads.join(', ')),
+        ...(names.length === 0 ? [] : [labelled('bugs', names.join(', '))]),
         ...Object.entries(settings).map(([key, setting]) =>
           labelled('setting', `${key} (${settingDefault(key, setting)}): ${setting.doc}`),
         ),
-        ...bugs.map((bug) =>
-          labelled('bug', `${bug.name} (${bug.caughtBy}, ${bug.seeds} seeds): ${bug.summary}`),
-        ),
       ];
-      const known = bugs.map(({ name, formerName, summary, caughtBy, seeds, incident }) => ({
-        name,
-        ...(formerName === undefined ? {} : { formerName }),
-        summary,
-        caughtBy,
-        seeds,
-        incident,
-      }));
       return {
         json: {
           name,
@@ -85,12 +80,36 @@ async function listTargets(catalog: Catalog): Promise<Entry[]> {
           nodes: nodeCount,
           workloads,
           settings: describeSettings(settings),
-          bugs: known,
+          bugs: bugs.map(bugJson),
         },
         lines,
       };
     }),
   );
+}
+
+async function bugsOf(target: string, catalog: Catalog): Promise<Bug[]> {
+  const found = await catalog.target(target);
+  return Promise.all(catalog.bugNames(found).map(async (bug) => (await catalog.findBug(found, bug)).plugin));
+}
+
+function bugJson({ name, formerName, summary, caughtBy, seeds, incident }: Bug): Entry['json'] {
+  return { name, ...(formerName === undefined ? {} : { formerName }), summary, caughtBy, seeds, incident };
+}
+
+async function listBugs(catalog: Catalog): Promise<Entry[]> {
+  const entries: Entry[] = [];
+  for (const target of catalog.names('target'))
+    for (const bug of await bugsOf(target, catalog))
+      entries.push({
+        json: { ...bugJson(bug), target },
+        columns: [target, bug.summary],
+        lines: [
+          labelled('caught by', `${bug.caughtBy}, within ${bug.seeds} seeds`),
+          labelled('find it', `npx --no-install faultline soak ${target} --bug ${bug.name}`),
+        ],
+      });
+  return entries;
 }
 
 async function listWorkloads(catalog: Catalog): Promise<Entry[]> {

@@ -122,6 +122,6 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
     reason !== undefined
       ? `the nemesis "${nemesis.name}" needs a target ${reason}, and those of "${target.name}" cannot; leave it out`
       : `the nemesis "${nemesis.name}" needs ${lacking.join(' and ')}, which the deployment "${deployment.name}" cannot do${what}; ` +
-        'leave it out, or choose another deployment (faultline list shows what each can do)';
+        'leave it out, or choose another deployment ("faultline list deployments --details" shows what each can do)';
   throw new BadInputError('no-capability', message);
 }

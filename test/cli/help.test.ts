@@ -68,6 +68,23 @@ describe.concurrent('help', () => {
 });
 
 describe.concurrent('list', () => {
+  it.each(['targets', 'bugs', 'workloads', 'nemeses', 'checkers'])('has a line for each of the %s', async (kind) => {
+    const lines = (await user.run(`list ${kind}`)).stdout.split('\n').slice(1);
+    const items = (await user.runJson(`list ${kind}`))[kind];
+    expect(lines.map((line) => line.split(' ')[2])).toEqual(items.map(({ name }) => name));
+    expect(items.length).toBeGreaterThan(9);
+  });
+
+  it('shows details on request', async () => {
+    expect((await user.run('list targets raft')).stdout).toMatch(
+      /^targets\n {2}raft .*\n +workloads .*\n +bugs .*stale-read.*(\n +setting .*)+$/,
+    );
+    expect((await user.run('list bugs stale-read')).stdout).toContain('soak raft --bug stale-read');
+    expect((await user.run('list nemeses --details')).stdout).toMatch(/needs +process\.kill/);
+    const { bugs } = await user.runJson('list bugs raft');
+    expect(new Set(bugs.map(({ target }) => target))).toEqual(new Set(['raft']));
+  });
+
   it('has the shape that scripts rely on', async () => {
     const all = await user.runJson('list');
     expect(Object.keys(all)).toEqual(

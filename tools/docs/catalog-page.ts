@@ -12,7 +12,7 @@ import { type Row, splitShared } from './shared-rows.ts';
 
 const HEAD = `# Catalog
 
-The bundled plug-ins, as \`faultline list\` shows them. \`npm run docs\` generates this page from their
+The bundled plug-ins, as \`faultline list --details\` shows them. \`npm run docs\` generates this page from their
 declarations.`;
 
 const TARGETS = `\`--set NAME=VALUE\` changes a setting. Otherwise a simulated run picks
