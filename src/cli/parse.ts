@@ -7,7 +7,7 @@ import yargs from '#yargs';
 import { isYamlFile } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
-import { nearest } from '../core/nearest.ts';
+import { suggestCommand, suggestOption } from './suggestions.ts';
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { type GivenValue, type OptionSpecs, Options } from './option.ts';
@@ -68,8 +68,8 @@ async function tokenize(words: readonly string[], commands: readonly CommandSpec
 
 function notACommand(word: string | undefined): BadInputError {
   if (word === undefined) return new BadInputError('missing-command', `name a command; ${HELP_HINT}`);
-  const names = COMMANDS.map(({ name }) => name);
-  return new BadInputError('unknown-name', unknown({ kind: 'command', typed: word, names, hint: HELP_HINT }));
+  const near = suggestCommand(word);
+  return new BadInputError('unknown-name', unknown({ kind: 'command', typed: word, near, hint: HELP_HINT }));
 }
 
 function positionalsFrom(words: readonly string[], spec: CommandSpec): [string, GivenValue][] {
@@ -125,13 +125,13 @@ function textOf(value: unknown, list: boolean): string | true {
 
 function unknownOption(name: string, spec: CommandSpec): BadInputError {
   const typed = name.length === 1 ? `-${name}` : `--${name}`;
-  const names = name.length === 1 ? [] : Object.keys(optionsOf(spec)).map((each) => `--${each}`);
+  const near = name.length === 1 ? undefined : suggestOption(name, spec);
   const other = COMMANDS.find((each) => name in optionsOf(each));
   const hint =
     other === undefined ? `"faultline ${spec.name} --help-all" shows all` : `it is an option of ${other.name}`;
   return new BadInputError(
     'unknown-name',
-    unknown({ kind: 'option', typed, of: ` of ${spec.name}`, names, hint }),
+    unknown({ kind: 'option', typed, of: ` of ${spec.name}`, near, hint }),
   );
 }
 
@@ -140,12 +140,11 @@ interface Unknown {
   readonly typed: string;
   /** A qualifier, such as ` of test`. */
   readonly of?: string;
-  readonly names: readonly string[];
+  readonly near: string | undefined;
   /** Shown if no name is close. */
   readonly hint: string;
 }
 
-function unknown({ kind, typed, of = '', names, hint }: Unknown): string {
-  const near = nearest(typed, names);
+function unknown({ kind, typed, of = '', near, hint }: Unknown): string {
   return `unknown ${kind} "${typed}"${of}; ${near === undefined ? hint : `did you mean "${near}"?`}`;
 }

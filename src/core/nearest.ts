@@ -26,9 +26,33 @@ export function nearest(typed: string, known: readonly string[]): string | undef
   return ranked[0]?.name;
 }
 
+/** What other tools call the bundled plug-ins. No spelling distance connects these names. */
+const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
+  clock: ['skew', 'drift', 'time'],
+  kill: ['crash', 'sigkill'],
+  pause: ['freeze', 'sigstop', 'hang'],
+  partition: ['split', 'netsplit', 'isolate'],
+  packet: ['delay', 'latency', 'loss', 'netem'],
+  restart: ['reboot', 'sigterm'],
+  sim: ['simulator', 'simulation'],
+};
+
+/** Like `nearest`, but also finds a synonym, or a name that is one word of the input, as in `clock-skew`. */
+function meant(typed: string, known: readonly string[]): string | undefined {
+  const synonymOf = (word: string): string | undefined =>
+    Object.keys(SYNONYMS).find((name) => known.includes(name) && SYNONYMS[name]!.includes(word));
+  const words = typed.toLowerCase().split(/[-_ ]/);
+  return (
+    synonymOf(typed) ??
+    nearest(typed, known) ??
+    words.find((word) => known.includes(word)) ??
+    words.map(synonymOf).find((name) => name !== undefined)
+  );
+}
+
 /** The error message for an unknown name, with the closest match and the choices. */
 export function unknownName(kind: string, typed: string, known: readonly string[]): string {
-  const near = nearest(typed, known);
+  const near = meant(typed, known);
   const hint = near === undefined ? '' : `; did you mean "${near}"?`;
   const choices = known.length === 0 ? 'there are none' : `there are: ${known.join(', ')}`;
   return `unknown ${kind} "${typed}"${hint || ';'} ${hint ? `(${choices})` : choices}`;

@@ -4,6 +4,7 @@
  */
 
 import { Catalog, type Found, isPath } from '../catalog.ts';
+import { workloadHint } from './workload-hint.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
 import { BACKLOG_MAX, SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
@@ -114,7 +115,7 @@ async function chooseWorkload(
     input.workload ?? served[0] ?? reject('workload', 'given: the target has no client', undefined);
   const name = isPath(workload) ? (await catalog.find('workload', workload)).plugin.name : workload;
   if (!served.includes(name))
-    throw new BadInputError('unknown-name', unknownName(`workload of ${target.name}`, name, served));
+    throw new BadInputError('unknown-name', unknownName(`workload of ${target.name}`, name, served) + (await workloadHint(name, served, catalog)));
   const choice = { target: input.target, workload };
   if (isPath(workload)) return choice;
   if (target.workloads?.some((own) => own.name === name)) return { ...choice, isWorkloadInTarget: true };

@@ -2,7 +2,7 @@
 import { type Dirent, existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { BadInputError, FaultlineError } from '../core/errors.ts';
-import { editDistance } from '../core/nearest.ts';
+import { editDistance, nearest } from '../core/nearest.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { fileError, isMissing } from './file-errors.ts';
@@ -102,11 +102,12 @@ function noSuchRun(typed: string, { runsDir, names, named }: Lookup): string {
   return `${what}; did you mean ${near.map((name) => `"${name}"`).join(' or ')}?`;
 }
 
-/** Runs whose name contains the input, or else the closest by edit distance; newest first. */
+/** Runs whose name contains the input, or else `latest` or the closest by edit distance; newest first. */
 function nearestRuns(typed: string, names: readonly string[]): string[] {
   const word = typed.split('/').filter(Boolean).pop() ?? '';
   const holding = word === '' ? [] : names.filter((name) => name.includes(word));
   if (holding.length > 0) return holding.slice(0, SUGGESTED_MAX);
+  if (names.length > 0 && word !== LATEST && nearest(word, [LATEST]) !== undefined) return [LATEST];
   const ranked = names.map((name) => ({ name, distance: editDistance(word, name) }));
   ranked.sort((a, b) => a.distance - b.distance);
   return ranked.slice(0, SUGGESTED_MAX).map(({ name }) => name);

@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { workloadHint } from '../../run/workload-hint.ts';
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
@@ -42,7 +43,7 @@ export interface CellRequest {
 export async function cellsOf({ suite, night, catalog, note }: CellRequest): Promise<Cell[]> {
   const cells = new Map<string, Cell>();
   const notes = new Set<string>();
-  const take = async (line: number, make: () => Promise<Cell[]>) => {
+  const take = async (locate: GivenTest['error'], make: () => Promise<Cell[]>) => {
     try {
       for (const cell of await make()) {
         if (cells.has(cell.id))
@@ -50,13 +51,13 @@ export async function cellsOf({ suite, night, catalog, note }: CellRequest): Pro
         cells.set(cell.id, cell);
       }
     } catch (thrown) {
-      throw thrown instanceof BadInputError ? suite.error(line, messageOf(thrown)) : thrown;
+      throw thrown instanceof BadInputError ? locate(messageOf(thrown)) : thrown;
     }
   };
   for (const given of suite.regressions)
-    await take(given.line, async () => [await regression(given, catalog, notes)]);
+    await take((message) => suite.error(given.line, message), async () => [await regression(given, catalog, notes)]);
   for (const each of notes) note?.(each);
-  for (const test of suite.tests) await take(test.line, () => matrix(test, cells.size, night, catalog));
+  for (const test of suite.tests) await take(test.error, () => matrix(test, cells.size, night, catalog));
   return [...cells.values()];
 }
 
@@ -109,7 +110,7 @@ async function matrix(test: GivenTest, before: number, night: string, catalog: C
   }
   const unserved = test.workloads.find((name) => name !== ALL && !served.has(name));
   if (unserved !== undefined)
-    throw new BadInputError('unknown-name', unknownName('workload of these targets', unserved, [...served]));
+    throw new BadInputError('unknown-name', unknownName('workload of these targets', unserved, [...served]) + (await workloadHint(unserved, [...served], catalog)));
   checkSize(before + rows.length * columnCount);
   const cells: Cell[] = [];
   for (const row of rows)

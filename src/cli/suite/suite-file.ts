@@ -1,5 +1,6 @@
 /** Reads a suite from its YAML file (docs/guides/ci.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
+import { errorInTest } from './error-line.ts';
 import { secondsOf } from '../../core/schema.ts';
 import path from 'node:path';
 import type { BadInputError } from '../../core/errors.ts';
@@ -34,7 +35,8 @@ export interface GivenRegression {
 }
 
 export interface GivenTest {
-  readonly line: number;
+  /** An error on the line of the field that the message is about. */
+  error(message: string): BadInputError;
   readonly name: string | null;
   /** `all`, or names. */
   readonly targets: readonly string[];
@@ -136,7 +138,7 @@ function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: numb
   // An inner list of nemeses is one column, and becomes `a,b`.
   const list = (value: string | readonly unknown[]) => [value].flat().map(String);
   return {
-    line: yaml.lineOf(['tests', index]),
+    error: (message) => errorInTest(yaml, index, fields, message),
     name: name ?? null,
     targets: list(targets),
     except: list(except),

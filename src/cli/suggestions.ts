@@ -1,0 +1,59 @@
+/** What a user may have meant by an unknown command or option. */
+import { Catalog } from '../catalog.ts';
+import { nearest } from '../core/nearest.ts';
+import { type CommandSpec, optionsOf } from './command.ts';
+import { COMMANDS } from './commands.ts';
+import { visibleOptions } from './option.ts';
+
+/** For each name, the words that other tools or other commands use in its place. */
+type Synonyms = Readonly<Record<string, readonly string[]>>;
+
+const COMMAND_SYNONYMS: Synonyms = {
+  test: ['run', 'start'],
+  soak: ['fuzz', 'search'],
+  check: ['analyze', 'verify'],
+  shrink: ['minimize', 'reduce'],
+  list: ['ls'],
+  heal: ['clean', 'cleanup'],
+};
+
+const OPTION_SYNONYMS: Synonyms = {
+  'also-check': ['checker', 'checkers', 'check'],
+  checker: ['also-check'],
+  nemesis: ['fault', 'faults'],
+  'time-limit': ['duration'],
+  budget: ['time-limit', 'timeout'],
+  concurrency: ['clients', 'threads'],
+  nodes: ['node-count'],
+  on: ['deployment'],
+  out: ['output'],
+};
+
+/** The options whose values get typed as flags, as in `--docker`, with the kind of plug-in that they name. */
+const PLUGIN_OPTIONS = [
+  ['on', 'deployment'],
+  ['nemesis', 'nemesis'],
+  ['workload', 'workload'],
+  ['checker', 'checker'],
+] as const;
+
+export function suggestCommand(typed: string): string | undefined {
+  const names = COMMANDS.map(({ name }) => name);
+  if (new Catalog().names('target').includes(typed)) return `test ${typed}`;
+  return synonymOf(typed, names, COMMAND_SYNONYMS) ?? nearest(typed, names);
+}
+
+/** `typed` has no dashes, and the suggestion has them. */
+export function suggestOption(typed: string, spec: CommandSpec): string | undefined {
+  const names = visibleOptions(optionsOf(spec)).map(([name]) => name);
+  const synonym = synonymOf(typed, names, OPTION_SYNONYMS);
+  if (synonym !== undefined) return `--${synonym}`;
+  const catalog = new Catalog();
+  for (const [option, kind] of PLUGIN_OPTIONS)
+    if (names.includes(option) && catalog.names(kind).includes(typed)) return `--${option} ${typed}`;
+  return nearest(`--${typed}`, names.map((name) => `--${name}`));
+}
+
+function synonymOf(typed: string, names: readonly string[], synonyms: Synonyms): string | undefined {
+  return names.find((name) => synonyms[name]?.includes(typed));
+}
