@@ -81,11 +81,15 @@ function check({ logs }: CheckContext): CheckResult {
     ...(malformed.length === 0 ? [] : [malformedSummary(malformed)]),
     ...(summaries.length === 0 ? [] : [`${counted(summaries.length, 'assertion')}: ${tally.join(', ')}`]),
   ];
+  const anomalies = firstViolations(events).map(anomalyOf);
+  const anomalyCounts: Record<string, number> = {};
+  for (const { type } of anomalies) anomalyCounts[type] = (anomalyCounts[type] ?? 0) + 1;
   return {
     checker: NAME,
     valid: failed > 0 ? false : malformed.length === 0 || 'unknown',
     summary: summary.join('; '),
-    anomalies: firstViolations(events).slice(0, WITNESSES_MAX).map(anomalyOf),
+    anomalies: anomalies.slice(0, WITNESSES_MAX),
+    ...(anomalies.length > WITNESSES_MAX && { stats: { anomalyCounts } }),
     assertions: summaries,
   };
 }

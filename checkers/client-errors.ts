@@ -138,7 +138,8 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
   const found = `${errors} of ${scope} ended with an error`;
   if (isStrict && unexpected > 0) {
     const anomalies = unexpectedGroups.slice(0, GROUPS_MAX).map(anomalyOf);
-    return { checker: NAME, valid: false, summary: found, anomalies, stats };
+    const anomalyCounts = { 'unexpected-error': unexpectedGroups.length };
+    return { checker: NAME, valid: false, summary: found, anomalies, stats: { ...stats, anomalyCounts } };
   }
   const shown = groups.slice(0, GROUPS_SHOWN_MAX).map(({ count, message }) => `${count} × ${message}`);
   if (groups.length > shown.length)

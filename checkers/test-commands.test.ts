@@ -32,7 +32,7 @@ it('reports a non-zero exit with the output of the command', () => {
       type: 'command-failed',
       message: 'anytime_a in s exited with code 3',
       ops: [2],
-      steps: ['It printed: lost 7'],
+      steps: ['Its output ended with:\nlost 7'],
     },
   ]);
   expect(check([first(1)]).valid).toBe(false);

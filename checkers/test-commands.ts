@@ -81,7 +81,7 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
     findings.add('command-failed', () => ({
       message: `${name} exited with code ${exitCode}`,
       ops: [op],
-      ...(output.length === 0 ? {} : { steps: output.map((line) => `It printed: ${line}`) }),
+      ...(output.length === 0 ? {} : { steps: [['Its output ended with:', ...output].join('\n')] }),
     }));
   }
   const killed = executions.filter(({ exitCode }) => exitCode === null).length;

@@ -91,7 +91,8 @@ function check(history: History, strict: boolean): CheckResult {
   const summary = summaryOf(operations, byCount);
   if (strict && unhandled > 0) {
     const anomalies = byCount.slice(0, GROUPS_MAX).map((group) => anomalyOf(history, group));
-    return { checker: NAME, valid: false, summary, anomalies, stats };
+    const anomalyCounts = { [anomalies[0]!.type]: byCount.length };
+    return { checker: NAME, valid: false, summary, anomalies, stats: { ...stats, anomalyCounts } };
   }
   const succeeded = history.columns().type.includes(TYPE.ok);
   return { checker: NAME, valid: succeeded ? true : 'unknown', summary, anomalies: [], stats };

@@ -94,6 +94,8 @@ export interface Progress {
   isStarting?(): boolean;
   /** See `Cluster.awaitedNodes`. */
   awaitedNodes?(): readonly string[];
+  /** The nemeses that have got make-up faults after the time limit so far. */
+  readonly extendedFor?: ReadonlySet<string>;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
 }
@@ -319,10 +321,11 @@ async function drive({
   const { scenario, plan, recorder } = request;
   const { triggers } = cluster;
   const counts = { ok: 0, fail: 0, info: 0 };
+  const extendedFor = new Set<string>();
   const interpreter = new Interpreter({
     generator:
       plan === undefined
-        ? scheduleOf(scenario, parts, { history, triggers, activity })
+        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor })
         : plannedSchedule(plan, request.load, parts),
     concurrency: scenario.concurrency,
     cluster,
@@ -346,6 +349,7 @@ async function drive({
     nowNs: () => cluster.time.nowNs(),
     isStarting: () => cluster.isStarting?.() ?? false,
     awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
+    extendedFor,
     counts: () => counts,
     activeFaults: () => faultsOf(history, parts.nemeses).filter((fault) => fault.untilMs === null),
   });

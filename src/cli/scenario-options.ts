@@ -70,7 +70,7 @@ export const LOAD_OPTIONS = {
   },
   'start-timeout': {
     takes: 'TIME',
-    doc: "Time for a real node to start and get ready (default: the target's limit, or 60s; Compose: 120s)",
+    doc: "Time for a node to start and get ready (default: the target's limit, or 60s; sim: 30s; Compose: 120s)",
   },
   'ops-per-key': {
     takes: 'N',

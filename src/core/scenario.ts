@@ -67,7 +67,7 @@ export interface Scenario extends KeyPoolOptions {
   /** Seconds after the last heal within which the system must respond again. */
   readonly recoveryS: number;
   readonly opTimeoutS: number;
-  /** Seconds for a real node to start and get ready, in place of the target's limits and the defaults. */
+  /** Seconds for a node to start and get ready, in place of the target's limits and the defaults. */
   readonly startTimeoutS?: number;
   readonly opsPerKey: number;
   /** Keys in use at a time; 0: the workload chooses. */

@@ -4,6 +4,7 @@
  * unknown seed does not stop the soak.
  */
 import { availableParallelism } from 'node:os';
+import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { assemble } from '../run/assemble.ts';
@@ -133,6 +134,7 @@ async function planSoak(
   const first = await scenarioOf({ input, open, seed: firstSeed }, catalog);
   await noteUncheckedInvariants(first, context);
   await noteRetiredSettings(input, context);
+  await noteUnusedStartTimeout(input, context);
   const { deployment, target: found } = await assemble(first, catalog);
   const { target, bug, on } = first;
   const workload = input.workload === ALL ? 'with all workloads' : first.workload;

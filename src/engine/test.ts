@@ -1,5 +1,6 @@
 /** Tests one scenario, with consecutive seeds until one is not valid. Each seed must pass on its own. */
 import { randomInt } from 'node:crypto';
+import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { FaultlineError } from '../core/errors.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import type { RecordedRun, SeedsVerdict } from '../views/seed.ts';
@@ -30,7 +31,10 @@ export interface TestResult extends SeedsVerdict {
 export async function test({ subject, recording }: TestRequest, context: Context): Promise<TestResult> {
   const planned = 'input' in subject ? subject.count : 1;
   const jobs = 'input' in subject ? seedsOf(subject.input, planned) : [{ spec: subject }];
-  if ('input' in subject) await noteRetiredSettings(subject.input, context);
+  if ('input' in subject) {
+    await noteRetiredSettings(subject.input, context);
+    await noteUnusedStartTimeout(subject.input, context);
+  }
   const runs: RecordedRun[] = [];
   const results: CheckedSeed[] = [];
   const verdictOfLast = () => verdictOf({ results: results.slice(-1), planned: 1 });

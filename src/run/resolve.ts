@@ -50,6 +50,11 @@ export function defaultDeploymentOf(target: LoadedTarget): string {
   return traitsOf(target).defaultDeployment;
 }
 
+/** Whether `--start-timeout` applies. The simulator waits only for servers to start. */
+export function hasStartTimeout(target: LoadedTarget, isSimulated: boolean): boolean {
+  return !isSimulated || target.kind === 'server';
+}
+
 interface Load {
   readonly threadsPerNode: number;
   readonly rate: number;
@@ -202,8 +207,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     timeLimitS,
     recoveryS,
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
-    // The speed of the machine does not affect virtual time.
-    ...(startTimeoutS !== undefined && !isSimulated && { startTimeoutS }),
+    ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
     ...(input.backlog !== undefined && {

@@ -50,6 +50,8 @@ export interface LiveRun {
   readonly triggers?: TriggerSource | undefined;
   /** Set if the pace is adaptive. */
   readonly activity?: Activity | undefined;
+  /** Receives the name of each nemesis for which the run is extended. */
+  readonly extendedFor?: Set<string>;
 }
 
 export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
@@ -85,8 +87,10 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,
-    makeUpFault: (nemesis, nowNs) =>
-      makeUpFault(scenario, nemesis, { ...optionsOf(nemesis), isMakeUp: true }, nowNs),
+    makeUpFault: (nemesis, nowNs) => {
+      live.extendedFor?.add(nemesis.name);
+      return makeUpFault(scenario, nemesis, { ...optionsOf(nemesis), isMakeUp: true }, nowNs);
+    },
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
   const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);

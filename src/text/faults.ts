@@ -1,5 +1,5 @@
 /** One line per nemesis: how many faults took effect, on which nodes, and the total evidence. */
-import { evidenceTotals, obstaclesOf } from '../core/faults/evidence.ts';
+import { evidenceTotals, obstaclesOf, withStartsCredited } from '../core/faults/evidence.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { grouped, plural } from './format.ts';
 
@@ -7,7 +7,7 @@ const OBSTACLES_MAX = 3;
 
 export function faultSummaries(faults: readonly FaultRecord[]): { nemesis: string; text: string }[] {
   const byNemesis = new Map<string, FaultRecord[]>();
-  for (const fault of faults) {
+  for (const fault of withStartsCredited(faults)) {
     const own = byNemesis.get(fault.nemesis);
     if (own === undefined) byNemesis.set(fault.nemesis, [fault]);
     else own.push(fault);

@@ -102,7 +102,11 @@ function stepLines({ steps: given, edges = [], rulesOut = [] }: Anomaly): string
     ...(given ?? edges.map((edge) => edge.why)),
     ...(rulesOut.length === 0 ? [] : [`So the system is not ${rulesOut.join(', and not ')}.`]),
   ];
-  const lines = steps.slice(0, STEPS_MAX).map((step, i) => `        ${i + 1}. ${step}`);
+  const lines = steps.slice(0, STEPS_MAX).flatMap((step, i) => {
+    // The bar keeps a program's output from passing for faultline's.
+    const [sentence, ...block] = String(step).split('\n');
+    return [`        ${i + 1}. ${sentence}`, ...block.map((line) => `           │ ${line}`.trimEnd())];
+  });
   const left = steps.length - STEPS_MAX;
   return left > 0 ? [...lines, `        … and ${grouped(left)} more steps`] : lines;
 }

@@ -18,18 +18,21 @@ interface Sample {
 
 export class RunProgress implements RunTracker {
   readonly #scenario: Scenario;
+  readonly #terminal: Terminal;
   readonly #line: ProgressLine;
   readonly #signal: AbortSignal;
   readonly #stopping = () => this.phase('stopping');
   #startedMs = performance.now();
   #activity: string;
   #progress: Progress | null = null;
+  #extendedFor: Progress['extendedFor'];
   #loadStartMs = 0;
   #sample: Sample = { runMs: 0, ops: 0 };
   #opsPerSecond = 0;
 
   constructor(scenario: Scenario, terminal: Terminal, signal: AbortSignal) {
     this.#scenario = scenario;
+    this.#terminal = terminal;
     this.#activity = `starting ${plural(scenario.nodes, 'node')}`;
     this.#signal = signal;
     this.#signal.addEventListener('abort', this.#stopping);
@@ -38,6 +41,8 @@ export class RunProgress implements RunTracker {
 
   begin(progress: Progress): void {
     this.#progress = progress;
+    // A replay that verifies the run follows its plan, and reports no extension.
+    this.#extendedFor ??= progress.extendedFor;
     this.#loadStartMs = performance.now();
     this.#line.refresh();
   }
@@ -52,6 +57,10 @@ export class RunProgress implements RunTracker {
   end(): void {
     this.#signal.removeEventListener('abort', this.#stopping);
     this.#line.end();
+    const nemeses = [...(this.#extendedFor ?? [])].join(', ');
+    if (nemeses === '') return;
+    const limit = `the time limit of ${this.#scenario.timeLimitS} s`;
+    this.#terminal.note(`the run was extended with further faults, because ${nemeses} had too little effect within ${limit}`);
   }
 
   #text(): string {
@@ -73,11 +82,12 @@ export class RunProgress implements RunTracker {
     const { ok, fail, info } = progress.counts();
     const opsPerSecond = this.#rate({ runMs, ops: ok + fail + info });
     const leftMs = isSimulated({ on }) ? (wallMs / Math.max(runMs, 1)) * (totalMs - runMs) : totalMs - runMs;
+    const total = runMs > totalMs ? '' : `/${(totalMs / 1000).toFixed(0)}`;
     return [
-      `${on} ${(runMs / 1000).toFixed(1)}/${(totalMs / 1000).toFixed(0)} s`,
+      `${on} ${(runMs / 1000).toFixed(1)}${total} s`,
       `${grouped(opsPerSecond)} ops/s`,
       `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
-      leftMs > 0 ? `${duration(leftMs)} left` : finalActivity(progress.awaitedNodes?.() ?? []),
+      leftMs > 0 ? `${duration(leftMs)} left` : finalActivity(progress),
       activeFaults(progress.activeFaults()),
     ].join('  ');
   }
@@ -92,8 +102,10 @@ export class RunProgress implements RunTracker {
   }
 }
 
-function finalActivity(awaitedNodes: readonly string[]): string {
-  return awaitedNodes.length === 0 ? 'finishing' : `waiting for ${awaitedNodes.join(', ')} to recover`;
+function finalActivity(progress: Progress): string {
+  const [awaited, extendedFor] = [progress.awaitedNodes?.() ?? [], [...(progress.extendedFor ?? [])]];
+  if (awaited.length > 0) return `waiting for ${awaited.join(', ')} to recover`;
+  return extendedFor.length === 0 ? 'finishing' : `extended to test ${extendedFor.join(', ')}`;
 }
 
 function activeFaults(faults: readonly FaultRecord[]): string {

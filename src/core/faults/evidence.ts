@@ -35,6 +35,32 @@ export function evidenceTotals(
   return [...totals.values()];
 }
 
+/**
+ * Credits each start of a node to the fault that stopped the node. Where a kill and a power failure overlap,
+ * the earlier heal starts the node and records that, even if its own fault found the node already down.
+ */
+export function withStartsCredited(faults: readonly FaultRecord[]): FaultRecord[] {
+  const isStart = (name: string): boolean => /(^|\.)started$/.test(name);
+  const starts = ({ evidence }: FaultRecord, node: unknown): boolean =>
+    Object.entries(evidence).some(([name, nodes]) => isStart(name) && Array.isArray(nodes) && nodes.includes(node));
+  return faults.map((fault) => {
+    const { evidence, repeatedEvidence = [], atMs, untilMs } = fault;
+    const stopped = evidence.killed ?? evidence.cut;
+    if (!Array.isArray(stopped) || !Array.isArray(evidence.started)) return fault;
+    const healsMeanwhile = (other: FaultRecord): boolean =>
+      other.untilMs !== null && other.untilMs > atMs && other.untilMs <= (untilMs ?? Infinity);
+    const started = stopped.filter(
+      (node) => starts(fault, node) || faults.some((other) => healsMeanwhile(other) && starts(other, node)),
+    );
+    const others = Object.entries(evidence).filter(([name]) => name === 'started' || !isStart(name));
+    return {
+      ...fault,
+      evidence: { ...Object.fromEntries(others), started },
+      repeatedEvidence: repeatedEvidence.filter((name) => !isStart(name)),
+    };
+  });
+}
+
 /** A number, a list by its length, or times by node. */
 function totalOf(name: string, value: unknown): Total | undefined {
   // `start.started`, a field of the heal, becomes `started`.

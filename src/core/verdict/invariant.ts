@@ -76,7 +76,9 @@ export function invariant(
           ? `holds for ${ops.length} operations`
           : `${violations.length} violation${violations.length === 1 ? '' : 's'} in ${ops.length} operations`;
       const anomalies = violations.slice(0, ANOMALIES_MAX).map((each) => anomalyOf(name, each));
-      return { checker: name, valid: violations.length === 0, summary, anomalies };
+      const stats = { anomalyCounts: { [name]: violations.length } };
+      const isTruncated = violations.length > anomalies.length;
+      return { checker: name, valid: violations.length === 0, summary, anomalies, ...(isTruncated && { stats }) };
     },
   };
 }

@@ -35,7 +35,7 @@ export interface Anomaly {
   readonly type: string;
   /** One sentence that states the contradiction, with the values. */
   readonly message: string;
-  /** The argument, step by step; each entry is a sentence. */
+  /** The argument, step by step; each entry is a sentence, which lines of quoted output may follow. */
   readonly steps?: readonly string[];
   /** History indices of the invocations that contradict each other: the minimal set. */
   readonly ops: readonly number[];

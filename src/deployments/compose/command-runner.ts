@@ -26,7 +26,8 @@ import type { ServiceNode } from './service-node.ts';
 const GRACE_MS = 30_000;
 /** The same in a template that ends only with `eventually_` commands, whose drivers often loop forever. */
 const EVENTUALLY_GRACE_MS = 5000;
-const OUTPUT_LINES = 5;
+/** This is enough for an uncaught error of Node, whose message precedes its stack and its cause. */
+const OUTPUT_LINES = 40;
 const LINE_CHARS_MAX = 300;
 const SIGKILL_EXIT = 137;
 const LOAD_KINDS: readonly CommandKind[] = [

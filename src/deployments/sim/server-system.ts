@@ -34,7 +34,7 @@ import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
 import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
-import { type LifeCycle, lifeCycleOf, simulatedLimitS } from '../server/definition.ts';
+import { type LifeCycle, type LimitOf, lifeCycleOf, simulatedLimitS } from '../server/definition.ts';
 import { StartError } from '../server/start-error.ts';
 import type { NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
@@ -77,6 +77,7 @@ export class ServerSystem implements SimSystem {
   supervisor: Supervisor | undefined;
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
+  readonly #limitS: LimitOf = (declaredS) => this.#spec.startTimeoutS ?? simulatedLimitS(declaredS);
   readonly #kernel: Kernel;
   readonly #host: SimServerHost;
   /** That of the control program. */
@@ -272,7 +273,7 @@ export class ServerSystem implements SimSystem {
       nodes: this.#nodes,
       launchClient: this.#launchClient,
       concurrency,
-      readyTimeoutS: simulatedLimitS(target.readyTimeoutS),
+      readyTimeoutS: this.#limitS(target.readyTimeoutS),
       clock,
       exits: () =>
         this.exits
@@ -284,8 +285,8 @@ export class ServerSystem implements SimSystem {
     this.supervisor = new Supervisor({
       nodes: this.#nodes,
       clock,
-      lifeCycleOf: (node) => lifeCycleOf(target, node),
-      driverOf: (node) => this.#driverOf(node, lifeCycleOf(target, node), clock),
+      lifeCycleOf: (node) => lifeCycleOf(target, node, this.#limitS),
+      driverOf: (node) => this.#driverOf(node, lifeCycleOf(target, node, this.#limitS), clock),
       defer: (fn) => void this.#control.later(0, fn),
       onFailure: (error) =>
         this.#runtime.turns.abort(
