@@ -118,8 +118,8 @@ const soak: CommandSpec = {
         doc: 'Continue after an invalid seed, to count the failures',
       },
     },
-    'Scenario:': without(TARGET_OPTIONS, 'seed', 'branch'),
-    'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit'),
+    'Scenario:': sampled(without(TARGET_OPTIONS, 'seed', 'branch'), 'nodes'),
+    'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit', 'op-timeout'),
     'Faults:': sampled(FAULT_OPTIONS, 'nemesis', 'nemesis-targets', 'nemesis-interval'),
     'Hosts (--on ssh):': HOST_OPTIONS,
     'Run:': {
@@ -406,6 +406,6 @@ function without(specs: OptionSpecs, ...names: string[]): OptionSpecs {
 
 /** The options, with the default that the named ones have in a soak. */
 function sampled(specs: OptionSpecs, ...names: string[]): OptionSpecs {
-  const docOf = (name: string): string => specs[name]!.doc.replace(/\(default: .*\)$/, '(default: chosen per seed)');
+  const docOf = (name: string): string => specs[name]!.doc.replace(/\(default: .*\)/, '(default: chosen per seed)');
   return { ...specs, ...Object.fromEntries(names.map((name) => [name, { ...specs[name], doc: docOf(name) }])) };
 }

@@ -1,5 +1,7 @@
 /** `faultline replay`: repeats a stored run. */
 import path from 'node:path';
+import { existsSync } from 'node:fs';
+import { FILES } from '../store/run-directory.ts';
 import { endingLines } from './run-ending.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { replay as replayRun } from '../engine/replay.ts';
@@ -16,12 +18,14 @@ export const replay: Command = async (options, session) => {
   const stored = withModules(storedRun(options, 'replay'), options, terminal);
   const request = { stored, runsDir: runsDirOf(options), save: options.flag('save') };
   const { run, isStored, comparison, search } = await replayRun(request, contextOf(session));
+  const report = path.join(run.dir, FILES.report);
+  const failsAgain = run.result.valid === false && stored.result?.valid === false;
   terminal.print([
     ...findingLines(run.result, terminal.paint),
     ...(comparison?.fingerprintChanges ?? []).map((change) => labelled('fingerprint', change)),
     ...(comparison === null ? [] : [labelled('replay', comparison.summary)]),
     ...(search === undefined ? [] : [labelled('search', search.summary)]),
-    ...(isStored ? endingLines(run) : []),
+    ...(isStored || failsAgain ? endingLines({ ...run, report: existsSync(report) ? report : null }) : []),
   ]);
   return {
     exitCode: exitCodeOf(run.result.valid),

@@ -18,7 +18,7 @@ it.each(['sim', 'local', 'docker', 'compose'])('ends a failure on %s with one co
 });
 
 it('counts the violations that have no witness', () => {
-  const history = History.from(['invoke', 'ok'].map((type) => ({ type, process: 0, f: 'read', value: null, timeNs: 0 })));
+  const history = History.of(['invoke', 'ok'].map((type) => ({ type, process: 0, f: 'read', value: null, timeNs: 0 })));
   const lines = checkLines([invariant('mine', () => Array(179).fill({ message: 'wrong' })).check(history)], paint);
   expect(lines.join('\n')).toMatch(/179 violations.*(\n +mine: wrong){3}\n +… and 176 more$/);
 });
