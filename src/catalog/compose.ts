@@ -4,7 +4,16 @@ import path from 'node:path';
 import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import { dottedPath, findProblem, flag, duration, listOf, secondsOf, strictFields, text } from '../core/schema.ts';
+import {
+  dottedPath,
+  duration,
+  findProblem,
+  flag,
+  listOf,
+  secondsOf,
+  strictFields,
+  text,
+} from '../core/schema.ts';
 import type { Setting } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
@@ -148,7 +157,11 @@ function optionsOf(model: ComposeModel): Options {
 function settingsOf(options: Options): Record<string, Setting> {
   const { startTimeoutS = START_TIMEOUT_S, waitForSetup, share = [], empty = [] } = options;
   return {
-    startTimeoutS: { doc: 'Seconds for all services to become healthy.', default: secondsOf(startTimeoutS), min: 1 },
+    startTimeoutS: {
+      doc: 'Seconds for all services to become healthy.',
+      default: secondsOf(startTimeoutS),
+      min: 1,
+    },
     waitForSetup: {
       doc: 'Whether the load also waits for a service to report antithesis_setup.',
       default: waitForSetup ? 'yes' : 'no',

@@ -49,7 +49,23 @@ const test: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run one scenario: load, faults, heal, verdict',
-  common: ['nemesis', 'time-limit', 'workload', 'on', 'seed', 'set', 'nodes', 'rate', 'concurrency', 'nemesis-targets', 'nemesis-interval', 'bug', 'config', 'results', 'json'],
+  common: [
+    'nemesis',
+    'time-limit',
+    'workload',
+    'on',
+    'seed',
+    'set',
+    'nodes',
+    'rate',
+    'concurrency',
+    'nemesis-targets',
+    'nemesis-interval',
+    'bug',
+    'config',
+    'results',
+    'json',
+  ],
   groups: {
     'Scenario:': TARGET_OPTIONS,
     'Load:': LOAD_OPTIONS,
@@ -95,7 +111,23 @@ const soak: CommandSpec = {
   stopsGracefully: true,
   positionals: { target: TARGET_DOC },
   summary: 'Run many seeds; omitted options are sampled per seed',
-  common: ['budget', 'seeds', 'nemesis', 'workload', 'on', 'set', 'time-limit', 'nodes', 'nemesis-targets', 'bug', 'jobs', 'keep-going', 'config', 'results', 'json'],
+  common: [
+    'budget',
+    'seeds',
+    'nemesis',
+    'workload',
+    'on',
+    'set',
+    'time-limit',
+    'nodes',
+    'nemesis-targets',
+    'bug',
+    'jobs',
+    'keep-going',
+    'config',
+    'results',
+    'json',
+  ],
   groups: {
     'Seeds:': {
       seeds: { takes: 'N', doc: 'Seeds to run (default: 100, or the budget of a planted bug)' },
@@ -178,7 +210,21 @@ const check: CommandSpec = {
   },
   takesMany: true,
   summary: 'Check a stored run again, or a history from another tool',
-  common: ['checker', 'model', 'consistency-models', 'preview', 'checker-option', 'format', 'fields', 'functions', 'outcomes', 'merge', 'out', 'results', 'json'],
+  common: [
+    'checker',
+    'model',
+    'consistency-models',
+    'preview',
+    'checker-option',
+    'format',
+    'fields',
+    'functions',
+    'outcomes',
+    'merge',
+    'out',
+    'results',
+    'json',
+  ],
   groups: {
     'Check:': {
       checker: {
@@ -319,7 +365,10 @@ const list: CommandSpec = {
     name: 'The item to show in detail; for bugs, also the target whose bugs to list',
   },
   summary: 'List targets and their bugs, workloads, nemeses, checkers',
-  groups: { 'List:': { details: { doc: 'Show every item in detail' }, ...RUNS_OPTION }, 'General:': GENERAL_OPTIONS },
+  groups: {
+    'List:': { details: { doc: 'Show every item in detail' }, ...RUNS_OPTION },
+    'General:': GENERAL_OPTIONS,
+  },
   epilogue: `Examples:
   faultline list
   faultline list targets raft
@@ -406,6 +455,10 @@ function without(specs: OptionSpecs, ...names: string[]): OptionSpecs {
 
 /** The options, with the default that the named ones have in a soak. */
 function sampled(specs: OptionSpecs, ...names: string[]): OptionSpecs {
-  const docOf = (name: string): string => specs[name]!.doc.replace(/\(default: .*\)/, '(default: chosen per seed)');
-  return { ...specs, ...Object.fromEntries(names.map((name) => [name, { ...specs[name], doc: docOf(name) }])) };
+  const docOf = (name: string): string =>
+    specs[name]!.doc.replace(/\(default: .*\)/, '(default: chosen per seed)');
+  return {
+    ...specs,
+    ...Object.fromEntries(names.map((name) => [name, { ...specs[name], doc: docOf(name) }])),
+  };
 }

@@ -1,6 +1,7 @@
 /** Lays out --help. It does not use the parser, so that help appears without loading one. */
-import { type CommandSpec, optionsOf, takesOf } from './command.ts';
+
 import { wrapLine } from '../text/wrap.ts';
+import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMAND_GROUPS, COMMANDS, OVERVIEW } from './commands.ts';
 import { TIME_DOC } from './common-options.ts';
 import { type OptionSpec, visibleOptions } from './option.ts';
@@ -19,7 +20,10 @@ export function overview(columns: number): string {
   return [
     'faultline COMMAND [options]',
     '',
-    ...prose('Chaos testing for distributed systems: inject faults, record histories, check and replay them.', columns),
+    ...prose(
+      'Chaos testing for distributed systems: inject faults, record histories, check and replay them.',
+      columns,
+    ),
     ...Object.entries(COMMAND_GROUPS).flatMap(([heading, specs]) => [
       '',
       heading,
@@ -33,7 +37,8 @@ export function overview(columns: number): string {
 /** The page of one command. */
 export function helpOf(spec: CommandSpec, columns: number, showsAll: boolean): string {
   const sections = sectionsOf(spec);
-  const omitted = showsAll || spec.common === undefined ? [] : sections.splice(1).flatMap(([, options]) => options);
+  const omitted =
+    showsAll || spec.common === undefined ? [] : sections.splice(1).flatMap(([, options]) => options);
   const positionals = Object.entries(spec.positionals).map(([name, doc]) => ({
     left: name.toUpperCase(),
     doc,
@@ -49,7 +54,9 @@ export function helpOf(spec: CommandSpec, columns: number, showsAll: boolean): s
   const leftColumns = widest(rows);
   const notes = [
     ...(rows.some(({ left }) => left.includes(' TIME')) ? [TIME_DOC] : []),
-    ...(omitted.length === 0 ? [] : [`"faultline ${spec.name} --help-all" shows ${omitted.length} more options.`]),
+    ...(omitted.length === 0
+      ? []
+      : [`"faultline ${spec.name} --help-all" shows ${omitted.length} more options.`]),
   ];
   return [
     ['faultline', spec.name, ...takesOf(spec), '[options]'].join(' '),
@@ -100,11 +107,17 @@ function widest(rows: readonly Row[]): number {
 function table(rows: readonly Row[], columns: number, leftColumns: number): string[] {
   const start = INDENT + leftColumns + GAP;
   return rows.flatMap(({ left, doc }) =>
-    wrapLine(`${' '.repeat(INDENT)}${left}`.padEnd(start) + doc, Math.max(columns, start + DOC_COLUMNS_MIN), start),
+    wrapLine(
+      `${' '.repeat(INDENT)}${left}`.padEnd(start) + doc,
+      Math.max(columns, start + DOC_COLUMNS_MIN),
+      start,
+    ),
   );
 }
 
 /** Wraps every line but the commands of the examples. */
 function prose(text: string, columns: number): string[] {
-  return text.split('\n').flatMap((line) => (line.startsWith('  faultline ') ? line : wrapLine(line, columns)));
+  return text
+    .split('\n')
+    .flatMap((line) => (line.startsWith('  faultline ') ? line : wrapLine(line, columns)));
 }

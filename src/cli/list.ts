@@ -7,10 +7,10 @@ import { nearest, unknownName } from '../core/nearest.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
 import { listRuns } from '../store/run-list.ts';
 import { labelled, plural, verdictWord } from '../text/format.ts';
+import type { Painter } from '../text/painter.ts';
 import type { Command } from './command.ts';
 import { runsDirOf } from './inputs.ts';
 import { type Entry, entriesOf } from './listing.ts';
-import type { Painter } from '../text/painter.ts';
 
 type Lister = (catalog: Catalog, runsDir: string) => Entry[] | Promise<Entry[]>;
 
@@ -44,13 +44,15 @@ export const list: Command = async (options, { terminal }) => {
       ...entryLines(entries, isDetailed, terminal.paint),
     ]);
   }
-  if (hasHiddenDetails) terminal.note(`"faultline list ${kind ?? 'KIND'} NAME" shows the details of an item.`);
+  if (hasHiddenDetails)
+    terminal.note(`"faultline list ${kind ?? 'KIND'} NAME" shows the details of an item.`);
   return { exitCode: EXIT.valid, json };
 };
 
 /** The name of a target selects its bugs. */
 function named(name: string, kind: string, all: readonly Entry[]): Entry[] {
-  const namesOf = ({ json }: Entry): string[] => [json.name, json.target].filter((each) => typeof each === 'string');
+  const namesOf = ({ json }: Entry): string[] =>
+    [json.name, json.target].filter((each) => typeof each === 'string');
   const entries = all.filter((entry) => namesOf(entry).includes(name));
   if (entries.length > 0) return entries;
   const near = nearest(name, all.flatMap(namesOf));
@@ -62,7 +64,10 @@ function named(name: string, kind: string, all: readonly Entry[]): Entry[] {
 async function unknownKind(word: string, catalog: Catalog): Promise<BadInputError> {
   for (const kind of BUNDLED_KINDS)
     if ((await entriesOf(kind, catalog)).some(({ json }) => json.name === word))
-      return new BadInputError('unknown-name', `unknown kind "${word}"; did you mean "faultline list ${kind} ${word}"?`);
+      return new BadInputError(
+        'unknown-name',
+        `unknown kind "${word}"; did you mean "faultline list ${kind} ${word}"?`,
+      );
   return new BadInputError('unknown-name', unknownName('kind', word, Object.keys(LISTERS)));
 }
 
@@ -98,7 +103,10 @@ async function listDeployments(catalog: Catalog): Promise<Entry[]> {
 function listStored(runsDir: string): Entry[] {
   return listRuns(runsDir).map(({ name, dir, scenario, valid }) => ({
     json: { name, run: path.resolve(dir), valid, scenario },
-    columns: [valid === null ? 'unfinished' : verdictWord(valid), `${plural(scenario.nodes, 'node')}, ${scenario.on}`],
+    columns: [
+      valid === null ? 'unfinished' : verdictWord(valid),
+      `${plural(scenario.nodes, 'node')}, ${scenario.on}`,
+    ],
     lines: [],
   }));
 }

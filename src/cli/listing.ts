@@ -3,10 +3,10 @@
  * build stores the entries in a manifest, which is used as long as the directories hold the same plug-ins.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Bug } from '../target/target.ts';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Catalog } from '../catalog.ts';
 import { describeSettings, settingDefault } from '../core/setting.ts';
+import type { Bug } from '../target/target.ts';
 import { labelled } from '../text/format.ts';
 
 /** An entry as JSON and as console lines. */

@@ -7,10 +7,10 @@ import yargs from '#yargs';
 import { isYamlFile } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
-import { suggestCommand, suggestOption } from './suggestions.ts';
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { type GivenValue, type OptionSpecs, Options } from './option.ts';
+import { suggestCommand, suggestOption } from './suggestions.ts';
 
 const HELP_HINT = '"faultline --help" lists the commands';
 
@@ -128,7 +128,9 @@ function unknownOption(name: string, spec: CommandSpec): BadInputError {
   const near = name.length === 1 ? undefined : suggestOption(name, spec);
   const other = COMMANDS.find((each) => name in optionsOf(each));
   const hint =
-    other === undefined ? `"faultline ${spec.name} --help-all" shows all` : `it is an option of ${other.name}`;
+    other === undefined
+      ? `"faultline ${spec.name} --help-all" shows all`
+      : `it is an option of ${other.name}`;
   return new BadInputError(
     'unknown-name',
     unknown({ kind: 'option', typed, of: ` of ${spec.name}`, near, hint }),

@@ -1,10 +1,10 @@
 /** `faultline replay`: repeats a stored run. */
-import path from 'node:path';
+
 import { existsSync } from 'node:fs';
-import { FILES } from '../store/run-directory.ts';
-import { endingLines } from './run-ending.ts';
+import path from 'node:path';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { replay as replayRun } from '../engine/replay.ts';
+import { FILES } from '../store/run-directory.ts';
 import { labelled } from '../text/format.ts';
 import { caseOfRun } from '../text/results/case.ts';
 import { findingLines } from '../text/run.ts';
@@ -12,6 +12,7 @@ import { runJson } from '../text/run-json.ts';
 import type { Command } from './command.ts';
 import { contextOf } from './context.ts';
 import { runsDirOf, storedRun, withModules } from './inputs.ts';
+import { endingLines } from './run-ending.ts';
 
 export const replay: Command = async (options, session) => {
   const { terminal } = session;

@@ -1,9 +1,9 @@
 /** `faultline serve`: all stored runs in a browser, including those in progress, or as static files. */
 import type { AddressInfo } from 'node:net';
-import { quoted } from '../core/escaping/shell-word.ts';
 import path from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
+import { quoted } from '../core/escaping/shell-word.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
 import { exportSite } from '../serve/export-site.ts';
 import { Router } from '../serve/router.ts';

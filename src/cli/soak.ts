@@ -1,5 +1,5 @@
 /** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
-import { endingLines } from './run-ending.ts';
+
 import { JOBS_MAX } from '../core/limits.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { soak as runSoak } from '../engine/soak.ts';
@@ -12,6 +12,7 @@ import type { Command } from './command.ts';
 import { contextOf } from './context.ts';
 import { recordingOf } from './inputs.ts';
 import { openLcov, writeLcov } from './lcov-file.ts';
+import { endingLines } from './run-ending.ts';
 
 export const soak: Command = async (options, session) => {
   const { terminal } = session;

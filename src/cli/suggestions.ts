@@ -51,7 +51,10 @@ export function suggestOption(typed: string, spec: CommandSpec): string | undefi
   const catalog = new Catalog();
   for (const [option, kind] of PLUGIN_OPTIONS)
     if (names.includes(option) && catalog.names(kind).includes(typed)) return `--${option} ${typed}`;
-  return nearest(`--${typed}`, names.map((name) => `--${name}`));
+  return nearest(
+    `--${typed}`,
+    names.map((name) => `--${name}`),
+  );
 }
 
 function synonymOf(typed: string, names: readonly string[], synonyms: Synonyms): string | undefined {

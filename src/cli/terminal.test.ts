@@ -5,7 +5,10 @@ import { Terminal } from './terminal.ts';
 /** A terminal on captured streams: a TTY of the given width, or a pipe. */
 function terminal(given: { tty?: boolean; json?: boolean; env?: Record<string, string>; columns?: number }) {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()].map((stream) =>
-    Object.assign(stream, { isTTY: given.tty === true, columns: given.tty ? (given.columns ?? 80) : undefined }),
+    Object.assign(stream, {
+      isTTY: given.tty === true,
+      columns: given.tty ? (given.columns ?? 80) : undefined,
+    }),
   ) as unknown as [NodeJS.WriteStream, NodeJS.WriteStream];
   const shown = new Terminal({ json: given.json === true, stdout, stderr, env: given.env ?? {} });
   // Since Node 26, `read()` without a size returns one chunk.

@@ -146,7 +146,10 @@ export class Terminal {
   #wrap(text: string, stream: Stream): string {
     if (!this.#wraps) return text;
     const columns = Math.max(COLUMNS_MIN, Math.min(stream.columns || COLUMNS_MAX, COLUMNS_MAX));
-    return text.split('\n').flatMap((line) => wrapLine(line, columns)).join('\n');
+    return text
+      .split('\n')
+      .flatMap((line) => wrapLine(line, columns))
+      .join('\n');
   }
 
   #onWriteError(error: NodeJS.ErrnoException): void {

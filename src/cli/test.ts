@@ -1,7 +1,6 @@
 /** `faultline test`: runs one scenario, or a shrunk run and its variants. */
 
 import path from 'node:path';
-import { endingLines } from './run-ending.ts';
 import { BadInputError } from '../core/errors.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -22,6 +21,7 @@ import { contextOf } from './context.ts';
 import { HOST_OPTIONS } from './host-options.ts';
 import { recordingOf } from './inputs.ts';
 import { mainNameOf, type Options } from './option.ts';
+import { endingLines } from './run-ending.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, scenarioInput, TARGET_OPTIONS } from './scenario-options.ts';
 
 /** Up to about this many operations, compiling the simulator takes longer than it saves. */

@@ -4,7 +4,6 @@
  * unknown seed does not stop the soak.
  */
 import { availableParallelism } from 'node:os';
-import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { assemble } from '../run/assemble.ts';
@@ -29,6 +28,7 @@ import { isTimeLimitOpen } from './seeds/shorter-run.ts';
 import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
 import { TimeBudget } from './time-budget.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
+import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { verdictOf } from './verdict.ts';
 
 export const SEARCHES = ['guided', 'random'] as const;

@@ -1,6 +1,5 @@
 /** Tests one scenario, with consecutive seeds until one is not valid. Each seed must pass on its own. */
 import { randomInt } from 'node:crypto';
-import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { FaultlineError } from '../core/errors.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import type { RecordedRun, SeedsVerdict } from '../views/seed.ts';
@@ -10,6 +9,7 @@ import { noteRetiredSettings } from './retired-settings.ts';
 import type { SeedSpec } from './seeds/seed.ts';
 import { runSeeds, type SeedJob, seedRange } from './seeds/seed-loop.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
+import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
 import { type CheckedSeed, verdictOf } from './verdict.ts';
 
 /** Random seeds are short enough to read out. */

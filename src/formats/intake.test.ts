@@ -174,7 +174,9 @@ describe('faults', () => {
       'nemesis info stop "done"',
       'nemesis invoke start null',
     ]);
-    expect(notes).toContain('nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: 3');
+    expect(notes).toContain(
+      'nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: 3',
+    );
     expect(notes).toContain(
       'nemesis operations without a completion, assumed to end when the next one starts: 1',
     );

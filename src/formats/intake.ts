@@ -167,7 +167,10 @@ export class Intake {
     if (this.#unnamedTxns > 0)
       assumed.push('operations without a name (f) are transactions: they are named txn');
     const faults = this.#faultsStartedByInfo;
-    if (faults > 0) assumed.push(`nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: ${faults}`);
+    if (faults > 0)
+      assumed.push(
+        `nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: ${faults}`,
+      );
     const unended = this.#unendedFaults;
     if (unended > 0)
       assumed.push(

@@ -72,7 +72,9 @@ describe('the parsed history', () => {
       '1 info txn [["r","x",null]] error ["timeout","no answer"]',
     ]);
     expect([...history].map(({ timeNs }) => timeNs)).toEqual([10, 20, 30, 40, 50, 60]);
-    expect(notes).toEqual(['nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: 1']);
+    expect(notes).toEqual([
+      'nemesis operations whose start is logged as "info" rather than "invoke", as is usual in Jepsen: 1',
+    ]);
     expect(realtime).toBe(true);
   });
 

@@ -20,7 +20,8 @@ export function reproduceCommand(scenario: Scenario): string {
   option('nemesis-targets', scenario.nemesisTargets.join(','));
   option('nemesis-option', pairs(optionsInUse(scenario)));
   option('nemesis-interval', scenario.nemesisIntervalS, defaultIntervalS(scenario.nemeses));
-  if (scenario.quiet !== undefined) option('fault-free-period', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
+  if (scenario.quiet !== undefined)
+    option('fault-free-period', `${scenario.quiet.lengthS}/${scenario.quiet.everyS}`);
   if (scenario.rotates === true) words.push('--rotate');
   option('pace', scenario.pace ?? '');
   option('trigger', scenario.triggers?.join(',') ?? '');

@@ -96,7 +96,9 @@ function reject(message: string): never {
 function checkRounds(quiet: QuietWindows, rounds: number, timeLimitS: number): void {
   const { lengthS, everyS } = quiet;
   if (!(lengthS > 0 && everyS > lengthS))
-    reject(`--fault-free-period must be a length and a longer period, as in 10s/1m, not ${lengthS}/${everyS}`);
+    reject(
+      `--fault-free-period must be a length and a longer period, as in 10s/1m, not ${lengthS}/${everyS}`,
+    );
   if (roundCount(timeLimitS, quiet) >= rounds) return;
   const turn =
     rounds === 1 ? 'one round' : `${rounds} rounds, one for each nemesis and one for all together,`;

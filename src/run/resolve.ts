@@ -4,7 +4,6 @@
  */
 
 import { Catalog, type Found, isPath } from '../catalog.ts';
-import { workloadHint } from './workload-hint.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
 import { BACKLOG_MAX, SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
@@ -23,6 +22,7 @@ import { checkDeployment, type TargetDeployment } from './capabilities.ts';
 import { resolveFaults } from './resolve-faults.ts';
 import { resolveKeyOptions } from './resolve-key-options.ts';
 import { resolveSearch } from './resolve-search.ts';
+import { workloadHint } from './workload-hint.ts';
 
 /** A scenario as given: only the target is required. */
 export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings'>> & {
@@ -120,7 +120,10 @@ async function chooseWorkload(
     input.workload ?? served[0] ?? reject('workload', 'given: the target has no client', undefined);
   const name = isPath(workload) ? (await catalog.find('workload', workload)).plugin.name : workload;
   if (!served.includes(name))
-    throw new BadInputError('unknown-name', unknownName(`workload of ${target.name}`, name, served) + (await workloadHint(name, served, catalog)));
+    throw new BadInputError(
+      'unknown-name',
+      unknownName(`workload of ${target.name}`, name, served) + (await workloadHint(name, served, catalog)),
+    );
   const choice = { target: input.target, workload };
   if (isPath(workload)) return choice;
   if (target.workloads?.some((own) => own.name === name)) return { ...choice, isWorkloadInTarget: true };

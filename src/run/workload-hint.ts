@@ -10,7 +10,11 @@ const WORKLOADS_MAX = 3;
  * Returns a clause to append to the error message, or an empty string. `served` has the workloads of the
  * user's target, which are preferred.
  */
-export async function workloadHint(name: string, served: readonly string[], catalog: Catalog): Promise<string> {
+export async function workloadHint(
+  name: string,
+  served: readonly string[],
+  catalog: Catalog,
+): Promise<string> {
   if (catalog.names('workload').includes(name)) {
     const targets = await targetsWith(name, catalog);
     return targets === '' ? '' : `; the workload "${name}" runs on ${targets}`;
@@ -32,5 +36,8 @@ export async function workloadHint(name: string, served: readonly string[], cata
 
 async function targetsWith(workload: string, catalog: Catalog): Promise<string> {
   const targets = await catalog.all('target');
-  return targets.filter(({ clients }) => workload in clients).map(({ name }) => name).join(', ');
+  return targets
+    .filter(({ clients }) => workload in clients)
+    .map(({ name }) => name)
+    .join(', ');
 }

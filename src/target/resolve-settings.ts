@@ -1,7 +1,7 @@
 /** Resolves a target's settings for one run: the user's value, else the seed's draw, else the default. */
 import { BadInputError } from '../core/errors.ts';
-import { parseDuration, timeUnitOf } from '../core/quantity.ts';
 import { unknownName } from '../core/nearest.ts';
+import { parseDuration, timeUnitOf } from '../core/quantity.ts';
 import {
   type ChosenSetting,
   type ChosenSettings,

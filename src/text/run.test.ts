@@ -7,19 +7,29 @@ import { checkLines, nextStepLines } from './run.ts';
 
 const paint = new Painter(false);
 
-it.each(['sim', 'local', 'docker', 'compose'])('ends a failure on %s with one command and the report', (on) => {
-  const result = { valid: false, scenario: { on }, reproduce: 'COMMAND' };
-  expect(nextStepLines({ dir: 'my runs/a', report: 'my runs/a/report.html', replayed: null, result })).toEqual([
-    'reproduce     COMMAND',
-    '',
-    "next          npx --no-install faultline explain 'my runs/a'",
-    "report        'my runs/a/report.html'",
-  ]);
-});
+it.each(['sim', 'local', 'docker', 'compose'])(
+  'ends a failure on %s with one command and the report',
+  (on) => {
+    const result = { valid: false, scenario: { on }, reproduce: 'COMMAND' };
+    expect(
+      nextStepLines({ dir: 'my runs/a', report: 'my runs/a/report.html', replayed: null, result }),
+    ).toEqual([
+      'reproduce     COMMAND',
+      '',
+      "next          npx --no-install faultline explain 'my runs/a'",
+      "report        'my runs/a/report.html'",
+    ]);
+  },
+);
 
 it('counts the violations that have no witness', () => {
-  const history = History.of(['invoke', 'ok'].map((type) => ({ type, process: 0, f: 'read', value: null, timeNs: 0 })));
-  const lines = checkLines([invariant('mine', () => Array(179).fill({ message: 'wrong' })).check(history)], paint);
+  const history = History.of(
+    ['invoke', 'ok'].map((type) => ({ type, process: 0, f: 'read', value: null, timeNs: 0 })),
+  );
+  const lines = checkLines(
+    [invariant('mine', () => Array(179).fill({ message: 'wrong' })).check(history)],
+    paint,
+  );
   expect(lines.join('\n')).toMatch(/179 violations.*(\n +mine: wrong){3}\n +… and 176 more$/);
 });
 
@@ -30,11 +40,21 @@ it("shows a program's output as a block", () => {
 });
 
 it('credits a start to the fault that stopped the node', () => {
-  const fault = (nemesis, atMs, untilMs, evidence) => ({ nemesis, atMs, untilMs, evidence, nodes: [], effectCount: 1 });
+  const fault = (nemesis, atMs, untilMs, evidence) => ({
+    nemesis,
+    atMs,
+    untilMs,
+    evidence,
+    nodes: [],
+    effectCount: 1,
+  });
   const summaries = faultSummaries([
     fault('power', 1, 5, { cut: ['n1'], started: [] }),
     fault('kill', 2, 3, { killed: ['n2'], started: ['n1', 'n2'] }),
     fault('power', 6, 7, { cut: ['n1'], started: [] }),
   ]);
-  expect(summaries.map(({ text }) => text.split('; ')[1])).toEqual(['cut 2, started 1', 'killed 1, started 1']);
+  expect(summaries.map(({ text }) => text.split('; ')[1])).toEqual([
+    'cut 2, started 1',
+    'killed 1, started 1',
+  ]);
 });

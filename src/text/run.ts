@@ -147,7 +147,10 @@ export function activityLines(result: RunResult): string[] {
  * The end of a run's output. A failure ends with one command and the report. The command that reproduces it
  * needs no stored file, because a CI log may be all that is left. `name` is how a command refers to the run.
  */
-export function nextStepLines({ dir, result, report, replayed }: RecordedRun, name = displayPath(dir)): string[] {
+export function nextStepLines(
+  { dir, result, report, replayed }: RecordedRun,
+  name = displayPath(dir),
+): string[] {
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
     : `NOT the same: ${replayed?.difference}`;

@@ -39,14 +39,27 @@ it('does not count colour codes', () => {
 });
 
 it('loses no text, respects the limit, and starts no line with a CI command', () => {
-  const word = fc.constantFrom('a', "n1's", '::error::x', '\u00a0', '', '2 s', '10,'.repeat(90), 'x::'.repeat(90));
+  const word = fc.constantFrom(
+    'a',
+    "n1's",
+    '::error::x',
+    '\u00a0',
+    '',
+    '2 s',
+    '10,'.repeat(90),
+    'x::'.repeat(90),
+  );
   const compact = (text) => text.replace(/\s/g, '');
   fc.assert(
-    fc.property(fc.array(word, { maxLength: 80, size: 'max' }), fc.integer({ min: 40, max: 200 }), (words, columns) => {
-      const line = `key ${words.join(' ')}`;
-      const lines = wrapLine(line, columns);
-      expect(compact(lines.join(''))).toBe(compact(line));
-      expect(lines.filter((each) => each.length > COLUMNS_MAX || /^\s*::/.test(each))).toEqual([]);
-    }),
+    fc.property(
+      fc.array(word, { maxLength: 80, size: 'max' }),
+      fc.integer({ min: 40, max: 200 }),
+      (words, columns) => {
+        const line = `key ${words.join(' ')}`;
+        const lines = wrapLine(line, columns);
+        expect(compact(lines.join(''))).toBe(compact(line));
+        expect(lines.filter((each) => each.length > COLUMNS_MAX || /^\s*::/.test(each))).toEqual([]);
+      },
+    ),
   );
 });

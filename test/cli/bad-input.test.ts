@@ -48,7 +48,10 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['test raft --schedule timeless.yaml', /timeless\.yaml, line 2: "at" is missing/],
   ['test raft --schedule wordy.yaml', /wordy\.yaml, line 3: "for" must be a duration.*, not "long"/],
   ['test raft --schedule stranger.yaml', /stranger\.yaml, line 1: unknown fault "kil"; did you mean "kill"/],
-  ['test raft --nemesis kill --quiet 10', /--fault-free-period must be a length and a longer period.*, not "10"/],
+  [
+    'test raft --nemesis kill --quiet 10',
+    /--fault-free-period must be a length and a longer period.*, not "10"/,
+  ],
   ['test raft --bug stale-raed', /unknown bug of raft "stale-raed"; did you mean "stale-read"\?/],
   ['test etcd --bug ./bug.mjs', /--bug replaces a program written against Env, and etcd has none/],
   ['test raft --on locl', /unknown deployment "locl"; did you mean "local"\?/],

@@ -11,14 +11,20 @@ const SMALL = '-t 1s -r 20 --nodes 3 --recovery 1s -s 1 --no-report';
 it.each(['test -s 1', 'soak --nemesis none'])('%s ends a failure with the next command', async (command) => {
   const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
   const words = `${command} ./forgetful.ts -t 1 -r 100`;
-  expect((await user.run(words)).stdout).toMatch(/\nreproduce .*\n\nnext .* explain latest\nreport +\S+html$/);
-  expect((await user.run(`${words} --runs other --no-report`)).stdout).toMatch(/ explain (other\/\S+)\nrun +\1$/);
+  expect((await user.run(words)).stdout).toMatch(
+    /\nreproduce .*\n\nnext .* explain latest\nreport +\S+html$/,
+  );
+  expect((await user.run(`${words} --runs other --no-report`)).stdout).toMatch(
+    / explain (other\/\S+)\nrun +\1$/,
+  );
   expect((await user.run('report lastest')).stderr).toMatch(/did you mean "latest"\?$/);
 });
 
 it('wraps a long message, but neither JSON nor an exported history', async () => {
   const value = 'word '.repeat(100);
-  const ops = ['invoke', 'ok'].map((type, time) => JSON.stringify({ type, process: 0, f: 'write', value, time }));
+  const ops = ['invoke', 'ok'].map((type, time) =>
+    JSON.stringify({ type, process: 0, f: 'write', value, time }),
+  );
   const user = new InProcessUser({ 'h.jsonl': ops.join('\n') });
   const { stdout, stderr } = await user.run('check h.jsonl --checker nothing --json');
   expect(stderr).toMatch(/^.{150,200}(\n {11}.{1,189})+$/);
@@ -27,13 +33,16 @@ it('wraps a long message, but neither JSON nor an exported history', async () =>
 });
 
 it('says that a run was extended, and only then', async () => {
-  const run = (interval) => new InProcessUser().run(`test raft ${SMALL} --nemesis kill --nemesis-interval ${interval}`);
+  const run = (interval) =>
+    new InProcessUser().run(`test raft ${SMALL} --nemesis kill --nemesis-interval ${interval}`);
   expect((await run('1h')).stderr).toMatch(/the run was extended .* kill .* time limit of 1 s/);
   expect((await run('100ms')).stderr).not.toContain('extended');
 });
 
 it('lets the command line override a file under either name of an option', async () => {
-  const user = new InProcessUser({ 'c.yaml': 'nemeses: [kill]\nfault-free-period: 10s/1m\nop-timeout: 500ms' });
+  const user = new InProcessUser({
+    'c.yaml': 'nemeses: [kill]\nfault-free-period: 10s/1m\nop-timeout: 500ms',
+  });
   const { scenario } = await user.runJson(`test raft ${SMALL} --config c.yaml --quiet 0.5/1`);
   expect(scenario).toMatchObject({ nemeses: ['kill'], quiet: { lengthS: 0.5, everyS: 1 }, opTimeoutS: 0.5 });
 });
@@ -49,5 +58,7 @@ it('applies --start-timeout to a simulated server, and says where it has no effe
   const { stdout, stderr } = await user.run(`test ./t.mjs --on sim ${SMALL} --start-timeout 2s --json`);
   expect(stdout).toMatch(/did not open port 8000 on \S+ within 2 s/);
   expect(stderr).not.toContain('no effect');
-  expect((await user.run(`test raft ${SMALL} --start-timeout 2s`)).stderr).toContain('has no effect in the simulator');
+  expect((await user.run(`test raft ${SMALL} --start-timeout 2s`)).stderr).toContain(
+    'has no effect in the simulator',
+  );
 });

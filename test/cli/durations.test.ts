@@ -20,7 +20,11 @@ it('parses units, and rejects what is not a duration', () => {
 });
 
 it.each([
-  ...['time-limit', 'recovery', 'op-timeout', 'start-timeout', 'nemesis-interval'].map((name) => [name, '2m', '120']),
+  ...['time-limit', 'recovery', 'op-timeout', 'start-timeout', 'nemesis-interval'].map((name) => [
+    name,
+    '2m',
+    '120',
+  ]),
   ['quiet', '500ms/1m', '0.5/60'],
   ['branch', '3250ms:17', '3.25:17'],
 ])('--%s %s means %s', async (name, withUnit, bare) => {
@@ -30,13 +34,18 @@ it.each([
 });
 
 it("keeps Maelstrom's milliseconds", async () => {
-  const options = await optionsOf('maelstrom test --bin x --latency 1s --max-latency 50 --init-timeout 500ms');
+  const options = await optionsOf(
+    'maelstrom test --bin x --latency 1s --max-latency 50 --init-timeout 500ms',
+  );
   const { settings } = await maelstromScenario(options, []);
   expect(settings).toMatchObject({ latency: 1000, 'max-latency': 50, 'init-timeout': 0.5 });
 });
 
 it('converts a setting or a checker option to the unit in its name', () => {
-  const target = { clients: {}, settings: { leaseMs: { default: 1 }, waitS: { default: 1 }, opsPerS: { default: 1 } } };
+  const target = {
+    clients: {},
+    settings: { leaseMs: { default: 1 }, waitS: { default: 1 }, opsPerS: { default: 1 } },
+  };
   const resolved = (given) => settingValues(resolveSettings(target, { given }));
   expect(resolved({ leaseMs: '2s', waitS: '2m' })).toMatchObject({ leaseMs: 2000, waitS: 120 });
   expect(() => resolved({ opsPerS: '2s' })).toThrow('must be a number');

@@ -37,7 +37,8 @@ describe.concurrent('help', () => {
       const isShown = (option) => !['netns', 'quiet', 'nemeses'].includes(option);
       const options = Object.entries(optionsOf(spec)).filter(([option]) => isShown(option));
       expect(listed(stdout).sort()).toEqual(options.map(([option]) => `--${option}`).sort());
-      for (const [option, { short }] of options) if (short) expect(stdout).toContain(`-${short}, --${option}`);
+      for (const [option, { short }] of options)
+        if (short) expect(stdout).toContain(`-${short}, --${option}`);
       const brief = (await user.run(`${name} --help`)).stdout;
       const omitted = Number(/--help-all" shows (\d+) more/.exec(brief)?.[1] ?? 0);
       expect(listed(brief).length).toBeLessThanOrEqual(15);
@@ -68,12 +69,15 @@ describe.concurrent('help', () => {
 });
 
 describe.concurrent('list', () => {
-  it.each(['targets', 'bugs', 'workloads', 'nemeses', 'checkers'])('has a line for each of the %s', async (kind) => {
-    const lines = (await user.run(`list ${kind}`)).stdout.split('\n').slice(1);
-    const items = (await user.runJson(`list ${kind}`))[kind];
-    expect(lines.map((line) => line.split(' ')[2])).toEqual(items.map(({ name }) => name));
-    expect(items.length).toBeGreaterThan(9);
-  });
+  it.each(['targets', 'bugs', 'workloads', 'nemeses', 'checkers'])(
+    'has a line for each of the %s',
+    async (kind) => {
+      const lines = (await user.run(`list ${kind}`)).stdout.split('\n').slice(1);
+      const items = (await user.runJson(`list ${kind}`))[kind];
+      expect(lines.map((line) => line.split(' ')[2])).toEqual(items.map(({ name }) => name));
+      expect(items.length).toBeGreaterThan(9);
+    },
+  );
 
   it('shows details on request', async () => {
     expect((await user.run('list targets raft')).stdout).toMatch(

@@ -31,7 +31,7 @@ beforeAll(async () => {
   const user = new InProcessUser({ 'chaos/store.ts': buggy });
   const target = path.join(user.dir, 'chaos/store.ts');
   const { stdout } = await user.run(`test ${target} -t 1 --rate 100 --seed 1 --no-report`);
-  expect(stdout).toMatch(/^keep +npx --no-install faultline keep runs\//m);
+  expect(stdout).toMatch(/^next +npx --no-install faultline explain latest$/m);
   kept = await user.runJson(`keep latest -j 1 --vitest --out ${FILE}`);
   expect(user.read('chaos/regressions/lost.test.ts')).toContain("new URL('./lost.json', import.meta.url)");
   regression = JSON.parse(user.read(FILE));

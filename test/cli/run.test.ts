@@ -70,7 +70,9 @@ describe.concurrent('a faulty system', () => {
     expect(exitCode).toBe(1);
     const run = /\nreport +(runs\/\S+)\/report\.html$/.exec(stdout)?.[1];
     const again = await user.run(`replay ${run}`);
-    expect(again.stdout).toMatch(/\nreplay +same trace hash [0-9a-f]{16}\nreproduce .*\n\nnext .*\nreport .*$/);
+    expect(again.stdout).toMatch(
+      /\nreplay +same trace hash [0-9a-f]{16}\nreproduce .*\n\nnext .*\nreport .*$/,
+    );
     expect(again.exitCode).toBe(1);
   });
 

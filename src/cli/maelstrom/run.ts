@@ -1,6 +1,5 @@
 /** `faultline maelstrom`: Maelstrom's commands and options, and its files in the run directory. */
 import type { LogLine } from '../../core/cluster.ts';
-import { endingLines } from '../run-ending.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { unknownName } from '../../core/nearest.ts';
@@ -10,6 +9,7 @@ import { findingLines } from '../../text/run.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { type Command, type CommandOutcome, optionsOf, type Session } from '../command.ts';
 import { Options } from '../option.ts';
+import { endingLines } from '../run-ending.ts';
 import { testSubject } from '../test.ts';
 import { maelstrom } from './command.ts';
 import { repairDashes } from './dashes.ts';

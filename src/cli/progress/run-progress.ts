@@ -60,7 +60,9 @@ export class RunProgress implements RunTracker {
     const nemeses = [...(this.#extendedFor ?? [])].join(', ');
     if (nemeses === '') return;
     const limit = `the time limit of ${this.#scenario.timeLimitS} s`;
-    this.#terminal.note(`the run was extended with further faults, because ${nemeses} had too little effect within ${limit}`);
+    this.#terminal.note(
+      `the run was extended with further faults, because ${nemeses} had too little effect within ${limit}`,
+    );
   }
 
   #text(): string {

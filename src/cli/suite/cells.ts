@@ -4,7 +4,6 @@
  */
 
 import { createHash } from 'node:crypto';
-import { workloadHint } from '../../run/workload-hint.ts';
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
@@ -18,6 +17,7 @@ import { assemble } from '../../run/assemble.ts';
 import { checkDeployment, isOptIn } from '../../run/capabilities.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
+import { workloadHint } from '../../run/workload-hint.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { grouped } from '../../text/format.ts';
 import { soakInput } from '../bug-hints.ts';
@@ -55,7 +55,10 @@ export async function cellsOf({ suite, night, catalog, note }: CellRequest): Pro
     }
   };
   for (const given of suite.regressions)
-    await take((message) => suite.error(given.line, message), async () => [await regression(given, catalog, notes)]);
+    await take(
+      (message) => suite.error(given.line, message),
+      async () => [await regression(given, catalog, notes)],
+    );
   for (const each of notes) note?.(each);
   for (const test of suite.tests) await take(test.error, () => matrix(test, cells.size, night, catalog));
   return [...cells.values()];
@@ -110,7 +113,11 @@ async function matrix(test: GivenTest, before: number, night: string, catalog: C
   }
   const unserved = test.workloads.find((name) => name !== ALL && !served.has(name));
   if (unserved !== undefined)
-    throw new BadInputError('unknown-name', unknownName('workload of these targets', unserved, [...served]) + (await workloadHint(unserved, [...served], catalog)));
+    throw new BadInputError(
+      'unknown-name',
+      unknownName('workload of these targets', unserved, [...served]) +
+        (await workloadHint(unserved, [...served], catalog)),
+    );
   checkSize(before + rows.length * columnCount);
   const cells: Cell[] = [];
   for (const row of rows)

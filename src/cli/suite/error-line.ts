@@ -26,5 +26,9 @@ function pathsTo(name: string, value: unknown, path: Path = []): Path[] {
   if (path.length > 1 && path.at(-1) === name) return [path];
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([key, each]) => pathsTo(name, each, [...path, key]));
-  return String(value).split(/[,=]/).some((part) => part.trim() === name) ? [path] : [];
+  return String(value)
+    .split(/[,=]/)
+    .some((part) => part.trim() === name)
+    ? [path]
+    : [];
 }

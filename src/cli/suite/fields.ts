@@ -17,7 +17,8 @@ const names = oneOrMore(text, 'a name or a list of names');
 /** The other fields of a test are options of `faultline soak`, under the same names. */
 const TEST_OPTIONS = Object.fromEntries(
   Object.entries({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS }).filter(
-    ([name]) => !['workload', 'nemesis', 'nemeses', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
+    ([name]) =>
+      !['workload', 'nemesis', 'nemeses', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
   ),
 );
 

@@ -1,9 +1,8 @@
 /** Reads a suite from its YAML file (docs/guides/ci.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
-import { errorInTest } from './error-line.ts';
-import { secondsOf } from '../../core/schema.ts';
 import path from 'node:path';
 import type { BadInputError } from '../../core/errors.ts';
+import { secondsOf } from '../../core/schema.ts';
 import { isSignature } from '../../engine/suite/failure-kind.ts';
 import type { Acknowledgement } from '../../engine/suite/known.ts';
 import { isMissing } from '../../store/file-errors.ts';
@@ -11,6 +10,7 @@ import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { optionsAt } from '../config-file.ts';
 import type { Options } from '../option.ts';
 import { readYaml, type YamlFile } from '../yaml-file.ts';
+import { errorInTest } from './error-line.ts';
 import { SUITE_SCHEMA, type TestFields } from './fields.ts';
 
 export interface SuiteFile {
@@ -64,8 +64,7 @@ export async function readSuite(file: string): Promise<SuiteFile> {
   const shrinkS = secondsOf(fields.shrink ?? SHRINK_S);
   for (const [i, { failure }] of acknowledged.entries()) {
     const reject = (what: string) => yaml.error(yaml.lineOf(['acknowledged', i]), what);
-    if (shrinkS === 0)
-      throw reject('an acknowledged failure is recognized by shrinking; remove "shrink: 0"');
+    if (shrinkS === 0) throw reject('an acknowledged failure is recognized by shrinking; remove "shrink: 0"');
     if (!isSignature(failure))
       throw reject(
         `"${failure}" is not the signature of a shrunk failure; copy it from the output of the suite`,

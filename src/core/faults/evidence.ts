@@ -42,7 +42,9 @@ export function evidenceTotals(
 export function withStartsCredited(faults: readonly FaultRecord[]): FaultRecord[] {
   const isStart = (name: string): boolean => /(^|\.)started$/.test(name);
   const starts = ({ evidence }: FaultRecord, node: unknown): boolean =>
-    Object.entries(evidence).some(([name, nodes]) => isStart(name) && Array.isArray(nodes) && nodes.includes(node));
+    Object.entries(evidence).some(
+      ([name, nodes]) => isStart(name) && Array.isArray(nodes) && nodes.includes(node),
+    );
   return faults.map((fault) => {
     const { evidence, repeatedEvidence = [], atMs, untilMs } = fault;
     const stopped = evidence.killed ?? evidence.cut;

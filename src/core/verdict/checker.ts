@@ -1,10 +1,10 @@
 /** Checks a history. A checker is pure (no clock, no I/O), so any stored run can be checked again. */
 
 import { BadInputError } from '../errors.ts';
-import { parseDuration, timeUnitOf } from '../quantity.ts';
 import type { FaultRecord } from '../faults/fault-record.ts';
 import type { History } from '../history/history.ts';
 import type { LogLine } from '../log-line.ts';
+import { parseDuration, timeUnitOf } from '../quantity.ts';
 import type { CheckResult } from './verdict.ts';
 
 /** What a checker gets besides the history. */
@@ -72,7 +72,8 @@ export function parseCheckerOption(
   const [checker, name] = dot < 0 ? [undefined, option] : [option.slice(0, dot), option.slice(dot + 1)];
   if (given === 'true' || given === 'false') return { checker, name, value: given === 'true' };
   const unit = timeUnitOf(name);
-  if (unit !== undefined && typeof given === 'string') return { checker, name, value: parseDuration(given, unit) ?? given };
+  if (unit !== undefined && typeof given === 'string')
+    return { checker, name, value: parseDuration(given, unit) ?? given };
   const isNumeric = typeof given === 'string' && given.trim() !== '' && Number.isFinite(Number(given));
   return { checker, name, value: isNumeric ? Number(given) : given };
 }

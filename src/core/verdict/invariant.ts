@@ -78,7 +78,13 @@ export function invariant(
       const anomalies = violations.slice(0, ANOMALIES_MAX).map((each) => anomalyOf(name, each));
       const stats = { anomalyCounts: { [name]: violations.length } };
       const isTruncated = violations.length > anomalies.length;
-      return { checker: name, valid: violations.length === 0, summary, anomalies, ...(isTruncated && { stats }) };
+      return {
+        checker: name,
+        valid: violations.length === 0,
+        summary,
+        anomalies,
+        ...(isTruncated && { stats }),
+      };
     },
   };
 }

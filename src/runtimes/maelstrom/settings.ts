@@ -7,7 +7,11 @@ import { SERVICES } from './services.ts';
 import { TOPOLOGY_NAMES } from './topology.ts';
 
 export const MAELSTROM_SETTINGS = {
-  latency: { doc: 'Mean delay of messages between nodes and services, in milliseconds', default: 0, unit: 'ms' },
+  latency: {
+    doc: 'Mean delay of messages between nodes and services, in milliseconds',
+    default: 0,
+    unit: 'ms',
+  },
   'latency-dist': {
     doc: 'Distribution of the delay',
     default: 'constant',
@@ -24,7 +28,11 @@ export const MAELSTROM_SETTINGS = {
     default: 0,
     unit: 'ms',
   },
-  'max-latency': { doc: 'Limit on the greatest stable latency, in milliseconds; 0 for none', default: 0, unit: 'ms' },
+  'max-latency': {
+    doc: 'Limit on the greatest stable latency, in milliseconds; 0 for none',
+    default: 0,
+    unit: 'ms',
+  },
   'init-timeout': { doc: 'Seconds for a node to reply to init', default: 10, min: 0.1, unit: 's' },
   'node-names': { doc: 'Names of the nodes, separated by spaces; empty for n0, n1, …', default: '' },
   'log-net': {
