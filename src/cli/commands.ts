@@ -287,6 +287,7 @@ const exportHistory: CommandSpec = {
   name: 'export',
   positionals: { history: 'A history file, or a stored run: directory, name, or "latest"' },
   summary: "Write a history for other tools: Jepsen's EDN, JSON Lines, or OpenTelemetry spans",
+  common: ['format', 'out', 'endpoint', 'from', 'fields', 'runs', 'json'],
   groups: {
     'Export:': {
       format: { takes: 'NAME', doc: 'edn, jsonl or otlp (default: edn)' },

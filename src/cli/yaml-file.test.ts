@@ -66,8 +66,8 @@ describe('a suite', () => {
   - { <<: *base, name: long, time-limit: 60 }`;
     const [first, second] = (await readSuite(fileOf(text))).tests;
     expect(first!.options.pairs('set')).toEqual({ version: '1.10' });
+    expect(second!.error('wrong').message).toMatch(/line 3: wrong$/);
     expect(second).toMatchObject({
-      line: 3,
       name: 'long',
       targets: ['raft'],
       nemeses: ['kill', 'kill,pause'],

@@ -35,8 +35,8 @@ export function wrapLine(line: string, columns: number, givenIndent?: number): s
     for (const [i, piece] of piecesOf(word, columns, indent).entries()) {
       const text = i === 0 ? space + piece : piece;
       // A label keeps its first word, so that a script finds a command or a path beside its label.
-      const staysOnLine =
-        width + widthOf(text) <= columns || (i === 0 && width < Math.max(indent, LABEL_COLUMNS));
+      const followsLabel = i === 0 && lines.length === 1 && width < Math.max(indent, LABEL_COLUMNS);
+      const staysOnLine = followsLabel || width + widthOf(text) <= columns;
       if (staysOnLine) lines[lines.length - 1] += text;
       else lines.push(' '.repeat(indent) + piece);
       width = staysOnLine ? width + widthOf(text) : indent + widthOf(piece);
