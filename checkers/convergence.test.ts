@@ -39,7 +39,10 @@ describe('convergence', () => {
 
   it('finds one replica that lacks an element, even if a later read has it', () => {
     expect(check(adds, [[1], [1, 8]]).anomalies).toMatchObject([
-      { type: 'lost-element', message: expect.stringContaining('added 8, but') },
+      {
+        type: 'lost-element',
+        message: expect.stringContaining('lacks element 8, which was added by process 3'),
+      },
     ]);
   });
 

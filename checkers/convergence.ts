@@ -8,7 +8,8 @@
  */
 import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
-import { describeOp, timesOf } from './lib/describe-op.ts';
+import { completionsOf, timesOf } from './lib/describe-op.ts';
+import { someValues } from './lib/difference.ts';
 import { type Excused, evenSample, withExcused } from './lib/excused.ts';
 import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
@@ -94,9 +95,10 @@ function explainMissing(history: History, read: number, missing: readonly number
   const add = missing[0]!;
   const element = formatValue(history.valueAt(add));
   const at = timesOf(history, [history.pairOf(add), read]);
-  const all = formatValue(missing.map((each) => history.valueAt(each)));
+  const done = completionsOf(history, [add, read]);
+  const all = someValues(missing.map((each) => history.valueAt(each)));
   return {
-    message: `${describeOp(history, add)} added ${element}, but ${describeOp(history, read)} a final read, lacks it`,
+    message: `the final read ${done(read)} lacks element ${element}, which was added ${done(add)}`,
     steps: [
       `The add of ${element} was acknowledged at ${at(history.pairOf(add))}.`,
       `The final read began at ${at(read)}, when every node should have had it.`,
@@ -123,11 +125,14 @@ function checkCounter(history: History, operations: Operations, findings: Findin
       return malformed({ index: read, f: 'read' }, 'did not return an integer');
     if (mayBeSum(value - certain)) continue;
     const adds = [...acknowledged, ...indeterminate];
-    const expected = low === high ? `${certain}` : `a possible sum from ${low} to ${high}`;
+    const expected =
+      low === high
+        ? `the adds total ${certain}`
+        : `the acknowledged adds total ${certain}, and those of unknown outcome cannot make up the difference of ${value - certain}`;
     findings.add('wrong-sum', () => ({
-      message: `${describeOp(history, read)} a final read, returned ${value} instead of ${expected}`,
+      message: `the final read ${completionsOf(history, [read])(read)} returned ${value}, but ${expected}`,
       steps: [
-        `The sum of ${counted(acknowledged.length, 'acknowledged add')} is ${certain}: ${formatValue(acknowledged.map(amountOf))}.`,
+        `The sum of ${counted(acknowledged.length, 'acknowledged add')} is ${certain}.`,
         amounts.length === 0
           ? 'No add is indeterminate.'
           : `No subset of the indeterminate adds, ${formatValue(amounts)}, sums to the difference of ${value - certain}.`,

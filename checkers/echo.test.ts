@@ -14,7 +14,7 @@ describe('echo', () => {
 
   it('reports a changed payload', () => {
     expect(echo().check(other({ output: 'b' }), contextOf()).anomalies).toEqual([
-      { type: 'wrong-echo', message: 'process 1\'s echo, operation 2, sent "a" and received "b"', ops: [2] },
+      { type: 'wrong-echo', message: 'process 1\'s echo (op 2) sent "a" and received "b"', ops: [2] },
     ]);
   });
 

@@ -73,7 +73,7 @@ function check(history: History): CheckResult {
     if (!isScan(value)) return unknownResult(NAME, malformed({ index, f }, 'did not return {version, rows}'));
     for (const [anomaly, what] of violationsOf(value, open.get(index)!, tried))
       findings.add(anomaly, () => ({
-        message: `operation ${index}, a reader of version ${value.version}, ${what}`,
+        message: `operation ${index}, a reader of schema version ${value.version}, ${what}`,
         ops: [index],
       }));
     open.delete(index);

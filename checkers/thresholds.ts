@@ -71,7 +71,9 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
       const error = (completion < 0 ? undefined : history.errorAt(completion)) ?? 'no result';
       return {
         message: `${okCount} of ${count} operations succeeded, and the required fraction is ${availability}`,
-        steps: [`The first that did not is ${describeOp(history, firstFailure)} which ended with: ${error}.`],
+        steps: [
+          `The first that did not is ${describeOp(history, firstFailure)}, which ended with: ${error}.`,
+        ],
         ops: [firstFailure],
       };
     });

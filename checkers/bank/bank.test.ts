@@ -57,7 +57,7 @@ describe('bank', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'wrong-total',
-      message: "process 0's read, operation 4, shows a total of 26, but the first read shows 30",
+      message: "process 0's read (op 4) shows a total of 26, but the first read shows 30",
       ops: [0, 4],
       detail: { total: 26, expected: 30, suspects: [2] },
     });

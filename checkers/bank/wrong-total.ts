@@ -1,5 +1,6 @@
 /** Explains a read with a wrong total, and looks for a transfer that it may have seen only half of. */
 import type { Anomaly, History } from '../../src/index.ts';
+import { describeOp, keyPrefix } from '../lib/describe-op.ts';
 import { type Read, sumOf, transferOf } from './balances.ts';
 
 const SUSPECTS_MAX = 4;
@@ -14,11 +15,9 @@ interface WrongTotal {
   readonly given: boolean;
 }
 
-/** `process 3's read, operation 12, …`, with the key if there is one. */
+/** `process 3's read (op 12) …`, with the key if there is one. */
 export function readText(history: History, index: number, text: string): string {
-  const key = history.keyAt(index);
-  const where = key === undefined ? '' : `key ${key}: `;
-  return `${where}process ${history.processAt(index)}'s read, operation ${index}, ${text}`;
+  return `${keyPrefix(history.keyAt(index))}${describeOp(history, index)} ${text}`;
 }
 
 export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
@@ -26,7 +25,7 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
   const { bank, balances, index } = read;
   const expected = bank.total!;
   const suspects = suspectsOf(wrong, Math.abs(total - expected));
-  const source = given ? `the total is ${expected}` : `the first read shows ${expected}`;
+  const source = given ? `the total must be ${expected}` : `the first read shows ${expected}`;
   const first = `The first read, operation ${bank.first}, shows balances with the sum ${expected}.`;
   return {
     message: readText(history, index, `shows a total of ${total}, but ${source}`),

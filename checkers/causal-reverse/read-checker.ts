@@ -1,6 +1,7 @@
 /** Collects a history's writes, then checks its reads against them, key by key. */
 import { type Anomaly, type History, type Key, NONE } from '../../src/index.ts';
 import type { ClientOp } from '../lib/client-ops.ts';
+import { onNode } from '../lib/describe-op.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
 import { clockFor } from '../lib/wording.ts';
 import { KeyWrites, type Reversal, type Write } from './writes.ts';
@@ -83,7 +84,7 @@ export class ReadChecker {
   }
 
   #whose(index: number, noun: string): string {
-    return `process ${this.#history.processAt(index)}'s ${noun}, operation ${index},`;
+    return `process ${this.#history.processAt(index)}'s ${noun}${onNode(this.#history, index)} (op ${index})`;
   }
 
   #common(index: number) {

@@ -23,7 +23,7 @@ describe('counter', () => {
     ]);
     expect(result).toMatchObject({
       valid: true,
-      summary: '3 reads of 1 counter with 2 adds: all within their bounds, 1 with exact bounds',
+      summary: '3 reads of 1 counter with 2 adds: all within their bounds, and 1 had only one possible value',
     });
     expect(result.stats).toEqual({
       counters: 1,
@@ -45,7 +45,7 @@ describe('counter', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'read-too-low',
-        message: "process 2's read, operation 6, returned 3, but the lower bound is 8",
+        message: "process 2's read (op 6) returned 3, but the adds until then put the counter at 8 or more",
         steps: [
           'When operation 6 began, at 0.02 s, acknowledged adds totaled 8, among them operation 2 (5).',
           'By the completion of operation 6, at 0.03 s, no adds of negative amounts had begun, except failed ones.',
@@ -69,7 +69,7 @@ describe('counter', () => {
     expect(result.anomalies).toMatchObject([
       {
         type: 'read-too-high',
-        message: "process 3's read, operation 6, returned 6, but the upper bound is 5",
+        message: "process 3's read (op 6) returned 6, but the adds until then put the counter at 5 or less",
         steps: [
           'By the completion of operation 6, at 0.03 s, adds had begun and not failed, totaling 5: operations 4 (3) and 0 (2).',
           'So it can return at most 5, but it returned 6.',
@@ -219,7 +219,7 @@ describe('counter', () => {
       summary: expect.stringContaining('1 read returned null, which counts as 0'),
     });
     expect(check([absent, ...lines([[0, 'add 4', 0, 5]])]).anomalies[0]!.message).toContain(
-      'returned null (counted as 0), but the lower bound is 4',
+      'returned null (counted as 0), but the adds until then put the counter at 4 or more',
     );
   });
 
@@ -227,7 +227,9 @@ describe('counter', () => {
     const garbage = { process: 1, f: 'read', output: Number.NaN, fromMs: 10, toMs: 15 };
     const { valid, anomalies } = check([garbage, ...lines([[0, 'add 4', 0, 5]])]);
     expect(valid).toBe(false);
-    expect(anomalies[0].message).toContain('returned NaN (counted as 0), but the lower bound is 4');
+    expect(anomalies[0].message).toContain(
+      'returned NaN (counted as 0), but the adds until then put the counter at 4 or more',
+    );
   });
 
   describe('after an indeterminate add', () => {

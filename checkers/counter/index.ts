@@ -165,7 +165,7 @@ function conclusion(checker: ReadChecker, readScope: ReadScope, areCompared = fa
   const exact = exactReads === reads ? 'all' : `${exactReads}`;
   const precision = areCompared
     ? 'and no two were found to contradict each other'
-    : `${exact} with exact bounds`;
+    : `and ${exact} had only one possible value`;
   const note = nullReads === 0 ? '' : `; ${counted(nullReads, 'read')} returned null, which counts as 0`;
   const summary = `${scope}: all within their bounds, ${precision}${note}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };

@@ -7,8 +7,10 @@
  */
 import { type Key, NONE } from '../../src/index.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
+import { someValues, without } from '../lib/difference.ts';
 import { formatValue } from '../lib/findings.ts';
-import { listed, msOf } from '../lib/wording.ts';
+import { abridged, listed, msOf } from '../lib/wording.ts';
+import { replicaText } from './explainer.ts';
 import type { Read } from './operations.ts';
 
 export interface AgreementContext {
@@ -94,12 +96,18 @@ function classesOf(
   return [...classes.values()];
 }
 
-/** `"n1" and "n2" give [1], "n3" gives []`. */
+/** Compares the first two classes: `n1 and n3 returned 89 and 113, but n2 did not`. */
 export function describeClasses(classes: readonly AgreementClass[]): string {
-  return classes
-    .map(({ value, readers }) => {
-      const give = readers.length === 1 ? 'gives' : 'give';
-      return `${listed(readers.map(formatValue))} ${give} ${formatValue(value)}`;
-    })
-    .join(', ');
+  const [a, b] = classes as readonly [AgreementClass, AgreementClass];
+  const names = ({ readers }: AgreementClass) => abridged(readers.map(replicaText));
+  const surplus = (own: AgreementClass, other: AgreementClass) => {
+    const extra =
+      Array.isArray(own.value) && Array.isArray(other.value) ? without(own.value, other.value) : [];
+    return extra.length > 0 && `${names(own)} returned ${someValues(extra)}, but ${names(other)} did not`;
+  };
+  return (
+    surplus(a, b) ||
+    surplus(b, a) ||
+    `${names(a)} returned ${formatValue(a.value)}, but ${names(b)} returned ${formatValue(b.value)}`
+  );
 }

@@ -27,7 +27,7 @@ describe('a g-counter', () => {
     expect(result.anomalies).toMatchObject([
       {
         type: 'counter-out-of-bounds',
-        message: 'process 1\'s read, operation 4, at replica "n1", returned 2, but the lower bound is 5',
+        message: 'a read on n1 at 0.02 s returned 2, but the updates until then put the counter at 5 or more',
         steps: [
           'Operation 4 at replica "n1" had to see increments totaling 5, among them operation 2 (3).',
           'Operation 4 at replica "n1" began after operation 2 at replica "n1" had completed: a replica must not lose updates.',
@@ -42,13 +42,15 @@ describe('a g-counter', () => {
 
   it('is invalid when it counts twice', () => {
     expect(anomaliesOf([op(1, 'increment', 2, 0), op(2, 'read', 4, 10)])).toEqual([
-      'counter-out-of-bounds: process 2\'s read, operation 2, at replica "n2", returned 4, but the upper bound is 2',
+      'counter-out-of-bounds: a read on n2 at 0.01 s returned 4, but the updates until then put ' +
+        'the counter at 2 or less',
     ]);
   });
 
   it('never decreases, even with indeterminate increments', () => {
     expect(anomaliesOf([lost(1, 'increment', 2, 0), op(2, 'read', 2, 10), op(2, 'read', 0, 20)])).toEqual([
-      'non-monotonic-read: process 2\'s read, operation 4, at replica "n2", returned 0, after operation 2 at replica "n2" had returned 2',
+      'non-monotonic-read: a read on n2 at 0.02 s returned 0, after a read on n2 at 0.01 s had ' +
+        'returned 2, and no decrements explain the change',
     ]);
     const elsewhere = (ms: number) => [
       lost(1, 'increment', 2, 0),
@@ -57,7 +59,8 @@ describe('a g-counter', () => {
     ];
     expect(anomaliesOf(elsewhere(20))).toEqual([]);
     expect(anomaliesOf(elsewhere(120))).toEqual([
-      'divergent: process 3\'s read, operation 4, at replica "n3", returned 0, after operation 2 at replica "n2" had returned 2',
+      'divergent: a read on n3 at 0.12 s returned 0, after a read on n2 at 0.01 s had returned 2, ' +
+        'and no decrements explain the change',
     ]);
   });
 });
@@ -81,7 +84,7 @@ describe('a pn-counter', () => {
     const specs = [op(1, 'increment', 5, 0), op(2, 'decrement', 2, 5), op(1, 'read', 2, 20)];
     expect(checkCrdt(specs).anomalies[0]).toMatchObject({
       type: 'counter-out-of-bounds',
-      message: 'process 1\'s read, operation 4, at replica "n1", returned 2, but the lower bound is 3',
+      message: 'a read on n1 at 0.02 s returned 2, but the updates until then put the counter at 3 or more',
       ops: [0, 2, 4],
     });
     expect(checkCrdt(specs).anomalies[0]!.steps).toContain(
@@ -92,7 +95,8 @@ describe('a pn-counter', () => {
 
   it('is invalid when a decrement is missing', () => {
     expect(anomaliesOf([op(1, 'increment', 5, 0), op(1, 'decrement', 2, 5), op(1, 'read', 4, 20)])).toEqual([
-      'counter-out-of-bounds: process 1\'s read, operation 4, at replica "n1", returned 4, but the upper bound is 3',
+      'counter-out-of-bounds: a read on n1 at 0.02 s returned 4, but the updates until then put ' +
+        'the counter at 3 or less',
     ]);
   });
 
@@ -109,8 +113,8 @@ describe('a pn-counter', () => {
       {
         type: 'non-monotonic-read',
         message:
-          'process 4\'s read, operation 8, at replica "n4", returned 3, after operation 6 at replica "n4" had returned 6, ' +
-          'and decrements that may have arrived since total 2',
+          'a read on n4 at 0.03 s returned 3, after a read on n4 at 0.02 s had returned 6, and ' +
+          'decrements explain a change of at most 2',
         ops: [0, 1, 4, 6, 8],
         steps: [
           'Operation 6 at replica "n4" returned 6: operations 0 (1) and 1 (5) may account for that.',
@@ -132,8 +136,8 @@ describe('a pn-counter', () => {
     ];
     expect(anomaliesOf(specs(30))).toEqual([]);
     expect(anomaliesOf(specs(130))).toEqual([
-      'divergent: process 4\'s read, operation 6, at replica "n4", returned 0, after operation 4 at replica "n3" had returned -5, ' +
-        'and increments that may have arrived since total 2',
+      'divergent: a read on n4 at 0.13 s returned 0, after a read on n3 at 0.02 s had returned -5, ' +
+        'and increments explain a change of at most 2',
     ]);
   });
 
@@ -161,7 +165,7 @@ describe('a counter with indeterminate updates', () => {
   ])('is invalid if an acknowledged update was %s', (_, value) => {
     const type = 'impossible-count';
     expect(anomaliesOf([...updates, op(1, 'read', value, 200)])).toEqual([
-      expect.stringMatching(`^${type}: .* total 10, and no subset .* totals ${value - 10}$`),
+      expect.stringMatching(`^${type}: .* total 10, and .* the difference of ${value - 10}$`),
     ]);
   });
 

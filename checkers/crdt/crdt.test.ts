@@ -28,7 +28,7 @@ describe('convergence', () => {
     const specs = [...added, op(1, 'read', ['a'], 10), op(2, 'read', ['b'], 10), op(3, 'read', ['a'], 10)];
     expect(checkCrdt(specs)).toMatchObject({
       valid: 'unknown',
-      summary: 'the final reads disagree: "n1" and "n3" give ["a"], "n2" gives ["b"]',
+      summary: 'the final reads disagree: n1 and n3 returned "a", but n2 did not',
       stats: { convergedMs: null },
     });
   });
@@ -36,7 +36,8 @@ describe('convergence', () => {
   it('fails when replicas differ long after the last fault', () => {
     const specs = [...added, op(1, 'read', ['a'], 200), op(2, 'read', ['a', 'b'], 200)];
     expect(checkCrdt(specs).summary).toBe(
-      '2 updates and 2 reads of 1 object: 1 lost-update; the final reads disagree: "n1" gives ["a"], "n2" gives ["a","b"]',
+      '2 updates and 2 reads of 1 object: 1 lost-update; the final reads disagree: n2 returned ' +
+        '"b", but n1 did not',
     );
     expect(checkCrdt(specs, {}, { faults: [faultOf(0, 120)] }).valid).toBe('unknown');
     expect(checkCrdt(specs, {}, { faults: [faultOf(0, 90)] }).valid).toBe(false);
@@ -82,7 +83,7 @@ describe('convergence', () => {
       op(process, f, f === 'read' ? null : value, fromMs, { output: value });
     const specs = [plain(1, 'add', 'a', 0), plain(1, 'read', ['a'], 10)];
     expect(checkCrdt([...specs, plain(2, 'read', [], 10)]).summary).toBe(
-      'the final reads disagree: "process 1" gives ["a"], "process 2" gives []',
+      'the final reads disagree: process 1 returned "a", but process 2 did not',
     );
     expect(checkCrdt([...specs, plain(2, 'read', [], 10), plain(2, 'read', ['a'], 20)]).valid).toBe(true);
     // Without its replica a read may come from one that is behind.
@@ -97,11 +98,9 @@ describe('convergence', () => {
     expect(checkCrdt([...specs, seeing(2, 2, { n2: 1, n1: 1 })]).anomalies).toMatchObject([
       {
         type: 'strong-convergence',
-        message:
-          'process 2\'s read, operation 5, at replica "n2", returned 2, and operation 4 at ' +
-          'replica "n1" returned 1, which had seen the same updates',
+        message: 'n1 and n2 had seen the same updates by 0.01 s, but n1 returned 1 and n2 returned 2',
         steps: [
-          'Both had seen {"n2":1,"n1":1}.',
+          'Operations 4 and 5 both reported these updates as seen: {"n2":1,"n1":1}.',
           'Replicas that have seen the same updates, in any order, must have the same state.',
         ],
         ops: [4, 5],
@@ -126,9 +125,7 @@ describe('crdt', () => {
     expect(checkCrdt(specs)).toMatchObject({ valid: true, stats: { objects: 4 } });
     const wrong = checkCrdt([...specs, op(1, 'read', 0, 80, { key: 'g' })]);
     expect(wrong.anomalies).toMatchObject([{ key: 'g', type: 'counter-out-of-bounds' }, { key: 'g' }]);
-    expect(wrong.anomalies[0]!.message).toMatch(
-      /^key g: process 1's read, operation 16, at replica "n1", returned 0/,
-    );
+    expect(wrong.anomalies[0]!.message).toMatch(/^key g: a read on n1 at 0\.08 s returned 0/);
     expect(checkCrdt([...specs, op(1, 'add', 1, 80, { key: 'g' })]).summary).toBe(
       'key g: add, increment are not updates of one g-set',
     );

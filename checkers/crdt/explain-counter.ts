@@ -31,12 +31,12 @@ export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong
     .sort((a, b) => size(b) - size(a));
   const needed = asFewAsNeeded(must, sizeOf(may) + (isLow ? 1 : -1) * (read.value as number));
   const [ups, downs] = isLow ? ['increments', 'decrements'] : ['decrements', 'increments'];
-  const least = isLow ? 'the lower bound' : 'the upper bound';
   const name = capital(explainer.operation(read));
   const last = needed.at(-1);
+  const at = explainer.completions(read);
   return explainer.evidence({
     ops: [read, ...[...needed, ...may].slice(0, LISTED_MAX)],
-    claim: `${explainer.op(read)} returned ${read.value}, but ${least} is ${bound}`,
+    claim: `a read ${at(read)} returned ${read.value}, but the updates until then put the counter at ${bound} or ${isLow ? 'more' : 'less'}`,
     steps: [
       ...(last === undefined
         ? []
@@ -62,11 +62,12 @@ export function explainImpossible(
   const may = updates.filter(({ isOk }) => !isOk);
   const rest = (read.value as number) - acknowledged;
   const last = must.at(-1);
+  const at = explainer.completions(read);
   return explainer.evidence({
     ops: [read, ...[...may, ...must].slice(0, LISTED_MAX)],
     claim:
-      `${explainer.op(read)} returned ${read.value}, but the acknowledged updates total ${acknowledged}, ` +
-      `and no subset of the indeterminate ones totals ${rest}`,
+      `a read ${at(read)} returned ${read.value}, but the acknowledged updates total ${acknowledged}, ` +
+      `and those of unknown outcome cannot make up the difference of ${rest}`,
     steps: [
       ...(last === undefined
         ? []
@@ -95,11 +96,13 @@ export function explainContradiction(
       ? `No ${kind} had begun when it completed, except failed ones.`
       : `Of the ${kind} that had begun when it completed, and not failed (${named(may)}), ` +
         `those that ${explainer.operation(before)} need not have seen total ${least}.`;
-  const since = least === 0 ? '' : `, and ${kind} that may have arrived since total ${least}`;
+  const since =
+    least === 0 ? `and no ${kind} explain the change` : `and ${kind} explain a change of at most ${least}`;
   const sources = sourcesOf(wrong, sizeOf(may) - least);
+  const at = explainer.completions(read, before);
   return explainer.evidence({
     ops: [before, read, ...[...sources, ...may].slice(0, LISTED_MAX)],
-    claim: `${explainer.op(read)} returned ${read.value}, after ${explainer.operation(before)} had returned ${before.value}${since}`,
+    claim: `a read ${at(read)} returned ${read.value}, after a read ${at(before)} had returned ${before.value}, ${since}`,
     steps: [
       `${capital(explainer.operation(before))} returned ` +
         `${before.value}${sources.length === 0 ? '' : `: ${named(sources)} may account for that`}.`,

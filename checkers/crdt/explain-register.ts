@@ -19,9 +19,10 @@ export function explainOverwritten(
 ): Evidence {
   const write = value.write!;
   const text = formatValue(value.value);
+  const at = explainer.completions(read, by);
   return explainer.evidence({
     ops: [write, by, read],
-    claim: `${explainer.op(read)} returned ${text}, which ${explainer.operation(by)} had overwritten`,
+    claim: `a read ${at(read)} returned ${text}, which was overwritten ${at(by)}`,
     steps: [
       `${capital(explainer.operation(write))} wrote ${text}, and had completed there when ${explainer.operation(by)} began.`,
       `So that overwrote ${text}.`,
@@ -40,9 +41,10 @@ export function explainBack(
   const { read, value, replaced } = wrong;
   const { read: lacking, values, known } = replaced;
   const [text, instead] = [formatValue(value.value), formatValue(lacking.value)];
+  const at = explainer.completions(read, lacking);
   return explainer.evidence({
     ops: [known.write, known.by, ...values.map(({ write }) => write!), lacking, read],
-    claim: `${explainer.op(read)} returned ${text}, which ${explainer.operation(lacking)} had replaced by ${instead}`,
+    claim: `a read ${at(read)} returned the old value ${text}, after a read ${at(lacking)} had returned ${instead} in its place`,
     steps: [
       `${capital(explainer.operation(known.by))} ${isUpdate(known.by) ? 'wrote' : 'output'} ${text}.`,
       explainer.mustHaveSeen(lacking, known.by),
@@ -62,11 +64,10 @@ export function explainContradiction(
 ): Evidence {
   const ops = values.flatMap(({ write, settled }) => [write!, settled!.by]);
   const writes = inOrder(values.map(({ write }) => write!.begin)).map(String);
+  const { both, time, difference } = explainer.disagreement(before, read);
   return explainer.evidence({
     ops: [...ops, before, read],
-    claim:
-      `${explainer.op(read)} returned ${formatValue(read.value)}, and ` +
-      `${explainer.operation(before)} returned ${formatValue(before.value)}`,
+    claim: `${both} still disagreed at ${time}, long after the writes: ${difference}`,
     steps: [
       `Operations ${listed(writes)} wrote these values, early enough to have reached all replicas before both reads.`,
       `${capital(explainer.operation(before))} returned ${formatValue(before.value)}, and ` +
@@ -79,9 +80,10 @@ export function explainContradiction(
 
 export function explainEmpty({ explainer }: ObjectContext, read: Read, { write, by }: Known): Evidence {
   const did = isUpdate(by) ? 'written' : 'returned';
+  const at = explainer.completions(read, by);
   return explainer.evidence({
     ops: [write, by, read],
-    claim: `${explainer.op(read)} returned nothing, after ${explainer.operation(by)} had ${did} ${formatValue(by.value)}`,
+    claim: `a read ${at(read)} returned nothing, although ${formatValue(by.value)} was ${isUpdate(by) ? 'written' : 'read'} ${at(by)}`,
     steps: [
       `${capital(explainer.operation(by))} had ${did} ${formatValue(by.value)}.`,
       explainer.mustHaveSeen(read, by),
@@ -96,11 +98,10 @@ export function explainLast(
   { explainer }: ObjectContext,
   { read, last, known }: { readonly read: Read; readonly last: Update; readonly known: Update | Read },
 ): Evidence {
+  const at = explainer.completions(read, known);
   return explainer.evidence({
     ops: [last, known, read],
-    claim:
-      `${explainer.op(read)} returned ${formatValue(read.value)}, without ` +
-      `${formatValue(last.value)}, which ${explainer.operation(last)} had written`,
+    claim: `a read ${at(read)} lacks the latest value ${formatValue(last.value)}, which was ${isUpdate(known) ? 'written' : 'read'} ${at(known)}`,
     steps: [
       `${capital(explainer.operation(last))} wrote ${formatValue(last.value)} when all other writes that may have taken ` +
         'effect had ended: none of them can have overwritten it.',
@@ -116,9 +117,10 @@ export function explainUnwrittenValue(
   read: Read,
   { value, failedWrite }: RegisterValue,
 ): Evidence {
+  const at = explainer.completions(read);
   return explainer.evidence({
     ops: failedWrite === undefined ? [read] : [failedWrite, read],
-    claim: `${explainer.op(read)} returned ${formatValue(value)}, which had not been written`,
+    claim: `a read ${at(read)} returned ${formatValue(value)}, which had not been written`,
     steps: [
       `${capital(explainer.operation(read))} returned ${formatValue(value)}.`,
       failedWrite === undefined

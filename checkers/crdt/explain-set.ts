@@ -13,9 +13,10 @@ export function explainAbsent(
   const value = formatValue(element.value);
   const isAdd = isUpdate(known);
   const add = element.firstAdd!;
+  const at = explainer.completions(read, known);
   return explainer.evidence({
     ops: isAdd ? [known, read] : [add, known, read],
-    claim: `${explainer.op(read)} lacks ${value}, which ${explainer.operation(known)} had ${isAdd ? 'added' : 'shown'}`,
+    claim: `a read ${at(read)} lacks element ${value}, which was ${isAdd ? 'added' : 'read'} ${at(known)} and not removed since`,
     steps: [
       isAdd
         ? `${capital(explainer.operation(known))} added ${value}, and was acknowledged.`
@@ -36,9 +37,10 @@ export function explainResurrected(
 ) {
   const value = formatValue(element.value);
   const { removal, shownBy } = cover;
+  const at = explainer.completions(read, removal);
   return explainer.evidence({
     ops: [element.firstAdd, shownBy, removal, read].filter((op) => op !== undefined),
-    claim: `${explainer.op(read)} shows ${value}, which ${explainer.operation(removal)} had removed`,
+    claim: `a read ${at(read)} has element ${value}, which was removed ${at(removal)} and not added since`,
     steps: [
       ...(shownBy === undefined
         ? []
@@ -52,9 +54,10 @@ export function explainResurrected(
 }
 
 export function explainUnwritten({ explainer }: ObjectContext, read: Read, { value, failedAdd }: Element) {
+  const at = explainer.completions(read);
   return explainer.evidence({
     ops: failedAdd === undefined ? [read] : [failedAdd, read],
-    claim: `${explainer.op(read)} shows ${formatValue(value)}, which had not been added`,
+    claim: `a read ${at(read)} has element ${formatValue(value)}, which had not been added`,
     steps: [
       `${capital(explainer.operation(read))} shows ${formatValue(value)}.`,
       failedAdd === undefined
@@ -75,9 +78,10 @@ export function explainDisagreement(
   }: { readonly element: Element; readonly showing: Read; readonly lacking: Read },
 ) {
   const value = formatValue(element.value);
+  const at = explainer.completions(showing, lacking);
   return explainer.evidence({
     ops: [element.firstAdd!, element.firstRemoval!, showing, lacking],
-    claim: `${explainer.op(showing)} shows ${value}, and ${explainer.operation(lacking)} does not`,
+    claim: `a read ${at(showing)} has element ${value}, but a read ${at(lacking)} lacks it, long after its last update`,
     steps: [
       `All adds and removals of ${value} were acknowledged early enough to have reached all replicas before both reads.`,
       `${capital(explainer.operation(showing))} shows ${value}.`,

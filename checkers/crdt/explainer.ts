@@ -1,7 +1,9 @@
 /** Formats operations for the checker's explanations, and builds its witnesses. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix } from '../lib/describe-op.ts';
+import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { describeDifference } from '../lib/difference.ts';
 import { formatValue } from '../lib/findings.ts';
+import type { ReplicaName } from '../lib/replica-read.ts';
 import { msOf } from '../lib/wording.ts';
 import type { Read, Update } from './operations.ts';
 
@@ -21,10 +23,35 @@ export class Explainer {
     this.#key = key;
   }
 
-  /** `process 2's read, operation 8, of replica "n1"` */
-  op({ begin, replica }: Read | Update): string {
-    const at = replica === undefined ? '' : ` at replica ${formatValue(replica)},`;
-    return `${describeOp(this.#history, begin)}${at}`;
+  /** Formats where and when each of these operations completed: `on n1 at 2.33 s`. */
+  completions(...ops: readonly (Read | Update)[]): (op: Read | Update) => string {
+    const invocations = ops.map(({ begin }) => begin);
+    const text = completionsOf(this.#history, invocations);
+    return ({ begin, replica }) => text(begin, replica === undefined ? undefined : replicaText(replica));
+  }
+
+  /** The parts of a sentence about two reads that disagree: who read, by when, and how the values differ. */
+  disagreement(a: Read, b: Read): { both: string; time: string; difference: string } {
+    const [one, other] = [this.#reader(a), this.#reader(b)];
+    const [first, second] = one === other ? ['one', 'the other'] : [one, other];
+    const ofElements =
+      Array.isArray(a.value) &&
+      Array.isArray(b.value) &&
+      describeDifference({ holder: first, elements: a.value }, { holder: second, elements: b.value });
+    const end = Math.max(a.end, b.end);
+    return {
+      both: one === other ? `two reads of ${one}` : `${one} and ${other}`,
+      time: timesOf(this.#history, [end])(end),
+      difference:
+        ofElements ||
+        `${first} returned ${formatValue(a.value)} and ${second} returned ${formatValue(b.value)}`,
+    };
+  }
+
+  #reader({ begin, replica, process }: Read): string {
+    return replica === undefined
+      ? (this.#history.nodeOf(begin) ?? `process ${process}`)
+      : replicaText(replica);
   }
 
   /** `operation 8 at replica "n1"` */
@@ -54,6 +81,11 @@ export class Explainer {
       detail,
     };
   }
+}
+
+/** `n1`, `replica 1`. A bare number would read as a value. */
+export function replicaText(replica: ReplicaName): string {
+  return typeof replica === 'number' ? `replica ${replica}` : replica;
 }
 
 export function capital(text: string): string {

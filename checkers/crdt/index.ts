@@ -21,7 +21,7 @@
  *
  * Each type has its own rules for violations of these bounds; see `counter-checker.ts`, `set-checker.ts` and
  * `register-checker.ts`. A history is valid if it has no violations and its replicas agree at the end. If
- * they disagree but might still converge, the verdict is unknown and the summary lists each replica's value.
+ * they disagree but might still converge, the verdict is unknown and the summary names a difference.
  */
 import {
   type CheckContext,

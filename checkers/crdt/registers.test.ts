@@ -19,7 +19,7 @@ describe('an lww-register', () => {
 
   it('is invalid when it returns a value that was never written', () => {
     expect(anomaliesOf([op(1, 'write', 1, 0), op(2, 'read', 7, 10)])).toEqual([
-      'unwritten-value: process 2\'s read, operation 2, at replica "n2", returned 7, which had not been written',
+      'unwritten-value: a read on n2 at 0.01 s returned 7, which had not been written',
     ]);
     const failed = op(1, 'write', 7, 4, { outcome: 'fail' });
     expect(checkCrdt([op(1, 'write', 1, 0), failed, op(2, 'read', 7, 10)]).anomalies[0]).toMatchObject({
@@ -29,7 +29,7 @@ describe('an lww-register', () => {
 
   it('is invalid when it becomes empty again', () => {
     expect(anomaliesOf([op(1, 'write', 1, 0), op(1, 'read', null, 10)])).toEqual([
-      'lost-update: process 1\'s read, operation 2, at replica "n1", returned nothing, after operation 0 at replica "n1" had written 1',
+      'lost-update: a read on n1 at 0.01 s returned nothing, although 1 was written on n1 at 0.00 s',
     ]);
     const specs = (process: number, ms: number) => [
       lost(1, 'write', 1, 0),
@@ -37,12 +37,11 @@ describe('an lww-register', () => {
       op(process, 'read', null, ms),
     ];
     expect(anomaliesOf(specs(2, 20))).toEqual([
-      'non-monotonic-read: process 2\'s read, operation 4, at replica "n2", returned nothing, ' +
-        'after operation 2 at replica "n2" had returned 1',
+      'non-monotonic-read: a read on n2 at 0.02 s returned nothing, although 1 was read on n2 at 0.01 s',
     ]);
     expect(anomaliesOf(specs(3, 20))).toEqual([]);
     expect(anomaliesOf(specs(3, 120))).toEqual([
-      'divergent: process 3\'s read, operation 4, at replica "n3", returned nothing, after operation 2 at replica "n2" had returned 1',
+      'divergent: a read on n3 at 0.12 s returned nothing, although 1 was read on n2 at 0.01 s',
     ]);
   });
 
@@ -52,7 +51,8 @@ describe('an lww-register', () => {
       {
         type: 'non-monotonic-read',
         message:
-          'process 1\'s read, operation 6, at replica "n1", returned 1, which operation 4 at replica "n1" had replaced by 2',
+          'a read on n1 at 0.02 s returned the old value 1, after a read on n1 at 0.01 s had returned ' +
+          '2 in its place',
         steps: [
           'Operation 0 at replica "n1" wrote 1.',
           'Operation 4 at replica "n1" began after operation 0 at replica "n1" had completed: a replica must not lose updates.',
@@ -73,7 +73,7 @@ describe('an lww-register', () => {
       {
         type: 'divergent',
         message:
-          'process 2\'s read, operation 5, at replica "n2", returned 1, and operation 4 at replica "n1" returned 2',
+          'n1 and n2 still disagreed at 0.11 s, long after the writes: n1 returned 2 and n2 returned 1',
         steps: [
           'Operations 0 and 1 wrote these values, early enough to have reached all replicas before both reads.',
           'Operation 4 at replica "n1" returned 2, and operation 5 at replica "n2" returned 1.',
@@ -84,7 +84,8 @@ describe('an lww-register', () => {
     ]);
     const late = [op(1, 'write', 1, 0), op(2, 'write', 2, 0), op(1, 'read', 2, 10), op(2, 'read', 1, 120)];
     expect(anomaliesOf(late)).toEqual([
-      'divergent: process 2\'s read, operation 6, at replica "n2", returned 1, which operation 4 at replica "n1" had replaced by 2',
+      'divergent: a read on n2 at 0.12 s returned the old value 1, after a read on n1 at 0.01 s ' +
+        'had returned 2 in its place',
     ]);
   });
 
@@ -128,8 +129,7 @@ describe('an mv-register', () => {
     expect(checkCrdt(specs).anomalies).toMatchObject([
       {
         type: 'resurrected',
-        message:
-          'process 1\'s read, operation 4, at replica "n1", returned 1, which operation 2 at replica "n1" had overwritten',
+        message: 'a read on n1 at 0.012 s returned 1, which was overwritten on n1 at 0.007 s',
         steps: [
           'Operation 0 at replica "n1" wrote 1, and had completed there when operation 2 at replica "n1" began.',
           'So that overwrote 1.',
@@ -145,8 +145,7 @@ describe('an mv-register', () => {
   it('is invalid when it lost a write', () => {
     const specs = [op(1, 'write', 1, 0), op(2, 'write', 2, 5), op(1, 'read', [1], 120)];
     expect(anomaliesOf(specs)).toEqual([
-      'lost-update: process 1\'s read, operation 4, at replica "n1", returned [1], without ' +
-        '2, which operation 2 at replica "n2" had written',
+      'lost-update: a read on n1 at 0.12 s lacks the latest value 2, which was written on n2 at 0.01 s',
     ]);
     expect(checkCrdt(specs).anomalies[0]?.steps?.[0]).toBe(
       'Operation 2 at replica "n2" wrote 2 when all other writes that may have taken effect had ended: none of them can ' +
@@ -154,7 +153,7 @@ describe('an mv-register', () => {
     );
     expect(anomaliesOf([...specs, lost(3, 'write', 3, 1)])).toEqual([]);
     expect(anomaliesOf([specs[0]!, op(1, 'read', [], 10)])).toEqual([
-      'lost-update: process 1\'s read, operation 2, at replica "n1", returned nothing, after operation 0 at replica "n1" had written 1',
+      'lost-update: a read on n1 at 0.01 s returned nothing, although 1 was written on n1 at 0.00 s',
     ]);
   });
 

@@ -30,12 +30,12 @@ export class SeenValues {
 
   #explain(before: Read, read: Read) {
     const { explainer } = this.#context;
-    const other = `${explainer.operation(before)} returned ${formatValue(before.value)}, which had seen the same updates`;
+    const { both, time, difference } = explainer.disagreement(before, read);
     return explainer.evidence({
       ops: [before, read],
-      claim: `${explainer.op(read)} returned ${formatValue(read.value)}, and ${other}`,
+      claim: `${both} had seen the same updates by ${time}, but ${difference}`,
       steps: [
-        `Both had seen ${formatValue(read.seen)}.`,
+        `Operations ${before.begin} and ${read.begin} both reported these updates as seen: ${formatValue(read.seen)}.`,
         'Replicas that have seen the same updates, in any order, must have the same state.',
       ],
       detail: { seen: read.seen, values: [before.value, read.value] },

@@ -19,7 +19,7 @@ describe('a g-set', () => {
       {
         type: 'lost-update',
         message:
-          'process 1\'s read, operation 2, at replica "n1", lacks "a", which operation 0 at replica "n1" had added',
+          'a read on n1 at 0.01 s lacks element "a", which was added on n1 at 0.00 s and not removed since',
         steps: [
           'Operation 0 at replica "n1" added "a", and was acknowledged.',
           'No removal of "a" had begun when operation 2 completed.',
@@ -33,7 +33,8 @@ describe('a g-set', () => {
   it('is invalid when an element never reaches the other replicas', () => {
     const specs = [op(1, 'add', 'a', 0), op(2, 'read', [], 60), op(2, 'read', [], 110)];
     expect(anomaliesOf(specs)).toEqual([
-      'lost-update: process 2\'s read, operation 4, at replica "n2", lacks "a", which operation 0 at replica "n1" had added',
+      'lost-update: a read on n2 at 0.11 s lacks element "a", which was added on n1 at 0.00 s and ' +
+        'not removed since',
     ]);
     expect(checkCrdt(specs).anomalies[0]!.steps).toContain(
       'Operation 4 at replica "n2" began 108 ms after operation 0 at replica "n1" had completed, and long enough after ' +
@@ -43,10 +44,12 @@ describe('a g-set', () => {
 
   it('is invalid when an observed element disappears', () => {
     expect(anomaliesOf([lost(1, 'add', 'a', 0), op(2, 'read', ['a'], 10), op(2, 'read', [], 20)])).toEqual([
-      'non-monotonic-read: process 2\'s read, operation 4, at replica "n2", lacks "a", which operation 2 at replica "n2" had shown',
+      'non-monotonic-read: a read on n2 at 0.02 s lacks element "a", which was read on n2 at 0.01 ' +
+        's and not removed since',
     ]);
     expect(anomaliesOf([lost(1, 'add', 'a', 0), op(2, 'read', ['a'], 10), op(3, 'read', [], 120)])).toEqual([
-      'divergent: process 3\'s read, operation 4, at replica "n3", lacks "a", which operation 2 at replica "n2" had shown',
+      'divergent: a read on n3 at 0.12 s lacks element "a", which was read on n2 at 0.01 s and not ' +
+        'removed since',
     ]);
   });
 
@@ -56,7 +59,7 @@ describe('a g-set', () => {
     expect(checkCrdt(specs).anomalies).toMatchObject([
       {
         type: 'unwritten-value',
-        message: 'process 1\'s read, operation 2, at replica "n1", shows "b", which had not been added',
+        message: 'a read on n1 at 0.01 s has element "b", which had not been added',
         ops: [2],
       },
     ]);
@@ -88,7 +91,7 @@ describe('an or-set', () => {
       {
         type: 'resurrected',
         message:
-          'process 1\'s read, operation 4, at replica "n1", shows "a", which operation 2 at replica "n1" had removed',
+          'a read on n1 at 0.012 s has element "a", which was removed on n1 at 0.007 s and not added since',
         steps: [
           'Operation 2 at replica "n1" removed "a": when it began, its replica must have had all adds of it.',
           'Operation 4 at replica "n1" began after operation 2 at replica "n1" had completed: a replica must not lose updates.',
@@ -110,7 +113,8 @@ describe('an or-set', () => {
       op(2, 'read', [], 20),
     ];
     expect(anomaliesOf(specs)).toEqual([
-      'lost-update: process 2\'s read, operation 6, at replica "n2", lacks "a", which operation 4 at replica "n2" had added',
+      'lost-update: a read on n2 at 0.02 s lacks element "a", which was added on n2 at 0.01 s and ' +
+        'not removed since',
     ]);
     expect(checkCrdt(specs).anomalies[0]!.steps).toContain(
       'All removals of "a" that had begun when operation 6 completed had ended before it was added.',
@@ -130,7 +134,8 @@ describe('an or-set', () => {
       {
         type: 'divergent',
         message:
-          'process 1\'s read, operation 4, at replica "n1", shows "a", and operation 5 at replica "n2" does not',
+          'a read on n1 at 0.11 s has element "a", but a read on n2 at 0.11 s lacks it, long after its ' +
+          'last update',
         ops: [0, 1, 4, 5],
       },
     ]);

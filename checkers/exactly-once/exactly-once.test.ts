@@ -49,8 +49,7 @@ describe('exactly-once', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'lost-effect',
-      message:
-        'process 0\'s submit, operation 0, was acknowledged, and the last read of the effects, operation 4, lacks its id "a"',
+      message: 'request "a" was acknowledged at 0.01 s but never took effect',
       ops: [0, 4],
       detail: { id: 'a', effects: 0 },
     });
@@ -61,7 +60,7 @@ describe('exactly-once', () => {
     expect(check(specs).anomalies).toMatchObject([
       {
         type: 'duplicated-effect',
-        message: 'id 2 took effect twice (read by process 9, operation 4)',
+        message: 'request #2 took effect twice; it was submitted only once, at 0.01 s',
         ops: [2, 4],
       },
     ]);
@@ -76,7 +75,7 @@ describe('exactly-once', () => {
     expect(check(specs).anomalies).toMatchObject([
       {
         type: 'aborted-effect',
-        message: "process 0's submit, operation 2, failed, and still took effect: operation 4 shows 2",
+        message: 'request #2 was reported as failed at 0.01 s but still took effect',
         ops: [2, 4],
       },
     ]);
@@ -88,7 +87,7 @@ describe('exactly-once', () => {
     expect(check([submit(1, 0), effects([1, 7], 20)]).anomalies).toMatchObject([
       {
         type: 'unexpected-effect',
-        message: "process 9's effects, operation 2, shows an effect of 7, which had not been submitted",
+        message: 'request #7 had taken effect by 0.03 s, although no client had submitted it',
         ops: [2],
       },
     ]);
@@ -104,8 +103,8 @@ describe('exactly-once', () => {
       {
         type: 'stale-effect',
         message:
-          'the effect of 2 was accepted with token 6, after token 7 had ' +
-          'been accepted for "disk" (read by process 9, operation 4)',
+          'request #2 took effect with the outdated fencing token 6, after token 7 had been accepted ' +
+          'for "disk"',
         ops: [0, 2, 4],
       },
     ]);

@@ -1,9 +1,10 @@
 /** Builds witnesses: a submission, and the ledger that contradicts it. */
 import { type Anomaly, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
-import type { Entry } from './entries.ts';
-import type { EffectId, Ledger } from './ledgers.ts';
+import { abridged, howOften } from '../lib/wording.ts';
+import { type Entry, eachEntry } from './entries.ts';
+import { attemptsOf, type EffectId, type Ledger } from './ledgers.ts';
 
 export type Evidence = Omit<Anomaly, 'type'>;
 
@@ -23,6 +24,14 @@ export interface StaleObservation {
   readonly entry: Entry;
 }
 
+/** The witness of a duplicate has at most this many attempts of the request. */
+const ATTEMPTS_MAX = 20;
+
+/** `request #7`, `request "a"`. A bare number would read as a count. */
+function requestName(id: EffectId): string {
+  return `request ${typeof id === 'number' ? '#' : ''}${formatValue(id)}`;
+}
+
 export class Explainer {
   readonly #history: History;
   readonly #ledger: Ledger;
@@ -35,56 +44,69 @@ export class Explainer {
   lost({ read, id, submit }: Observation): Evidence {
     const done = this.#history.pairOf(submit);
     const at = timesOf(this.#history, [done, read]);
+    const request = requestName(id);
+    const loss = this.#wasSeen(id)
+      ? 'and took effect, but the final read lacks that effect'
+      : 'but never took effect';
     return this.#evidence(
       [submit, read],
-      `${describeOp(this.#history, submit)} was acknowledged, and the last read of the effects, operation ${read}, ` +
-        `lacks its id ${formatValue(id)}`,
+      `${request} was acknowledged at ${at(done)} ${loss}`,
       [
-        `Operation ${submit}, which submitted ${formatValue(id)}, succeeded at ${at(done)}.`,
-        `Operation ${read} read the effects from ${at(read)} on, and ${formatValue(id)} is not among them.`,
+        `Operation ${submit}, which submitted ${request}, succeeded at ${at(done)}.`,
+        `Operation ${read}, the final read of the effects, began at ${at(read)} and found none for ${request}.`,
       ],
       { id, effects: 0 },
     );
   }
 
-  duplicated({ read, id, count, submit }: Observation & { readonly count: number }): Evidence {
-    const ops = submit === NONE ? [read] : [submit, read];
+  duplicated({ read, id, count }: Omit<Observation, 'submit'> & { readonly count: number }): Evidence {
+    const history = this.#history;
+    const request = requestName(id);
+    const attempts = attemptsOf(history, this.#ledger, id).filter((op) => op < history.pairOf(read));
+    const at = timesOf(history, attempts);
+    const often = attempts.length === 1 ? 'only once' : howOften(attempts.length);
+    const sent = attempts.length === 0 ? '' : `; it was submitted ${often}, at ${abridged(attempts.map(at))}`;
+    const senders = `Operation${attempts.length === 1 ? '' : 's'} ${abridged(attempts.map(String))}`;
     return this.#evidence(
-      ops,
-      `id ${formatValue(id)} took effect ${count === 2 ? 'twice' : `${count} times`} ${this.#readBy(read)}`,
+      [...attempts.slice(0, ATTEMPTS_MAX), read],
+      `${request} took effect ${howOften(count)}${sent}`,
       [
-        submit === NONE
-          ? `No operation submitted ${formatValue(id)}.`
-          : `Operation ${submit} submitted ${formatValue(id)}; an id must take effect once, however often it is retried.`,
-        `Operation ${read} read the effects, and ${formatValue(id)} is among them ${count} times.`,
+        attempts.length === 0
+          ? `No operation had submitted ${request}.`
+          : `${senders} submitted ${request}, which must take effect once, however often it is retried.`,
+        `Operation ${read} read the effects, and found ${count} for ${request}.`,
       ],
       { id, effects: count },
     );
   }
 
   aborted({ read, id, submit }: Observation): Evidence {
+    const request = requestName(id);
+    const failed = this.#history.pairOf(submit);
     return this.#evidence(
       [submit, read],
-      `${describeOp(this.#history, submit)} failed, and still took effect: operation ${read} shows ${formatValue(id)}`,
+      `${request} was reported as failed at ${timesOf(this.#history, [failed])(failed)} but still took effect`,
       [
-        `Operation ${submit} submitted ${formatValue(id)} and failed, so it did not take effect; no other attempt can have.`,
-        `Operation ${read} read the effects, and ${formatValue(id)} is among them.`,
+        `Operation ${submit} submitted ${request} and failed, and no other attempt can have taken effect.`,
+        `Operation ${read} read the effects, and ${request} is among them.`,
       ],
       { id },
     );
   }
 
   unexpected({ read, id, submit }: Observation): Evidence {
+    const request = requestName(id);
     const isLater = submit !== NONE;
-    const at = timesOf(this.#history, [this.#history.pairOf(read), ...(isLater ? [submit] : [])]);
+    const done = this.#history.pairOf(read);
+    const at = timesOf(this.#history, [done, ...(isLater ? [submit] : [])]);
     return this.#evidence(
       isLater ? [read, submit] : [read],
-      `${describeOp(this.#history, read)} shows an effect of ${formatValue(id)}, which had not been submitted`,
+      `${request} had taken effect by ${at(done)}, although no client had submitted it`,
       [
-        `Operation ${read} read the effects until ${at(this.#history.pairOf(read))}, and ${formatValue(id)} is among them.`,
+        `Operation ${read} read the effects until ${at(done)}, and ${request} is among them.`,
         isLater
-          ? `It was submitted for the first time at ${at(submit)}, by operation ${submit}.`
-          : `No operation submitted ${formatValue(id)}.`,
+          ? `Operation ${submit} submitted it only at ${at(submit)}.`
+          : `No operation submitted ${request}.`,
       ],
       { id },
     );
@@ -95,8 +117,8 @@ export class Explainer {
     const submits = [before, entry].flatMap(({ id }) => this.#submitOf(id));
     return this.#evidence(
       [...submits, read],
-      `the effect of ${formatValue(entry.id)} was accepted with token ` +
-        `${entry.token}, after token ${before.token} had been accepted for ${formatValue(resource)} ${this.#readBy(read)}`,
+      `${requestName(entry.id)} took effect with the outdated fencing token ${entry.token}, ` +
+        `after token ${before.token} had been accepted for ${formatValue(resource)}`,
       [
         `In the ledger that operation ${read} read, ${formatValue(before.id)} with token ${before.token} comes first.`,
         `After it comes ${formatValue(entry.id)} with token ${entry.token}: its holder had lost ${formatValue(resource)} by then.`,
@@ -105,8 +127,15 @@ export class Explainer {
     );
   }
 
-  #readBy(read: number): string {
-    return `(read by process ${this.#history.processAt(read)}, operation ${read})`;
+  /** Whether any read shows an effect of the request. */
+  #wasSeen(id: EffectId): boolean {
+    return this.#ledger.reads.some((read) => {
+      let effects = 0;
+      eachEntry(this.#history, read, (entry) => {
+        if (entry.id === id) effects += entry.count;
+      });
+      return effects > 0;
+    });
   }
 
   #submitOf(id: EffectId): number[] {

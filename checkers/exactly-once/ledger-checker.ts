@@ -80,10 +80,7 @@ export class LedgerChecker {
 
   #checkUnknownId({ read, id, count }: { read: number; id: EffectId; count: number }): void {
     this.#report('unexpected-effect', id, () => this.#explain.unexpected({ read, id, submit: NONE }));
-    if (count > 1)
-      this.#report('duplicated-effect', id, () =>
-        this.#explain.duplicated({ read, id, count, submit: NONE }),
-      );
+    if (count > 1) this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count }));
   }
 
   #checkEffect({ read, code, count }: { read: number; code: number; count: number }): void {
@@ -99,10 +96,7 @@ export class LedgerChecker {
       const submit = attempt === NONE ? failed : attempt;
       this.#report('unexpected-effect', id, () => this.#explain.unexpected({ read, id, submit }));
     }
-    if (count > 1) {
-      const submit = attempt === NONE ? failed : attempt;
-      this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count, submit }));
-    }
+    if (count > 1) this.#report('duplicated-effect', id, () => this.#explain.duplicated({ read, id, count }));
   }
 
   /** Checks the last ledger for missing effects. Returns how many were acknowledged too late to check. */

@@ -50,6 +50,16 @@ export function ledgersOf(history: History): readonly Ledger[] | string {
   return inputError ?? [...byKey.values()];
 }
 
+/** Every submission of an id. This scans the history, so call it only for reported anomalies. */
+export function attemptsOf(history: History, { key }: Ledger, id: EffectId): number[] {
+  const attempts: number[] = [];
+  eachClientOp(history, ({ index }) => {
+    if (history.fAt(index) !== 'submit' || history.keyAt(index) !== key) return;
+    if (idOf(history.valueAt(index)) === id) attempts.push(index);
+  });
+  return attempts;
+}
+
 function ledgerOf(byKey: Map<Key | undefined, Ledger>, key: Key | undefined): Ledger {
   let ledger = byKey.get(key);
   if (ledger === undefined) {

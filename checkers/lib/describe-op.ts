@@ -2,9 +2,26 @@
 import type { History, Key } from '../../src/index.ts';
 import { clockFor } from './wording.ts';
 
-/** `process 3's read, operation 12,` */
+/** `process 3's read on n2 (op 12)` */
 export function describeOp(history: History, index: number): string {
-  return `process ${history.processAt(index)}'s ${history.fAt(index)}, operation ${index},`;
+  return `process ${history.processAt(index)}'s ${history.fAt(index)}${onNode(history, index)} (op ${index})`;
+}
+
+/** ` on n2`, or empty if the node that served the operation is unknown. */
+export function onNode(history: History, index: number): string {
+  const node = history.nodeOf(index);
+  return node === undefined ? '' : ` on ${node}`;
+}
+
+/** Formats where and when each of these operations completed: `on n2 at 1.25 s`, `by process 3 at 1.25 s`. */
+export function completionsOf(
+  history: History,
+  ops: readonly number[],
+): (op: number, node?: string) => string {
+  const ends = ops.map((op) => history.pairOf(op));
+  const at = timesOf(history, ends);
+  return (op, node = history.nodeOf(op)) =>
+    `${node === undefined ? `by process ${history.processAt(op)}` : `on ${node}`} at ${at(history.pairOf(op))}`;
 }
 
 /** `key 7: `, or empty if there is no key. */

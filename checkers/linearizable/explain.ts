@@ -3,8 +3,9 @@
  * step-by-step argument that a reader can verify against the history.
  */
 import type { Anomaly, History } from '../../src/index.ts';
+import { onNode } from '../lib/describe-op.ts';
 import type { Model, ModelOp, Wording } from '../lib/models/model.ts';
-import { clockFor, counted, listed } from '../lib/wording.ts';
+import { clockFor, counted, fitting, howOften, listed } from '../lib/wording.ts';
 import { type Call, NEVER } from './calls.ts';
 import type { Part } from './parts.ts';
 import { DEAD } from './quotient.ts';
@@ -36,7 +37,7 @@ export function explain(input: ExplainInput): Anomaly {
   const { key, semantics, calls } = input.part;
   const explainer = new Explainer(input);
   const shape = shapeOf({ semantics, calls, witness });
-  const sentence = explainer.sentence(shape);
+  const sentence = elided(explainer.sentence(shape));
   return {
     type: 'nonlinearizable',
     message: key === undefined ? sentence : `key ${key}: ${sentence}`,
@@ -65,6 +66,14 @@ function abridged(items: readonly string[]): string {
   return listed([...items.slice(0, NAMED_MAX - 1), counted(items.length - NAMED_MAX + 1, 'other')]);
 }
 
+/** Leaves out the middle of each long list. Its end stays, because that is where a list grows. */
+function elided(text: string): string {
+  return text.replaceAll(/\[[^[\]]{40,}\]/g, (list) => {
+    const items = list.split(',');
+    return items.length <= 2 * NAMED_MAX ? list : [items[0], '…', ...items.slice(-NAMED_MAX)].join();
+  });
+}
+
 class Explainer {
   readonly #input: ExplainInput;
   readonly #semantics: Semantics;
@@ -81,7 +90,8 @@ class Explainer {
   }
 
   #wording(call: Call): Wording {
-    return this.#semantics.model.describe(this.#semantics.opOf(call.cls));
+    const { noun, did } = this.#semantics.model.describe(this.#semantics.opOf(call.cls));
+    return { noun: elided(noun), did: elided(did) };
   }
 
   #who(call: Call): string {
@@ -109,7 +119,7 @@ class Explainer {
   /** What the last call did, with its time. */
   #claim(): string {
     const { last } = this.#witness;
-    return `${this.#who(last)} ${this.#wording(last).did} at ${this.#ended(last)}`;
+    return `${this.#who(last)} ${this.#wording(last).did}${onNode(this.#input.history, last.call)} at ${this.#ended(last)}`;
   }
 
   /** `process 12's read`, used with its invocation time. */
@@ -123,40 +133,38 @@ class Explainer {
       case 'never-set':
         return `${this.#claim()}, but ${this.#neverSet(shape.needs)}`;
       case 'returned':
-        return `${this.#claim()}, but ${this.#returned(shape)}`;
+        return fitting(...this.#returned(shape).map((reason) => `${this.#claim()}, but ${reason}`));
       case 'used-twice':
         return this.#usedTwice(shape);
       case 'passed':
         return `${this.#claim()}, but ${this.#passed(shape)}`;
       case 'contradiction':
-        return this.#contradiction() + this.#soleSource();
+        return fitting(
+          ...[NAMED_MAX, 2, 1].map((named) => this.#contradiction(named) + this.#soleSource()),
+          this.#contradiction(1),
+          this.#contradiction(0),
+        );
     }
   }
 
-  #returned(shape: Returned): string {
-    const { away, back, setters } = shape;
+  /** Why the state cannot have been the needed one, from the fullest version to the shortest. */
+  #returned({ away, back, allSetters, unable, needs }: Returned): string[] {
     const proof = away.at(-1)!;
-    const gone = `${this.#whose(proof)} had completed at ${this.#ended(proof)}, before ${this.#lastCall()} began`;
-    const needed = this.#state(shape.needs);
-    if (back.length === 0) return `${gone}, and ${this.#noSetterAfter(shape)}`;
-    const since = shape.fromStart ? '' : `after ${this.#whose(away[0]!)}, `;
-    const could = abridged(setters.map((setter) => this.#whose(setter)));
-    const seen = abridged(back.map((call) => `${this.#whose(call)} at ${this.#ended(call)}`));
-    const already =
-      back.length === 1 ? 'that had happened already' : `it had been set ${back.length} times already`;
-    const show = back.length === 1 ? 'shows' : 'show';
-    return `${gone}; ${since}${needed} could be set only by ${could}, and ${already}, as ${seen} ${show}`;
-  }
-
-  #noSetterAfter({ allSetters, unable, needs }: Returned): string {
+    const done = `${this.#whose(proof)} had completed${onNode(this.#input.history, proof.call)} at ${this.#ended(proof)}`;
+    const gone = `${done}, before ${this.#lastCall()} began`;
+    const needed = this.#state(needs);
+    if (back.length > 0)
+      return [`${done}, and every operation that could restore ${needed} had already taken effect`, gone];
     const nouns = new Set(allSetters.map((setter) => this.#wording(setter).noun));
     const [noun] = nouns;
     const when = this.#laterSetter(needs) === undefined ? 'after it' : 'in between';
-    if (nouns.size === 1 && unable.length === 0) return `no ${noun} came ${when}`;
-    const none = `no operation could set the state to ${this.#state(needs)} ${when}`;
-    if (unable.length === 0) return none;
-    const needed = (call: Call) => this.#state(this.#semantics.needsOf(call.cls));
-    return `${none}: ${abridged(unable.map((call) => `${this.#whose(call)} needed ${needed(call)}`))}`;
+    const none = `nothing could set the state to ${needed} ${when}`;
+    if (unable.length === 0)
+      return [`${gone}, and ${nouns.size === 1 ? `no ${noun} came ${when}` : none}`, gone];
+    const unmet = unable.map(
+      (call) => `${this.#whose(call)} needed ${this.#state(this.#semantics.needsOf(call.cls))}`,
+    );
+    return [`${done}, and ${none}: ${abridged(unmet)}`, `${done}, and ${abridged(unmet)}`, gone];
   }
 
   /** A call that sets the state, but began only after the last call had completed. */
@@ -209,8 +217,8 @@ class Explainer {
     const all = abridged(users.map((user) => this.#whose(user)));
     const sources = setters.map((setter) => this.#whose(setter));
     if (needs === this.#semantics.init) sources.unshift('at the start');
-    const times = counted(sources.length, 'time');
-    return `${all} each consumed ${this.#state(needs)}, but it was set at most ${times}: ${abridged(sources)}`;
+    const claim = `${all} each consumed ${this.#state(needs)}, but it was set at most ${howOften(sources.length)}`;
+    return fitting(`${claim}: ${abridged(sources)}`, claim);
   }
 
   #passed({ read, increments }: Passed): string {
@@ -221,18 +229,19 @@ class Explainer {
     return increments.length === 0 ? `${seen}, ${before}` : `${seen}, and after it ${increased} ${before}`;
   }
 
-  #contradiction(): string {
+  /** Names at most `named` other calls, and counts the rest. */
+  #contradiction(named: number): string {
     const { calls, last } = this.#witness;
-    const others = calls.filter((call) => call !== last).slice(-2 * NAMED_MAX);
+    const others = calls.filter((call) => call !== last).slice(Math.max(0, calls.length - 1 - named));
     const before = this.#witness.since === undefined ? '' : ', whatever the initial state';
-    if (others.length === 0) return `${this.#claim()}, which no linearization explains${before}`;
+    if (calls.length === 1) return `${this.#claim()}, which no order of the operations explains${before}`;
     const left = calls.length - 1 - others.length;
     const more = left > 0 ? [`${counted(left, 'earlier operation')}`] : [];
     const names = others.map((call) => this.#whose(call));
     const distinct = names.map((name, i) =>
       names.indexOf(name) === names.lastIndexOf(name) ? name : `${name} at ${this.#ended(others[i]!)}`,
     );
-    return `${this.#claim()}, which no linearization explains together with ${listed([...more, ...distinct])}${before}`;
+    return `${this.#claim()}, which is impossible in any order with ${listed([...more, ...distinct])}${before}`;
   }
 
   steps(shape: Shape): string[] {
@@ -288,7 +297,9 @@ class Explainer {
     const proof = shape.away.at(-1)!;
     const state = this.#state(this.#semantics.setsOf(proof.cls));
     if (observation === undefined) return [`${state} was never seen after that: it looks lost.`];
-    return [`${state} was seen later, by ${this.#whose(observation)}: it was hidden, not lost.`];
+    return [
+      `${state} was seen later, by ${this.#whose(observation)}, so that value was missing only temporarily.`,
+    ];
   }
 
   /**

@@ -62,7 +62,9 @@ describe('linearizable', () => {
         "before process 12's read began, and no write of 4 came after it",
     );
     expect(anomaly.specs).toEqual(['3 write', '7 write', '12 read']);
-    expect(anomaly.steps).toContain("6 was seen later, by process 9's read of 6: it was hidden, not lost.");
+    expect(anomaly.steps).toContain(
+      "6 was seen later, by process 9's read of 6, so that value was missing only temporarily.",
+    );
   });
 
   it('explains a lost write, after which only the first value is read', () => {
@@ -74,7 +76,7 @@ describe('linearizable', () => {
     expect(anomaly.message).toContain(
       "process 2 read null at 0.03 s, but process 1's write of 5 had completed at 0.01 s",
     );
-    expect(anomaly.message).toContain('no operation could set the state to null after it');
+    expect(anomaly.message).toContain('nothing could set the state to null after it');
     expect(anomaly.steps).toContain('5 was never seen after that: it looks lost.');
     expect(anomaly.specs).toEqual(['1 write', '2 read']);
   });
@@ -120,8 +122,8 @@ describe('linearizable', () => {
       [3, 'cas 1 3', 20, 45],
     ]);
     expect(anomaly.message).toBe(
-      "process 2's cas from 1 to 2 and process 3's cas from 1 to 3 each consumed 1, " +
-        "but it was set at most 1 time: process 1's write of 1",
+      "process 2's cas from 1 to 2 and process 3's cas from 1 to 3 each consumed 1, but it was set " +
+        "at most once: process 1's write of 1",
     );
     // The write is no part of the contradiction: even if it may come at any time, it comes once.
     expect(anomaly.specs).toEqual(['2 cas', '3 cas']);
@@ -136,9 +138,8 @@ describe('linearizable', () => {
       [12, 'read 6', 50, 60],
     ]);
     expect(anomaly.message).toBe(
-      "process 12 read 6 at 0.06 s, but process 7's write of 7 had completed at 0.04 s, before process 12's read " +
-        "began; 6 could be set only by process 1's write of 6, and that had happened already, " +
-        "as process 9's read of 6 at 0.02 s shows",
+      "process 12 read 6 at 0.06 s, but process 7's write of 7 had completed at 0.04 s, and every " +
+        'operation that could restore 6 had already taken effect',
     );
     expect(anomaly.specs).toEqual(['9 read', '7 write', '12 read']);
   });
@@ -150,7 +151,7 @@ describe('linearizable', () => {
       [3, 'write 2', 20, 30],
       [4, 'read 1', 40, 50],
     ]);
-    expect(anomaly.message).toContain('no operation could set the state to 1 after it');
+    expect(anomaly.message).toContain('nothing could set the state to 1 after it');
     expect(anomaly.steps).toContain(
       "process 2's cas from 8 to 1 was still pending, but nothing could set what it needs.",
     );
@@ -181,7 +182,8 @@ describe('linearizable', () => {
       [5, 'read 2', 16, 17],
       [5, 'read 1', 18, 19],
     ]);
-    expect(anomaly.message).toContain('it had been set 2 times already');
+    expect(anomaly.message).toContain('every operation that could restore 1 had already taken effect');
+    expect(anomaly.steps.filter((step) => step.includes('shows that it was 1'))).toHaveLength(2);
     expect(anomaly.specs).toHaveLength(5);
   });
 
@@ -200,8 +202,8 @@ describe('linearizable', () => {
     ]);
     expect(anomaly.detail.shape).toBe('contradiction');
     expect(anomaly.message).toBe(
-      'process 8 read 1 at 0.08 s, which no linearization explains together with ' +
-        "process 3's cas from 5 to 2, process 8's read of 1 and process 8's read of 9",
+      "process 8 read 1 at 0.08 s, which is impossible in any order with process 3's cas from 5 to " +
+        "2, process 8's read of 1 and process 8's read of 9",
     );
     expect(anomaly.steps!.at(-1)).toMatch(
       /^The longest valid linearization is .* the state is then 9, where /,
@@ -386,7 +388,7 @@ describe('linearizable', () => {
     expect(checkOps(toggle(1, 'off', 0), toggle(2, 'on', 5)).valid).toBe(true);
     const wrong = checkOps(toggle(1, 'off', 0), toggle(2, 'on', 20));
     expect(wrong.anomalies[0]!.message).toBe(
-      'process 1 toggled it to off at 0.01 s, which no linearization explains',
+      'process 1 toggled it to off at 0.01 s, which no order of the operations explains',
     );
   });
 });

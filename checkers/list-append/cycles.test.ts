@@ -66,8 +66,8 @@ describe('list-append, cycles', () => {
       [1, 'r x [1], r y null', 0, 10],
     ]);
     expect(found.message).toBe(
-      'T1 appended 1 to key x and T2 read [1]; but T2 read null of key y and T1 appended 1, which no read ' +
-        'observed and which therefore came later',
+      'T1 appended 1 to key x and T2 read [1]; but T2 read null of key y and T1 appended 1 later ' +
+        '(no read observed it)',
     );
     expect(found.rulesOut).toEqual(['consistent-view', 'repeatable-read']);
   });
@@ -94,8 +94,8 @@ describe('list-append, cycles', () => {
       [1, 'r y null, append x 1', 0, 10],
     ]);
     expect(found.message).toBe(
-      'T1 read null of key x and T2 appended 1, which no read observed and which therefore came later; but ' +
-        'T2 read null of key y and T1 appended 1, which no read observed and which therefore came later',
+      'T1 read null of key x and T2 appended 1 later (no read observed it); but T2 read null of ' +
+        'key y and T1 appended 1 later (no read observed it)',
     );
     expect(found.rulesOut).toEqual(['repeatable-read']);
   });
@@ -133,8 +133,8 @@ describe('list-append, cycles', () => {
     }
     const found = anomaly('G-single-item-process', byProcess['G-single-item-process']!);
     expect(found.message).toBe(
-      'process 0 began T2 after T1 had succeeded; but T2 read null of key x and T1 appended 1, which no ' +
-        'read observed and which therefore came later',
+      'process 0 began T2 after T1 had succeeded; but T2 read null of key x and T1 appended 1 ' +
+        'later (no read observed it)',
     );
   });
 
@@ -188,7 +188,7 @@ describe('list-append, cycles', () => {
     const [long] = check(ring).anomalies;
     expect(long).toMatchObject({ type: 'G0' });
     expect(long!.edges).toHaveLength(200);
-    expect(long!.message).toMatch(/^T1 to T200 each precede the next: T1 appended .*; and so on; but T200 /);
+    expect(long!.message).toMatch(/^T200 .*, which closes a cycle of 200 dependencies that no order/);
     const pair: TxnLine[] = [
       [300, 'append a 1, r b [1]', 0, 10],
       [301, 'append b 1, r a [1]', 0, 10],
@@ -204,8 +204,8 @@ describe('list-append, cycles', () => {
       [40, `r x [${elements.join(' ')}]`, 50, 60],
       [41, `r x [${elements.slice(0, 20).join(' ')}]`, 100, 110],
     ];
-    expect(anomaly('G-single-item-realtime', lines).message).toMatch(
-      /\[1 2 3 … 15 16 17 18 19 20\] of key x and T1 appended 21 next \(.* read \[… 19 20 21 22 23 …\]\)$/,
+    expect(anomaly('G-single-item-realtime', lines).edges.at(-1).why).toMatch(
+      /\[1 2 3 … 15 16 17 18 19 20\] of key x and T1 appended 21 next \(.* read \[… 19 20 21 22 23 …\]\)/,
     );
   });
 });

@@ -80,7 +80,7 @@ function rw(claim: Claim): Clause | undefined {
   const appended = `${names.to} appended ${elementText(table, next)}`;
   if (isLate(lists, next)) {
     return {
-      text: `${read} and ${appended}, which no read observed and which therefore came later`,
+      text: `${read} and ${appended} later (no read observed it)`,
       ...aboutKey(claim),
     };
   }

@@ -149,8 +149,8 @@ describe('list-append and other histories', () => {
     ]);
     const result = listAppend().check(history, contextOf());
     expect(result.anomalies.map(({ message }) => message)).toEqual([
-      'T1 had succeeded at 0.01 s (event 1), before T2 began at 0.03 s (event 6); but T2 read null of key x of a ' +
-        'and T1 appended 1, which no read observed and which therefore came later',
+      'T1 had succeeded at 0.01 s (event 1), before T2 began at 0.03 s (event 6); but T2 read null ' +
+        'of key x of a and T1 appended 1 later (no read observed it)',
     ]);
   });
 

@@ -29,11 +29,19 @@ export function findIncompatible({ history, lists, findings }: Search): void {
     findings.add(type, () => {
       const other = versions.longest[key]!;
       const { rows, names } = labelsOf([rowOf(table, micro), rowOf(table, other)]);
+      const wordAt = (read: number, i: number) => table.words[table.at[read]! + i]!;
+      let position = 0;
+      while (position < table.length[micro]! && wordAt(micro, position) === wordAt(other, position))
+        position++;
+      const [one, another] = [micro, other].map((read) => wordText(table, wordAt(read, position)));
       const message =
+        `two reads of the append-only list of ${keyText(table, key)} disagree at position ${position + 1}: ` +
+        `${names[0]} read ${one} there, and ${names[1]} read ${another}`;
+      const both =
         `${names[0]} read ${microValueText(table, micro)} of ${keyText(table, key)}, and ${names[1]} read ` +
         `${microValueText(table, other)}: neither list is a prefix of the other`;
       const argument = [
-        `${message}.`,
+        `${both}.`,
         'Lists only grow, so of any two states of a key, one is a prefix of the other.',
       ];
       return txnAnomaly({ history, table, type, rows, message, argument, key });

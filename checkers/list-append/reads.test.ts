@@ -61,7 +61,7 @@ describe('list-append, invalid reads', () => {
       [3, 'r x [2]', 20, 30],
     ]);
     expect(found.message).toBe(
-      'T1 read [2] of key x, and T2 read [1 2]: neither list is a prefix of the other',
+      'two reads of the append-only list of key x disagree at position 1: T1 read 2 there, and T2 read 1',
     );
     expect(found).toMatchObject({ ops: [4, 5], key: 'x', rulesOut: ['read-committed'] });
   });

@@ -12,7 +12,7 @@ export function explainCycle(history: History, key: Key | undefined, steps: read
       `${describeOp(history, read)} shows ${formatValue(first)} before ${formatValue(second)}`,
   );
   return {
-    message: `${keyPrefix(key)}${described.slice(0, 2).join(', and ')}${steps.length > 2 ? ', and so on' : ''}`,
+    message: `${keyPrefix(key)}${described.slice(0, 2).join(steps.length > 2 ? ', ' : ', but ')}${steps.length > 2 ? ', and further pairs close a cycle' : ''}`,
     steps: [...described.map((step) => `${step}.`), 'No order of the elements agrees with all of that.'],
     ops: inOrder(steps.map(({ read }) => read)),
     ...(key === undefined ? {} : { key }),
@@ -26,7 +26,7 @@ export function explainTwice(
 ): Evidence {
   const key = history.keyAt(index);
   return {
-    message: `${keyPrefix(key)}${describeOp(history, index)} shows ${formatValue(element)} twice`,
+    message: `${keyPrefix(key)}${describeOp(history, index)} shows element ${formatValue(element)} twice`,
     steps: ['An element has one position in a list.'],
     ops: [index],
     ...(key === undefined ? {} : { key }),

@@ -38,7 +38,7 @@ describe('list-order', () => {
     expect(valid).toBe(false);
     expect(anomalies).toMatchObject([{ type: 'order-cycle', ops: [0, 4] }]);
     expect(anomalies[0]!.message).toBe(
-      "process 0's read, operation 0, shows 1 before 2, and process 2's read, operation 4, shows 2 before 1",
+      "process 0's read (op 0) shows 1 before 2, but process 2's read (op 4) shows 2 before 1",
     );
   });
 

@@ -27,7 +27,7 @@ export class Explainer {
     this.#table = table;
   }
 
-  /** `process 0's poll, operation 4,` */
+  /** `process 0's poll (op 4)` */
   op(op: number): string {
     return describeOp(this.#history, this.#table.index.at(op));
   }

@@ -49,7 +49,7 @@ describe('offsets', () => {
     const result = check(script(send(0, [0, 'a']), poll(1, [0, 'b'])));
     expect(found(result)[0]).toEqual({
       type: 'inconsistent-offsets',
-      message: 'key k: process 1\'s poll, operation 2, has "b" at offset 0, where operation 0 has "a"',
+      message: 'key k: process 1\'s poll (op 2) has "b" at offset 0, where operation 0 has "a"',
       ops: [0, 2],
     });
   });
@@ -58,7 +58,7 @@ describe('offsets', () => {
     const result = check(script(send(0, [0, 'a']), poll(1, [0, 'a'], [3, 'a'])));
     expect(found(result)[0]).toEqual({
       type: 'duplicate',
-      message: 'key k: "a" was sent once, but appears at offsets 0 and 3',
+      message: 'key k: message "a" was sent once, but appears at offsets 0 and 3',
       ops: [0, 2],
     });
   });
@@ -70,8 +70,7 @@ describe('reads', () => {
     expect(found(result)).toEqual([
       {
         type: 'G1a',
-        message:
-          'key k: process 1\'s poll, operation 2, polled "a", although its send, operation 0, had failed',
+        message: 'key k: process 1\'s poll (op 2) polled "a", although its send, operation 0, had failed',
         ops: [0, 2],
       },
     ]);
@@ -91,8 +90,7 @@ describe('reads', () => {
     expect(found(check(script(own)))).toEqual([
       {
         type: 'precommitted-read',
-        message:
-          "key k: process 0's txn, operation 0, polled 1, which it had sent itself and not yet committed",
+        message: "key k: process 0's txn (op 0) polled 1, which it had sent itself and not yet committed",
         ops: [0],
       },
     ]);
@@ -105,7 +103,7 @@ describe('reads', () => {
     expect(found(result)).toEqual([
       {
         type: 'unwritten-message',
-        message: 'key k: process 1\'s poll, operation 0, polled "a", which had not been sent',
+        message: 'key k: process 1\'s poll (op 0) polled "a", which had not been sent',
         ops: [0, 2],
       },
     ]);
@@ -124,8 +122,8 @@ describe('losses', () => {
       {
         type: 'lost-write',
         message:
-          'key k: process 0\'s send, operation 0, sent "a", which was never polled, although operation 2 polled "b" ' +
-          'at offset 1, which follows it',
+          'key k: process 0\'s send (op 0) sent message "a", which no consumer received, although ' +
+          'operation 2 polled the later message "b" at offset 1',
         ops: [0, 2],
       },
     ]);
@@ -168,7 +166,8 @@ describe('losses', () => {
       {
         type: 'unseen',
         message:
-          'key k: process 0\'s send, operation 0, sent "b", which was never polled, although operation 6 polled to the end',
+          'key k: process 0\'s send (op 0) sent message "b", which no consumer received, although ' +
+          'operation 6 polled to the end',
         ops: [0, 2, 6],
       },
     ]);

@@ -44,8 +44,8 @@ function explainLost(subject: Subject, message: number, row: number) {
     message,
     ops: [...proofs, reader],
     claim:
-      `${explainer.op(table.writerOf(message))} sent ${explainer.value(message)}, which was never polled, although ` +
-      `${explainer.operation(reader)} polled ${explainer.at(polls, row)}, which follows it`,
+      `${explainer.op(table.writerOf(message))} sent message ${explainer.value(message)}, which no consumer received, although ` +
+      `${explainer.operation(reader)} polled the later message ${explainer.at(polls, row)}`,
     steps: [
       `${explainer.value(message)} was committed, and is at position ${positions.last[message]}, according to ${observedBy}.`,
       `Message ${explainer.value(polls.message.at(row))} is at position ${positions.ofRow(polls, row)}, and was polled.`,
@@ -62,7 +62,7 @@ function explainUnseen(subject: Subject, message: number, drain: Drain) {
   return explainer.evidence({
     message,
     ops: [writer, drain.assignedBy, drain.op],
-    claim: `${explainer.op(writer)} sent ${explainer.value(message)}, which was never polled, although ${drained} polled to the end`,
+    claim: `${explainer.op(writer)} sent message ${explainer.value(message)}, which no consumer received, although ${drained} polled to the end`,
     steps: [
       `${explainer.value(message)} was acknowledged to ${explainer.operation(writer)}.`,
       `After the last send, ${drained} polled, with the key assigned by ` +

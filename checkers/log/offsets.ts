@@ -64,7 +64,7 @@ function explainDuplicate(subject: Subject, message: number) {
   return explainer.evidence({
     message,
     ops: [...observations.map(({ rows, row }) => rows.op.at(row)), ...proof],
-    claim: `${explainer.value(message)} was sent once, but appears at offsets ${offsets.join(' and ')}`,
+    claim: `message ${explainer.value(message)} was sent once, but appears at offsets ${offsets.join(' and ')}`,
     steps: observations.map((each, i) => `At offset ${offsets[i]}, ${describeAction(subject, each)}.`),
     detail: { value: table.messages.valueOf(message), offsets },
   });

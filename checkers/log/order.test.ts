@@ -13,7 +13,7 @@ describe('the order of polls', () => {
       {
         type: 'poll-skip',
         message:
-          'key k: process 1\'s poll, operation 6, polled "c" at offset 2 right after "a" at offset 0 (operation 4), ' +
+          'key k: process 1\'s poll (op 6) polled "c" at offset 2 right after "a" at offset 0 (operation 4), ' +
           'and skipped "b" between them',
         ops: [0, 4, 6],
       },
@@ -25,8 +25,7 @@ describe('the order of polls', () => {
     expect(found(result)).toEqual([
       {
         type: 'nonmonotonic-poll',
-        message:
-          'key k: process 1\'s poll, operation 6, polled "b" at offset 1 after "b" at offset 1 (operation 4)',
+        message: 'key k: process 1\'s poll (op 6) polled "b" at offset 1 after "b" at offset 1 (operation 4)',
         ops: [4, 6],
       },
     ]);
@@ -37,13 +36,13 @@ describe('the order of polls', () => {
       {
         type: 'int-poll-skip',
         message:
-          'key k: process 1\'s poll, operation 4, polled "c" at offset 2 right after "a" at offset 0, and skipped "b" between them',
+          'key k: process 1\'s poll (op 4) polled "c" at offset 2 right after "a" at offset 0, and skipped "b" between them',
         ops: [0, 4],
       },
     ]);
     expect(found(check(script(sent, all, poll(1, [1, 'b'], [0, 'a'], [1, 'b']))))[0]).toEqual({
       type: 'int-nonmonotonic-poll',
-      message: 'key k: process 1\'s poll, operation 4, polled "a" at offset 0 after "b" at offset 1',
+      message: 'key k: process 1\'s poll (op 4) polled "a" at offset 0 after "b" at offset 1',
       ops: [4],
     });
   });
@@ -103,8 +102,7 @@ describe('the order of sends', () => {
     expect(found(check(specs))).toEqual([
       {
         type: 'nonmonotonic-send',
-        message:
-          'key k: process 0\'s send, operation 2, sent "a" at offset 0 after "b" at offset 1 (operation 0)',
+        message: 'key k: process 0\'s send (op 2) sent "a" at offset 0 after "b" at offset 1 (operation 0)',
         ops: [0, 2],
       },
     ]);
@@ -115,7 +113,7 @@ describe('the order of sends', () => {
     expect(found(check(specs))).toEqual([
       {
         type: 'int-nonmonotonic-send',
-        message: 'key k: process 0\'s send, operation 0, sent "a" at offset 0 after "b" at offset 1',
+        message: 'key k: process 0\'s send (op 0) sent "a" at offset 0 after "b" at offset 1',
         ops: [0],
       },
     ]);
@@ -133,7 +131,7 @@ describe('the order of sends', () => {
       {
         type: 'int-send-skip',
         message:
-          'key k: process 0\'s send, operation 0, sent "c" at offset 2 right after "a" at offset 0, and skipped "b" between them',
+          'key k: process 0\'s send (op 0) sent "c" at offset 2 right after "a" at offset 0, and skipped "b" between them',
         ops: [0, 2],
       },
     ]);

@@ -17,6 +17,7 @@ import {
   type Key,
   NONE,
 } from '../../src/index.ts';
+import { onNode } from '../lib/describe-op.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -109,7 +110,7 @@ function fork({ history, parsed, group, earlier: a, later: b }: Fork): Omit<Anom
   const x = group.keys[onlyIn(a, b)]!;
   const y = group.keys[onlyIn(b, a)]!;
   const who = (read: GroupRead) =>
-    `process ${history.processAt(read.index)}'s read, operation ${read.index},`;
+    `process ${history.processAt(read.index)}'s read${onNode(history, read.index)} (op ${read.index})`;
   const [writeX, writeY] = [x, y].map((key) => parsed.writeOf(key, a.index)?.index);
   const edges =
     writeX === undefined || writeY === undefined
@@ -162,7 +163,7 @@ function unwritten(
       ? `the write of it, operation ${write.index}, had failed`
       : `the write of it, operation ${write.index}, began only later`;
   return {
-    message: `process ${history.processAt(index)}'s read, operation ${index}, saw ${value} of key ${key}, but ${why}`,
+    message: `process ${history.processAt(index)}'s read${onNode(history, index)} (op ${index}) saw ${value} of key ${key}, but ${why}`,
     ops: same ? [write.index, index].sort((a, b) => a - b) : [index],
     rulesOut: ['read-committed'],
     detail: { key, value },

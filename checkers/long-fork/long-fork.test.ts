@@ -48,8 +48,7 @@ describe('long-fork', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'long-fork',
-      message:
-        "process 3's read, operation 2, saw key x but not y, and process 4's read, operation 3, saw y but not x",
+      message: "process 3's read (op 2) saw key x but not y, and process 4's read (op 3) saw y but not x",
       ops: [0, 1, 2, 3],
       rulesOut: ['snapshot-isolation'],
     });

@@ -60,7 +60,7 @@ describe('monotonic counters', () => {
   it('are invalid when an increment returns no more than an earlier observation', () => {
     const specs = [op(0, 'read', 5, 0), op(0, 'inc', 5, 10)];
     expect(check(specs).anomalies[0]!.message).toBe(
-      'process 0 incremented it to 5 (operation 2), although it had read 5 before (operation 0)',
+      'process 0 raised the counter to 5 (operation 2), although it had read 5 before (operation 0)',
     );
     expect(check([specs[0]!, op(0, 'inc', 6, 10)]).valid).toBe(true);
     // With an amount, the completion may only repeat it.

@@ -78,7 +78,7 @@ export class Observations {
     const [completed, began] = [before.completion, after.index].map((index) =>
       clock(history.timeNsAt(index)),
     );
-    const [did, had] = [after, before].map(({ isOwn }) => (isOwn ? 'incremented it to' : 'read'));
+    const [did, had] = [after, before].map(({ isOwn }) => (isOwn ? 'raised the counter to' : 'read'));
     const where = key === undefined ? '' : `key ${key}: `;
     const who = isStale ? `process ${history.processAt(before.index)}` : 'it';
     return {

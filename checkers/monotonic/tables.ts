@@ -1,5 +1,6 @@
 /** Checks rows with values and timestamps: each read on its own, and the last read against all adds. */
 import type { Anomaly, History, Key } from '../../src/index.ts';
+import { onNode } from '../lib/describe-op.ts';
 import { type Findings, formatValue, malformed } from '../lib/findings.ts';
 
 interface Row {
@@ -152,7 +153,7 @@ export class Tables {
     findings.add(
       type,
       (): Omit<Anomaly, 'type'> => ({
-        message: `${where}process ${history.processAt(read)}'s read, operation ${read}, ${text}`,
+        message: `${where}process ${history.processAt(read)}'s read${onNode(history, read)} (op ${read}) ${text}`,
         ops: [...adds, read].sort((a, b) => a - b),
         ...(key === undefined ? {} : { key }),
       }),

@@ -309,9 +309,10 @@ describe('predicate, absent rows that may have been deleted', () => {
       [2, 'rp x [1]', 10, 20],
     ]);
     expect(only.message).toBe(
-      'T1 had succeeded at 0.005 s (event 3), before T2 began at 0.010 s (event 5); but T2 read [1] of key x ' +
-        'without 2, which T1 inserted (T2 saw 1, which operation 4 deleted, too)',
+      'T1 had succeeded at 0.005 s, before T2 began at 0.010 s; but T2 read [1] of key x without ' +
+        '2, which T1 inserted',
     );
+    expect(only.steps.join()).toContain('(T2 saw 1, which operation 4 deleted, too)');
   });
 
   it('precede the insert when the reader deleted the row itself', () => {
@@ -348,8 +349,11 @@ describe('predicate, absent rows that may have been deleted', () => {
     ];
     expect(types(lines)).toEqual(['G-single-realtime']);
     expect(anomaly('G-single-realtime', lines).message).toBe(
-      'T1 deleted 1 and T2 read [] of key x without 1 (operation 0 had inserted it before); T2 had succeeded ' +
-        'at 0.03 s (event 4), before T3 began at 0.04 s (event 5); but T3 read [1] of key x and T1 deleted 1',
+      'T1 deleted 1 and T2 read [] of key x without 1; T2 had succeeded at 0.03 s, before T3 began ' +
+        'at 0.04 s; but T3 read [1] of key x and T1 deleted 1',
+    );
+    expect(anomaly('G-single-realtime', lines).steps.join()).toContain(
+      '(operation 0 had inserted it before)',
     );
   });
 });

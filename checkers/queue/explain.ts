@@ -13,11 +13,10 @@ export function explainOvertaking(history: History, overtaking: Overtaking): Omi
   const took = history.pairOf(overtaker.take);
   const indices = [done, overtaker.enqueue, took, ...(overtaken.take === NONE ? [] : [overtaken.take])];
   const at = timesOf(history, indices);
-  const putFirst = `operation ${overtaken.enqueue} had enqueued ${first} at ${at(done)}`;
-  const putSecond = `operation ${overtaker.enqueue} began to enqueue ${second} at ${at(overtaker.enqueue)}`;
-  const output = `${describeOp(history, overtaker.take)} returned ${second} ${whatOfFirst(overtaking, first)}`;
+  const output = `${describeOp(history, overtaker.take)} returned ${second}`;
+  const waiting = overtaken.take === NONE ? 'and never dequeued' : 'and was still in the queue';
   return {
-    message: `${keyPrefix(part.key)}${output}, but ${putFirst}, before ${putSecond}`,
+    message: `${keyPrefix(part.key)}${output}, although ${first} was enqueued before it ${waiting}`,
     steps: [
       `The enqueue of ${first}, operation ${overtaken.enqueue}, completed at ${at(done)}.`,
       `The enqueue of ${second}, operation ${overtaker.enqueue}, began at ${at(overtaker.enqueue)}: ${first} was ahead of it.`,
@@ -29,12 +28,6 @@ export function explainOvertaking(history: History, overtaking: Overtaking): Omi
     ...(part.key === undefined ? {} : { key: part.key }),
     detail: { overtaken: values[overtaken.code], overtaker: values[overtaker.code] },
   };
-}
-
-function whatOfFirst({ overtaken, overtaker }: Overtaking, first: string): string {
-  if (overtaken.take === NONE) return `and ${first} was never dequeued`;
-  if (overtaken.take === overtaker.take) return `before ${first}, in one list`;
-  return `before operation ${overtaken.take}, which returned ${first}, began`;
 }
 
 interface QueueTerms {

@@ -46,13 +46,13 @@ describe('queue', () => {
     expect(result.anomalies.map(({ type, message, ops }) => [type, message, ops])).toEqual([
       [
         'unexpected',
-        "process 120's drain, operation 2, returned 1, but its enqueue, operation 0, had failed",
+        "process 120's drain (op 2) returned 1, but its enqueue, operation 0, had failed",
         [0, 2],
       ],
-      ['unexpected', "process 120's drain, operation 2, returned 9, but it was never enqueued", [2]],
+      ['unexpected', "process 120's drain (op 2) returned 9, but it was never enqueued", [2]],
       [
         'unexpected',
-        "process 131's dequeue, operation 4, returned 5, but the first enqueue of it, operation 6, " +
+        "process 131's dequeue (op 4) returned 5, but the first enqueue of it, operation 6, " +
           'began only at 0.040 s, after that had completed',
         [4, 6],
       ],
@@ -65,7 +65,7 @@ describe('queue', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'duplicated',
       message:
-        "process 140's drain, operation 4, returned 7, which operation 2 had also returned, but there was only 1 enqueue of it",
+        "process 140's drain (op 4) returned 7, which operation 2 had also returned, but there was only 1 enqueue of it",
       ops: [0, 2, 4],
     });
     const twice = check([enqueue(7, [0, 10]), drain([7, 7], [40, 50])]);
@@ -84,8 +84,8 @@ describe('queue', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'overtaken',
       message:
-        "process 140's dequeue, operation 4, returned 2 before operation 6, which returned 1, began, " +
-        'but operation 0 had enqueued 1 at 0.01 s, before operation 2 began to enqueue 2 at 0.02 s',
+        "process 140's dequeue (op 4) returned 2, although 1 was enqueued before it and was still in " +
+        'the queue',
       ops: [0, 2, 4, 6],
       detail: { overtaken: 1, overtaker: 2 },
     });
@@ -97,13 +97,15 @@ describe('queue', () => {
     const inside = [enqueue(1, [0, 10]), enqueue(2, [20, 30])];
     const list = check([...inside, drain([2, 1], [40, 50])], { order: 'fifo' });
     expect(list.anomalies[0]!.message).toMatch(
-      /operation 4, returned 2 before 1, in one list, but operation 0/,
+      /\(op 4\) returned 2, although 1 was enqueued before it and was still in/,
     );
     const three = [enqueue(1, [0, 10]), enqueue(2, [20, 30]), enqueue(3, [32, 34])];
     const last = check([...three, drain([1, 3, 2], [40, 50])], { order: 'fifo' });
     expect(last.anomalies.map(({ ops }) => ops)).toEqual([[2, 4, 6]]);
     const never = check([...inside, dequeue(2, [40, 50])], { order: 'fifo' });
-    expect(never.anomalies[0]!.message).toMatch(/returned 2 and 1 was never dequeued, but operation 0/);
+    expect(never.anomalies[0]!.message).toMatch(
+      /returned 2, although 1 was enqueued before it and never dequeued/,
+    );
     const unseen = dequeue(null, [35, 36], { outcome: 'info' });
     expect(check([...inside, unseen, dequeue(2, [40, 50])], { order: 'fifo' }).valid).toBe(true);
   });

@@ -62,7 +62,7 @@ describe('a token bucket', () => {
   it('is invalid when it grants more than was requested', () => {
     const result = check([take(0, 2, { value: 1 })]);
     expect(result.anomalies[0]).toMatchObject({ type: 'more-than-asked', ops: [0] });
-    expect(result.anomalies[0]!.message).toBe("process 0's take, operation 0, asked for 1 and was granted 2");
+    expect(result.anomalies[0]!.message).toBe("process 0's take (op 0) asked for 1 and was granted 2");
   });
 
   it('checks each key independently, under the bound that its requests name', () => {
@@ -108,7 +108,7 @@ describe('an exact limiter', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({
       type: 'wrongly-denied',
-      message: "process 500's take, operation 6, asked for 1 and got none, although at least 2 remained",
+      message: "process 500's take (op 6) asked for 1 and got none, although at least 2 remained",
       ops: [6],
     });
     expect(check([...specs, take(500, false)]).valid).toBe(true);

@@ -153,9 +153,13 @@ describe('rw-register, cycles', () => {
     ];
     const found = anomaly('G0', lines, { sequentialKeys: true, orderedKeys: false });
     expect(found.message).toBe(
-      'T1 wrote 1 to key x and T2 wrote 2 later (process 2 left it at 1 in operation 4 and found it at 2 in ' +
-        'operation 8); but T2 wrote 1 to key y and T1 wrote 2 later (process 3 left it at 1 in operation 5 and ' +
-        'found it at 2 in operation 9)',
+      'T1 wrote 1 to key x and T2 wrote 2 later; but T2 wrote 1 to key y and T1 wrote 2 later',
+    );
+    expect(found.steps.join()).toContain(
+      '(process 2 left it at 1 in operation 4 and found it at 2 in operation 8)',
+    );
+    expect(found.steps.join()).toContain(
+      '(process 3 left it at 1 in operation 5 and found it at 2 in operation 9)',
     );
     expect(found).toMatchObject({ ops: [0, 1, 4, 5, 8, 9], rulesOut: ['read-uncommitted'] });
   });

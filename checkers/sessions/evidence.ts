@@ -7,6 +7,7 @@ import { inOrder } from '../lib/describe-op.ts';
 import { IN_ORDER } from '../lib/weak-isolation/models.ts';
 import { INITIAL } from '../lib/weak-isolation/observations.ts';
 import type { Recorded } from '../lib/weak-isolation/recorded.ts';
+import { cycleMessage } from '../lib/wording.ts';
 import { Describer } from './describer.ts';
 import type { ExplicitVersions } from './explicit-versions.ts';
 import { type Guarantee, type Guarantees, modelsPromising } from './guarantees.ts';
@@ -60,7 +61,7 @@ export class Evidence {
     const key = this.#describer.key(last.edge.from);
     return {
       type: `${last.breaks ?? this.#orderBroken(described)}-violation`,
-      message: messageOf(described.map(({ clause }) => clause)),
+      message: cycleMessage(described.map(({ clause }) => clause)),
       steps: [
         ...described.flatMap(({ edge, clause, grounds }) => [
           ...grounds,
@@ -213,11 +214,6 @@ function rotated(described: readonly EdgeExplanation[]): readonly EdgeExplanatio
   }, -1);
   const start = (last + 1) % described.length;
   return [...described.slice(start), ...described.slice(0, start)];
-}
-
-function messageOf(clauses: readonly string[]): string {
-  const last = clauses.at(-1)!;
-  return clauses.length === 1 ? last : `${clauses.slice(0, -1).join('; ')}; but ${last}`;
 }
 
 function sentence(text: string): string {

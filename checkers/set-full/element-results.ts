@@ -1,6 +1,6 @@
 /** Computes each element's stable or lost latency, and explains its anomalies. */
 import { type Anomaly, type AnomalyEdge, type History, NONE } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
 import { msOf } from '../lib/wording.ts';
 import type { ElementResult } from './timelines.ts';
@@ -25,13 +25,12 @@ type Explained = Omit<Anomaly, 'type'>;
 export function lostElement(history: History, elementResult: ElementResult): Explained {
   const { proof, absent, present } = elementResult;
   const describer = new ElementDescriber(history, elementResult);
-  const seen = present === NONE ? 'no read shows it' : `no read after operation ${present} shows it`;
   const last =
     present === NONE || present === proof
       ? []
       : [`Operation ${present} is the latest read that shows it; it began at ${describer.at(present)}.`];
   return {
-    message: `${describer.known()}, but ${seen}: it is missing from the latest read, operation ${absent}`,
+    message: describer.missingFrom('the last read'),
     steps: [
       describer.proven(),
       ...last,
@@ -48,11 +47,11 @@ export function staleElement(history: History, elementResult: ElementResult): Ex
   const { proof, absent, present } = elementResult;
   const describer = new ElementDescriber(history, elementResult);
   return {
-    message: `${describer.known()}, and ${describeOp(history, absent)} began after that, at ${describer.at(absent)}, and does not show it`,
+    message: `${describer.missingFrom('a read')}, before that read began`,
     steps: [
       describer.proven(),
       `Operation ${absent}, a read, began at ${describer.at(absent)}, and does not show it.`,
-      `Operation ${present}, a read that began at ${describer.at(present)}, shows it: it was hidden, not lost.`,
+      `Operation ${present}, a read that began at ${describer.at(present)}, shows it, so the element was missing only temporarily.`,
     ],
     ops: inOrder([proof, absent]),
     ...describer.key(),
@@ -86,10 +85,11 @@ class ElementDescriber {
     return this.#history.fAt(this.#result.proof) !== 'read';
   }
 
-  known(): string {
-    const { part, proof } = this.#result;
-    const how = this.#isAdded() ? 'added' : 'showed';
-    return `${keyPrefix(part.key)}${describeOp(this.#history, proof)} ${how} ${formatValue(this.value)} by ${this.#provenAt()}`;
+  missingFrom(read: string): string {
+    const { part, proof, absent } = this.#result;
+    const at = completionsOf(this.#history, [proof, absent]);
+    const known = `${this.#isAdded() ? 'added' : 'read'} ${at(proof)}`;
+    return `${keyPrefix(part.key)}${read} ${at(absent)} lacks element ${formatValue(this.value)}, which was ${known}`;
   }
 
   proven(): string {

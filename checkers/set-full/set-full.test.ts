@@ -46,8 +46,7 @@ describe('set-full', () => {
       {
         type: 'lost',
         message:
-          "process 0's add, operation 0, added 1 by 0.005 s, but no read after operation 4 shows it: " +
-          'it is missing from the latest read, operation 6',
+          'the last read by process 30 at 0.04 s lacks element 1, which was added by process 0 at 0.01 s',
         steps: [
           'Operation 0, the add of it, completed at 0.005 s, so 1 was in the set from then on.',
           'Operation 4 is the latest read that shows it; it began at 0.010 s.',
@@ -68,7 +67,7 @@ describe('set-full', () => {
     ]);
     expect(result.stats).toMatchObject({ lost: 1, lostLatencyMs: { max: 5 } });
     expect(check([op('add', 1, 0), op('read', [], 10)]).anomalies[0]!.message).toBe(
-      "process 0's add, operation 0, added 1 by 0.005 s, but no read shows it: it is missing from the latest read, operation 2",
+      'the last read by process 10 at 0.015 s lacks element 1, which was added by process 0 at 0.005 s',
     );
   });
 
@@ -85,8 +84,8 @@ describe('set-full', () => {
       {
         type: 'stale',
         message:
-          "process 0's add, operation 0, added 1 by 0.01 s, and process 20's read, operation 2, " +
-          'began after that, at 0.02 s, and does not show it',
+          'a read by process 20 at 0.03 s lacks element 1, which was added by process 0 at 0.01 s, ' +
+          'before that read began',
         ops: [0, 2],
         rulesOut: ['linearizable'],
         detail: { element: 1, staleMs: 15 },
@@ -99,7 +98,7 @@ describe('set-full', () => {
     const { anomalies } = check(specs);
     expect(anomalies).toMatchObject([{ type: 'lost', ops: [2, 4] }]);
     expect(anomalies[0]!.message).toMatch(
-      /^process 10's read, operation 2, showed 1 by 0\.015 s, but no read/,
+      /^the last read .* lacks element 1, which was read by process 10 at 0\.01 s/,
     );
     expect(check([specs[0]!, specs[2]!])).toMatchObject({ valid: 'unknown' });
   });
@@ -125,8 +124,12 @@ describe('set-full', () => {
       op('read', [1], 30),
     ]);
     expect(result.anomalies.map(({ type, message, ops }) => [type, message, ops])).toEqual([
-      ['unexpected', "process 10's read, operation 2, shows 9, but no operation tried to add it", [2]],
-      ['duplicated', "process 20's read, operation 4, shows 1 3 times", [4]],
+      ['unexpected', 'a read by process 10 at 0.01 s has element 9, but no operation tried to add it', [2]],
+      [
+        'duplicated',
+        'element 1 appears 3 times in a read by process 20 at 0.03 s, although clients added it only once',
+        [0, 4],
+      ],
     ]);
     expect(result.stats!.anomalies).toEqual({ unexpected: 1, duplicated: 1 });
   });
@@ -139,7 +142,7 @@ describe('set-full', () => {
       op('read', [], 30, { key: 'b' }),
     ];
     expect(check(specs).anomalies).toMatchObject([{ type: 'lost', key: 'b', ops: [2, 6] }]);
-    expect(check(specs).anomalies[0]!.message).toMatch(/^key b: process 10's add/);
+    expect(check(specs).anomalies[0]!.message).toMatch(/^key b: .* added by process 10/);
   });
 
   it('is unknown when nothing was read', () => {

@@ -14,7 +14,7 @@ import {
   type History,
   NONE,
 } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { Findings, formatValue, unknownResult } from '../lib/findings.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { type SetPart, setsOf } from '../lib/sets/set-part.ts';
@@ -137,8 +137,9 @@ class FinalReads {
     const text = formatValue(element);
     const done = history.pairOf(add);
     const at = timesOf(history, [done, read]);
+    const completed = completionsOf(history, [add, read]);
     return {
-      message: `${keyPrefix(part.key)}${describeOp(history, add)} added ${text}, and the final read, operation ${read}, does not show it`,
+      message: `${keyPrefix(part.key)}the final read ${completed(read)} lacks element ${text}, which was added ${completed(add)}`,
       steps: [
         `Operation ${add}, the add of ${text}, completed at ${at(done)}.`,
         `Operation ${read}, a read, began at ${at(read)}, and does not show ${text}.`,

@@ -46,7 +46,8 @@ describe('set', () => {
     expect(result.anomalies).toEqual([
       {
         type: 'lost',
-        message: "process 0's add, operation 0, added 1, and the final read, operation 4, does not show it",
+        message:
+          'the final read by process 20 at 0.03 s lacks element 1, which was added by process 0 at 0.01 s',
         steps: [
           'Operation 0, the add of 1, completed at 0.01 s.',
           'Operation 4, a read, began at 0.02 s, and does not show 1.',
@@ -66,14 +67,18 @@ describe('set', () => {
       op('add', 3, 30),
     ]);
     expect(result.anomalies.map(({ type, message, ops }) => [type, message, ops])).toEqual([
-      ['unexpected', "process 20's read, operation 4, shows 2, but its add, operation 2, had failed", [2, 4]],
       [
         'unexpected',
-        "process 20's read, operation 4, shows 3, but the first add of it, operation 6, " +
-          'began only at 0.030 s, after the read had completed',
+        'a read by process 20 at 0.03 s has element 2, but its add, operation 2, had failed',
+        [2, 4],
+      ],
+      [
+        'unexpected',
+        'a read by process 20 at 0.03 s has element 3, but the first add of it, operation 6, began ' +
+          'only at 0.030 s, after the read had completed',
         [4, 6],
       ],
-      ['unexpected', "process 20's read, operation 4, shows 4, but no operation tried to add it", [4]],
+      ['unexpected', 'a read by process 20 at 0.03 s has element 4, but no operation tried to add it', [4]],
     ]);
   });
 
@@ -92,7 +97,9 @@ describe('set', () => {
     expect(result.anomalies).toMatchObject([
       {
         type: 'duplicated',
-        message: 'process 20\'s read, operation 2, shows {"a":1,"b":2} twice',
+        message:
+          'element {"a":1,"b":2} appears twice in a read by process 20 at 0.03 s, although clients ' +
+          'added it only once',
         ops: [2],
         detail: { times: 2 },
       },

@@ -36,8 +36,8 @@ export class Explainer {
   }
 
   lost(read: Read, { index, value }: Change, by: number): Evidence {
-    const known = by === index ? 'was acknowledged' : `was shown by operation ${by}`;
-    const text = `lacks ${formatValue(value)}, which operation ${index} had written, which ${known}, and which was never replaced`;
+    const known = by === index ? 'its write was acknowledged' : `operation ${by} had read it`;
+    const text = `lacks ${formatValue(value)}, although ${known} and no client had replaced it`;
     return this.#evidence(read, [index, by], text, value);
   }
 

@@ -61,7 +61,7 @@ describe('siblings', () => {
         ['r', 2],
       ],
       [0, 4],
-      'lacks 1, which operation 0 had written, which was acknowledged',
+      'lacks 1, although its write was acknowledged',
     ],
     [
       'resurrected',

@@ -48,9 +48,8 @@ export class Explainer {
     const behind = `${msOf(lagNs)} ms and ${counted(versionsBehind, 'version')}`;
     return {
       message:
-        `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} began at ${at(index)} and returned ` +
-        `${this.#value(old)}, though the newer ${this.#value(newer)} was there at ${at(there)}: ` +
-        `it was ${behind} behind, and the bound is ${bound}`,
+        `${keyPrefix(this.#register.key)}${describeOp(this.#history, index)} returned ${this.#value(old)}, ` +
+        `which ${this.#value(newer)} had replaced by ${at(there)}: the read was ${behind} behind, and the bound is ${bound}`,
       steps: [
         this.#olderBecause(old, newer, at),
         `${this.#value(newer)} was there at ${at(there)}, when ${this.#shows(newer)} completed.`,

@@ -45,8 +45,8 @@ describe('staleness', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'stale-read',
       message:
-        "process 1's read, operation 4, began at 0.08 s and returned 1, though the newer 2 was there at 0.03 s: " +
-        'it was 50 ms and 1 version behind, and the bound is 49 ms',
+        "process 1's read (op 4) returned 1, which 2 had replaced by 0.03 s: the read was 50 ms and " +
+        '1 version behind, and the bound is 49 ms',
       steps: [
         '1 was there when its write (operation 0) completed, and the write of 2 (operation 2) began only at 0.02 s, so it is newer.',
         '2 was there at 0.03 s, when its write (operation 2) completed.',
@@ -64,7 +64,7 @@ describe('staleness', () => {
       [2, 'read null', 90, 100],
     ];
     expect(check(list, { boundMs: 60 }).anomalies[0]!.message).toMatch(
-      /began at 0\.09 s and returned null, though the newer 1 was there at 0\.02 s: it was 70 ms/,
+      /returned null, which 1 had replaced by 0\.02 s: the read was 70 ms/,
     );
   });
 
@@ -98,7 +98,7 @@ describe('staleness', () => {
     const result = check(list, { versions: 1 });
     expect(result.anomalies[0]).toMatchObject({ type: 'too-many-versions', detail: { versionsBehind: 2 } });
     expect(result.anomalies[0]!.message).toMatch(
-      /it was 50 ms and 2 versions behind, and the bound is 1 version$/,
+      /the read was 50 ms and 2 versions behind, and the bound is 1 version$/,
     );
   });
 
@@ -113,12 +113,12 @@ describe('staleness', () => {
     expect(result.anomalies.map(({ type, message, ops }) => [type, message, ops])).toEqual([
       [
         'unwritten-value',
-        "process 1's read, operation 2, returned 1, which was never written, or whose write had failed",
+        "process 1's read (op 2) returned 1, which was never written, or whose write had failed",
         [2],
       ],
       [
         'unwritten-value',
-        "process 2's read, operation 3, returned 2, whose write, operation 6, began only after the read had completed",
+        "process 2's read (op 3) returned 2, whose write, operation 6, began only after the read had completed",
         [3, 6],
       ],
     ]);

@@ -141,5 +141,10 @@ function faultsAgainst(history: readonly NewOp[], felt: readonly ObservedFault[]
 function verdictAgainst({ verdict }: Report, isFaulty: boolean): Contradiction[] {
   if (verdict === !isFaulty) return [];
   const what = isFaulty ? 'returned a stale value' : 'did nothing wrong';
-  return [{ type: 'wrong-verdict', message: `the system under test ${what}, but the verdict is ${verdict}` }];
+  return [
+    {
+      type: 'wrong-verdict',
+      message: `the system under test ${what}, but the verdict is ${verdict === true ? 'valid' : verdict === false ? 'invalid' : verdict}`,
+    },
+  ];
 }

@@ -2,7 +2,7 @@
  * Explains losses: a single lost value, or more missing values than indeterminate dequeues can have taken.
  */
 import type { Anomaly, History } from '../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { formatValue } from '../lib/findings.ts';
 import type { QueuePart } from '../lib/queues/queue-part.ts';
 import { counted, listed } from '../lib/wording.ts';
@@ -23,10 +23,10 @@ export function explainLoss(history: History, { part, losses }: Lost, enqueue: n
   const value = history.valueAt(enqueue);
   const done = history.pairOf(enqueue);
   const at = timesOf(history, [done, finalRead]);
-  const put = `${keyPrefix(part.key)}${describeOp(history, enqueue)} put ${formatValue(value)} in`;
+  const put = `${keyPrefix(part.key)}element ${formatValue(value)} was enqueued ${completionsOf(history, [enqueue])(enqueue)}`;
   const saw = history.fAt(finalRead) === 'drain' ? 'a drain' : 'a dequeue that found nothing';
   return {
-    message: `${put}, and it was never dequeued, although operation ${finalRead} saw the queue empty later`,
+    message: `${put} but never dequeued, although the queue was empty later`,
     steps: [
       `The enqueue of ${formatValue(value)}, operation ${enqueue}, completed at ${at(done)}.`,
       `Operation ${finalRead}, ${saw}, began at ${at(finalRead)}: nothing was left when it ended, ` +

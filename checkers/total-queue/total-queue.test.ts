@@ -59,7 +59,8 @@ describe('total-queue', () => {
     expect(result.anomalies[0]).toMatchObject({
       type: 'lost',
       message:
-        "process 1's enqueue, operation 0, put 1 in, and it was never dequeued, although operation 6 saw the queue empty later",
+        'element 1 was enqueued by process 1 at 0.01 s but never dequeued, although the queue was ' +
+        'empty later',
       steps: [
         'The enqueue of 1, operation 0, completed at 0.01 s.',
         'Operation 6, a dequeue that found nothing, began at 0.04 s: nothing was left when it ended, and nothing was dequeued after it.',

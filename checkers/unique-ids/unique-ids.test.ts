@@ -37,7 +37,7 @@ describe('unique-ids', () => {
       {
         type: 'duplicate-id',
         message:
-          "process 1's generate, operation 2, returned 7 at 0.01 s, and process 3's generate, operation 6, returned 7 at 0.04 s as well",
+          "process 1's generate (op 2) returned 7 at 0.01 s, and process 3's generate (op 6) returned 7 at 0.04 s as well",
         steps: ['Ids must be unique, and 7 was returned 2 times.'],
         ops: [2, 6],
         detail: { id: 7, times: 2 },

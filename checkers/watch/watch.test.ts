@@ -95,8 +95,8 @@ describe('watch', () => {
     ],
     ['revision-order', [write(2, [2, 13])], [4, 6], 'operation 4 had seen revision 3 before it began'],
     ['stale-state', [read(2, EVENTS[1]!, EVENTS[2]!)], [4, 6], 'had seen revision 3 before it began'],
-    ['wrong-state', [read(3)], [2, 6], 'with nothing in key 1, and operation 2 shows that revision 2'],
-    ['wrong-state', [read(3, EVENTS[1]!, EVENTS[2]!)], [4, 6], 'key 0 as of revision 2, and operation 4'],
+    ['wrong-state', [read(3)], [2, 6], 'with nothing in key 1, but operation 2 shows that revision 2'],
+    ['wrong-state', [read(3, EVENTS[1]!, EVENTS[2]!)], [4, 6], 'key 0 as of revision 2, but operation 4'],
     ['wrong-state', [read(3, EVENTS[2]!, EVENTS[2]!)], [6], 'a key more than once'],
   ])('finds %s', (type, steps, ops, text) => {
     const { valid, anomalies } = check([...CHANGES, ...steps]);

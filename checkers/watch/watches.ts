@@ -16,7 +16,11 @@ export function checkWatch(watch: Watch, changes: KnownChanges): void {
     const [revision, key] = known.change;
     findings.add('lost-event', () => {
       const text = `advanced from revision ${watch.from} to ${watch.next} without revision ${revision} of key ${key}`;
-      return explain.evidence(watch, `${text}, which operation ${known.by.index} shows`, known.by.index);
+      return explain.evidence(
+        watch,
+        `${text}, although operation ${known.by.index} shows that change`,
+        known.by.index,
+      );
     });
   }
 }

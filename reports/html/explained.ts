@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import type { Anomaly, CheckResult, History } from '../../src/index.ts';
 import { typeHeadline } from './headlines.ts';
 import type { Picture } from './picture.ts';
+import type { Scene } from './swimlanes/scene.ts';
 
 export interface Evidence {
   readonly anomaly: Anomaly;
@@ -18,6 +19,8 @@ export interface Evidence {
 export interface Explanation {
   /** What broke, in a few words: `Lost write`. */
   readonly headline: string;
+  /** The first picture. Default: the operations of the witness, none of them red. */
+  readonly scene?: Scene | undefined;
   readonly pictures: readonly Picture[];
   /**
    * Summaries of operations whose values are too long to read, such as `read → 214 elements, without 17`, by

@@ -136,6 +136,11 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Sorts `n2` before `n10`. */
+export function naturalOrder(a: string, b: string): number {
+  return a.length - b.length || Number(a > b) - Number(a < b);
+}
+
 export function capitalised(sentence: string): string {
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }

@@ -2,7 +2,7 @@
  * Lookups and text for the operations that anomaly views refer to. An operation is its invocation's index.
  */
 import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
-import { momentText, NS_PER_MS } from './format.ts';
+import { momentText, NS_PER_MS, valueText } from './format.ts';
 
 /** The client operations on a key, in order of invocation. */
 export function opsOnKey(history: History, key: Key | undefined): number[] {
@@ -50,4 +50,15 @@ export function isSame(a: unknown, b: unknown): boolean {
 /** How often a list contains a value; 0 if it is not a list. */
 export function occurrences(list: unknown, value: unknown): number {
   return Array.isArray(list) ? list.reduce((sum: number, item) => sum + Number(isSame(item, value)), 0) : 0;
+}
+
+/** `has 7`, `lacks 7`, `has 2 copies of 7` */
+export function presenceText(list: unknown, element: unknown): string {
+  const times = occurrences(list, element);
+  return `${times === 0 ? 'lacks' : 'has'} ${times > 1 ? `${times} copies of ` : ''}${valueText(element)}`;
+}
+
+/** The operation whose response came last. It is the one that contradicts what was known before. */
+export function lastCompleted(history: History, ops: readonly number[]): number | undefined {
+  return ops.toSorted((a, b) => history.pairOf(a) - history.pairOf(b)).at(-1);
 }

@@ -4,8 +4,11 @@
  * reader.
  */
 
-/** `wrong` is what contradicts the rest, `right` what is as it should be, `faint` what matters less. */
-export type Tone = 'plain' | 'wrong' | 'right' | 'faint';
+/**
+ * `wrong` is red, and marks only what the history rules out. `disputed` marks the sides of a contradiction
+ * if either of them may be right. `faint` marks what matters less.
+ */
+export type Tone = 'plain' | 'wrong' | 'disputed' | 'faint';
 
 /** An interval on the table's time axis, in percent. */
 export interface Bar {

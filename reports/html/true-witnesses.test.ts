@@ -23,6 +23,8 @@ const CASES_MIN = scaled(8, 300);
 const CASES_MAX = 3000;
 /** Witnesses that are checked per type and headline, so that the common types do not take all the time. */
 const WITNESSES_MAX = scaled(3, 100);
+/** The console and the conclusion quote a message, so it is one short sentence. */
+const MESSAGE_CHARS_MAX = 185;
 
 /** The seeds that reach a checker's rare types. They only shorten the search, so a stale one is harmless. */
 const RARE_SEEDS: Readonly<Record<string, readonly number[]>> = {
@@ -89,19 +91,20 @@ it.each(checkers)('the witnesses of $name are true, for every type', async ({ na
     for (const [i, source] of sources.entries()) {
       const random = new KeyedRandom(seed, `source ${i}`);
       const { options = {}, logs = [], ...given } = source(random);
-      const check = create(options).check(given.history, contextOf({ faults: given.faults ?? [], logs }));
+      const history = withNodes(given.history);
+      const check = create(options).check(history, contextOf({ faults: given.faults ?? [], logs }));
       // One of each type; the others of a history are much alike.
       for (const anomaly of new Map(check.anomalies.map((each) => [each.type, each])).values()) {
         expect(anomalies).toHaveProperty([anomaly.type]);
-        const { headline } = explain({ anomaly, check, history: given.history });
+        const { headline } = explain({ anomaly, check, history });
         const kind = `${i} ${anomaly.type} ${headline}`;
         checked.set(kind, (checked.get(kind) ?? 0) + 1);
         if (checked.get(kind)! > WITNESSES_MAX) continue;
-        const history = withNodes(given.history);
         const { faults = randomFaults(random, history) } = given;
         const witness = witnessOf(anomaly, { history, faults, logs, check, explain });
         const ops = new PlainOps(history);
         try {
+          expect(anomaly.message.length, anomaly.message).toBeLessThanOrEqual(MESSAGE_CHARS_MAX);
           for (const oracle of expectTrueWitness(witness, { checker: name, anomaly, ops, faults, logs }))
             usedOracles.add(oracle);
         } catch (cause) {

@@ -6,7 +6,7 @@ import { isDeepStrictEqual as isEqual } from 'node:util';
 import { expect } from 'vitest';
 import { MODELS } from '../../checkers/lib/models/by-name.ts';
 import type { Anomaly } from '../../src/index.ts';
-import type { Picture } from '../html/picture.ts';
+import type { Cell, Picture } from '../html/picture.ts';
 import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';
 
 interface Shown {
@@ -17,14 +17,12 @@ interface Shown {
   readonly ops: PlainOps;
   /** The client operations on the key of the anomaly. */
   readonly onKey: readonly PlainOp[];
+  /** Declares that the history rules out these cells. No other cell may be red. */
+  ruleOut(row: number, ...columns: number[]): void;
 }
 
 const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void])[] = [
-  [/^Counter values/, counterValues],
-  [/^Values in each read/, replicaValues],
   [/^History of each element/, elements],
-  [/^Submissions of/, submissions],
-  [/^The ledger returned/, ledger],
   [/^The log of key/, log],
   [/^When the lock was/, holds],
   [/^The window that overflowed/, grants],
@@ -34,7 +32,6 @@ const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void
   [/^Dependency cycle/, cycle],
   [/^The values of/, siblings],
   [/^The accounts as read/, accounts],
-  [/^Possible values of the counter/, counterBounds],
   [/^Acknowledged writes/, revisions],
 ];
 
@@ -47,7 +44,16 @@ export function expectTruePicture(picture: Picture, anomaly: Anomaly, ops: Plain
   const rows = picture.rows.map((row) => row.map(({ text }) => text));
   for (const row of rows) expect(row).toHaveLength(picture.columns.length);
   for (const text of [picture.title, ...picture.columns, ...rows.flat()]) ops.referredTo(text);
-  oracle({ picture, rows, anomaly, ops, onKey: ops.all.filter(({ key }) => key === anomaly.key) });
+  const ruledOut = new Set<Cell | undefined>();
+  const ruleOut = (row: number, ...columns: number[]) => {
+    for (const column of columns) ruledOut.add(picture.rows.at(row)![column]);
+  };
+  oracle({ picture, rows, anomaly, ops, ruleOut, onKey: ops.all.filter(({ key }) => key === anomaly.key) });
+  const red = picture.rows.flat().filter(({ tone }) => tone === 'wrong');
+  expect(
+    red.filter((cell) => !ruledOut.has(cell)),
+    'nothing rules out these red cells',
+  ).toEqual([]);
   return oracle.name;
 }
 
@@ -64,35 +70,6 @@ function expectListed(text: string, expected: readonly PlainOp[], ops: PlainOps)
 /** The result, without the wrapper `{ value, replica }`. */
 export function replicaValue({ output }: PlainOp): unknown {
   return typeof output === 'object' && output !== null && 'value' in output ? output.value : output;
-}
-
-function counterValues({ rows, ops, onKey }: Shown): void {
-  const amounts = (f: string, holds: (op: PlainOp) => boolean) =>
-    sum(onKey.filter((op) => op.f === f && holds(op)).map(({ value }) => Number(value ?? 1)));
-  for (const [reference, returned, acknowledged, range] of rows) {
-    const read = ops.referredTo(reference!)[0]!;
-    const isDone = (op: PlainOp) => op.outcome === 'ok' && op.end < read.index;
-    const isPossible = (op: PlainOp) => op.outcome !== 'fail' && op.index < read.end;
-    expect(JSON.parse(returned!)).toEqual(replicaValue(read));
-    expect(Number(acknowledged)).toBe(amounts('increment', isDone) - amounts('decrement', isDone));
-    expect(range).toBe(`${-amounts('decrement', isPossible)} to ${amounts('increment', isPossible)}`);
-  }
-}
-
-function replicaValues({ picture, rows, ops, onKey }: Shown): void {
-  // A counter that equals the argument of an increment does not "contain" that increment.
-  expect(onKey.map(({ f }) => f)).not.toContain('increment');
-  const reads = picture.columns.flatMap((column) => ops.referredTo(column));
-  for (const [text, updates, ...presence] of rows) {
-    const value = JSON.parse(text!);
-    expectListed(
-      updates!,
-      onKey.filter((op) => op.f !== 'read' && isEqual(op.value, value)),
-      ops,
-    );
-    const has = (read: PlainOp) => isEqual(replicaValue(read), value) || count(replicaValue(read), value) > 0;
-    expect(presence).toEqual(reads.map((read) => (has(read) ? 'present' : 'absent')));
-  }
 }
 
 function elements({ rows, ops, onKey }: Shown): void {
@@ -115,19 +92,6 @@ function elements({ rows, ops, onKey }: Shown): void {
   }
 }
 
-function submissions({ picture, rows, ops, onKey }: Shown): void {
-  const id = JSON.parse(picture.title.replace('Submissions of ', ''));
-  const words: Record<string, string> = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' };
-  const more = picture.note?.replace(/And|\./g, '') ?? '';
-  expectListed(
-    rows.join(' ') + more,
-    onKey.filter(({ f, value }) => f === 'submit' && effectsOf([value])[0] === id),
-    ops,
-  );
-  for (const [reference, outcome] of rows)
-    for (const op of ops.referredTo(reference!)) expect(outcome).toBe(words[op.outcome]);
-}
-
 /** The id of each effect in a ledger, as often as it took effect. */
 export function effectsOf(ledger: unknown): unknown[] {
   return (ledger as unknown[]).flatMap((entry) => {
@@ -137,18 +101,6 @@ export function effectsOf(ledger: unknown): unknown[] {
       : [Reflect.get(entry!, 'id'), Reflect.get(entry!, 'count')];
     return Array.from({ length: times }, () => id);
   });
-}
-
-function ledger({ picture, rows, anomaly, ops }: Shown): void {
-  const entries = ops.referredTo(picture.title)[0]!.output as unknown[];
-  const { id } = anomaly.detail as { id: unknown };
-  for (const [index, entry] of rows) {
-    if (index === '') expect(effectsOf(entries)).not.toContain(id);
-    else {
-      expect(entry).toBe(JSON.stringify(entries[Number(index!.replaceAll(',', ''))]));
-      expect(effectsOf([JSON.parse(entry!)])).toContain(id);
-    }
-  }
 }
 
 /** `[verb, offset, value]` for each message of the key that an operation sent or polled. */
@@ -162,11 +114,13 @@ export function messagesOf({ output, value }: PlainOp, key: unknown): [string, n
   });
 }
 
-function log({ picture, rows, anomaly, ops }: Shown): void {
+function log({ picture, rows, anomaly, ops, ruleOut }: Shown): void {
   expect(picture.title).toContain(`key ${JSON.stringify(anomaly.key)},`);
-  expect(picture.rows.flat().map(({ tone }) => tone)).toContain('wrong');
+  expect(picture.rows.flat().some(({ tone }) => tone === 'wrong' || tone === 'disputed')).toBe(true);
+  const wasSent = (message: unknown, poll: PlainOp) =>
+    ops.all.some((op) => op.outcome !== 'fail' && op.index < poll.end && sends(op, anomaly.key, message));
   const columns = picture.columns.flatMap((column) => ops.referredTo(column));
-  for (const [offsetText, ...cells] of rows) {
+  for (const [row, [offsetText, ...cells]] of rows.entries()) {
     const offset = offsetText === 'unknown' ? null : Number(offsetText);
     for (const [i, text] of cells.entries()) {
       const messages = messagesOf(columns[i]!, anomaly.key);
@@ -174,6 +128,10 @@ function log({ picture, rows, anomaly, ops }: Shown): void {
         .filter(([, at]) => at === offset)
         .map(([verb, , value]) => `${verb} ${JSON.stringify(value)}`);
       const polled = messages.flatMap(([verb, at]) => (verb === 'polled' ? (at ?? []) : []));
+      const isGarbage = messages.some(
+        ([verb, at, value]) => verb === 'polled' && at === offset && !wasSent(value, columns[i]!),
+      );
+      if (isGarbage || text === 'skipped') ruleOut(row, i + 1);
       if (offset === null) expect(here).toEqual(expect.arrayContaining(text.split(', ').filter(Boolean)));
       else if (text !== 'skipped') expect(text).toBe(here.join(', '));
       else
@@ -182,13 +140,17 @@ function log({ picture, rows, anomaly, ops }: Shown): void {
   }
   // The send of a lost or duplicated message is shown, even if it timed out.
   const { value } = anomaly.detail as { value?: unknown };
-  const isSender = (op: PlainOp) =>
-    ['send', 'txn'].includes(op.f) &&
-    messagesOf(op, anomaly.key).some(([verb, , sent]) => verb === 'sent' && sent === value);
-  expect(columns).toEqual(expect.arrayContaining(ops.all.filter(isSender)));
+  expect(columns).toEqual(expect.arrayContaining(ops.all.filter((op) => sends(op, anomaly.key, value))));
 }
 
-function holds({ rows, ops, onKey }: Shown): void {
+function sends(op: PlainOp, key: unknown, message: unknown): boolean {
+  return (
+    ['send', 'txn'].includes(op.f) &&
+    messagesOf(op, key).some(([verb, , sent]) => verb === 'sent' && sent === message)
+  );
+}
+
+function holds({ rows, ops, onKey, ruleOut }: Shown): void {
   const spans = rows.map(([, held]) => held!.split(' to ').map(Number.parseFloat) as [number, number]);
   const [start, end] = spans.pop()!;
   expect([start, end]).toEqual([
@@ -196,6 +158,7 @@ function holds({ rows, ops, onKey }: Shown): void {
     Math.min(...spans.map(([, to]) => to)),
   ]);
   expect(start).toBeLessThanOrEqual(end);
+  ruleOut(-1, 0, 1, 2);
   for (const [i, [from, to]] of spans.entries()) {
     const acquire = ops.referredTo(rows[i]![0]!)[0]!;
     expect(acquire.outcome === 'ok' && isTime(from.toFixed(3), acquire.toS)).toBe(true);
@@ -212,20 +175,22 @@ function holds({ rows, ops, onKey }: Shown): void {
   }
 }
 
-function grants({ picture, rows, ops }: Shown): void {
+function grants({ picture, rows, ops, ruleOut }: Shown): void {
   const [granted, allowed] = /([\d.]+) granted, ([\d.]+)/.exec(picture.note!)!.slice(1).map(Number);
   for (const [i, [reference, permits, total]] of rows.entries()) {
     const { value, output } = ops.referredTo(reference!)[0]!;
     const requested =
       typeof value === 'number' ? value : ((value as { permits?: number } | null)?.permits ?? 1);
     expect(Number(permits)).toBeCloseTo(output === true ? requested : Number(output), 2);
+    // Both numbers are rounded, so they may look equal.
+    if (Number(total) >= allowed!) ruleOut(i, 2, 3);
     if (i > 0) expect(Number(total)).toBeCloseTo(Number(rows[i - 1]![2]) + Number(permits), 2);
   }
   expect(Number(rows.at(-1)![2])).toBeCloseTo(granted!, 2);
   expect(granted).toBeGreaterThanOrEqual(allowed!);
 }
 
-function linearization({ picture, rows, anomaly, ops }: Shown): void {
+function linearization({ picture, rows, anomaly, ops, ruleOut }: Shown): void {
   const order = rows.map(([index]) => ops.at(index!));
   for (const [i, op] of order.entries()) {
     expect(rows[i]![1]).toContain(op.f === 'txn' ? '' : op.f);
@@ -236,6 +201,7 @@ function linearization({ picture, rows, anomaly, ops }: Shown): void {
           expect(text).toContain('outside the witness');
       }
   }
+  if (anomaly.ops.every((op) => ops.at(op).end <= order.at(-1)!.end)) ruleOut(-1, 0, 1, 2);
   const { model: name, since } = anomaly.detail as { model: string; since?: number };
   const model = MODELS.find((each) => each.name === name);
   // Replaying needs the whole sequence, from the initial state of the whole object.
@@ -270,7 +236,7 @@ function lists({ picture, rows, anomaly, ops }: Shown): void {
       rows.map((row) => row[i + 1]),
     );
   }
-  const marked = picture.rows.filter((row) => row[1]!.tone === 'wrong');
+  const marked = picture.rows.filter((row) => row[1]!.tone === 'disputed');
   expect(marked.map(([, a, b]) => a!.text === b!.text)).toEqual([false]);
 }
 
@@ -293,7 +259,7 @@ function cycle({ picture, anomaly, ops }: Shown): void {
   }
 }
 
-function siblings({ picture, rows, ops, onKey }: Shown): void {
+function siblings({ picture, rows, anomaly, ops, onKey, ruleOut }: Shown): void {
   const read = ops.referredTo(picture.title)[0]!;
   const changes = onKey.filter((op) => op.f !== 'read' && op.outcome !== 'fail' && op.index < read.end);
   const fieldsOf = ({ value }: PlainOp) => (value ?? {}) as { value?: unknown; over?: unknown[] };
@@ -304,8 +270,10 @@ function siblings({ picture, rows, ops, onKey }: Shown): void {
         each.process === op.process && each.f === 'read' && each.outcome === 'ok' && each.index < op.index,
     )?.output ??
     [];
-  for (const [text, written, replaced, presence] of rows) {
+  for (const [row, [text, written, replaced, presence]] of rows.entries()) {
     const value = JSON.parse(text!);
+    // The claim of the headline is about this read and this value.
+    if (isEqual(anomaly.detail, { read: read.index, value })) ruleOut(row, 3);
     const times = count(read.output, value);
     expectListed(
       written!,
@@ -321,8 +289,8 @@ function siblings({ picture, rows, ops, onKey }: Shown): void {
   }
 }
 
-function accounts({ picture, rows, ops }: Shown): void {
-  const expected = Number(/must be (\S+)$/.exec(picture.title)![1]);
+function accounts({ picture, rows, ops, ruleOut }: Shown): void {
+  const expected = /must be (\S+)$/.exec(picture.title)?.[1];
   for (const [i, [reference, ...cells]] of rows.entries()) {
     const balances = ops.referredTo(reference!)[0]!.output as Record<string, number | null>;
     const names = picture.columns.slice(1, -1).map((column) => column.replace('account ', ''));
@@ -331,32 +299,20 @@ function accounts({ picture, rows, ops }: Shown): void {
       ...names.map((name) => JSON.stringify(balances[name]) ?? 'missing'),
       String(total),
     ]);
-    expect(picture.rows[i]!.at(-1)!.tone === 'wrong').toBe(total !== expected);
+    const isWrong = expected !== undefined && total !== Number(expected);
+    expect(picture.rows[i]!.at(-1)!.tone === 'wrong').toBe(isWrong);
+    if (isWrong) ruleOut(i, cells.length);
   }
 }
 
-function counterBounds({ rows, anomaly, ops, onKey }: Shown): void {
-  const [value, low, high] = rows[0]!.map(Number) as [number, number, number];
-  const read = anomaly.ops.map((op) => ops.at(op)).find(({ f }) => f === 'read')!;
-  const adds = onKey.filter((op) => op.f !== 'read' && op.outcome !== 'fail' && op.index < read.end);
-  const changeOf = ({ f, value }: PlainOp) => (f === 'decrement' ? -1 : 1) * Number(value ?? 1);
-  const isCertain = (op: PlainOp) => op.outcome === 'ok' && op.end < read.index;
-  const bound = (pick: (a: number, b: number) => number) =>
-    sum(adds.map((op) => (isCertain(op) ? changeOf(op) : pick(0, changeOf(op)))));
-  expect(value).toBe(read.output);
-  expect(low).toBeCloseTo(bound(Math.min));
-  expect(high).toBeCloseTo(bound(Math.max));
-  expect(value < low || value > high).toBe(true);
-}
-
-function revisions({ picture, rows, ops }: Shown): void {
+function revisions({ picture, rows, ops, ruleOut }: Shown): void {
   const read = ops.referredTo(picture.title)[0]!;
   const { events, items = events } = read.output as Record<string, [number, unknown, unknown][]>;
   const written = ops.all.flatMap(({ f, value, output }) => {
     const pairs = (f === 'write' ? value : f === 'delete' ? [[value, null]] : []) as [unknown, unknown][];
     return pairs.map((pair) => [output, ...pair]);
   });
-  for (const [revision, keyText, made, returned, difference] of rows) {
+  for (const [row, [revision, keyText, made, returned, difference]] of rows.entries()) {
     const key = JSON.parse(keyText!);
     const changeOf = (text: string) => {
       const [, value, at = revision] = /^(.*?)(?: \(revision (\d+)\))?$/.exec(text)!;
@@ -371,5 +327,11 @@ function revisions({ picture, rows, ops }: Shown): void {
     if (difference === 'duplicate')
       expect(items!.filter(([at, of]) => of === key && at === Number(revision)).length).toBeGreaterThan(1);
     if (/^(different|an older)/.test(difference!)) expect(changeOf(returned!)).not.toEqual(changeOf(made!));
+    if (difference === 'missing') expect([made === '—', returned]).toEqual([false, '—']);
+    const { from, key: watched = key } = Object(read.value);
+    if (difference === 'not requested') expect(Number(revision) < from || watched !== key).toBe(true);
+    if (difference === 'out of order')
+      expect(items!.some(([at], i) => at === Number(revision) && i > 0 && items![i - 1]![0] > at)).toBe(true);
+    if (difference !== '') ruleOut(row, 3, 4);
   }
 }

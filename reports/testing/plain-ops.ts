@@ -69,3 +69,11 @@ export function isTime(text: string, seconds: number | undefined): boolean {
   const digits = /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
   return seconds !== undefined && Math.abs(Number.parseFloat(text) - seconds) <= 0.5001 * 10 ** -digits;
 }
+
+/** The names by which a sentence or a lane may say where an operation ran. */
+export function serversOf({ output, node, process }: PlainOp): string[] {
+  const replica = Reflect.get(Object(output), 'replica');
+  return [typeof replica === 'number' ? `replica ${replica}` : replica, node, `process ${process}`].filter(
+    Boolean,
+  );
+}

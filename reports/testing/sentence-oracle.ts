@@ -38,6 +38,11 @@ const RULES: readonly Rule[] = [
     /process (\d+)'s ([\w-]+)(?:, | \()operation (\d+)/gi,
     (find, [process, f, op]) => find(op!).process === Number(process) && [f, 'txn'].includes(find(op!).f),
   ],
+  [
+    /process (\d+)'s ([\w-]+)(?: on (\S+))? \(op (\d+)\)/gi,
+    (find, [process, f, node, op]) =>
+      find(op!).process === Number(process) && [f, 'txn'].includes(find(op!).f) && find(op!).node === node,
+  ],
   [/operation (\d+) of process (\d+)/gi, (find, [op, process]) => find(op!).process === Number(process)],
   [
     /operation (\d+)(?:, (?:(?!operation)[^.;])*?,|,)? (began|completed|succeeded) (?:only )?at ([\d.]+) s/gi,
@@ -118,7 +123,9 @@ export function expectTrueSentence(
 ): void {
   expectGrammatical(sentence);
   const find: Find = (name) => ops.at(labels.get(name) ?? name.replace(/^operation /i, ''));
+  // The rules about `operation 12` also apply to `process 3's read (op 12)`.
+  const text = sentence.replaceAll(/\(op (\d+)\)/g, '$& operation $1,');
   for (const [pattern, holds] of RULES)
-    for (const [clause, ...groups] of sentence.matchAll(pattern))
+    for (const [clause, ...groups] of text.matchAll(pattern))
       if (!holds(find, groups, ops)) throw new Error(`"${clause}" is false, in: ${sentence}`);
 }

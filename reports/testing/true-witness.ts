@@ -4,17 +4,21 @@ import type { FaultRecord } from '../../src/index.ts';
 import type { Witness } from '../html/views/witness.ts';
 import { claimOf } from './claims/all.ts';
 import { type Facts, subjectOf } from './claims/claim.ts';
-import { effectsOf, expectTruePicture, messagesOf, replicaValue } from './picture-oracles.ts';
-import { isTime, type PlainOp } from './plain-ops.ts';
+import { expectTrueMessage } from './message-oracle.ts';
+import { expectTruePicture } from './picture-oracles.ts';
+import { isTime } from './plain-ops.ts';
 import { expectGrammatical, expectTrueSentence } from './sentence-oracle.ts';
+import { checkCaption, expectTrueSwimlanes } from './swimlane-oracle.ts';
 
 /** Throws at the first false statement. Returns the names of the picture oracles that it used. */
 export function expectTrueWitness(witness: Witness, facts: Facts): string[] {
   const { checker, anomaly, ops } = facts;
   if (!claimOf(checker, witness.headline)(subjectOf(facts)))
     throw new Error(`"${witness.headline}: ${anomaly.message}" is false`);
+  expectTrueMessage(subjectOf(facts));
   expectTrueRows(witness, facts);
   expectTrueFaults(witness, facts);
+  expectTrueSwimlanes(witness, subjectOf(facts));
   const steps = anomaly.steps ?? [];
   const introductions = steps.map((step) => /^(T\d+) is .*?operation (\d+)/.exec(step));
   const labels = new Map(introductions.flatMap((match) => (match === null ? [] : [[match[1]!, match[2]!]])));
@@ -33,7 +37,7 @@ function expectTrueRows({ rows, hiddenRowCount, servedBy }: Witness, { anomaly, 
     expect([row.process, row.node, row.outcome]).toEqual([String(op.process), op.node ?? null, op.outcome]);
     expect(isTime(row.at, op.fromS), row.at).toBe(true);
     expect(row.otherKey ?? anomaly.key?.toString()).toBe(op.key?.toString() ?? anomaly.key?.toString());
-    expectTrueSummary(row.text, op);
+    checkCaption(row.text, op);
     if (row.label !== null)
       expect(anomaly.steps).toContainEqual(
         expect.stringMatching(`^${row.label} is .*operation ${op.index}\\b`),
@@ -41,46 +45,6 @@ function expectTrueRows({ rows, hiddenRowCount, servedBy }: Witness, { anomaly, 
     // One bar ends before another starts exactly if the operation did.
     for (const other of rows)
       expect(row.x + row.width < other.x).toBe(op.outcome !== 'info' && op.end < other.index);
-  }
-}
-
-/** What the text of an operation claims about its argument and result. */
-function expectTrueSummary(text: string, op: PlainOp): void {
-  const list = replicaValue(op) as unknown[];
-  const number = (digits: string | undefined) => Number(digits!.replaceAll(',', ''));
-  const size = /→ ([\d,]+) elements(?:, (with|without) (\S+)(?: (\d+) times)?)?$/.exec(text);
-  const ledger = /→ a ledger of length ([\d,]+)(?:, with (\d+) effects? of (.*))?$/.exec(text);
-  const log = /^\w+, key (\S+): (?!read )(.*)$/.exec(text);
-  const jobs = /^ledger → ([\d,]+) jobs?, ([\d,]+) leases?$/.exec(text);
-  if (jobs !== null) {
-    expect(op.output).toMatchObject({
-      jobs: { length: number(jobs[1]) },
-      leases: { length: number(jobs[2]) },
-    });
-  } else if (size !== null) {
-    const times = list.filter((item) => JSON.stringify(item) === size[3]).length;
-    expect([list.length, times]).toEqual([number(size[1]), size[2] === 'with' ? Number(size[4] ?? 1) : 0]);
-  } else if (ledger !== null) {
-    const times = effectsOf(list).filter((id) => JSON.stringify(id) === ledger[3]).length;
-    expect([list.length, times]).toEqual([number(ledger[1]), Number(ledger[2] ?? 0)]);
-  } else if (log !== null) {
-    const messages = messagesOf(op, log[1]);
-    const polled = messages.filter(([verb]) => verb === 'polled');
-    const offsets = polled.flatMap(([, offset]) => offset ?? []);
-    const range =
-      offsets.length === 0 ? '' : ` at offsets ${Math.min(...offsets)} to ${Math.max(...offsets)}`;
-    expect([
-      ...messages.map(
-        ([verb, at, value]) => `${verb} ${JSON.stringify(value)}${at === null ? '' : ` at offset ${at}`}`,
-      ),
-      messages.length === 0 ? 'no messages' : `polled ${polled.length} messages${range}`,
-    ]).toEqual(expect.arrayContaining(log[2]!.split(', ').filter((part) => !part.endsWith('…'))));
-  } else if (!/→ (total|[\d,]+ (changes?|keys?))|: read \d|^(write|remove) .*values?$/.test(text)) {
-    // Everything else quotes the operation, so it may contain no number that the operation lacks.
-    const numbers = (from: string) => from.replace(/\d*….*?( →|$)/g, '').match(/\d+/g) ?? [];
-    expect(numbers(JSON.stringify([op.f, op.value, op.output]))).toEqual(
-      expect.arrayContaining(numbers(text)),
-    );
   }
 }
 

@@ -17,7 +17,7 @@ export function checkState(state: State, changes: KnownChanges): void {
     findings.add('wrong-state', () => {
       const text = item === undefined ? `nothing in key ${key}` : `key ${key} as of revision ${item[0]}`;
       const truth = `operation ${proof.by.index} shows that revision ${proof.change[0]} had changed it`;
-      return explain.evidence(state, `${described} ${text}, and ${truth}`, proof.by.index);
+      return explain.evidence(state, `${described} ${text}, but ${truth}`, proof.by.index);
     });
   }
 }

@@ -2,10 +2,11 @@
  * Explains elements that no set read may contain: those that cannot have been added by then, and duplicates.
  */
 import { type Anomaly, type History, NONE } from '../../../src/index.ts';
-import { describeOp, inOrder, keyPrefix, timesOf } from '../describe-op.ts';
+import { eachClientOp } from '../client-ops.ts';
+import { completionsOf, inOrder, keyPrefix, timesOf } from '../describe-op.ts';
 import { formatValue } from '../findings.ts';
-import { counted } from '../wording.ts';
-import type { SetPart } from './set-part.ts';
+import { counted, howOften } from '../wording.ts';
+import { isAdd, type SetPart } from './set-part.ts';
 
 /** A read's observation of an element, identified by its code. */
 export interface Observation {
@@ -30,7 +31,7 @@ export function unexpectedElement(history: History, observation: Observation): E
   const add = later === NONE ? failed : later;
   const { why, steps } = whyUnexpected(history, { read, later, failed });
   return {
-    message: `${where}${describeOp(history, read)} shows ${text}, but ${why}`,
+    message: `${where}a read ${completionsOf(history, [read])(read)} has element ${text}, but ${why}`,
     steps: [`Operation ${read} shows ${text}.`, ...steps],
     ops: inOrder(add === NONE ? [read] : [add, read]),
     ...key,
@@ -60,18 +61,37 @@ function whyUnexpected(
   return { why: `its add, operation ${failed}, had failed`, steps: [step] };
 }
 
+/** The witness of a duplicate has at most this many adds of the element. */
+const ADDS_MAX = 20;
+
+/** The adds of the element that may have taken effect before the read completed. */
+function addsBefore(history: History, { part, read, code }: Observation): number[] {
+  const adds: number[] = [];
+  eachClientOp(history, ({ index, outcome }) => {
+    if (index > history.pairOf(read) || outcome === 'fail' || !isAdd(history.fAt(index))) return;
+    if (history.keyAt(index) === part.key && part.elements.find(history.valueAt(index)) === code)
+      adds.push(index);
+  });
+  return adds;
+}
+
 export function duplicatedElement(
   history: History,
   observation: Observation & { readonly times: number },
 ): Explained {
   const { read, times } = observation;
   const { where, value, text, key } = common(observation);
+  const adds = addsBefore(history, observation);
+  const added =
+    adds.length > 1
+      ? `; clients added it ${howOften(adds.length)}, but a set must ignore a repeated add`
+      : `, although ${adds.length === 1 ? 'clients added it only once' : 'no client had added it'}`;
   return {
-    message: `${where}${describeOp(history, read)} shows ${text} ${times === 2 ? 'twice' : `${times} times`}`,
+    message: `${where}element ${text} appears ${howOften(times)} in a read ${completionsOf(history, [read])(read)}${added}`,
     steps: [
       `The list that operation ${read} returned holds ${text} in ${counted(times, 'place')}; a set holds it once.`,
     ],
-    ops: [read],
+    ops: inOrder([...adds.slice(0, ADDS_MAX), read]),
     ...key,
     detail: { element: value, times },
   };

@@ -4,15 +4,12 @@
  * informative dependency.
  */
 import type { Anomaly, AnomalyEdge, History, Key } from '../../../src/index.ts';
-import { clockFor } from '../wording.ts';
+import { clockFor, cycleMessage } from '../wording.ts';
 import { boundaryOf } from './consistency-models.ts';
 import type { Cycle, CycleStep } from './cycle-kinds.ts';
 import { EDGE, edgeName } from './edge-types.ts';
 import type { TxnTable } from './txn-table.ts';
 import { txnNoun, txnText } from './txn-text.ts';
-
-/** Longer cycles are summarized by their first and last dependencies. */
-const LISTED_MAX = 4;
 
 /** The names of a dependency's two transactions. */
 export interface Names {
@@ -61,7 +58,7 @@ export function cycleAnomaly(input: CycleInput): Anomaly {
   });
   return {
     type,
-    message: messageOf(edges.map((edge) => edge.text)),
+    message: cycleMessage(edges.map((edge) => edge.text)),
     steps: [
       ...rows.map((row) => `${nameOf(row)} is ${txnNoun(history, table, row)}.`),
       ...edges.map((edge, i) => (i === edges.length - 1 ? `But ${edge.why}` : edge.why)),
@@ -133,11 +130,4 @@ function clauseOf({ history, table, clause }: CycleInput, step: CycleStep, names
     `${names.from} had succeeded at ${clock(times[0])} (event ${done}), ` +
     `before ${names.to} began at ${clock(times[1])} (event ${began})`;
   return { text };
-}
-
-function messageOf(clauses: readonly string[]): string {
-  const count = clauses.length;
-  const last = clauses.at(-1)!;
-  if (count <= LISTED_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
-  return `T1 to T${count} each precede the next: ${clauses[0]}; and so on; but ${last}`;
 }

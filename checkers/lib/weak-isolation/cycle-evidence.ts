@@ -3,6 +3,7 @@
  * visible to its reader, so each such edge is justified before it is used.
  */
 import type { Anomaly, AnomalyEdge, History } from '../../../src/index.ts';
+import { cycleMessage } from '../wording.ts';
 import type { CommitEdge } from './commit-order.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
@@ -36,9 +37,6 @@ export interface CycleInput {
   readonly steps: readonly Step[];
   readonly visibilityOf: VisibilityOf;
 }
-
-/** For longer cycles, only the first and last steps are described. */
-const LISTED_MAX = 4;
 
 class CycleExplainer {
   readonly builder: ExplanationBuilder;
@@ -110,7 +108,7 @@ export function cycleAnomaly(input: CycleInput): Omit<Anomaly, 'type'> {
   builder.say('So each transaction precedes itself: a contradiction.');
   return builder.anomaly({
     type: input.type,
-    message: messageOf(clauses),
+    message: cycleMessage(clauses),
     rulesOut: modelsRuledOutBy(input.type, builder.usesSessions),
     edges,
     ...(explainer.commitOrder.length === 0 ? {} : { detail: { commitOrder: explainer.commitOrder } }),
@@ -147,10 +145,4 @@ function rotated(steps: readonly Step[]): readonly Step[] {
   const earliest = steps.reduce((best, { from }, i) => (from < steps[best]!.from ? i : best), 0);
   const start = last >= 0 ? (last + 1) % steps.length : earliest;
   return [...steps.slice(start), ...steps.slice(0, start)];
-}
-
-function messageOf(clauses: readonly string[]): string {
-  const last = clauses.at(-1)!;
-  if (clauses.length <= LISTED_MAX) return `${clauses.slice(0, -1).join('; ')}; but ${last}`;
-  return `T1 to T${clauses.length} each precede the next: ${clauses[0]}; and so on; but ${last}`;
 }

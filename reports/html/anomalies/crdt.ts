@@ -1,10 +1,13 @@
-/** CRDT anomalies: the reads of the replicas side by side, beside the updates that they may reflect. */
+/**
+ * Anomalies of replicated data: a lane per replica, with the updates of one disputed element and the reads.
+ * Everything comes from the history, so results that earlier releases stored get the same picture.
+ */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { opText, plural, valueText } from '../format.ts';
+import { naturalOrder, opText, plural, valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { isSame, occurrences, opReference, opReferences, opsOnKey, responseOf } from '../operations.ts';
-import { cell, type Picture, table } from '../picture.ts';
+import { isSame, lastCompleted, occurrences, opsOnKey, presenceText, responseOf } from '../operations.ts';
+import { type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'unwritten-value': 'Garbage read: a value that no update had written',
@@ -16,57 +19,125 @@ const HEADLINES: Readonly<Record<string, string>> = {
   divergent: 'Replicas did not converge',
   'strong-convergence': 'Strong convergence violated: same updates, different values',
 };
-const COUNTER_UPDATES = ['increment', 'decrement'];
-const UPDATES = [...COUNTER_UPDATES, 'add', 'remove', 'write'];
+/** These types show that two reads disagree, but not which of them is wrong. */
+const DISAGREEMENTS = ['divergent', 'strong-convergence'];
+/** Why the last read of any other type is wrong. */
+const OBJECTIONS: Readonly<Record<string, string>> = {
+  'unwritten-value': 'no update explains this',
+  'lost-update': 'an acknowledged update is lost',
+  'lost-element': 'an acknowledged update is lost',
+  resurrected: 'an old value is back',
+  'non-monotonic-read': 'contradicts the earlier read',
+};
 const VALUES_MAX = 8;
-const READS_MAX = 4;
-
-interface Read {
-  readonly op: number;
-  readonly replica: string | undefined;
-  readonly value: unknown;
-}
+/** Elements among which the one with the simplest story is chosen. The checker's message names as many. */
+const CANDIDATES_MAX = 3;
 
 interface Replicated {
   readonly anomaly: Anomaly;
   readonly history: History;
-  /** Every update of the object, whatever its outcome. */
+  /** The reads of the witness, and the one that completed last. */
+  readonly reads: readonly number[];
+  readonly last: number;
+  /** The updates that those reads may reflect, and any others of the witness. */
   readonly updates: readonly number[];
-  /** The reads of the witness. */
-  readonly reads: readonly Read[];
+}
+
+/** What a picture is about. */
+interface Subject {
+  readonly title: string;
+  readonly updates: readonly number[];
+  readonly element?: unknown;
 }
 
 const view: AnomalyView = {
-  checkers: ['crdt'],
+  checkers: ['crdt', 'convergence'],
   explain({ anomaly, history }) {
     const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
-    const updates = opsOnKey(history, anomaly.key).filter((op) => UPDATES.includes(history.fAt(op)));
-    const reads = anomaly.ops.filter((op) => isRead(history, op)).map((op) => readOf(history, op));
-    const object = { anomaly, history, updates, reads: reads.slice(-READS_MAX) };
-    const isCounter = updates.some((op) => COUNTER_UPDATES.includes(history.fAt(op)));
-    return {
-      headline,
-      pictures: reads.length === 0 ? [] : isCounter ? [counts(object)] : contents(object),
-      related: latestRemove(object),
-      summaries: new Map(anomaly.ops.map((op) => [op, summaryOf(history, op)])),
-    };
+    const summaries = new Map(anomaly.ops.map((op) => [op, summaryOf(history, op)]));
+    const reads = anomaly.ops.filter((op) => isRead(history, op));
+    const last = lastCompleted(history, reads);
+    if (last === undefined) return { headline, pictures: [], summaries };
+    const isPossible = (op: number) => op < history.pairOf(last) && history.outcomeOf(op) !== 'fail';
+    const updates = opsOnKey(history, history.keyAt(last)).filter(
+      (op) => history.fAt(op) !== 'read' && (isPossible(op) || anomaly.ops.includes(op)),
+    );
+    return { headline, pictures: [], summaries, scene: sceneOf({ anomaly, history, reads, last, updates }) };
   },
 };
 export default view;
 
-/** No remove can justify a lost element, so none is in the witness. Yet one is usually what lost it. */
-function latestRemove({ anomaly, history, updates, reads }: Replicated): Map<number, string> {
+function sceneOf(object: Replicated): Scene {
+  const { anomaly, history, reads, last } = object;
+  const { title, updates, element } = subjectOf(object);
+  const isDisagreement = DISAGREEMENTS.includes(anomaly.type);
+  const compared = [
+    last,
+    lastCompleted(
+      history,
+      reads.filter((op) => op !== last),
+    ),
+  ];
+  const { ops, omittedCount } = mostRelevant([
+    ...reads,
+    ...anomaly.ops.toReversed(),
+    ...updates.toReversed(),
+  ]);
+  const marks = ops.map((op): Mark => {
+    const { replica, value } = resultOf(history, op);
+    const isAboutElement = element !== undefined && reads.includes(op);
+    const text = isAboutElement ? `read → ${presenceText(value, element)}` : summaryOf(history, op, false);
+    const mark = { op, text, lane: typeof replica === 'number' ? `replica ${replica}` : replica };
+    if (isDisagreement) return compared.includes(op) ? { ...mark, tone: 'disputed' } : mark;
+    return op === last ? { ...mark, tone: 'wrong', note: objectionTo(anomaly) } : mark;
+  });
+  const notes = isDisagreement ? ['The reads must agree, but they do not show which of them is wrong.'] : [];
+  return { title, marks, omittedCount, notes };
+}
+
+function objectionTo({ type, detail }: Anomaly): string {
+  const { bound, after, read = after } = (detail ?? {}) as { bound?: number; read?: number; after?: number };
+  if (bound === undefined) return OBJECTIONS[type] ?? 'the updates cannot add up to this';
+  return `must be at ${read! < bound ? 'least' : 'most'} ${bound}`;
+}
+
+function subjectOf(object: Replicated): Subject {
+  const { history, reads, updates } = object;
+  const values = reads.map((op) => resultOf(history, op).value);
+  if (updates.some((op) => history.fAt(op) === 'write')) {
+    const returned = [...values, ...values.flat()];
+    const sources = updates.filter((op) => occurrences(returned, history.valueAt(op)) > 0);
+    return { title: 'The writes and the reads, by replica', updates: sources };
+  }
+  const element = values.every(Array.isArray) ? disputedElement(object, values) : undefined;
+  if (element === undefined) return { title: 'The updates and the reads, by replica', updates };
+  return { title: `Element ${valueText(element)}, by replica`, element, updates: updatesOf(object, element) };
+}
+
+function updatesOf({ history, updates }: Replicated, element: unknown): number[] {
+  return updates.filter((op) => isSame(history.valueAt(op), element));
+}
+
+/** The element that the anomaly names, or else one on which its reads differ and that has few updates. */
+function disputedElement(object: Replicated, [a = [], b = []]: readonly unknown[][]): unknown {
+  const { anomaly, history, updates } = object;
   const { element } = (anomaly.detail ?? {}) as { element?: unknown };
-  const read = reads.at(-1);
-  if (element === undefined || read === undefined) return new Map();
-  const remove = updates.findLast(
-    (op) =>
-      op < history.pairOf(read.op) &&
-      history.fAt(op) === 'remove' &&
-      history.outcomeOf(op) !== 'fail' &&
-      isSame(history.valueAt(op), element),
-  );
-  return new Map(remove === undefined ? [] : [[remove, `the latest remove of ${valueText(element)}`]]);
+  if (element !== undefined) return element;
+  const update = updates.find((op) => anomaly.ops.includes(op));
+  if (update !== undefined) return history.valueAt(update);
+  const candidates = [...onlyIn(a, b), ...onlyIn(b, a)];
+  const counts = candidates.map((candidate) => updatesOf(object, candidate).length);
+  return candidates[counts.indexOf(Math.min(...counts))];
+}
+
+function onlyIn(list: readonly unknown[], other: readonly unknown[]): unknown[] {
+  // Comparing texts first keeps this fast for large sets. Equal objects may still differ in their text.
+  const texts = new Set(other.map((element) => JSON.stringify(element)));
+  return list
+    .filter((element) => !texts.has(JSON.stringify(element)))
+    .filter((element) => typeof element !== 'object' || occurrences(other, element) === 0)
+    .sort((x, y) => naturalOrder(valueText(x), valueText(y)))
+    .slice(0, CANDIDATES_MAX);
 }
 
 function isRead(history: History, op: number): boolean {
@@ -74,90 +145,25 @@ function isRead(history: History, op: number): boolean {
 }
 
 /** A response may be wrapped as `{ value, replica, seen }`. */
-function readOf(history: History, op: number): Read {
+function resultOf(history: History, op: number): { replica: string | number | undefined; value: unknown } {
   const response = responseOf(history, op);
   const fields = typeof response === 'object' && response !== null ? Object.keys(response) : [];
   const isWrapped =
     fields.some((name) => name === 'replica' || name === 'seen') &&
     fields.every((name) => ['value', 'replica', 'seen'].includes(name));
-  if (!isWrapped) return { op, replica: undefined, value: response };
+  if (!isWrapped) return { replica: undefined, value: response };
   const { value, replica } = response as { value?: unknown; replica?: unknown };
-  return { op, replica: replica === undefined || replica === null ? undefined : String(replica), value };
+  return { replica: typeof replica === 'string' || typeof replica === 'number' ? replica : undefined, value };
 }
 
 /** `add 2 at replica n1`, `read at replica n2 → [1,2]` */
-function summaryOf(history: History, op: number): string {
+function summaryOf(history: History, op: number, namesReplica = true): string {
   if (history.outcomeOf(op) !== 'ok') return opText(history, op);
-  const { replica, value } = readOf(history, op);
-  const where = replica === undefined ? '' : ` at replica ${replica}`;
+  const { replica, value } = resultOf(history, op);
+  const where = replica === undefined || !namesReplica ? '' : ` at replica ${replica}`;
   const isLong = Array.isArray(value) && value.length > VALUES_MAX;
   if (isRead(history, op))
     return `read${where} → ${isLong ? plural(value.length, 'element') : valueText(value)}`;
   const argument = history.valueAt(op) ?? null;
   return `${history.fAt(op)}${argument === null ? '' : ` ${valueText(argument)}`}${where}`;
-}
-
-/** For sets and registers: the values that the witness updates, then those on which its reads differ. */
-function contents({ anomaly, history, updates, reads }: Replicated): Picture[] {
-  const has = ({ value }: Read, wanted: unknown) => isSame(value, wanted) || occurrences(value, wanted) > 0;
-  const byText = new Map<string, unknown>();
-  for (const op of updates)
-    if (anomaly.ops.includes(op)) byText.set(valueText(history.valueAt(op)), history.valueAt(op));
-  const { element, value: named = element } = (anomaly.detail ?? {}) as {
-    element?: unknown;
-    value?: unknown;
-  };
-  if (named !== undefined) byText.set(valueText(named), named);
-  for (const value of reads.flatMap((read) => read.value ?? []))
-    if (byText.size <= VALUES_MAX && !reads.every((read) => has(read, value)))
-      byText.set(valueText(value), value);
-  if (byText.size === 0) return [];
-  const rows = [...byText.values()].slice(0, VALUES_MAX).map((value) => {
-    const own = updates.filter((op) => isSame(history.valueAt(op), value));
-    const inWitness = own.filter((op) => anomaly.ops.includes(op));
-    const latest = own.filter((op) => op < history.pairOf(reads.at(-1)!.op)).reverse();
-    const tone = named === undefined || isSame(value, named) ? 'wrong' : 'plain';
-    return [
-      cell(valueText(value)),
-      cell(opReferences(history, [...new Set([...inWitness, ...latest, ...own])])),
-      // The last read is the one that contradicts what came before.
-      ...reads.map((read) =>
-        cell(has(read, value) ? 'present' : 'absent', read === reads.at(-1) ? tone : 'plain'),
-      ),
-    ];
-  });
-  return [
-    table({
-      title: 'Values in each read',
-      columns: ['value', 'updates', ...reads.map(({ op }) => opReference(history, op))],
-      rows,
-      ...(byText.size > VALUES_MAX && { note: `Only the first ${plural(VALUES_MAX, 'value')} are listed.` }),
-    }),
-  ];
-}
-
-/** A counter's value does not reveal its updates, so each read is compared with their sums. */
-function counts({ history, updates, reads }: Replicated): Picture {
-  const sum = (ops: readonly number[]) => ops.reduce((total, op) => total + amountOf(history, op), 0);
-  const rows = reads.map(({ op: read, value }) => {
-    const acknowledged = updates.filter((op) => history.outcomeOf(op) === 'ok' && history.pairOf(op) < read);
-    const possible = updates.filter((op) => history.outcomeOf(op) !== 'fail' && op < history.pairOf(read));
-    const signed = (sign: number) => sum(possible.filter((op) => Math.sign(amountOf(history, op)) === sign));
-    return [
-      cell(opReference(history, read)),
-      cell(valueText(value), read === reads.at(-1)!.op ? 'wrong' : 'plain'),
-      cell(sum(acknowledged)),
-      cell(`${signed(-1)} to ${signed(1)}`),
-    ];
-  });
-  return table({
-    title: 'Counter values, and the updates before each read',
-    columns: ['read', 'returned', 'sum of acknowledged updates', 'range of any subset of updates'],
-    rows,
-  });
-}
-
-function amountOf(history: History, op: number): number {
-  const amount = Number(history.valueAt(op) ?? 1);
-  return history.fAt(op) === 'decrement' ? -amount : amount;
 }

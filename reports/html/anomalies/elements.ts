@@ -3,8 +3,17 @@ import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView, Evidence } from '../explained.ts';
 import { plural, valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { isSame, occurrences, opReferences, opsOnKey, responseOf } from '../operations.ts';
+import {
+  isSame,
+  lastCompleted,
+  occurrences,
+  opReferences,
+  opsOnKey,
+  presenceText,
+  responseOf,
+} from '../operations.ts';
 import { type Cell, cell, type Picture, table } from '../picture.ts';
+import { type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   lost: 'Lost write: an element is missing',
@@ -31,6 +40,7 @@ const view: AnomalyView = {
     const own = subjectsOf(anomaly, history);
     return {
       headline: HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type),
+      scene: own.length === 1 ? sceneOf(anomaly, history, own[0]!.element) : undefined,
       pictures: own.length === 0 ? [] : [elementTable(evidence)],
       summaries: listSummaries(history, anomaly.ops, own.length === 1 ? own[0] : undefined),
     };
@@ -46,6 +56,35 @@ function subjectsOf({ detail, ops }: Anomaly, history: History): Subject[] {
   return adds.map((op) => ({ element: history.valueAt(op), ops }));
 }
 
+/** Every add of the element until the wrong read, and the reads of the witness. */
+function sceneOf(anomaly: Anomaly, history: History, element: unknown): Scene | undefined {
+  const reads = anomaly.ops.filter((op) => !ADDS.includes(history.fAt(op)) && history.outcomeOf(op) === 'ok');
+  const isMissing = anomaly.type === 'lost' || anomaly.type === 'stale';
+  const wrong = lastCompleted(
+    history,
+    reads.filter((op) => returned(history, op, element) !== isMissing),
+  );
+  if (wrong === undefined) return undefined;
+  const adds = opsOnKey(history, anomaly.key).filter(
+    (op) =>
+      op < history.pairOf(wrong) && ADDS.includes(history.fAt(op)) && isSame(history.valueAt(op), element),
+  );
+  const { ops, omittedCount } = mostRelevant([wrong, ...anomaly.ops, ...adds]);
+  const marks = ops.map((op): Mark => {
+    if (!reads.includes(op)) return { op, note: history.outcomeOf(op) === 'ok' ? 'acknowledged' : undefined };
+    const text = `${history.fAt(op)} → ${presenceText(responseOf(history, op), element)}`;
+    return { op, ...(isListing(history, op) && { text }), tone: op === wrong ? 'wrong' : 'plain' };
+  });
+  return { title: `Element ${valueText(element)}`, marks, omittedCount };
+}
+
+function returned(history: History, op: number, element: unknown): boolean {
+  const response = responseOf(history, op);
+  if (isListing(history, op)) return occurrences(response, element) > 0;
+  // A dequeue returns null for an empty queue.
+  return response !== null && isSame(response, element);
+}
+
 /** `read → 214 elements, without 17` */
 function listSummaries(history: History, ops: readonly number[], subject: Subject | undefined) {
   const summaries = new Map<number, string>();
@@ -58,7 +97,7 @@ function listSummaries(history: History, ops: readonly number[], subject: Subjec
       const [times, text] = [occurrences(list, subject.element), valueText(subject.element)];
       summaries.set(
         op,
-        `${size}, ${times === 0 ? 'without' : 'with'} ${text}${times > 1 ? ` ${times} times` : ''}`,
+        `${size}, ${times === 0 ? 'without' : 'with'} ${times > 1 ? `${times} copies of ` : ''}${text}`,
       );
     }
   }
@@ -79,15 +118,9 @@ function elementTable({ anomaly, check, history }: Evidence): Picture {
   const ops = opsOnKey(history, anomaly.key);
   const adds = ops.filter((op) => ADDS.includes(history.fAt(op)));
   const reads = ops.filter((op) => !ADDS.includes(history.fAt(op)) && history.outcomeOf(op) === 'ok');
-  const isMissing = anomaly.type === 'lost' || anomaly.type === 'stale';
 
   const rowOf = ({ element, ops: witness }: Subject): Cell[] => {
-    const returns = (op: number) => {
-      const response = responseOf(history, op);
-      if (isListing(history, op)) return occurrences(response, element) > 0;
-      // A dequeue returns null for an empty queue.
-      return response !== null && isSame(response, element);
-    };
+    const returns = (op: number) => returned(history, op, element);
     const named = reads.filter((op) => witness.includes(op));
     const present = named.filter(returns);
     // The witness holds only what proves the anomaly, so look for a read elsewhere before saying "none".
@@ -103,13 +136,14 @@ function elementTable({ anomaly, check, history }: Evidence): Picture {
           adds.filter((op) => isSame(history.valueAt(op), element)),
         ),
       ),
-      cell(opReferences(history, latest === undefined ? present : [latest]), isMissing ? 'plain' : 'wrong'),
-      cell(absent.length === 0 ? '' : opReferences(history, absent), isMissing ? 'wrong' : 'plain'),
+      cell(opReferences(history, latest === undefined ? present : [latest])),
+      cell(absent.length === 0 ? '' : opReferences(history, absent)),
     ];
   };
   return table({
     title: 'History of each element',
     columns: ['element', 'added by', 'returned by', 'missing from'],
     rows: subjects.map(rowOf),
+    folded: true,
   });
 }

@@ -1,10 +1,10 @@
-/** Lost, duplicated and unexpected effects: every attempt of the request, and its entries in the ledger. */
+/** Lost, duplicated and unexpected effects: every attempt of the request, and the effects that were read. */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { countText, plural, valueText } from '../format.ts';
+import { plural, valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { opReference, opsOnKey, responseOf } from '../operations.ts';
-import { cell, type Picture, table } from '../picture.ts';
+import { opsOnKey, responseOf } from '../operations.ts';
+import { type Mark, mostRelevant, type Scene, witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'lost-effect': 'Lost effect of an acknowledged request',
@@ -13,25 +13,36 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'unexpected-effect': 'Unexpected effect: it had not been requested',
   'stale-effect': 'Stale effect: accepted from a former lock holder',
 };
-const OUTCOMES = { ok: 'acknowledged', fail: 'failed', info: 'indeterminate' } as const;
-const NEAR = 2;
-const ROWS_MAX = 8;
+const EXPECTED: Readonly<Record<string, string>> = {
+  'lost-effect': 'expected exactly one',
+  'duplicated-effect': 'expected at most one',
+};
+
+interface Detail {
+  readonly id?: unknown;
+  /** For a stale effect: the newer fencing token, and the older one that was accepted after it. */
+  readonly tokens?: readonly [number, number];
+}
 
 const view: AnomalyView = {
   checkers: ['exactly-once'],
   explain({ anomaly, history }) {
     const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
-    const { id } = (anomaly.detail ?? {}) as { id?: unknown };
-    const reads = anomaly.ops.filter(
-      (op) => history.fAt(op) !== 'submit' && Array.isArray(responseOf(history, op)),
-    );
-    const summaries = new Map(reads.map((op) => [op, summaryOf(history, op, id)]));
-    if (id === undefined) return { headline, pictures: [], summaries };
-    const pictures = [attempts(anomaly, history, id), ...reads.map((op) => ledger(history, op, id))];
-    return { headline, pictures, summaries };
+    const { id, tokens } = (anomaly.detail ?? {}) as Detail;
+    const read = anomaly.ops.find((op) => isRead(history, op));
+    if (read === undefined || (id ?? tokens) === undefined) return { headline, pictures: [] };
+    const text = tokens ? `read → token ${tokens[1]} after token ${tokens[0]}` : readText(history, read, id);
+    const scene = tokens
+      ? witnessScene(anomaly.ops, [{ op: read, tone: 'wrong', note: 'tokens must not decrease' }])
+      : requestScene(anomaly, history, read, id);
+    return { headline, scene, pictures: [], summaries: new Map([[read, text]]) };
   },
 };
 export default view;
+
+function isRead(history: History, op: number): boolean {
+  return history.fAt(op) === 'effects' && Array.isArray(responseOf(history, op));
+}
 
 /** An entry is an id, `[id, count]` or `{ id, count }`. */
 function effectsIn(entry: unknown, wanted: unknown): number {
@@ -42,16 +53,16 @@ function effectsIn(entry: unknown, wanted: unknown): number {
   return id === wanted ? Number(count) : 0;
 }
 
-function effectCount(entries: readonly unknown[], id: unknown): number {
-  return entries.reduce((sum: number, entry) => sum + effectsIn(entry, id), 0);
+/** `#7`, `"a"`. A bare number would read as a count. */
+function idText(id: unknown): string {
+  return `${typeof id === 'number' ? '#' : ''}${valueText(id)}`;
 }
 
-function summaryOf(history: History, op: number, id: unknown): string {
+/** `read → no effect of #7`, `read → 2 effects of #7` */
+function readText(history: History, op: number, id: unknown): string {
   const entries = responseOf(history, op) as unknown[];
-  const size = `${history.fAt(op)} → a ledger of length ${countText(entries.length)}`;
-  return id === undefined
-    ? size
-    : `${size}, with ${plural(effectCount(entries, id), 'effect')} of ${valueText(id)}`;
+  const count = entries.reduce((sum: number, entry) => sum + effectsIn(entry, id), 0);
+  return `read → ${count === 0 ? 'no effect' : plural(count, 'effect')} of ${idText(id)}`;
 }
 
 /** The argument is an id, or an object with one. */
@@ -59,38 +70,24 @@ function submittedId(value: unknown): unknown {
   return typeof value === 'object' && value !== null && 'id' in value ? value.id : value;
 }
 
-/** Every attempt of the request; a client retries when it gets no response. */
-function attempts({ key }: Anomaly, history: History, id: unknown): Picture {
-  const ops = opsOnKey(history, key).filter(
+/** Every attempt of the request, the wrong read, and the last read before it that had another result. */
+function requestScene(anomaly: Anomaly, history: History, read: number, id: unknown): Scene {
+  const before = opsOnKey(history, anomaly.key).filter(
+    (op) => op < history.pairOf(read) || anomaly.ops.includes(op),
+  );
+  const attempts = before.filter(
     (op) => history.fAt(op) === 'submit' && submittedId(history.valueAt(op)) === id,
   );
-  const rows = ops
-    .slice(0, ROWS_MAX)
-    .map((op) => [cell(opReference(history, op)), cell(OUTCOMES[history.outcomeOf(op)])]);
-  return table({
-    title: `Submissions of ${valueText(id)}`,
-    columns: ['submission', 'outcome'],
-    rows: rows.length > 0 ? rows : [[cell('none', 'wrong'), cell('')]],
-    ...(ops.length > ROWS_MAX && { note: `And ${ops.length - ROWS_MAX} more.` }),
+  const result = readText(history, read, id);
+  const earlier = before
+    .filter((op) => op > (attempts[0] ?? read) && isRead(history, op))
+    .findLast((op) => readText(history, op, id) !== result);
+  const { ops, omittedCount } = mostRelevant([read, ...anomaly.ops, ...attempts, earlier ?? read]);
+  const marks = ops.map((op): Mark => {
+    if (op === read) return { op, tone: 'wrong', note: EXPECTED[anomaly.type] ?? 'expected none' };
+    if (op === earlier) return { op, text: readText(history, op, id) };
+    const text = `submit ${idText(id)}${op === attempts[0] ? '' : ' again'}`;
+    return { op, text, note: history.outcomeOf(op) === 'ok' ? 'acknowledged' : undefined };
   });
-}
-
-/** The neighbours of each entry with the id, if it has any. */
-function ledger(history: History, op: number, id: unknown): Picture {
-  const entries = responseOf(history, op) as unknown[];
-  const textOf = (some: readonly unknown[]) => some.map((entry) => valueText(entry)).join(' ');
-  const positions = entries.flatMap((entry, i) => (effectsIn(entry, id) > 0 ? [i] : []));
-  const rows = positions
-    .slice(0, ROWS_MAX)
-    .map((i) => [
-      cell(countText(i)),
-      cell(valueText(entries[i]), 'wrong'),
-      cell(textOf(entries.slice(Math.max(0, i - NEAR), i + NEAR + 1)), 'faint'),
-    ]);
-  const missing = [cell(''), cell(`${valueText(id)} is missing`, 'wrong'), cell('')];
-  return table({
-    title: `The ledger returned by ${opReference(history, op)}`,
-    columns: ['index', 'entry', 'neighbours'],
-    rows: rows.length > 0 ? rows : [missing],
-  });
+  return { title: `Request ${idText(id)}: its attempts and its effects`, marks, omittedCount };
 }

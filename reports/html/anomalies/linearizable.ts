@@ -6,6 +6,7 @@ import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
 import { opText, plural } from '../format.ts';
 import { cell, type Picture, table } from '../picture.ts';
+import { MARKS_MAX, type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
 interface Detail {
   /** How the operations contradict each other. */
@@ -42,6 +43,7 @@ const view: AnomalyView = {
     if (detail === null) return null;
     return {
       headline: headlineOf(detail, history),
+      scene: sceneOf(anomaly, detail, history),
       pictures: [furthestOrder(detail, history), ...deadEnds(detail, history)],
       ...(detail.source && {
         related: new Map([[detail.source.op, `a source of ${detail.source.state}`]]),
@@ -66,6 +68,32 @@ function headlineOf({ shape, fate, model, last, unable }: Detail, history: Histo
   return HEADLINES[shape] ?? 'Not linearizable';
 }
 
+/** The end of the longest valid linearization, and the operation that cannot follow it. */
+function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
+  const { linearized, last, state, source, note } = detail;
+  // The impossible operation and the source of its value need room too.
+  const order = linearized.slice(2 - MARKS_MAX);
+  const ranked = [
+    last,
+    ...order.map(({ op }) => op),
+    ...(source ? [source.op] : []),
+    ...anomaly.ops.toReversed(),
+  ];
+  const { ops, omittedCount } = mostRelevant(ranked);
+  const marks = ops.map((op): Mark => {
+    if (op === last) return { op, tone: 'wrong', note: `impossible: the state is ${state}` };
+    return { op, note: history.nodeOf(op) === undefined ? undefined : `process ${history.processAt(op)}` };
+  });
+  const legend = 'A dot marks where an operation takes effect in the longest valid order of the witness.';
+  return {
+    title: 'No order of the operations explains the red result',
+    marks,
+    omittedCount,
+    linearization: { order, impossible: last },
+    notes: order.length === 0 ? [] : [legend, ...(note === undefined ? [] : [note])],
+  };
+}
+
 function furthestOrder(detail: Detail, history: History): Picture {
   const { linearized, last, state } = detail;
   const shown = linearized.length > ORDER_MAX + 1 ? linearized.slice(-ORDER_MAX) : linearized;
@@ -85,6 +113,7 @@ function furthestOrder(detail: Detail, history: History): Picture {
     title: 'Longest valid linearization of the witness',
     columns: ['op', 'operation', 'state afterwards'],
     rows: [...rows, end],
+    folded: true,
     ...(notes.length > 0 && { note: notes.join(' ') }),
   });
 }

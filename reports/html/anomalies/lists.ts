@@ -56,7 +56,7 @@ function divergence(reads: readonly ListRead[], history: History): Picture[] {
       const isPresent = position < list.length;
       return cell(
         isPresent ? valueText(list[position]) : 'list ends',
-        position === first ? 'wrong' : 'plain',
+        position === first ? 'disputed' : 'plain',
       );
     }),
   ]);

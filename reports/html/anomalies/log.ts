@@ -22,6 +22,8 @@ const HEADLINES: readonly (readonly [RegExp, string])[] = [
   [/^precommitted-read$/, 'A transaction polled its own uncommitted message'],
   [/^unwritten-message$/, 'Garbage read: a message that had not been sent'],
 ];
+/** In these types, no poll may return the message. In the others, no single send or poll of it is wrong. */
+const UNDELIVERABLE = ['G1a', 'unwritten-message'];
 /** Offsets shown around those of the anomaly. */
 const NEAR = 1;
 const ROWS_MAX = 14;
@@ -95,7 +97,7 @@ function logAround(anomaly: Anomaly, history: History, activities: readonly Acti
   const unknown = isMarked(null) ? [null] : [];
   const rows = [...near.slice(0, ROWS_MAX), ...unknown].map((offset) => [
     cell(offset ?? 'unknown'),
-    ...activities.map(({ messages }) => cellOf(messages, offset, wanted)),
+    ...activities.map(({ messages }) => cellOf(messages, offset, anomaly)),
   ]);
   return [
     table({
@@ -106,15 +108,18 @@ function logAround(anomaly: Anomaly, history: History, activities: readonly Acti
   ];
 }
 
-function cellOf(messages: readonly Message[], offset: number | null, wanted: readonly unknown[]): Cell {
+function cellOf(messages: readonly Message[], offset: number | null, anomaly: Anomaly): Cell {
+  const wanted = valuesOf(anomaly);
   const here = messages.filter(
     (each) => each.offset === offset && (offset !== null || isAmong(wanted, each.value)),
   );
   const text = here
     .map(({ isSent, value }) => `${isSent ? 'sent' : 'polled'} ${valueText(value)}`)
     .join(', ');
-  if (here.length > 0)
-    return cell(text, here.some(({ value }) => isAmong(wanted, value)) ? 'wrong' : 'plain');
+  const subjects = here.filter(({ value }) => isAmong(wanted, value));
+  if (UNDELIVERABLE.includes(anomaly.type) && subjects.some(({ isSent }) => !isSent))
+    return cell(text, 'wrong');
+  if (here.length > 0) return cell(text, subjects.length > 0 ? 'disputed' : 'plain');
   const polled = messages.flatMap((each) => (each.isSent ? [] : (each.offset ?? [])));
   const isGap =
     offset !== null && polled.some((each) => each < offset) && polled.some((each) => each > offset);

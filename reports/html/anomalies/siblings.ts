@@ -6,8 +6,17 @@ import type { Anomaly, History, ProcessId } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
 import { plural, valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { isSame, occurrences, opReference, opReferences, opsOnKey, responseOf } from '../operations.ts';
+import {
+  isSame,
+  occurrences,
+  opReference,
+  opReferences,
+  opsOnKey,
+  presenceText,
+  responseOf,
+} from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
+import { witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'unwritten-value': 'Garbage read: a value that had not been written',
@@ -29,13 +38,16 @@ const view: AnomalyView = {
   checkers: ['siblings'],
   explain({ anomaly, history }) {
     const headline = HEADLINES[anomaly.type] ?? typeHeadline(anomaly.type);
-    const { read } = (anomaly.detail ?? {}) as { read?: number };
+    const { read, value } = (anomaly.detail ?? {}) as { read?: number; value?: unknown };
     const changes = changesOf(history, anomaly.key);
     const named = changes.filter(({ op }) => anomaly.ops.includes(op));
     const summaries = new Map(named.map((change) => [change.op, describeChange(change)]));
     if (read === undefined) return { headline, pictures: [], summaries };
     const before = changes.filter(({ op }) => op < history.pairOf(read) && history.outcomeOf(op) !== 'fail');
-    return { headline, pictures: [versions(anomaly, history, read, before)], summaries };
+    const text = `read → ${presenceText(responseOf(history, read), value)}`;
+    const scene =
+      value === undefined ? undefined : witnessScene(anomaly.ops, [{ op: read, text, tone: 'wrong' }]);
+    return { headline, scene, pictures: [versions(anomaly, history, read, before)], summaries };
   },
 };
 export default view;

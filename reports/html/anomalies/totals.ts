@@ -4,7 +4,8 @@ import type { AnomalyView, Explanation } from '../explained.ts';
 import { valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
 import { opReference, responseOf } from '../operations.ts';
-import { cell, type Picture, table } from '../picture.ts';
+import { cell, type Tone, table } from '../picture.ts';
+import { type Mark, witnessScene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'wrong-total': 'Wrong total balance',
@@ -22,6 +23,8 @@ const HEADLINES: Readonly<Record<string, string>> = {
 
 interface Detail {
   readonly expected?: number;
+  /** Concurrent transfers whose amount equals the error of the total. */
+  readonly suspects?: readonly number[];
   readonly read?: number;
   readonly low?: number;
   readonly high?: number;
@@ -34,37 +37,43 @@ const view: AnomalyView = {
     const { read, low, high, expected } = (anomaly.detail ?? {}) as Detail;
     if (expected !== undefined) return { headline, ...balances(anomaly, history, expected) };
     if (read === undefined || low === undefined || high === undefined) return { headline, pictures: [] };
-    return { headline, pictures: [bounds(read, [low, high])] };
+    const note = read < low ? `must be at least ${low}` : `must be at most ${high}`;
+    const reads = anomaly.ops.filter((op) => history.fAt(op) === 'read');
+    const marks = reads.map((op): Mark => ({ op, note, tone: 'wrong' }));
+    return { headline, pictures: [], scene: witnessScene(anomaly.ops, marks) };
   },
 };
 export default view;
 
 /** One row per read and one column per account, with the total that must be constant. */
-function balances({ ops }: Anomaly, history: History, expected: number): Omit<Explanation, 'headline'> {
+function balances(
+  { ops, detail }: Anomaly,
+  history: History,
+  expected: number,
+): Omit<Explanation, 'headline'> {
   const reads = ops.filter((op) => history.fAt(op) === 'read' && history.outcomeOf(op) === 'ok');
   const seen = reads.map((op) => (responseOf(history, op) ?? {}) as Readonly<Record<string, unknown>>);
   const accounts = [...new Set(seen.flatMap((each) => Object.keys(each)))];
   const sums = seen.map((each) =>
     Object.values(each).reduce<number>((sum, amount) => sum + Number(amount), 0),
   );
+  // Without a configured total, the checker compares with the first read, which may be the wrong one.
+  const tone: Tone = reads.length > 1 ? 'disputed' : 'wrong';
+  const { suspects = [] } = detail as Detail;
+  const marks = [
+    ...reads.map((op) => ({ op, tone, note: tone === 'wrong' ? `must be ${expected}` : undefined })),
+    ...suspects.map((op) => ({ op, note: 'its amount equals the difference' })),
+  ];
   const rows = seen.map((each, i) => [
     cell(opReference(history, reads[i]!)),
     ...accounts.map((account) => cell(account in each ? valueText(each[account]) : 'missing')),
-    cell(sums[i]!, sums[i] === expected ? 'plain' : 'wrong'),
+    cell(sums[i]!, tone),
   ]);
-  const title = `The accounts as read; the total must be ${expected}`;
+  const title = `The accounts as read; the total must ${tone === 'wrong' ? `be ${expected}` : 'not change'}`;
   const columns = ['read', ...accounts.map((account) => `account ${account}`), 'total'];
   return {
+    scene: witnessScene(ops, marks),
     pictures: [table({ title, columns, rows })],
     summaries: new Map(reads.map((op, i) => [op, `read → total ${sums[i]}`])),
   };
-}
-
-function bounds(read: number, [low, high]: readonly [number, number]): Picture {
-  const row = [cell(read, 'wrong'), cell(low), cell(high)];
-  return table({
-    title: 'Possible values of the counter',
-    columns: ['read', 'minimum', 'maximum'],
-    rows: [row],
-  });
 }

@@ -36,7 +36,9 @@ it('shows the competing cas that a read has its value from', () => {
 it('names the only source of a value also where no simple argument applies', () => {
   const overlapping = [op(0, 'write', 34, 0), op(1, 'cas', [34, 37], 10, { toMs: 40 }), RACE[2]];
   const { check } = checked([...overlapping, op(0, 'read', 36, 30, { toMs: 45 })]);
-  expect(check.anomalies[0].message).toMatch(/no linearization .*; process 2's cas from 34 to 36 sets 36$/);
+  expect(check.anomalies[0].message).toMatch(
+    /impossible in any order .*; process 2's cas from 34 to 36 sets 36$/,
+  );
 });
 
 it('leads with the key whose witness is simplest', () => {
@@ -55,8 +57,9 @@ it('shows a lost write by a read, and not by a failed cas before it', () => {
 it('shows the remove that preceded the loss of an element', () => {
   const history = historyOf([op(0, 'remove', 7, 0), op(1, 'add', 7, 10), op(1, 'read', [], 20)]);
   const anomalies = [{ type: 'lost-update', message: '', ops: [2, 4], detail: { element: 7 } }];
-  const { table } = viewOf({ checker: 'crdt', anomalies }, history);
-  expect(table.map(({ role }) => role)).toEqual(['the latest remove of 7', null, null]);
+  const { swimlanes } = viewOf({ checker: 'crdt', anomalies }, history);
+  const boxes = swimlanes.drawings[0].lanes.flatMap((lane) => lane.boxes);
+  expect(boxes.map(({ text }) => text)).toEqual(['remove 7', 'add 7', 'read → lacks 7']);
 });
 
 it("has an invariant's message and log lines, and else at least its sentence", () => {

@@ -1,6 +1,6 @@
 /**
- * An anomaly for a reader: its message, its argument, and a table of its operations, each with a bar from
- * invocation to completion. The bars are spaced by event order, because the order makes the contradiction.
+ * An anomaly for a reader: its message, its pictures, its argument, and a table of its operations, each
+ * with a bar from invocation to completion. The bars are spaced by event order.
  */
 import type { Anomaly, CheckResult, FaultRecord, History, LogLine } from '../../../src/index.ts';
 import { anomalyCount, NONE } from '../../../src/index.ts';
@@ -15,8 +15,11 @@ import {
   opText,
   periodText,
   plainText,
+  plural,
 } from '../format.ts';
 import type { Picture } from '../picture.ts';
+import { type Swimlanes, swimlanesOf } from '../swimlanes/chart.ts';
+import { type Scene, witnessScene } from '../swimlanes/scene.ts';
 import { faultsDuring, lastFaultBefore } from './active-faults.ts';
 import { nodesText } from './bands.ts';
 import { type NodeEnd, nodeEndOf } from './node-end.ts';
@@ -58,9 +61,10 @@ export interface Witness {
   readonly key: string | null;
   readonly message: string;
   readonly pictures: readonly Picture[];
-  /** There are so many operations that their table starts collapsed, below the pictures. */
-  readonly foldsRows: boolean;
-  readonly operationCount: number;
+  /** Null if the anomaly has no operations, or is drawn as a cycle. */
+  readonly swimlanes: Swimlanes | null;
+  /** `3 operations` */
+  readonly operations: string;
   readonly hasNodes: boolean;
   /** The distinct nodes that served its operations. */
   readonly servedBy: string;
@@ -90,7 +94,6 @@ export interface Witness {
 }
 
 const ROWS_MAX = 30;
-const ROWS_OPEN_MAX = 8;
 const STEPS_MAX = 30;
 const STEPS_OPEN_MAX = 8;
 const TEXT_CHARS_MAX = 600;
@@ -107,7 +110,7 @@ export function witnessOf(
   anomaly: Anomaly,
   { history, faults, logs, check, explain }: WitnessSource,
 ): Witness {
-  const { headline, pictures, summaries, related = new Map() } = explain({ anomaly, check, history });
+  const { headline, scene, pictures, summaries, related = new Map() } = explain({ anomaly, check, history });
   const invocations = invocationsOf(anomaly.ops, history);
   // The contradiction is usually complete with the last operation, so the omission is in the middle.
   const shown = invocations.toSpliced(ROWS_MAX / 2, Math.max(0, invocations.length - ROWS_MAX));
@@ -121,21 +124,24 @@ export function witnessOf(
   const window = windowOf(anomaly, invocations, history);
   const active = window === null || nodeEnd !== null ? [] : faultsDuring(faults, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
+  const hasLanes = invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
   return {
     checker: check.checker,
     type: anomaly.type,
     headline,
     pictures,
     total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,
-    foldsRows: shown.length > ROWS_OPEN_MAX,
-    operationCount: invocations.length,
+    swimlanes: hasLanes
+      ? swimlanesOf(scene ?? plainScene(anomaly, invocations, history), { history, faults, summaries })
+      : null,
+    operations: plural(invocations.length, 'operation'),
     hasNodes: nodes.length > 0,
     servedBy: nodesText(nodes),
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
     message: clip(anomaly.message, TEXT_CHARS_MAX),
     rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
     steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
-    foldsArgument: pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
+    foldsArgument: scene !== undefined || pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
     rows,
     table,
     hiddenRowCount: invocations.length - shown.length,
@@ -148,6 +154,19 @@ export function witnessOf(
     window,
     period: window === null ? null : periodText(window.fromMs, window.untilMs),
   };
+}
+
+/** Names each operation as the message and the argument do: by its label, process, index and key. */
+function plainScene(anomaly: Anomaly, invocations: readonly number[], history: History): Scene {
+  const labels = labelsOf(anomaly);
+  const scene = witnessScene(invocations);
+  const marks = scene.marks.map(({ op }) => {
+    const key = history.keyAt(op);
+    const otherKey = key !== undefined && key !== anomaly.key && `key ${plainText(key)}`;
+    const names = [labels.get(op), `process ${history.processAt(op)}`, `op ${op}`, otherKey];
+    return { op, note: names.filter(Boolean).join(', ') };
+  });
+  return { ...scene, marks };
 }
 
 /** The invocations of an anomaly in time order, whichever event of an operation it names. */

@@ -143,7 +143,7 @@ const LINEARIZABLE: Claims = {
 };
 
 /** The least or greatest value that a read of a counter may return. */
-function boundOf(read: PlainOp, { onKey }: Subject, pick: (a: number, b: number) => number): number {
+export function boundOf(read: PlainOp, { onKey }: Subject, pick: (a: number, b: number) => number): number {
   const adds = possibleBefore(onKey, read).filter(({ f }) => f !== 'read');
   const changeOf = ({ f, value }: PlainOp) => (f === 'decrement' ? -1 : 1) * Number(value ?? 1);
   return sum(adds.map((op) => (isOk(op) && op.end < read.index ? changeOf(op) : pick(0, changeOf(op)))));
@@ -178,7 +178,7 @@ const NUMBERS: Claims = {
     return !sums.has(Number(last.output));
   },
   'Wrong total balance'(subject) {
-    const [shown, expected] = subject.says(/a total of (\S+), but the total is (\S+)/);
+    const [shown, expected] = subject.says(/a total of (\S+), but the total must be (\S+)/);
     return (
       shown !== expected && balancesOf(subject).some((each) => sum(Object.values(each).map(Number)) === shown)
     );
@@ -249,10 +249,10 @@ const CRDTS: Claims = {
     return !values.includes(replicaValue(read) as number);
   },
   'Counter out of bounds'(subject) {
-    const [value, side, bound] = subject.says<[number, string, number]>(
-      /returned (\S+), but the (\w+) bound is (\S+)/,
+    const [value, bound, side] = subject.says<[number, number, string]>(
+      /returned (\S+), .* at (\S+) or (\w+)$/,
     );
-    return side === 'upper' ? value > bound : value < bound;
+    return side === 'less' ? value > bound : value < bound;
   },
   ...Object.fromEntries(
     [
@@ -309,7 +309,7 @@ const EFFECTS: Claims = {
   'Unexpected effect: it had not been requested': (subject) =>
     effect(subject).times > 0 && effect(subject).submits.length === 0,
   'Stale effect: accepted from a former lock holder'(subject) {
-    const [stale, newer] = subject.says(/with token (\d+), after token (\d+)/);
+    const [stale, newer] = subject.says(/fencing token (\d+), after token (\d+)/);
     const tokens = (effect(subject).read.output as { token?: number }[]).map(({ token }) => token);
     return stale! < newer! && tokens.includes(newer) && tokens.indexOf(newer) < tokens.lastIndexOf(stale);
   },
@@ -362,7 +362,7 @@ const LOGS: Claims = {
     messages(subject, subject.ops.all, 'sent').some(
       ({ op, value }) =>
         op.outcome !== 'fail' &&
-        value === subject.says(/sent (\S+), which/)[0] &&
+        value === subject.says(/sent message (\S+), which/)[0] &&
         messages(subject, subject.ops.all, 'polled').every((each) => each.value !== value),
     ),
   'A consumer skipped a message': offsets((second, first) => second > first + 1),

@@ -1,0 +1,52 @@
+/**
+ * What an anomaly view wants drawn as swimlanes: operations over time, with a lane per node. The view chooses
+ * the operations and their captions; `chart.ts` adds the faults and the time axis.
+ */
+import type { Tone } from '../picture.ts';
+
+export interface Mark {
+  /** The index of the invocation. */
+  readonly op: number;
+  /** Default: the node that served the operation, or else its process. */
+  readonly lane?: string | undefined;
+  /** Default: the view's summary of the operation, or else its argument and result. */
+  readonly text?: string | undefined;
+  /** A second line. The chart appends the outcome, unless the operation succeeded. */
+  readonly note?: string | undefined;
+  readonly tone?: Tone;
+}
+
+export interface Linearization {
+  /** The operations in the order in which they take effect, each with the state that it leaves. */
+  readonly order: readonly { readonly op: number; readonly state?: string }[];
+  /** The operation that cannot follow them. */
+  readonly impossible: number;
+}
+
+export interface Scene {
+  readonly title: string;
+  readonly marks: readonly Mark[];
+  readonly linearization?: Linearization;
+  /** Sentences below the picture. */
+  readonly notes?: readonly string[];
+  /** How many further operations belong to the subject, but have no mark. */
+  readonly omittedCount?: number;
+}
+
+/** More operations than this do not fit the first screen. */
+export const MARKS_MAX = 7;
+
+/** As many operations as fit, in time order. The earlier an operation is listed, the more it matters. */
+export function mostRelevant(ranked: readonly number[]): { ops: number[]; omittedCount: number } {
+  const distinct = [...new Set(ranked)];
+  const ops = distinct.slice(0, MARKS_MAX).sort((a, b) => a - b);
+  return { ops, omittedCount: distinct.length - ops.length };
+}
+
+/** The operations of a witness as they are. `special` has the marks of those that deserve more than that. */
+export function witnessScene(witness: readonly number[], special: readonly Mark[] = []): Scene {
+  const latestFirst = witness.toSorted((a, b) => b - a);
+  const { ops, omittedCount } = mostRelevant([...special.map(({ op }) => op), ...latestFirst]);
+  const marks = ops.map((op) => special.find((mark) => mark.op === op) ?? { op });
+  return { title: 'What the clients saw', marks, omittedCount };
+}
