@@ -10,7 +10,7 @@ import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../s
 import { eachClientOp } from './lib/client-ops.ts';
 import { completionsOf, timesOf } from './lib/describe-op.ts';
 import { someValues } from './lib/difference.ts';
-import { type Excused, evenSample, withExcused } from './lib/excused.ts';
+import { type Excused, excusedAmongAdds, withExcused } from './lib/excused.ts';
 import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { subsetSumsOf } from './lib/subset-sum.ts';
@@ -150,17 +150,9 @@ function checkCounter(history: History, operations: Operations, findings: Findin
 
 /** `hides` says whether the final reads would still pass if they were off by this error. */
 function excusedAdds(amounts: readonly number[], hides: (error: number) => boolean): Excused {
-  const sample = evenSample(amounts);
-  const excused = sample.filter((amount) => hides(-amount) || hides(amount)).length;
   const magnitude = amounts.reduce((sum, amount) => sum + Math.abs(amount), 0);
-  const adds = counted(
-    sample.length,
-    sample.length < amounts.length ? 'sampled acknowledged add' : 'acknowledged add',
-  );
   return {
-    total: sample.length,
-    excused,
-    reason: `indeterminate adds could hide the loss or repetition of ${excused} of ${adds}`,
+    ...excusedAmongAdds(amounts, (amount) => hides(-amount) || hides(amount)),
     advice: 'a run with a lower --rate or --time-limit has fewer indeterminate adds',
     findsLargerErrors: !hides(-magnitude) || !hides(magnitude),
   };

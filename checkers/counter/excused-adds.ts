@@ -2,8 +2,7 @@
  * Estimates how much a valid result says. An acknowledged add is excused if indeterminate adds could account
  * for the later reads had that add been lost or repeated.
  */
-import { type Excused, evenSample } from '../lib/excused.ts';
-import { counted } from '../lib/wording.ts';
+import { type Excused, excusedAmongAdds } from '../lib/excused.ts';
 import { mayBePossible } from './compare-reads.ts';
 import { type Add, magnitudeOf, type Read, type Timeline } from './timeline.ts';
 
@@ -20,16 +19,8 @@ export function excusedAdds(timelines: readonly Timeline[], comparison: keyof ty
       .filter(({ end }) => timeline.readAfter(end) !== undefined)
       .map((add) => ({ timeline, add })),
   );
-  const sample = evenSample(observed);
-  const excused = sample.filter(({ timeline, add }) => isExcused(timeline, add, comparison === 'on')).length;
-  const adds = counted(
-    sample.length,
-    sample.length < observed.length ? 'sampled acknowledged add' : 'acknowledged add',
-  );
   return {
-    total: sample.length,
-    excused,
-    reason: `indeterminate adds could hide the loss or repetition of ${excused} of ${adds}`,
+    ...excusedAmongAdds(observed, ({ timeline, add }) => isExcused(timeline, add, comparison === 'on')),
     advice: ADVICE[comparison],
     findsLargerErrors: timelines.some(findsErrorInAllAdds),
   };

@@ -4,6 +4,7 @@
  * unknown if it applies to all of it, because the check could then not have failed.
  */
 import type { CheckResult } from '../../src/index.ts';
+import { counted } from './wording.ts';
 
 export interface Excused {
   /** The number of operations that the checker set out to verify. */
@@ -35,4 +36,17 @@ const SAMPLE_SIZE = 100;
 export function evenSample<T>(items: readonly T[]): readonly T[] {
   if (items.length <= SAMPLE_SIZE) return items;
   return Array.from({ length: SAMPLE_SIZE }, (_, i) => items[Math.floor((i * items.length) / SAMPLE_SIZE)]!);
+}
+
+/** Tests a sample of a counter's acknowledged adds. */
+export function excusedAmongAdds<Add>(
+  adds: readonly Add[],
+  isExcused: (add: Add) => boolean,
+): Pick<Excused, 'total' | 'excused' | 'reason'> {
+  const sample = evenSample(adds);
+  const excused = sample.filter(isExcused).length;
+  const noun = sample.length < adds.length ? 'sampled acknowledged add' : 'acknowledged add';
+  const share = `${excused} of ${counted(sample.length, noun)}`;
+  const reason = `indeterminate adds could hide the loss or repetition of ${share}`;
+  return { total: sample.length, excused, reason };
 }

@@ -1,4 +1,4 @@
-/** An operation that ends in `info` may still take effect, so a client that goes on needs a new process. */
+/** An operation that ends in `info` may still take effect, so the client continues as a new process. */
 import { History } from '../core/history/history.ts';
 import type { ProcessId } from '../core/history/op.ts';
 import { LineError } from '../store/line-error.ts';

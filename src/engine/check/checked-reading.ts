@@ -1,4 +1,6 @@
 /** One reading of a file with its verdict, and the ways to qualify that verdict. */
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import type { CheckVerdict } from './check-verdict.ts';
@@ -8,7 +10,20 @@ export interface CheckedReading {
   readonly found: CheckVerdict;
 }
 
-export function undecided(found: CheckVerdict, reason: string, hint: string): CheckVerdict {
+/** Plausible choices that give different verdicts. */
+export interface Disagreement {
+  readonly about: 'how the file is read' | 'how the registers start' | 'what is checked';
+  /** Each choice is given as the options that select it. */
+  readonly verdicts: readonly { readonly valid: Verdict; readonly choice: string }[];
+  readonly hint: string;
+}
+
+export function disputed(found: Pick<CheckVerdict, 'faults'>, { about, verdicts, hint }: Disagreement): CheckVerdict {
+  const listed = verdicts.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
+  return undecided(found, `the verdict depends on ${about}: ${listed}`, hint);
+}
+
+export function undecided(found: Pick<CheckVerdict, 'faults'>, reason: string, hint: string): CheckVerdict {
   return { ...found, valid: 'unknown', results: [], reasons: [reason], hint };
 }
 

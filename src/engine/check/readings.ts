@@ -6,12 +6,11 @@ import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../store/op-parser.ts';
-import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, undecided, withoutNotes } from './checked-reading.ts';
+import { type CheckedReading, disputed, withoutNotes } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { plausibleInit } from './initial-registers.ts';
 import { confirmed } from './stricter-checks.ts';
@@ -50,10 +49,9 @@ export async function checkReadings(
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
-  const verdicts = all.map((each) => `${verdictWord(each.found.valid)} with ${each.choice}`).join(', ');
-  const reasons = [`the verdict depends on how the file is read: ${verdicts}`];
+  const verdicts = all.map((each) => ({ valid: each.found.valid, choice: each.choice }));
   const hint = subject.ambiguity?.message ?? 'pass the option that describes your history';
-  return { subject, found: { valid: 'unknown', results: [], reasons, faults: found.faults, hint } };
+  return { subject, found: disputed({ faults: found.faults }, { about: 'how the file is read', verdicts, hint }) };
 }
 
 /** Checks the candidates. A reading that no checker can interpret is not plausible, and is left out. */
@@ -113,11 +111,8 @@ async function withOtherInit(
       ...other,
       found: { ...other.found, hint: `${evidence}; the history is invalid with ${choice} too, as shown` },
     };
-  const verdicts = `INVALID with -o init=null, ${verdictWord(other.found.valid)} with ${choice}`;
-  return {
-    subject,
-    found: undecided(found, `the verdict depends on how the registers start: ${verdicts}`, evidence),
-  };
+  const verdicts = [{ valid: false, choice: '-o init=null' }, { valid: other.found.valid, choice }];
+  return { subject, found: disputed(found, { about: 'how the registers start', verdicts, hint: evidence }) };
 }
 
 function candidatesOf(subject: LoadedHistory, request: CheckerRequest): Candidate[] {

@@ -2,7 +2,7 @@
 import type { Context } from '../context.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, undecided, withWarnings } from './checked-reading.ts';
+import { type CheckedReading, disputed, undecided, withWarnings } from './checked-reading.ts';
 import type { CheckerRequest } from './checker-selection.ts';
 import { FAILED_READS, hasOnlyFailedReads } from './failed-reads.ts';
 import { stricterChoices } from './stricter-choices.ts';
@@ -44,9 +44,9 @@ export async function confirmed(
       const hint = `the anomaly was found by a search of all orders, as with ${stricter.choice}`;
       return { subject: restated.subject, found: { ...other, hint } };
     }
-    const verdicts = `VALID with --checker ${choices.map(({ checker }) => checker.name).join(',')}, INVALID with ${stricter.choice}`;
+    const verdicts = [{ valid: true, choice: `--checker ${choices.map(({ checker }) => checker.name).join(',')}` }, { valid: false, choice: stricter.choice }];
     const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
-    return { subject, found: undecided(found, `the verdict depends on what is checked: ${verdicts}`, hint) };
+    return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
   }
   return { subject, found: withWarnings(found, warnings) };
 }

@@ -1,8 +1,7 @@
 /** Checks a history that is not valid again, under a weaker promise that its operations make plausible. */
-import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, undecided, withoutNotes } from './checked-reading.ts';
+import { type CheckedReading, disputed, withoutNotes } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { canDecrease, unmarkedFinalReadsFrom } from './final-reads.ts';
 import { asRegisters, isPlainStore } from './key-value.ts';
@@ -21,10 +20,9 @@ export async function asBalances(
     request.checkers === undefined && found.results.some(({ checker }) => checker === 'monotonic');
   if (!isGuessed || clientFs(subject.history).some((f) => f !== 'read')) return undefined;
   if ((await check(subject, { checkers: ['bank'] }, context)).valid !== true) return undefined;
-  const reason =
-    'the verdict depends on what is checked: VALID with --checker bank, INVALID with --checker monotonic';
+  const verdicts = [{ valid: true, choice: '--checker bank' }, { valid: false, choice: '--checker monotonic' }];
   const hint = 'the history has only reads, so its numbers may be balances or counters that only grow';
-  return { subject, found: undecided(found, reason, hint) };
+  return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
 }
 
 /** An invalid register stays invalid only if it is so without the defaults that its history puts in doubt. */
@@ -45,11 +43,10 @@ export async function reconsidered(
     return { subject, found: { ...found, results: lenient.results, reasons: lenient.reasons, hint } };
   }
   if (doubts.every(({ isSlight }) => isSlight)) return { subject, found };
-  const verdicts = `INVALID with ${choiceOf(false)}, ${verdictWord(lenient.valid)} with ${choiceOf(true)}`;
+  const verdicts = [{ valid: false, choice: choiceOf(false) }, { valid: lenient.valid, choice: choiceOf(true) }];
   const isAboutInit = doubts.every(({ option }) => option === 'anyInit');
   const hint = (isAboutInit ? found.hint : undefined) ?? evidence;
-  const reasons = [`the verdict depends on how the file is read: ${verdicts}`];
-  return { subject, found: { ...found, valid: 'unknown', results: [], reasons, hint } };
+  return { subject, found: disputed(found, { about: 'how the file is read', verdicts, hint }) };
 }
 
 /** The model `kv` starts empty. If early reads put that in doubt, the keys are checked as registers. */
@@ -82,9 +79,9 @@ export async function asEventualCounter(
   if (from === undefined) return undefined;
   const eventual = await check(subject, { checkerOptions: { fromIndex: String(from) } }, context);
   if (eventual.valid !== true) return undefined;
-  const reason = `the verdict depends on what is checked: VALID with -o fromIndex=${from}, INVALID with -o fromIndex=0`;
+  const verdicts = [{ valid: true, choice: `-o fromIndex=${from}` }, { valid: false, choice: '-o fromIndex=0' }];
   const hint = `the last reads are right, so the history is valid if the counter is only eventually consistent; ${found.reasons[0]}`;
-  return { subject, found: undecided(found, reason, hint) };
+  return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
 }
 
 /** Decides an unknown verdict that only a few unpolled messages cause, or else names the option that does. */
