@@ -1,7 +1,7 @@
 /**
  * Runs many seeds of one target. Simulated seeds are not stored, except the first invalid one, which is run
  * again with recording. Real runs cannot be repeated, so they run one at a time and all are stored. An
- * unknown seed does not stop the soak.
+ * unknown seed does not stop the soak, unless the system never starts.
  */
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
@@ -29,7 +29,7 @@ import { ALL, areFaultsDrawn } from './seeds/swarm.ts';
 import { TimeBudget } from './time-budget.ts';
 import { noteUncheckedInvariants } from './unchecked-invariants.ts';
 import { noteUnusedStartTimeout } from './unused-start-timeout.ts';
-import { verdictOf } from './verdict.ts';
+import { neverStarts, verdictOf } from './verdict.ts';
 
 export const SEARCHES = ['guided', 'random'] as const;
 export type Search = (typeof SEARCHES)[number];
@@ -71,6 +71,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed)) : null;
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
+  let isAbandoned = false;
   await runSeeds(
     {
       jobs: search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds),
@@ -95,7 +96,8 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
           runs.set(result.seed, run);
           observer.runStored(run);
         }
-        return result.valid === false && !request.keepGoing;
+        isAbandoned ||= results.length < seeds && neverStarts(results);
+        return isAbandoned || (result.valid === false && !request.keepGoing);
       },
     },
     context,
@@ -111,6 +113,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
       results,
       planned: budgetMs !== undefined && (deadline!.aborted || seeds === Infinity) ? null : seeds,
       interrupted: signal.aborted,
+      isAbandoned,
       ...(open === 'sampled' && { campaign: results, drawsFaults }),
     }),
     subject,

@@ -22,6 +22,9 @@ import { isOnlyUntested, neverEffective, type SeedResult, type SeedsVerdict } fr
 /** A sampled nemesis that had no effect in this many seeds does not work on the target. */
 export const SAMPLED_ATTEMPTS_MAX = 10;
 
+/** A soak gives up if the system failed to start in each of its first seeds. */
+const FAILED_STARTS_MAX = 5;
+
 /** What the rule needs to know of a seed. */
 export type CheckedSeed = Omit<SeedResult, 'anomalies'>;
 
@@ -33,6 +36,8 @@ export interface SeedSet {
   readonly planned: number | null;
   /** The user stopped the work. */
   readonly interrupted?: boolean;
+  /** The soak stopped because of `neverStarts`. */
+  readonly isAbandoned?: boolean;
   /** All seeds of the soak or suite, any of which may meet an assertion. Omitted for a single run. */
   readonly campaign?: readonly CheckedSeed[];
   /** Faults were to be sampled per seed, so at least one must take effect. */
@@ -77,6 +82,14 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
   return { ...verdict, gaps: gaps.map(({ message }) => message), skippedSeeds };
 }
 
+/** Whether enough seeds have run, and each has ended before any success and any fault. */
+export function neverStarts(results: readonly CheckedSeed[]): boolean {
+  return (
+    results.length >= FAILED_STARTS_MAX &&
+    results.every(({ valid, counts, faultCount }) => valid === 'unknown' && counts.ok + faultCount === 0)
+  );
+}
+
 function coded(code: ReasonCode, messages: readonly string[]): Reason[] {
   return messages.map((message) => ({ code, message }));
 }
@@ -99,7 +112,10 @@ function causesOf({
   return reasons.map((message, i) => ({ code: i < idleFrom ? code : 'idle-nemesis', message }));
 }
 
-function incompleteness({ results, errors = [], planned, interrupted = false }: SeedSet): string[] {
+function incompleteness(set: SeedSet): string[] {
+  const { results, errors = [], planned, interrupted = false, isAbandoned = false } = set;
+  if (isAbandoned)
+    return [`the soak stopped early: the system served no operation in its first ${FAILED_STARTS_MAX} seeds`];
   const ran = results.length + errors.length;
   const required = planned ?? 1;
   const cause = interrupted ? 'interrupted: ' : '';
