@@ -12,6 +12,7 @@ import {
   firstKeys,
   type Generator,
   type GeneratorEvent,
+  type Invocation,
   nextOpThen,
   type Random,
   smallerAmounts,
@@ -23,6 +24,7 @@ import { finalReads } from './shared/final-reads.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 3;
+const SMALL_AMOUNTS = [1, 2, 3, 5, -1] as const;
 const READ_RATIO = 1 / 3;
 /** The read ratio of a key after an indeterminate add. A read separates that add from the next ones. */
 const UNCERTAIN_READ_RATIO = 0.8;
@@ -39,6 +41,12 @@ const FINAL_READS = 2;
 
 function keyCountOf({ keyCount }: WorkloadOptions): number {
   return keyCount > 0 ? keyCount : KEYS;
+}
+
+function smallOperation(keyCount: number, random: Random): Invocation {
+  const key = random.int(keyCount);
+  if (random.chance(READ_RATIO)) return { f: 'read', key, value: null };
+  return { f: 'add', key, value: random.pick(SMALL_AMOUNTS) };
 }
 
 /**
@@ -114,7 +122,8 @@ const counterWorkload: Workload = {
       gives: 'the same',
       doc:
         'Adds to the counter of the key, which starts at 0. The keys are 0 to 2, or as many as `--key-count` says. ' +
-        'Amounts range from -5 to a million, and totals fit into a signed 32-bit integer.',
+        'Amounts range from -5 to a million, and totals fit into a signed 32-bit integer. ' +
+        'With `--small-counters`, amounts range from -1 to 5.',
     },
     {
       f: 'read',
@@ -125,6 +134,7 @@ const counterWorkload: Workload = {
   ],
   generator(options) {
     const keyCount = keyCountOf(options);
+    if (options.smallCounters) return ({ random }: Context) => smallOperation(keyCount, random);
     const ranks = new Array<number>(Math.min(keyCount, RANKS_MAX)).fill(0);
     return new CounterOperations({
       keyCount,

@@ -35,6 +35,7 @@ const KEYS = 12;
 const READ_RATIO = 0.5;
 /** The mean number of elements read per operation on a large set. */
 const READ_PER_OP = 50;
+const SMALL_AMOUNTS = [1, 2, 3, 5] as const;
 const REMOVE_RATIO = 0.5;
 /** The fraction of adds to an OR-set that re-add a recent element. */
 const READD_RATIO = 0.3;
@@ -76,6 +77,7 @@ interface SetState {
 const EMPTY: SetState = { size: 0, recent: [], observed: [] };
 
 interface State {
+  readonly smallCounters: boolean;
   /** The next value that was never added or written. */
   readonly fresh: number;
   readonly sets: ReadonlyMap<Key, SetState>;
@@ -91,7 +93,7 @@ class Operations implements Generator {
   readonly #active: ActiveKeys;
   readonly #state: State;
 
-  constructor(active: ActiveKeys, state: State = { fresh: 1, sets: new Map() }) {
+  constructor(active: ActiveKeys, state: State) {
     this.#active = active;
     this.#state = state;
   }
@@ -109,15 +111,16 @@ class Operations implements Generator {
   }
 
   #updated(key: Key, set: SetState, random: Random): Updated {
-    const { fresh } = this.#state;
+    const { fresh, smallCounters } = this.#state;
+    const amount = (): number => (smallCounters ? random.pick(SMALL_AMOUNTS) : 1 + random.int(AMOUNT_MAX));
     switch (crdtTypeOf(key)) {
       case 'g-counter':
-        return { invocation: { f: 'increment', value: 1 + random.int(AMOUNT_MAX) } };
+        return { invocation: { f: 'increment', value: amount() } };
       case 'pn-counter':
         return {
           invocation: {
             f: random.pick(['increment', 'decrement'] as const),
-            value: 1 + random.int(AMOUNT_MAX),
+            value: amount(),
           },
         };
       case 'g-set':
@@ -131,7 +134,7 @@ class Operations implements Generator {
 
   update(_context: Context, { op }: GeneratorEvent): Generator {
     if (op.type !== 'invoke' && (op.f === 'increment' || op.f === 'decrement'))
-      return new Operations(this.#active.after(op), this.#state);
+      return this.#state.smallCounters ? this : new Operations(this.#active.after(op), this.#state);
     if (op.type !== 'ok' || op.f !== 'read' || op.key === undefined) return this;
     if (crdtTypeOf(op.key) !== 'or-set') return this;
     const { value: observed } = (op.value ?? {}) as { value?: unknown };
@@ -171,7 +174,8 @@ const crdtWorkload: Workload = {
       doc:
         'Adds to the counter, which starts at 0. Like every update, it takes effect at the responding ' +
         'replica, and is acknowledged once it is durable there. Amounts are at most 100,000. A new ' +
-        'key replaces a counter that has had ten indeterminate updates.',
+        'key replaces a counter that has had ten indeterminate updates. With `--small-counters`, ' +
+        'amounts are at most 5 and no key is replaced.',
     },
     {
       f: 'decrement',
@@ -211,7 +215,7 @@ const crdtWorkload: Workload = {
       doc: 'Returns the state of the responding replica, which may be stale. Every key always exists.',
     },
   ],
-  generator: (options) => new Operations(new ActiveKeys(keysOf(options))),
+  generator: (options) => new Operations(new ActiveKeys(keysOf(options)), { smallCounters: options.smallCounters === true, fresh: 1, sets: new Map() }),
   finalGenerator: (options, history) => finalRounds(usedKeys(options, history), options),
   simplifiers: [
     renumbered(valuesOf('add', 'remove', 'write')),

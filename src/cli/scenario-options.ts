@@ -89,6 +89,7 @@ export const LOAD_OPTIONS = {
     takes: 'N',
     doc: 'Values that the queue workload enqueues before it dequeues (default: 1000 in half of the seeds with faults)',
   },
+  'small-counters': { doc: 'Counters get amounts up to 5 and keep their keys; this finds fewer lost updates' },
   'consistency-models': {
     list: true,
     takes: 'NAMES',
@@ -175,6 +176,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     keyDist: options.text('key-dist'),
     maxWritesPerKey: options.number('max-writes-per-key'),
     backlog: options.number('backlog'),
+    smallCounters: options.flag('small-counters') || undefined,
     consistencyModels: options.list('consistency-models'),
     extraCheckers: options.list('also-check'),
     checkerOptions: options.pairs('checker-option'),

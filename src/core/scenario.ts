@@ -74,6 +74,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly keyCount: number;
   /** Values that the `queue` workload enqueues before its first dequeue. By default the seed decides. */
   readonly backlog?: number;
+  /** Counters get amounts up to 5, and no new key replaces them. */
+  readonly smallCounters?: boolean;
   /** Consistency models that transactions must satisfy; empty for the workload's default. */
   readonly consistencyModels: readonly string[];
   readonly seed: number;

@@ -33,6 +33,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly keyCount: number;
   /** The number of values to enqueue before the first dequeue, which is also the longest queue. */
   readonly backlog?: number;
+  /** Counters get amounts up to 5, and no new key replaces them. */
+  readonly smallCounters?: boolean;
   /** Seconds of load with faults. */
   readonly timeLimitS?: number;
   /** Set if the run has no nemesis. */

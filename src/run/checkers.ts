@@ -25,6 +25,7 @@ export function workloadOptionsOf(scenario: Scenario): WorkloadOptions {
     ...(scenario.keyDist === undefined ? {} : { keyDist: scenario.keyDist }),
     ...(scenario.maxWritesPerKey === undefined ? {} : { maxWritesPerKey: scenario.maxWritesPerKey }),
     ...(scenario.backlog !== undefined && { backlog: scenario.backlog }),
+    ...(scenario.smallCounters === true && { smallCounters: true }),
     timeLimitS: scenario.timeLimitS,
     ...(scenario.nemeses.length === 0 && { isFaultFree: true }),
     recoveryS: scenario.recoveryS,

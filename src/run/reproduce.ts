@@ -42,6 +42,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('key-dist', scenario.keyDist ?? '');
   option('max-writes-per-key', scenario.maxWritesPerKey ?? '');
   option('backlog', scenario.backlog ?? '');
+  if (scenario.smallCounters === true) words.push('--small-counters');
   option('consistency-models', scenario.consistencyModels.join(','));
   option('also-check', scenario.extraCheckers?.join(',') ?? '');
   option('checker-option', pairs(scenario.checkerOptions ?? {}));

@@ -213,6 +213,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
+    ...(input.smallCounters === true && { smallCounters: true }),
     ...(input.backlog !== undefined && {
       backlog: checked('backlog', input.backlog, { min: 1, max: BACKLOG_MAX, isInteger: true }),
     }),

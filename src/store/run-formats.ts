@@ -121,6 +121,7 @@ const scenario = v.object({
   clientNodes: v.optional(nodeNames),
   keyDist: v.optional(v.picklist(KEY_DISTRIBUTIONS, `one of ${KEY_DISTRIBUTIONS.join(', ')}`)),
   maxWritesPerKey: v.optional(inRange({ min: 1, max: WRITES_PER_KEY_MAX, isInteger: true })),
+  smallCounters: v.optional(v.boolean()),
   backlog: v.optional(inRange({ min: 1, max: BACKLOG_MAX, isInteger: true })),
   consistencyModels: v.optional(strings),
   file: v.optional(string),

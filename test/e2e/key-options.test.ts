@@ -32,6 +32,14 @@ it('--backlog is part of the reproduce command', async () => {
   expect(reproduce).toContain('--backlog 5');
 });
 
+it('--small-counters reaches the workload and the reproduce command', async () => {
+  const user = new InProcessUser();
+  const { valid, reproduce } = await user.runJson('test raft -w counter -t 1 --rate 30 -s 1 --small-counters --no-report');
+  expect([valid, reproduce]).toEqual([true, expect.stringContaining('--small-counters')]);
+  const ops = user.read('runs/latest/history.jsonl').trim().split('\n').map((line) => JSON.parse(line));
+  expect(Math.max(...ops.filter(({ f }) => f === 'add').map(({ value }) => value))).toBe(5);
+});
+
 it.each([
   [{ workload: 'append', keyDist: 'zpif' }, /key distribution.*zpif.*zipf/],
   [{ workload: 'append', maxWritesPerKey: 0 }, /--max-writes-per-key must be an integer from 1/],

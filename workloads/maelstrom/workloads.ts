@@ -78,14 +78,14 @@ const LARGE_DELTAS_MAX = 100_000;
 const SMALL_DELTA_MAX = 4;
 
 function counter(name: string, signs: readonly number[]): Workload {
-  const add = counting((number, { random }) => ({
+  const adds = (largeCount: number) => counting((number, { random }) => ({
     f: 'add',
-    value: random.pick(signs) * (1 + random.int(number < LARGE_DELTAS_MAX ? DELTA_MAX : SMALL_DELTA_MAX)),
+    value: random.pick(signs) * (1 + random.int(number < largeCount ? DELTA_MAX : SMALL_DELTA_MAX)),
   }));
   return workload({
     name,
     summary: 'every replica of a counter converges to the sum of the adds',
-    generator: () => mix([add, READ]),
+    generator: ({ smallCounters }) => mix([adds(smallCounters ? 0 : LARGE_DELTAS_MAX), READ]),
     finalGenerator: finalReads,
     isFair: hasQuietPeriod,
     simplifiers: [smallerAmounts(valuesOf('add'))],
