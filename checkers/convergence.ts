@@ -11,7 +11,7 @@ import { eachClientOp } from './lib/client-ops.ts';
 import { completionsOf, timesOf } from './lib/describe-op.ts';
 import { someValues } from './lib/difference.ts';
 import { type Excused, excusedAmongAdds, withExcused } from './lib/excused.ts';
-import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { Findings, formatValue, malformed, unknownResult, withSkippedResponses } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
@@ -61,8 +61,20 @@ function check(history: History): CheckResult {
   const late =
     acknowledged.find((add) => history.pairOf(add) > first) ?? indeterminate.find((add) => add > first);
   if (late !== undefined) return unknownResult(NAME, `operation ${late} does not precede the final reads`);
+  const results = finalReads.map((read) => resultOf(history, read));
+  const isSet = Array.isArray(results.find((each) => Array.isArray(each) || Number.isSafeInteger(each)));
+  const fits = (read: number): boolean => (isSet ? Array.isArray : Number.isSafeInteger)(resultOf(history, read));
+  const misfit = finalReads.find((read) => !fits(read));
+  const problem = `did not return ${isSet ? 'a list' : 'an integer'}`;
+  return withSkippedResponses(
+    checkReads(history, { ...operations, finalReads: finalReads.filter(fits) }, isSet),
+    misfit === undefined ? undefined : malformed({ index: misfit, f: 'read' }, problem),
+  );
+}
+
+function checkReads(history: History, operations: Operations, isSet: boolean): CheckResult {
+  const { acknowledged, indeterminate, finalReads } = operations;
   const findings = new Findings();
-  const isSet = Array.isArray(resultOf(history, first));
   const outcome = (isSet ? checkSet : checkCounter)(history, operations, findings);
   if (typeof outcome === 'string') return unknownResult(NAME, outcome);
   const stats = {
@@ -82,8 +94,7 @@ function resultOf(history: History, index: number): unknown {
 
 function checkSet(history: History, { acknowledged, finalReads }: Operations, findings: Findings) {
   for (const read of finalReads) {
-    const elements = resultOf(history, read);
-    if (!Array.isArray(elements)) return malformed({ index: read, f: 'read' }, 'did not return a list');
+    const elements = resultOf(history, read) as readonly unknown[];
     const present = new Set(elements.map((element) => JSON.stringify(element)));
     const missing = acknowledged.filter((add) => !present.has(JSON.stringify(history.valueAt(add))));
     if (missing.length > 0) findings.add('lost-element', () => explainMissing(history, read, missing));
@@ -121,8 +132,6 @@ function checkCounter(history: History, operations: Operations, findings: Findin
   const mayBeSum = subsetSumsOf(amounts);
   for (const read of finalReads) {
     const value = resultOf(history, read) as number;
-    if (!Number.isSafeInteger(value))
-      return malformed({ index: read, f: 'read' }, 'did not return an integer');
     if (mayBeSum(value - certain)) continue;
     const adds = [...acknowledged, ...indeterminate];
     const expected =

@@ -14,7 +14,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { unknownResult, withSkippedResponses } from '../lib/findings.ts';
 import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../lib/options.ts';
 import { type BankOptions, ReadChecker } from './read-checker.ts';
 
@@ -64,10 +64,16 @@ function check(history: History, options: BankOptions): CheckResult {
   eachClientOp(history, (op) => {
     inputError ??= checker.prepare(op);
   });
-  eachClientOp(history, (op) => {
-    inputError ??= checker.check(op);
-  });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
+  let malformedRead: string | undefined;
+  eachClientOp(history, (op) => {
+    const problem = checker.check(op);
+    malformedRead ??= problem;
+  });
+  return withSkippedResponses(conclusion(checker), malformedRead);
+}
+
+function conclusion(checker: ReadChecker): CheckResult {
   if (checker.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   const { findings, stats } = checker;
   if (findings.count > 0) return findings.result({ checker: NAME, scope: checker.summary(), stats });

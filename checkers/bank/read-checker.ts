@@ -56,7 +56,7 @@ export class ReadChecker {
     return malformed({ index, f }, 'is not a bank operation, and may change the total');
   }
 
-  /** Takes the reads in invocation order. Returns an error message if the history cannot be checked. */
+  /** Takes the reads in invocation order. Returns an error message if the read cannot be checked. */
   check({ index, completion, outcome }: ClientOp): string | undefined {
     const f = this.#history.fAt(index);
     if (f !== 'read' || outcome !== 'ok') return undefined;

@@ -28,14 +28,10 @@ export function changeOf(history: History, index: number): number | undefined {
 /** Returns an error message if an operation may change the counter by an unknown amount. */
 export function inputErrorIn(history: History): string | undefined {
   let inputError: string | undefined;
-  eachClientOp(history, ({ index, completion, outcome }) => {
+  eachClientOp(history, ({ index, outcome }) => {
     if (inputError !== undefined || outcome === 'fail') return;
     const f = history.fAt(index);
-    if (f === 'read') {
-      const output = outcome === 'ok' ? (outputAt(history, completion) ?? 0) : 0;
-      if (!isNumber(output))
-        inputError = malformed({ index, f }, `returned ${formatValue(output)}, which is not a number`);
-    } else if (changeOf(history, index) === undefined) {
+    if (f !== 'read' && changeOf(history, index) === undefined) {
       const isKnown = f === 'add' || f === 'add-and-get' || isIncrement(f) || f === 'decrement';
       const takes = `takes ${formatValue(history.valueAt(index))}, which is not a number`;
       inputError = malformed({ index, f }, isKnown ? takes : 'may change the counter by an unknown amount');

@@ -190,7 +190,7 @@ describe('counter', () => {
       { process: 1, f, value, fromMs: 0, toMs: 5, ...more },
     ];
     expect(check(op('add', 'x')).summary).toBe('operation 0, an add, takes "x", which is not a number');
-    expect(check(op('read', null, { output: 'x' })).summary).toBe(
+    expect(check(op('read', null, { output: 'x' }).slice(1)).summary).toBe(
       'operation 0, a read, returned "x", which is not a number',
     );
     expect(check(op('reset', null)).summary).toMatch(

@@ -23,7 +23,7 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { withExcused } from '../lib/excused.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { unknownResult, withSkippedResponses } from '../lib/findings.ts';
 import { startsAboveZero } from '../lib/increments.ts';
 import { booleanOption, choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -117,8 +117,9 @@ function isOfCounters(history: History): boolean {
 function check(
   history: History,
   { realtime = true }: CheckContext,
-  { reads, fromIndex, compareReads }: Required<CounterOptions>,
+  options: Required<CounterOptions>,
 ): CheckResult {
+  const { reads, fromIndex } = options;
   const inputError = inputErrorIn(history);
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (!realtime) {
@@ -133,6 +134,11 @@ function check(
     if (type[i] === TYPE.invoke) checker.begin(i);
     else if (type[i] === TYPE.ok) checker.end(history.pairOf(i), i);
   }
+  return withSkippedResponses(afterBounds(history, checker, options), checker.malformedRead);
+}
+
+/** If all reads are within their bounds, compares them with each other, and estimates what that proves. */
+function afterBounds(history: History, checker: ReadChecker, { reads, fromIndex, compareReads }: Required<CounterOptions>): CheckResult {
   if (checker.findings.count > 0) return conclusion(checker, reads);
   const timelines = checker.timelines();
   // The replicas of an eventually consistent counter may disagree about an indeterminate add.

@@ -1,7 +1,7 @@
 /** Follows a history in event order and checks each read against its bounds when it completes. */
 import type { History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { Findings } from '../lib/findings.ts';
+import { Findings, formatValue, malformed } from '../lib/findings.ts';
 import { changeOf, outputAt } from './changes.ts';
 import { explainRead } from './explain.ts';
 import { type Bounds, type Certain, Sums } from './sums.ts';
@@ -20,6 +20,8 @@ interface Counter {
 
 export class ReadChecker {
   readonly findings = new Findings();
+  /** Describes the first read that was skipped because it did not return a number. */
+  malformedRead: string | undefined;
   readonly #history: History;
   readonly #readScope: ReadScope;
   readonly #counters = new Map<Key | undefined, Counter>();
@@ -58,10 +60,15 @@ export class ReadChecker {
       sums.succeed(change);
       return;
     }
+    const output = outputAt(this.#history, completion);
+    if (output !== null && typeof output !== 'number') {
+      const problem = `returned ${formatValue(output)}, which is not a number`;
+      this.malformedRead ??= malformed({ index, f: 'read' }, problem);
+      return;
+    }
     const certain = this.#reading.get(this.#history.processAt(index) as number)!;
     if (this.#readScope === 'final' && certain.count < addCount) return;
     const bounds = sums.boundsSince(certain);
-    const output = outputAt(this.#history, completion) as number | null;
     if (output === null) this.#nullReads++;
     const read = output ?? 0;
     reads.push({ index, end: completion, value: read, low: bounds.low, high: bounds.high });

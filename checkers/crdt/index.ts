@@ -31,7 +31,7 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, withSkippedResponses } from '../lib/findings.ts';
 import { choiceOption, onlyOptions, positiveOption } from '../lib/options.ts';
 import { conclusion } from './conclusion.ts';
 import { isOfReplicas } from './suggestion.ts';
@@ -112,5 +112,5 @@ function check(
   const sweep = new Sweep({ history, types, findings, faults, convergenceMs });
   const inputError = sweep.run();
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  return conclusion({ checker: NAME, sweep, findings });
+  return withSkippedResponses(conclusion({ checker: NAME, sweep, findings }), sweep.malformedRead);
 }

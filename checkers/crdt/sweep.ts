@@ -36,6 +36,8 @@ export class Sweep {
   /** All replicas that ever responded. */
   readonly replicas = new Set<ReplicaName>();
   readonly counts = { updates: 0, acknowledged: 0, reads: 0 };
+  /** Describes the first read that was skipped because its result does not fit its type. */
+  malformedRead: string | undefined;
   readonly #healing: Healing;
   readonly #settling: Settling;
   readonly #options: SweepOptions;
@@ -78,7 +80,14 @@ export class Sweep {
     const operation = f === 'read' ? this.#readAt(index) : this.#updateAt(index, f);
     this.#open.set(operation.process, operation);
     if (operation.replica !== undefined) this.replicas.add(operation.replica);
-    if (!isUpdate(operation)) return object.check.beginRead(operation);
+    if (!isUpdate(operation)) {
+      const inputError = object.check.beginRead(operation);
+      if (inputError !== undefined) {
+        this.malformedRead ??= malformed({ index, f }, inputError);
+        this.#open.delete(operation.process);
+      }
+      return undefined;
+    }
     this.counts.updates++;
     object.convergence.updated(index, operation.beginNs);
     return object.check.beginUpdate(operation);

@@ -76,6 +76,17 @@ export function unknownResult(checker: string, summary: string): CheckResult {
   return { checker, valid: 'unknown', summary, anomalies: [] };
 }
 
+/**
+ * Qualifies the result of a check that has skipped malformed responses; `inputError` describes the first.
+ * Anomalies in the other operations still count, but their absence proves nothing.
+ */
+export function withSkippedResponses(result: CheckResult, inputError: string | undefined): CheckResult {
+  if (inputError === undefined) return result;
+  if (result.valid !== false) return unknownResult(result.checker, inputError);
+  const warning = `malformed responses were not checked: ${inputError}`;
+  return { ...result, warnings: [...(result.warnings ?? []), warning] };
+}
+
 /** `operation 7, a read, returned {"x":1}, which is not a list`: why a history cannot be checked. */
 export function malformed(op: { readonly index: number; readonly f: string }, inputError: string): string {
   const article = /^[aeiou]/.test(op.f) ? 'an' : 'a';

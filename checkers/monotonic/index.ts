@@ -22,7 +22,7 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, withSkippedResponses } from '../lib/findings.ts';
 import { choiceOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { Observations, type OrderScope } from './observations.ts';
@@ -80,10 +80,18 @@ function check(history: History, { realtime = true }: CheckContext, order: Order
   const observations = new Observations({ history, findings, order });
   const tables = new Tables({ history, findings, realtime });
   const snapshots = new Snapshots({ history, findings, order });
-  const inputError = scan(history, { observations, tables, snapshots });
+  let malformedRead: string | undefined;
+  const onMalformedRead = (problem: string): void => {
+    malformedRead ??= problem;
+  };
+  const inputError = scan(history, { observations, tables, snapshots, onMalformedRead });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   tables.check();
   snapshots.check();
+  return withSkippedResponses(conclusion(findings, observations, tables, snapshots), malformedRead);
+}
+
+function conclusion(findings: Findings, observations: Observations, tables: Tables, snapshots: Snapshots): CheckResult {
   const stats = {
     sightings: observations.count,
     keys: observations.keys,

@@ -10,10 +10,12 @@ interface Collectors {
   readonly observations: Observations;
   readonly tables: Tables;
   readonly snapshots: Snapshots;
+  /** Called for a read that is skipped. */
+  onMalformedRead(inputError: string): void;
 }
 
 /** Returns an error message if the history cannot be checked. */
-export function scan(history: History, { observations, tables, snapshots }: Collectors): string | undefined {
+export function scan(history: History, { observations, tables, snapshots, onMalformedRead }: Collectors): string | undefined {
   const takesKeys = returnsMaps(history);
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
@@ -21,7 +23,7 @@ export function scan(history: History, { observations, tables, snapshots }: Coll
     const inputError =
       type[i] === TYPE.invoke
         ? begin(history, i, observations, takesKeys)
-        : end({ history, completion: i, observations, tables, snapshots });
+        : end({ history, completion: i, observations, tables, snapshots, onMalformedRead });
     if (inputError !== undefined) return inputError;
   }
   return undefined;
@@ -67,7 +69,7 @@ interface End extends Collectors {
   readonly completion: number;
 }
 
-function end({ history, completion, observations, tables, snapshots }: End): string | undefined {
+function end({ history, completion, observations, tables, snapshots, onMalformedRead }: End): string | undefined {
   const index = history.pairOf(completion);
   const f = history.fAt(index);
   const isOk = history.typeAt(completion) === 'ok';
@@ -92,10 +94,9 @@ function end({ history, completion, observations, tables, snapshots }: End): str
     return undefined;
   }
   if (typeof value !== 'number' || !Number.isFinite(value)) {
-    return malformed(
-      { index, f },
-      `returned ${formatValue(value)}, which is neither a number nor a list of rows`,
-    );
+    const problem = `returned ${formatValue(value)}, which is neither a number nor a list of rows`;
+    onMalformedRead(malformed({ index, f }, problem));
+    return undefined;
   }
   observations.end({ index, completion, number: value, isOwn: false });
   return undefined;
