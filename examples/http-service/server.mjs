@@ -1,21 +1,18 @@
 /** The service under test: registers over HTTP, stored in a file. */
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 
 const [host, port] = process.argv.slice(2);
-let registers = {};
-try {
-  registers = JSON.parse(readFileSync('registers.json', 'utf8'));
-} catch {
-  // The first start.
-}
+const directory = openSync('.', 'r');
+// A crash may have come between a rename and its sync.
+fsyncSync(directory);
+const registers = existsSync('registers.json') ? JSON.parse(readFileSync('registers.json', 'utf8')) : {};
 
 function save() {
-  const file = openSync('registers.new', 'w');
-  writeSync(file, JSON.stringify(registers));
-  fsyncSync(file);
-  closeSync(file);
+  writeFileSync('registers.new', JSON.stringify(registers), { flush: true });
   renameSync('registers.new', 'registers.json');
+  // A rename survives a power failure only if its directory is synced.
+  fsyncSync(directory);
 }
 
 createServer(async (request, response) => {

@@ -1,22 +1,20 @@
-/** Implements INCRBY and GET of the Redis protocol (RESP 2), with a log that is written before the reply. */
-import { appendFileSync, readFileSync } from 'node:fs';
+/** Implements INCRBY and GET of the Redis protocol (RESP 2), with a file that is synced before the reply. */
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 
 const [host, port] = process.argv.slice(2);
-const LOG = 'appendonly.log';
-const counters = new Map();
-const add = (key, amount) => counters.set(key, (counters.get(key) ?? 0) + Number(amount));
-try {
-  const lines = readFileSync(LOG, 'utf8').split('\n').slice(0, -1);
-  for (const line of lines) add(...line.split(' '));
-} catch {
-  // The first start.
-}
+const FILE = 'counters.json';
+const directory = openSync('.', 'r');
+// A crash may have come between a rename and its sync.
+fsyncSync(directory);
+const counters = new Map(existsSync(FILE) ? JSON.parse(readFileSync(FILE, 'utf8')) : []);
 
 const COMMANDS = {
   INCRBY(key, amount) {
-    appendFileSync(LOG, `${key} ${amount}\n`);
-    add(key, amount);
+    counters.set(key, (counters.get(key) ?? 0) + Number(amount));
+    writeFileSync(`${FILE}.new`, JSON.stringify([...counters]), { flush: true });
+    renameSync(`${FILE}.new`, FILE);
+    fsyncSync(directory);
     return `:${counters.get(key)}\r\n`;
   },
   GET(key) {

@@ -1,11 +1,20 @@
 /** The database: `POST /KEY` appends a record, and `GET /KEY` returns all of them. It is never upgraded. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { serve } from './serve.mjs';
 
+const directory = openSync('.', 'r');
+
 serve(async (request) => {
   const file = `${request.url.slice(1)}.jsonl`;
-  if (request.method === 'POST') appendFileSync(file, `${await text(request)}\n`, { flush: true });
-  const lines = request.method === 'GET' && existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  const added = request.method === 'POST' ? `${await text(request)}\n` : null;
+  const stored = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  if (added !== null) {
+    writeFileSync(`${file}.new`, stored + added, { flush: true });
+    renameSync(`${file}.new`, file);
+  }
+  // A read syncs too, because a crash may have come between a rename and its sync.
+  fsyncSync(directory);
+  const lines = added === null ? stored.split('\n') : [];
   return lines.filter(Boolean).map((line) => JSON.parse(line));
 });
