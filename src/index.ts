@@ -378,9 +378,7 @@ export {
   type CellChange,
   type CellOutcome,
   cellsWithOwnRun,
-  failureLabel,
   type GoneFailure,
-  greenText,
   isNews,
   matrixOf,
   type ShrunkFailure,
@@ -394,4 +392,6 @@ export {
   type SuiteTrouble,
   trackedIn,
 } from './views/suite.ts';
-export { historyText, type NightStatus, type SuiteHistory } from './views/suite-history.ts';
+export { anomalyMessage, bisectCommand, failureLabel, failureSentences, failureTitle, foundIn, greenText, historySentences } from './views/suite-failure.ts';
+export type { NightStatus, SuiteHistory } from './views/suite-history.ts';
+export { cellName, earlierNightName, namedMatrixOf, nightName, subjectName, withShortCommits } from './views/suite-names.ts';

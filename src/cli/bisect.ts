@@ -6,7 +6,7 @@ import type { FinishedSuite } from '../engine/suite/finish.ts';
 import { containedPath } from '../store/contained-file.ts';
 import { readRun } from '../store/stored-run.ts';
 import { bisectJson, bisectLines, isEstablished } from '../text/bisect.ts';
-import { titleOf } from '../text/suite/markdown.ts';
+import { titleOf } from '../text/suite/summary.ts';
 import { bisectableOf } from '../views/suite.ts';
 import type { Command, Session } from './command.ts';
 import { contextOf } from './context.ts';
@@ -46,12 +46,12 @@ export async function bisectNewFailures(
   for (const failure of outcome.failures.filter(({ isNew, acknowledged }) => isNew && !acknowledged)) {
     if (interrupt.interrupted) break;
     const bisectable = bisectableOf(failure);
-    terminal.print(['', `Bisecting ${titleOf(failure)}`]);
+    terminal.print(['', `Bisecting: ${titleOf(failure)}`]);
     try {
       if (bisectable === null)
         throw new BadInputError(
           'nothing-to-bisect',
-          'it needs a shrunk run, and an earlier commit at which its cell was valid',
+          'it needs a shrunk run, and an earlier commit at which its test case passed',
         );
       const stored = withModules(readRun(containedPath(dir, bisectable.run)), options, terminal);
       const request = {

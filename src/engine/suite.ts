@@ -64,8 +64,8 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
 }
 
 function announcement({ head, lines, dir }: SuiteStore, jobs: number): string {
-  const { name, night, shard, cells } = head;
+  const { name, shard, cells } = head;
   const part = shard === null ? '' : `, ${shardText(shard)}`;
   const done = lines.length === 0 ? '' : `; ${plural(lines.length, 'seed')} already done`;
-  return `suite ${name}${part}, night ${night}: ${plural(cells.length, 'cell')}, ${jobs} at a time, in ${displayPath(dir)}${done}`;
+  return `suite ${name}${part}: ${plural(cells.length, 'test case')}, ${jobs} at a time, in ${displayPath(dir)}${done}`;
 }

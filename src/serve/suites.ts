@@ -17,6 +17,8 @@ const FAILURE = v.object({
   subject: v.string(),
   type: v.string(),
   reason: v.string(),
+  headline: v.exactOptional(v.string()),
+  conclusion: v.exactOptional(v.array(v.string())),
   isNew: v.boolean(),
   isRelapse: v.exactOptional(v.boolean()),
   acknowledged: v.exactOptional(v.nullable(v.string())),

@@ -80,26 +80,3 @@ export interface SuiteHistory {
   readonly failures: readonly TrackedFailure[];
   readonly properties: readonly TrackedProperty[];
 }
-
-/** `power`, `kill and partition`, `concurrent operations`, `no faults` */
-export function needsText({ faults, concurrency }: FailureNeeds): string {
-  if (faults.length > 0) return faults.join(' and ');
-  return concurrency ? 'concurrent operations' : 'no faults';
-}
-
-/** `Needs power. First seen in mon, last in wed. Found by the search in 2 of 3 nights (2 of 41 seeds).` */
-export function historyText(failure: TrackedFailure): string {
-  const { needs, firstSeen, lastSeen, nights, seeds, relapses } = failure;
-  const last = lastSeen.startedAt === firstSeen.startedAt ? '' : `, last in ${lastSeen.night}`;
-  const share = seeds.runs === 0 ? '' : ` (${shareText(seeds, 'seed')})`;
-  return [
-    ...(needs === null ? [] : [`Needs ${needsText(needs)}.`]),
-    `First seen in ${firstSeen.night}${last}.`,
-    `Found by the search in ${shareText(nights, 'night')}${share}.`,
-    ...(relapses === 0 ? [] : [`Relapsed ${relapses === 1 ? 'once' : `${relapses} times`}.`]),
-  ].join(' ');
-}
-
-function shareText({ failing, runs }: Frequency, noun: string): string {
-  return `${failing} of ${runs} ${noun}${runs === 1 ? '' : 's'}`;
-}

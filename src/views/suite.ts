@@ -94,6 +94,10 @@ export interface SuiteFailure {
   readonly type: string;
   /** The message of the anomaly. */
   readonly reason: string;
+  /** The headline of its report. Omitted, like `conclusion`, if its run was not investigated. */
+  readonly headline?: string;
+  /** At most three sentences that tell what happened in the shrunk run, or else in the first run. */
+  readonly conclusion?: readonly string[];
   /** The command that reproduces the first run with this failure. */
   readonly reproduce: string;
   /** The `id` of each cell in which a seed found it. Empty if only its retry did. */
@@ -145,23 +149,6 @@ export function bisectableOf({
 /** It needs attention: it is new, was thought to be fixed, or has turned another cell red. */
 export function isNews({ isNew, wronglyFixedIn, newCells = [], acknowledged = null }: SuiteFailure): boolean {
   return acknowledged === null && (isNew || wronglyFixedIn !== undefined || newCells.length > 0);
-}
-
-/** `new`, `relapsed`, `acknowledged`, `since mon` */
-export function failureLabel(failure: SuiteFailure): string {
-  const { isNew, isRelapse, wronglyFixedIn, since, acknowledged = null } = failure;
-  if (acknowledged !== null) return isRelapse ? 'relapsed, acknowledged' : 'acknowledged';
-  if (isNew) return isRelapse ? 'relapsed' : 'new';
-  if (wronglyFixedIn !== undefined) return `wrongly called fixed in ${wronglyFixedIn}, open since ${since}`;
-  return isNews(failure) ? `new in a cell, open since ${since}` : `since ${since}`;
-}
-
-/** What is known about the commit at which to start a bisection. */
-export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): string | null {
-  if (lastGreen) return `The last green commit is ${lastGreen}: variants of the failure pass there.`;
-  const why = greenNote ? `: ${greenNote}` : '';
-  if (lastPassed) return `Its cell was valid at ${lastPassed}, which was not tested for this failure${why}.`;
-  return greenNote ? `No green commit is known${why}.` : null;
 }
 
 /** The cells that are not valid, unless a failure already shows their run. */

@@ -195,7 +195,7 @@ it.concurrent('a suite with 10^9 cells is rejected', async () => {
   const thousand = (prefix: string) => Array.from({ length: 1000 }, (_, i) => prefix + i).join(', ');
   const test = `{ targets: [${thousand('./t')}], on: [${thousand('d')}], nemeses: [${thousand('n')}] }`;
   const { error } = await new User({ 'huge.yaml': `tests:\n  - ${test}` }).runJson('suite huge.yaml');
-  expect(error?.message).toMatch(/huge\.yaml, line 2: .* 1.000.000.000 cells; the limit is 10.000/);
+  expect(error?.message).toMatch(/huge\.yaml, line 2: .* 1.000.000.000 test cases; the limit is 10.000/);
 });
 
 describe.concurrent('a suite directory', () => {

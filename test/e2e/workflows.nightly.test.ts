@@ -46,13 +46,13 @@ describe.concurrent('the step of the action', TIMEOUT, () => {
     expect({ exitCode, output }).toEqual({ exitCode: 0, output: ['code=1', 'verdict=invalid'] });
     expect(all).toMatch(/^::error title=/m);
     const summary = user.read('summary.md');
-    expect(summary).toMatch(/#### New failure\n\n\*\*\.\/server\.ts register: linearizable finds /);
+    expect(summary).toMatch(/#### New failure: .+\.\/server\.ts register/);
     expect(summary).toMatch(/Smallest run that fails like this: 1 fault, \d operations/);
     expect(user.read('faultline-night', 'index.html')).toContain('1 new failure');
     rmSync(path.join(user.dir, 'faultline-night'), { recursive: true });
     await step(user, { SUITE: 'suite.yaml', NIGHT: 'two' });
     expect(user.read('summary.md')).toMatch(
-      /#### Still failing\n\n\*\*\.\/server\.ts register.*First seen in one, last in two.* faultline /s,
+      /#### Still failing: .+\.\/server\.ts register.*first seen on \d{4}-.*2 of 2 nights.* faultline /s,
     );
   });
 
@@ -120,10 +120,10 @@ describe('the pods of the Indexed Job', TIMEOUT, () => {
       for (let i = 0; i < last; i++) expect((await pod(i)).exitCode).toBe(0);
       return pod(last);
     };
-    expect((await night('one')).stdout).toMatch(/^VALID {2}suite suite, one\n1 cell \(1 valid\), 4 seeds, /);
+    expect((await night('one')).stdout).toMatch(/^VALID {2}suite suite, \d{4}-.*\n1 test case \(1 valid\), 4 seeds, /);
     user.write('server.ts', FORGETFUL);
     const second = await night('two');
-    expect(second.stdout).toMatch(/^INVALID {2}suite suite, two\n/);
+    expect(second.stdout).toMatch(/^INVALID {2}suite suite, \d{4}-.*\n/);
     expect(second.exitCode).toBe(1);
   });
 });

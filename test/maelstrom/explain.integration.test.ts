@@ -40,7 +40,7 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
     const { exitCode, stdout } = await userWithExamples({ 'suite.yaml': `tests: [${cell}]` }).run(
       'suite suite.yaml -j 1 --night one',
     );
-    expect(stdout).toContain('2 cells (2 valid)');
+    expect(stdout).toContain('2 test cases (2 valid)');
     expect(exitCode).toBe(0);
   });
 });

@@ -184,7 +184,7 @@ it('runs the workflow of init with the installed action, and keeps the history o
   renameSync(own('faultline-night'), own('shards'));
   const merged = await step({ SHARDS: 'shards' });
   expect(merged.output, merged.all).toBe('code=1 verdict=invalid');
-  expect(merged.all).toContain('since monday');
+  expect(merged.all).toMatch(/\(since \d{4}-\d\d-\d\d/);
 
   rmSync(own('node_modules/faultline/dist/src/cli/main.js'));
   onTestFinished(() =>

@@ -76,7 +76,7 @@ describe('with a known failure', () => {
     for (const text of texts.map((each) => each.replace(/<\/?(span|wbr)[^>]*>|\\/g, '')))
       for (const { reproduce, report } of cells)
         for (const part of [reproduce, report]) expect(text).toContain(part);
-    expect(user.read('o/index.html')).toContain('1 cell turned red');
+    expect(user.read('o/index.html')).toContain('1 test case turned red');
   });
 
   it.runIf(hasBrowser())('the page shows it and its nights at desktop and phone width, as text', async () => {

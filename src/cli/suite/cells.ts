@@ -142,7 +142,7 @@ async function defaultDeployment(name: string, workload: string, catalog: Catalo
 
 function checkSize(cellCount: number): void {
   if (cellCount <= SUITE_CELLS_MAX) return;
-  const message = `the suite has at least ${grouped(cellCount)} cells; the limit is ${grouped(SUITE_CELLS_MAX)}`;
+  const message = `the suite has at least ${grouped(cellCount)} test cases; the limit is ${grouped(SUITE_CELLS_MAX)}`;
   throw new BadInputError('bad-suite', message);
 }
 

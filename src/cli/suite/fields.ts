@@ -36,7 +36,7 @@ const MATRIX_FIELDS = {
     names,
     'Deployments (default: sim, or as for "faultline test" if a server is not a Node program)',
   ),
-  seeds: field(integerFrom(1), 'Seeds per cell (default: 100; with a budget, as many as fit)'),
+  seeds: field(integerFrom(1), 'Seeds per test case (default: 100; with a budget, as many as fit)'),
 };
 
 const TEST = strictFields(

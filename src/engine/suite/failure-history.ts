@@ -162,7 +162,7 @@ export function afterAbsence(
   const sinceFix = { nights: earlier.nights + 1, seeds: earlier.seeds + seeds.runs };
   if (before.fixedIn !== null) return { next: isKept ? { ...before, sinceFix, statuses } : null, gone: null };
   const why = run === null ? 'it has no simulated run to retry' : 'it was not retried';
-  const evidence = retry?.evidence ?? (hasCell ? why : 'its cells were removed from the suite');
+  const evidence = retry?.evidence ?? (hasCell ? why : 'its test cases were removed from the suite');
   const change = wasTested
     ? { fixedIn: tonight.night, sinceFix }
     : { nights: sum(before.nights, { failing: 0, runs: 1 }), seeds: sum(before.seeds, seeds) };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Painter } from '../../text/painter.ts';
 import { suiteLines } from '../../text/suite/console.ts';
 import { suiteMarkdown } from '../../text/suite/markdown.ts';
-import { failureLabel, greenText } from '../../views/suite.ts';
+import { failureLabel, greenText } from '../../views/suite-failure.ts';
 import { baselineOf } from './baseline.ts';
 import { signatureOf } from './failure-kind.ts';
 import { outcomeOf } from './outcome.ts';
@@ -35,6 +35,8 @@ function after(...nights) {
   }, null);
 }
 
+const labelOf = (outcome) => failureLabel(outcome.failures[0], outcome);
+
 describe('a failure that was called fixed', () => {
   const START = [
     ['a1', fails({ lastGreen: 'a0' })],
@@ -51,7 +53,7 @@ describe('a failure that was called fixed', () => {
   ])('has been open all along if it %s', (_, night) => {
     const outcome = after(...START, night);
     const [failure] = outcome.failures;
-    expect(failureLabel(failure)).toBe('wrongly called fixed in n2, open since n1');
+    expect(labelOf(outcome)).toBe('wrongly called fixed on 2026-01-02, open since 2026-01-01');
     expect(failure).toMatchObject({ isNew: false, isRelapse: false, greenNote: null });
     expect(failure.bisect).toMatch(/ --good a0$/);
     expect(greenText(failure)).toContain('last green commit is a0');
@@ -63,26 +65,39 @@ describe('a failure that was called fixed', () => {
         statuses: ['failed', 'unknown', 'unknown', 'failed'],
       },
     ]);
-    expect(failureLabel(after(...START, night, ['a4', fails()]).failures[0])).toBe('since n1');
+    expect(labelOf(after(...START, night, ['a4', fails()]))).toBe('since 2026-01-01');
   });
 
   it('has relapsed if only later commits are known to have it', () => {
     for (const origin of [{ lastGreen: 'a2' }, { oldestBad: 'a3' }]) {
-      const { failures, history } = after(...START, ['a4', fails(origin)]);
-      expect([failureLabel(failures[0]), history.failures[0].relapses]).toEqual(['relapsed', 1]);
+      const outcome = after(...START, ['a4', fails(origin)]);
+      expect([labelOf(outcome), outcome.history.failures[0].relapses]).toEqual(['relapsed', 1]);
     }
   });
 
   it('has relapsed if uncommitted changes may have fixed it', () => {
-    const { failures } = after(START[0], ['a1-dirty', FIXED], ['a1-dirty', fails()]);
-    expect(failureLabel(failures[0])).toBe('relapsed');
+    const outcome = after(START[0], ['a1-dirty', FIXED], ['a1-dirty', fails()]);
+    expect(labelOf(outcome)).toBe('relapsed');
   });
 });
 
-it('the console gives the commands that explain and keep a failure', () => {
+it('the console ends a failure with the next command and the report of its shrunk run', () => {
   const suite = { outcome: after(['a1', fails()]), dir: 'out', page: null };
   const text = suiteLines(suite, new Painter(false)).join('\n');
-  expect(text).toMatch(/faultline explain out\/runs\/a\n.*faultline keep out\/runs\/a\/shrunk.json\n/);
+  expect(text).toMatch(/faultline explain out\/runs\/b\n {2}report +out\/runs\/b\/report.html\n\n/);
+});
+
+it('a night is named by its date and a short commit, while the JSON keeps whole commits', () => {
+  const [good, bad] = ['a'.repeat(40), 'b'.repeat(40)];
+  const outcome = after([good, {}], [bad, fails({ lastGreen: good })]);
+  const lines = suiteLines({ outcome, dir: 'out', page: null }, new Painter(false));
+  for (const text of [lines.join('\n'), suiteMarkdown(outcome)]) {
+    expect(text).toContain('suite nightly, 2026-01-02, commit bbbbbbbbbb\n');
+    expect(text).toContain('It needs a killed process.');
+    expect(text).toContain('It was first seen on 2026-01-02 at commit bbbbbbbbbb.');
+    expect(text).not.toMatch(/[ab]{11}/);
+  }
+  expect(outcome).toMatchObject({ git: bad, night: 'n2', failures: [{ lastGreen: good, since: 'n2' }] });
 });
 
 it('the console lists only the first of many unknown cells', () => {
@@ -91,7 +106,7 @@ it('the console lists only the first of many unknown cells', () => {
   const cells = Array.from({ length: 25 }, (_, i) => ({ ...unknown, id: `cell ${i}` }));
   const lines = suiteLines({ outcome: { ...outcome, cells }, dir: 'out', page: null }, new Painter(false));
   expect(lines.filter((line) => line.endsWith(': interrupted'))).toHaveLength(10);
-  expect(lines).toContainEqual(expect.stringContaining('and 15 more unknown cells'));
+  expect(lines).toContainEqual(expect.stringContaining('and 15 more unknown test cases'));
 });
 
 it('blames the budget for a cell without seeds, unless the suite was stopped', () => {
@@ -107,7 +122,7 @@ it('blames the budget for a cell without seeds, unless the suite was stopped', (
       { head, dir: 'out', lines: [], triage: mergeTriage([]) },
       { previous: null, records: [], errors: [], interrupted },
     ).warnings;
-  expect(warningsIf(false)).toEqual(['the budget ran out with 1 cell unfinished; raise "budget"']);
+  expect(warningsIf(false)).toEqual(['the budget ran out with 1 test case unfinished; raise "budget"']);
   expect(warningsIf(true)).toEqual([]);
 });
 

@@ -23,6 +23,7 @@ import {
   type SuiteOutcome,
 } from '../../views/suite.ts';
 import type { TrackedFailure } from '../../views/suite-history.ts';
+import { cellName } from '../../views/suite-names.ts';
 import { warningsOfCell } from '../run-warnings.ts';
 import { type Baseline, isCleanCommit } from './baseline.ts';
 import { type CellVerdict, cellVerdicts, resultsIn, type StoredResults } from './cell-outcome.ts';
@@ -112,7 +113,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     warnings: [
       ...warningsOf(stored, verdicts, remembered),
       ...(wasStopped ? [] : budgetWarning(verdicts)),
-      ...mergedWarnings(cells.map(({ id, warnings }) => ({ name: id, warnings }))),
+      ...mergedWarnings(cells.map(({ id, warnings }) => ({ name: cellName(id), warnings }))),
     ],
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
@@ -192,7 +193,7 @@ function tonightOf(
 function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
   const { findings, before, wronglyFixedIn } = occurrence;
   const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
-  const { reason, report, shrunk } = findings[0]!;
+  const { reason, headline, conclusion, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
   const note = [...new Set([findings[0]!.note, ...notes])].filter(Boolean).join('; ') || null;
   const cells = [...new Set(findings.flatMap(({ cell, place }) => (place === null ? [] : cell)))];
@@ -200,6 +201,8 @@ function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: Suit
   const origin = stored.triage.origins.find((each) => each.signature === signature);
   const failure = {
     ...{ id, signature, subject, checker, type, needs, reason },
+    ...(headline !== undefined && { headline }),
+    ...(conclusion !== undefined && { conclusion }),
     ...{ reproduce: commandOf(findings[0]!, stored), cells, report, shrunk, note, since },
     isNew: !isOpen(before),
     isRelapse: before !== undefined && before.fixedIn !== null,
@@ -293,7 +296,7 @@ function warningsOf(
     ...tracked.filter(({ lapsedReason }) => lapsedReason !== undefined).map(lapseText),
     ...verdicts
       .filter(({ isCutShort }) => isCutShort)
-      .map(({ cell }) => `${cell.id} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),
+      .map(({ cell }) => `${cellName(cell.id)} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),
   ];
 }
 
@@ -303,7 +306,7 @@ function budgetWarning(verdicts: readonly CellVerdict[]): string[] {
   const regressions = verdicts.some(({ cell }) => cell.isRegression)
     ? ', which the variants of regressions use first'
     : '';
-  return [`the budget ran out with ${plural(count, 'cell')} unfinished; raise "budget"${regressions}`];
+  return [`the budget ran out with ${plural(count, 'test case')} unfinished; raise "budget"${regressions}`];
 }
 
 function errorOf({ cell, place, trouble, reproduce }: UnitLine & UnitError): SuiteError {

@@ -49,6 +49,8 @@ const failure = {
   checker: string,
   type: string,
   reason: string,
+  headline: v.optional(string),
+  conclusion: v.optional(strings),
   reproduce: string,
   report: v.nullable(relativePath),
   shrunk: v.nullable(

@@ -1,12 +1,12 @@
 /** What a suite has found out beyond the results of its seeds. It is stored as `triage.json`. */
 import type { AssertionSummary } from '../../core/assertion.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
-import type { ShrunkFailure } from '../../views/suite.ts';
+import type { ShrunkFailure, SuiteFailure } from '../../views/suite.ts';
 import type { StoredFailingRun } from '../../views/suite-history.ts';
 import type { Identified } from './failure-kind.ts';
 
 /** An investigated run. Paths are relative to the suite directory. */
-export interface Finding extends Identified {
+export interface Finding extends Identified, Pick<SuiteFailure, 'headline' | 'conclusion'> {
   /** The index of its seed in the cell; null if the retry of an earlier failure found it. */
   readonly place: number | null;
   readonly reproduce: string;

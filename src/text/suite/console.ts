@@ -4,18 +4,16 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
-  failureLabel,
-  greenText,
-  matrixOf,
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
+import { failureLabel, failureSentences, failureTitle, foundIn, greenText, historySentences, mainReport } from '../../views/suite-failure.ts';
+import { cellName, namedMatrixOf } from '../../views/suite-names.ts';
 import { displayPath, labelled, plural } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
 import { qualifiedVerdict } from '../warnings.ts';
-import { titleOf } from './markdown.ts';
-import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
+import { changeText, goneText, headlineOf, sumOf } from './summary.ts';
 
 const ERRORS_MAX = 5;
 /** An interrupt leaves every cell unknown, which must not bury the failures. */
@@ -30,11 +28,10 @@ interface StoredSuite {
 
 export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter): string[] {
   const { valid, cells, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
-  const ownRuns = cellsWithOwnRun(outcome);
-  const unknown = ownRuns.filter((cell) => cell.valid === 'unknown');
+  const unknown = cellsWithOwnRun(outcome).filter((cell) => cell.valid === 'unknown');
   const unlisted = unknown.length - UNKNOWN_CELLS_MAX;
   const cellLines = (cell: CellOutcome) => [
-    `  ${mark(cell.valid, paint)} ${cell.id}${cell.isNew ? ' (new)' : ''}: ${cell.reason}`,
+    `  ${mark(cell.valid, paint)} ${cellName(cell.id)}: ${cell.reason}`,
     ...(cell.reproduce ? [labelled('    reproduce', cell.reproduce)] : []),
     ...(cell.report ? [labelled('    report', pathIn(dir, cell.report))] : []),
   ];
@@ -42,21 +39,18 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     `${paint.verdict(qualifiedVerdict(valid, cells), valid)}  ${headlineOf(outcome)}`,
     sumOf(outcome),
     ...warnings.map((warning) => `  warning: ${warning}`),
-    ...failures.flatMap((failure) => [
-      ...failureLines(failure, { outcome, dir, page }, paint),
-      ...ownRuns.filter((cell) => cell.failure === failure.id).flatMap(cellLines),
+    ...failures.flatMap((failure) => failureLines(failure, { outcome, dir, page }, paint)),
+    ...(gone.length + errors.length + changes.length + unknown.length === 0 ? [] : ['']),
+    ...gone.flatMap((each) => [
+      `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ${goneText(each)}`,
+      `  ${each.evidence ?? ''}`,
     ]),
-    ...(gone.length === 0 ? [] : ['']),
-    ...gone.flatMap(({ subject, reason, wasTested, evidence = '' }) => [
-      `${mark(wasTested || 'unknown', paint)} ${wasTested ? 'fixed' : UNDECIDED}: ${subject}: ${reason}`,
-      `  ${evidence}`,
-    ]),
-    ...errors.slice(0, ERRORS_MAX).map(({ where, sentence }) => `  could not be run: ${where}: ${sentence}`),
+    ...errors.slice(0, ERRORS_MAX).map(({ where, sentence }) => `  could not be run: ${cellName(where)}: ${sentence}`),
     ...(errors.length > ERRORS_MAX ? [`  … and ${plural(errors.length - ERRORS_MAX, 'more run')}`] : []),
     ...changes.map((change) => `  metric changed: ${changeText(change)}`),
     ...unknown.slice(0, UNKNOWN_CELLS_MAX).flatMap(cellLines),
     ...(unlisted > 0
-      ? [`  … and ${plural(unlisted, 'more unknown cell')}; the page and --json have all`]
+      ? [`  … and ${plural(unlisted, 'more unknown test case')}; the page and --json have all`]
       : []),
     '',
     ...matrixLines(cells, paint),
@@ -69,38 +63,30 @@ function pathIn(dir: string, name: string): string {
 }
 
 function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, paint: Painter): string[] {
-  const { reason, reproduce, shrunk, report, note, cells, bisect, acknowledged, signature, needs } = failure;
-  const pathOf = (name: string) => pathIn(dir, name);
-  const run = report && pathOf(path.dirname(report));
-  const optional = (label: string, text: string | null | undefined) => (text ? [labelled(label, text)] : []);
+  const { reproduce, shrunk, note, acknowledged, signature, needs } = failure;
+  const report = mainReport(failure);
+  const field = (label: string, ...texts: (string | null | undefined)[]): string[] =>
+    texts.flatMap((text) => text || []).map((text, i) => labelled(i === 0 ? `  ${label}` : '', text));
   return [
     '',
-    `${mark(false, paint)} ${titleOf(failure)} (${failureLabel(failure)})`,
-    `  ${reason}`,
-    ...optional('  accepted', acknowledged),
-    labelled('  history', historyOf(failure, outcome)),
-    labelled('  found in', cells.join('; ') || 'the retry of an earlier run'),
-    labelled('  reproduce', reproduce),
-    ...(shrunk === null
-      ? []
-      : [
-          labelled('  smallest', shrunk.size),
-          ...shrunk.steps.map((step) => labelled('', step)),
-          labelled('  as a file', `npx --no-install faultline test ${pathOf(shrunk.file)}`),
-        ]),
-    ...optional('  note', note),
-    ...optional('  report', report && pathOf(report)),
-    ...optional('  explain', run && `npx --no-install faultline explain ${run}`),
-    ...optional('  keep', shrunk && `npx --no-install faultline keep ${pathOf(shrunk.file)}`),
-    ...optional('  bisect', bisect),
-    ...optional(bisect ? '' : '  bisect', greenText(failure)),
-    ...optional('  signature', needs && signature),
+    `${mark(false, paint)} ${failureTitle(failure)} (${failureLabel(failure, outcome)})`,
+    ...failureSentences(failure).map((sentence) => `  ${sentence}`),
+    ...field('accepted', acknowledged),
+    ...field('found in', ...foundIn(failure)),
+    ...field('history', ...historySentences(failure.id, outcome), greenText(failure)),
+    ...field('smallest', shrunk?.size),
+    ...field('note', note),
+    ...field('signature', needs && signature),
+    // The reader of a CI log may not have the directory that the next command needs.
+    ...field('reproduce', reproduce),
+    ...field('next', report && `npx --no-install faultline explain ${pathIn(dir, path.dirname(report))}`),
+    ...field('report', report && pathIn(dir, report)),
   ];
 }
 
 /** The verdict and the number of seeds of each cell, under the column names. */
 function matrixLines(outcomes: readonly CellOutcome[], paint: Painter): string[] {
-  const { columns, rows } = matrixOf(outcomes);
+  const { columns, rows } = namedMatrixOf(outcomes);
   const nameWidth = Math.max(0, ...rows.map(({ name }) => name.length));
   const widths = columns.map((column) => Math.max(column.length, 6));
   const cellText = (cell: CellOutcome | null, i: number) =>

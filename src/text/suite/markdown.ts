@@ -3,17 +3,17 @@ import type { Reproduction } from '../../core/reproduction.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
-  greenText,
   isNews,
-  matrixOf,
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
+import { bisectCommand, failureSentences, foundIn, greenText, mainReport } from '../../views/suite-failure.ts';
+import { cellName, namedMatrixOf, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
 import type { SuiteHistory } from '../../views/suite-history.ts';
 import { markOf } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
 import { qualifiedVerdict } from '../warnings.ts';
-import { changeText, headlineOf, historyOf, sumOf } from './summary.ts';
+import { changeText, goneText, headlineOf, historyOf, sumOf, titleOf } from './summary.ts';
 
 /** A longer reproduction is not embedded. */
 const FILE_CHARS_MAX = 30_000;
@@ -30,21 +30,21 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
   const goneLines = (isFixed: boolean) =>
     gone
       .filter(({ wasTested }) => wasTested === isFixed)
-      .map(({ subject, reason, evidence }) => `${subject}: ${reason} (${evidence})`);
+      .map((each) => `${goneText(each)} (${each.evidence})`);
   const parts = [
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, outcome.cells)}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...section('Warnings', warnings),
-    ...listed(failures, (failure) => [`#### ${headingOf(failure)}`, ...details(failure, outcome)]),
+    ...listed(failures, (failure) => [`#### ${headingOf(failure)}: ${inert(titleOf(failure))}`, ...details(failure, outcome)]),
     ...cellSection(
-      'Other invalid cells',
+      'Other invalid test cases',
       ownRuns.filter((cell) => cell.valid === false),
     ),
     ...section('Fixed', goneLines(true)),
     ...section('Not seen, and not known to be fixed', goneLines(false)),
     ...section(
       'Could not be run',
-      troubles.slice(0, ERRORS_MAX).map(({ where, sentence }) => `${where}: ${sentence}`),
+      troubles.slice(0, ERRORS_MAX).map(({ where, sentence }) => `${cellName(where)}: ${sentence}`),
     ),
     ...cellSection(
       'Unknown',
@@ -71,9 +71,9 @@ function listed<T>(items: readonly T[], partsOf: (item: T) => string[]): string[
 
 function cellSection(title: string, cells: readonly CellOutcome[]): string[] {
   const parts = listed(cells, (cell) => [
-    `**${inert(cell.id)}**${cell.isNew ? ' (new)' : ''}: ${inert(cell.reason ?? '')}`,
+    `**${inert(cellName(cell.id))}**${cell.isNew ? ' (new)' : ''}: ${inert(cell.reason ?? '')}`,
     ...(cell.reproduce ? [fenced(cell.reproduce)] : []),
-    ...storedRun(cell),
+    ...storedRun(cell.report),
   ]);
   return parts.length === 0 ? [] : [`#### ${title}`, ...parts];
 }
@@ -86,13 +86,13 @@ function propertyTable({ nights, properties }: SuiteHistory): string[] {
     .slice(0, LISTED_MAX)
     .map(({ subject, kind, name, statuses }) => {
       const marks = statuses.map((status) => STATUS_MARKS[status ?? 'none']).join('');
-      return `| ${inert(subject)} | ${inert(`${kind} ${name}`)} | ${marks} |`;
+      return `| ${inert(subjectName(subject))} | ${inert(`${kind} ${name}`)} | ${marks} |`;
     });
-  const head = `| | Property | Since ${inert(nights.slice(-NIGHTS_SHOWN)[0]!.night)} |\n| --- | --- | --- |`;
+  const head = `| | Property | Since ${inert(nightName(nights.slice(-NIGHTS_SHOWN)[0]!, nights))} |\n| --- | --- | --- |`;
   return rows.length === 0 ? [] : ['#### Properties that have not always held', [head, ...rows].join('\n')];
 }
 
-function storedRun({ report }: { readonly report?: string | null }): string[] {
+function storedRun(report: string | null | undefined): string[] {
   return report ? [`Its report is ${inert(report)} in the directory of the suite.`] : [];
 }
 
@@ -100,32 +100,32 @@ function headingOf(failure: SuiteFailure): string {
   if (failure.acknowledged) return 'Acknowledged failure';
   if (failure.isNew) return failure.isRelapse ? 'Relapse' : 'New failure';
   if (failure.wronglyFixedIn !== undefined) return 'Wrongly called fixed';
-  return isNews(failure) ? 'Known failure in a new cell' : 'Still failing';
+  return isNews(failure) ? 'Known failure in a new test case' : 'Still failing';
 }
 
 function bisection(failure: SuiteFailure): string[] {
-  const text = greenText(failure);
-  return [...(text === null ? [] : [inert(text)]), ...(failure.bisect ? [fenced(failure.bisect)] : [])];
+  const [text, command] = [greenText(failure), bisectCommand(failure)];
+  return [...(text === null ? [] : [inert(text)]), ...(command ? [fenced(command)] : [])];
 }
 
 function signatureLine({ signature, needs }: SuiteFailure): string[] {
   return needs && signature ? [`Signature: ${inert(signature)}`] : [];
 }
 
-export function titleOf({ subject, checker, type }: SuiteFailure): string {
-  return `${subject}: ${checker} finds ${type}`;
+function opening(failure: SuiteFailure): string[] {
+  const sentences = failureSentences(failure);
+  return sentences.length === 0 ? [] : [sentences.map(inert).join(' ')];
 }
 
 function details(failure: SuiteFailure, outcome: SuiteOutcome): string[] {
-  const { reason, reproduce, shrunk, acknowledged, cells, note } = failure;
+  const { reproduce, shrunk, acknowledged, note } = failure;
   return [
-    `**${inert(titleOf(failure))}**`,
-    inert(reason),
+    ...opening(failure),
     ...(acknowledged ? [`Accepted: ${inert(acknowledged)}`] : []),
-    inert(`${historyOf(failure, outcome)} Now in: ${cells.join('; ') || 'the retry of an earlier run'}`),
+    inert(`${historyOf(failure, outcome)} Found in: ${foundIn(failure).join('; ')}`),
     fenced(reproduce),
     ...(note ? [`Note: ${inert(note)}.`] : []),
-    ...storedRun(failure),
+    ...storedRun(mainReport(failure)),
     ...bisection(failure),
     ...signatureLine(failure),
     ...(shrunk === null || !isNews(failure)
@@ -138,7 +138,7 @@ function details(failure: SuiteFailure, outcome: SuiteOutcome): string[] {
 }
 
 function matrixTable(cells: readonly CellOutcome[]): string {
-  const { columns, rows } = matrixOf(cells);
+  const { columns, rows } = namedMatrixOf(cells);
   const line = (texts: readonly string[]) => `| ${texts.join(' | ')} |`;
   const regressions = cells.filter(({ isRegression }) => isRegression);
   return [
@@ -165,16 +165,16 @@ export function issueText(
   reproduction: Reproduction | null,
 ): string {
   const { git } = outcome;
-  const where = git === null ? '' : `, at commit ${inert(git)}`;
+  const where = git === null ? '' : `, at commit ${inert(withShortCommits(git))}`;
   const parts = [
     `# ${inert(titleOf(failure))}`,
-    inert(failure.reason),
+    ...opening(failure),
     `${inert(historyOf(failure, outcome))} To reproduce it${where}:`,
     fenced(failure.reproduce),
-    ...storedRun(failure),
+    ...storedRun(mainReport(failure)),
     ...smallest(failure, reproduction),
     ...bisection(failure),
-    ...(failure.cells.length === 0 ? [] : [`Seen under: ${inert(failure.cells.join('; '))}`]),
+    `Found in: ${inert(foundIn(failure).join('; '))}`,
     ...signatureLine(failure),
   ];
   return `${parts.join('\n\n')}\n`;

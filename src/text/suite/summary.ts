@@ -1,25 +1,36 @@
 /** Phrases about a suite that the console and Markdown share. */
-import {
-  type CellChange,
-  failureLabel,
-  type SuiteFailure,
-  type SuiteOutcome,
-  trackedIn,
-} from '../../views/suite.ts';
-import { historyText } from '../../views/suite-history.ts';
+import type { CellChange, GoneFailure, SuiteFailure, SuiteOutcome } from '../../views/suite.ts';
+import { anomalyMessage, failureLabel, failureTitle, historySentences } from '../../views/suite-failure.ts';
+import { cellName, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
 import { duration, plural, verdictWord } from '../format.ts';
 
-export function headlineOf({ name, night, shard }: SuiteOutcome): string {
-  return `suite ${name}, ${night}${shard ? `, shard ${shard.number} of ${shard.count}` : ''}`;
+/** `suite nightly, 2026-12-30, commit 48c15246b9` */
+export function headlineOf(outcome: SuiteOutcome): string {
+  const { name, git, shard, history } = outcome;
+  return [
+    `suite ${name}`,
+    nightName(outcome, history?.nights),
+    ...(git ? [`commit ${withShortCommits(git)}`] : []),
+    ...(shard ? [`shard ${shard.number} of ${shard.count}`] : []),
+  ].join(', ');
+}
+
+/** `Stale read (raft register)` */
+export function titleOf(failure: SuiteFailure): string {
+  return `${failureTitle(failure)} (${subjectName(failure.subject)})`;
+}
+
+export function goneText(gone: GoneFailure): string {
+  return `${subjectName(gone.subject)}: ${anomalyMessage(gone)}`;
 }
 
 /** `raft register / kill: recoveryMs 102 → 400, worse` */
 export function changeText({ cell, name, from, to, isWorse }: CellChange): string {
   const digits = (value: number) => Number(value.toPrecision(3));
-  return `${cell}: ${name} ${digits(from)} → ${digits(to)}, ${isWorse ? 'worse' : 'better'}`;
+  return `${cellName(cell)}: ${name} ${digits(from)} → ${digits(to)}, ${isWorse ? 'worse' : 'better'}`;
 }
 
-/** `24 cells (22 valid, 2 invalid), 480 seeds, 36,000 operations, 1,200 faults in 2 min 40 s …` */
+/** `24 test cases (22 valid, 2 invalid), 480 seeds, 36,000 operations, 1,200 faults in 2 min 40 s …` */
 export function sumOf({ cells, totals }: SuiteOutcome): string {
   const words = cells.map((cell) =>
     cell.isAcknowledged ? 'acknowledged' : verdictWord(cell.valid).toLowerCase(),
@@ -32,17 +43,15 @@ export function sumOf({ cells, totals }: SuiteOutcome): string {
   const load = probes === undefined ? plural(operations, 'operation') : plural(probes, 'probe');
   const sums = [plural(seeds, 'seed'), load, plural(faults, 'fault')];
   const own = `in ${duration(ownMs)} of run time`;
-  return `${plural(cells.length, 'cell')} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
+  return `${plural(cells.length, 'test case')} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
 }
 
-/** `Needs power. First seen in mon, …` */
 export function historyOf({ id }: SuiteFailure, outcome: SuiteOutcome): string {
-  const tracked = trackedIn(outcome, id);
-  return tracked === undefined ? '' : historyText(tracked);
+  return historySentences(id, outcome).join(' ');
 }
 
-/** `acknowledged (a fix is planned). Needs power. …` */
+/** `acknowledged (a fix is planned). It needs a power failure. …` */
 export function statusText(failure: SuiteFailure, outcome: SuiteOutcome): string {
   const why = failure.acknowledged ? ` (${failure.acknowledged})` : '';
-  return `${failureLabel(failure)}${why}. ${historyOf(failure, outcome)}`;
+  return `${failureLabel(failure, outcome)}${why}. ${historyOf(failure, outcome)}`;
 }

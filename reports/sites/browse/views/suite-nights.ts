@@ -1,5 +1,5 @@
 /** The parts of a suite's page that span nights and cells: the status of each property, and the coverage. */
-import type { NightStatus, SuiteHistory, SuiteOutcome } from '../../../../src/index.ts';
+import { type NightStatus, nightName, type SuiteHistory, type SuiteOutcome, subjectName } from '../../../../src/index.ts';
 import { countText, plural } from '../../../html/index.ts';
 
 /** As many marks fit on a phone. */
@@ -9,9 +9,9 @@ const CODE_NOUNS = { function: 'functions', catch: 'catch blocks' } as const;
 
 export function nightsView(statuses: readonly NightStatus[], { nights }: SuiteHistory) {
   const marks = nights
-    .map(({ night }, i) => {
+    .map((night, i) => {
       const status = statuses[i] ?? 'untested';
-      return { status, sign: SIGNS[status], title: `${night}: ${status}` };
+      return { status, sign: SIGNS[status], title: `${nightName(night, nights)}: ${status}` };
     })
     .slice(-NIGHTS_SHOWN);
   return { marks, label: `Oldest first: ${marks.map(({ status }) => status).join(', ')}` };
@@ -33,8 +33,8 @@ export function propertiesView(history: SuiteHistory | undefined) {
   const shown = history.nights.slice(-NIGHTS_SHOWN);
   return {
     span:
-      shown.length === 1 ? 'in this suite run' : `in the ${shown.length} suite runs since ${shown[0]!.night}`,
-    subjects: subjects.map((subject) => ({ subject, rows: rowsOf(subject) })),
+      shown.length === 1 ? 'in this suite run' : `in the ${shown.length} suite runs since ${nightName(shown[0]!, shown)}`,
+    subjects: subjects.map((subject) => ({ subject: subjectName(subject), rows: rowsOf(subject) })),
   };
 }
 
@@ -49,12 +49,10 @@ export function coverageView(
 ) {
   return {
     faults: faults.map(({ subject, nemeses, missedPairs, isMostlyDown }) => ({
-      subject,
+      subject: subjectName(subject),
       isMostlyDown,
-      nemeses: nemeses
-        .map(({ name, faults, ok }) => `${name} ${countText(faults)} (${countText(ok)})`)
-        .join(', '),
-      missedPairs: missedPairs.map((pair) => pair.join('+')).join(', '),
+      nemeses: nemeses.map(({ name, faults, ok }) => ({ name, faults: countText(faults), ok: countText(ok) })),
+      missedPairs: missedPairs.map((pair) => pair.join(' and ')).join('; '),
     })),
     code: code.map(({ kind, total, reached, neverRan }) => ({
       title: `${countText(reached)} of ${countText(total)} ${CODE_NOUNS[kind]} ran`,

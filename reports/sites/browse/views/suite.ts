@@ -5,10 +5,10 @@ import {
   cellsWithOwnRun,
   failureLabel,
   greenText,
-  historyText,
+  historySentences, anomalyMessage, bisectCommand, cellName, earlierNightName, failureSentences, failureTitle, foundIn, subjectName, withShortCommits,
   isNews,
   METRICS,
-  matrixOf,
+  namedMatrixOf,
   type SuiteFailure,
   type SuiteOutcome,
   trackedIn,
@@ -31,9 +31,11 @@ const ACKNOWLEDGED = { name: 'unknown', sign: '✗', word: 'acknowledged' } as c
 
 export function suiteView(outcome: SuiteOutcome) {
   const { name, night, git, startedAt, valid, cells, failures, gone, troubles, previous, totals } = outcome;
-  const { columns, rows } = matrixOf(cells);
+  const { columns, rows } = namedMatrixOf(cells);
   const cellView = (cell: CellOutcome) => ({
     ...cell,
+    name: cellName(cell.id),
+    reason: cell.valid === false ? anomalyMessage({ reason: cell.reason ?? '' }) : cell.reason,
     status: cell.isAcknowledged ? ACKNOWLEDGED : verdictLabel(cell.valid),
     ran: countText(cell.ran),
     href: cell.report ?? failures.find(({ id }) => id === cell.failure)?.report ?? null,
@@ -47,7 +49,7 @@ export function suiteView(outcome: SuiteOutcome) {
     ...failureView(failure, i, outcome),
     otherCells: ownRuns.filter((cell) => cell.failure === failure.id),
   }));
-  const goneViews = gone.map((each) => ({ ...each, ...pastOf(each.id, outcome) }));
+  const goneViews = gone.map((each) => ({ ...each, subject: subjectName(each.subject), reason: anomalyMessage(each), ...pastOf(each.id, outcome) }));
   return {
     title: `Suite ${name}`,
     status: verdictLabel(valid),
@@ -56,17 +58,17 @@ export function suiteView(outcome: SuiteOutcome) {
     night,
     shard: outcome.shard ?? null,
     warnings: outcome.warnings ?? [],
-    git,
+    git: git && withShortCommits(git),
     startedAt,
     date: dateText(startedAt),
-    previous,
+    previous: previous && earlierNightName(previous, outcome),
     counts: countsOf(cells),
     failures: cards,
     gone: goneViews,
     properties: propertiesView(outcome.history),
     coverage: coverageView(outcome.coverage),
     changes: outcome.changes.map((change) => changeView(change, outcome)),
-    troubles,
+    troubles: troubles.map((each) => ({ ...each, where: cellName(each.where) })),
     columns,
     rows: rows.map((row) => ({ name: row.name, cells: row.cells.map((cell) => cell && cellView(cell)) })),
     regressions: cells.filter(({ isRegression }) => isRegression).map(cellView),
@@ -90,7 +92,7 @@ function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): s
   const counts = [
     [open.filter(({ isNew, isRelapse }) => isNew && !isRelapse).length, 'new failure', ''],
     [open.filter(({ isRelapse }) => isRelapse).length, 'relapse', ''],
-    [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'cell', ' turned red'],
+    [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'test case', ' turned red'],
     [reopened, 'failure', ' wrongly called fixed'],
     [known.length - reopened, 'failure', ' seen before'],
     [failures.length - open.length, 'failure', ' acknowledged'],
@@ -101,14 +103,14 @@ function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): s
       failures.length === 0 && gone.length === 0
         ? 0
         : cells.filter((cell) => cell.valid === 'unknown').length,
-      'cell',
+      'test case',
       ' unknown',
     ],
   ] as const;
   const parts = counts.flatMap(([count, noun, rest]) => (count === 0 ? [] : plural(count, noun) + rest));
   if (parts.length > 0) return capitalised(parts.join(', '));
   return valid === true
-    ? `No failure in ${plural(cells.length, 'cell')}`
+    ? `No failure in ${plural(cells.length, 'test case')}`
     : 'No failure, but testing was incomplete';
 }
 
@@ -125,7 +127,7 @@ function changeView({ cell, name, from, to, isWorse }: CellChange, { cells }: Su
   const x = (i: number) => ((i * SPARK.width) / Math.max(1, values.length - 1)).toFixed(1);
   const y = (value: number) => (SPARK.height * (1 - value / most)).toFixed(1);
   return {
-    cell,
+    cell: cellName(cell),
     what: METRICS[name].doc,
     from: countText(from),
     to: countText(to),
@@ -137,19 +139,23 @@ function changeView({ cell, name, from, to, isWorse }: CellChange, { cells }: Su
 
 function pastOf(id: string, outcome: SuiteOutcome) {
   const tracked = trackedIn(outcome, id);
-  return tracked && { history: historyText(tracked), nights: nightsView(tracked.statuses, outcome.history!) };
+  return tracked && { history: historySentences(id, outcome).join(' '), nights: nightsView(tracked.statuses, outcome.history!) };
 }
 
 function failureView(failure: SuiteFailure, i: number, outcome: SuiteOutcome) {
-  const { id, reproduce, shrunk, bisect, acknowledged, needs, signature, cells } = failure;
+  const { id, reproduce, shrunk, acknowledged, needs, signature, subject } = failure;
+  const bisect = bisectCommand(failure);
   return {
     ...failure,
     ...pastOf(id, outcome),
     number: i + 1,
-    age: failureLabel(failure),
+    title: failureTitle(failure),
+    subject: subjectName(subject),
+    conclusion: failureSentences(failure).join(' '),
+    age: failureLabel(failure, outcome),
     tone: acknowledged ? 'unknown' : 'invalid',
     isNews: isNews(failure),
-    foundIn: cells.join('; ') || 'the retry of an earlier run',
+    foundIn: foundIn(failure).join('; '),
     command: commandPieces(reproduce),
     bisect: bisect ? { id: `bisect-${i + 1}`, command: commandPieces(bisect) } : null,
     green: greenText(failure),

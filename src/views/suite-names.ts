@@ -1,0 +1,45 @@
+/**
+ * How a suite's nights, commits and cells are named for readers. Their stored ids cannot change, because
+ * seeds and the history of failures derive from them.
+ */
+import { type CellOutcome, matrixOf, type SuiteMatrix, type SuiteOutcome } from './suite.ts';
+import type { SuiteNight } from './suite-history.ts';
+
+/** Enough for git to find the commit in a large repository. */
+const COMMIT_DIGITS = 10;
+
+export function withShortCommits(text: string): string {
+  return text.replace(/\b[0-9a-f]{40,64}\b/g, (commit) => commit.slice(0, COMMIT_DIGITS));
+}
+
+/** `raft register`, or only `crdt` if the workload is named after its target. */
+export function subjectName(subject: string): string {
+  return subject.replace(/^(\S+) \1(?= |$)/, '$1');
+}
+
+/** For the id or the column of a cell: `raft register / random faults`. */
+export function cellName(id: string): string {
+  return subjectName(id).replace(/\bdrawn faults\b/, 'random faults');
+}
+
+export function namedMatrixOf(cells: readonly CellOutcome[]): SuiteMatrix {
+  const { columns, rows } = matrixOf(cells);
+  return { columns: columns.map(cellName), rows: rows.map((row) => ({ ...row, name: subjectName(row.name) })) };
+}
+
+/** Its date in UTC, with the time if another night has that date. Old outcomes may have only an id. */
+export function nightName({ night, startedAt }: SuiteNight, nights: readonly SuiteNight[] = []): string {
+  if (!startedAt) return withShortCommits(night);
+  const date = startedAt.slice(0, 10);
+  const isShared = nights.some((each) => each.startedAt !== startedAt && each.startedAt.startsWith(date));
+  return isShared ? `${date} ${startedAt.slice(11, 16)}` : date;
+}
+
+/** The name of the latest night before this outcome that has the id. */
+export function earlierNightName(id: string, { history }: SuiteOutcome): string {
+  const { nights = [], failures = [] } = history ?? {};
+  // A failure also remembers nights that are older, or that belong to another suite.
+  const known = [...failures.map(({ firstSeen }) => firstSeen), ...nights.slice(0, -1)];
+  const found = known.findLast(({ night }) => night === id);
+  return found === undefined ? withShortCommits(id) : nightName(found, nights);
+}
