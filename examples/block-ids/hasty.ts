@@ -1,11 +1,11 @@
 /**
  * The same class with a store that acknowledges before it is durable. A test that cannot fail proves nothing.
  */
-import { targetWith } from './target.ts';
+import { encodeLimit, targetWith } from './target.ts';
 
 export default targetWith(({ disk }) => ({
   save(limit, done) {
-    disk.write('limit', 0, new TextEncoder().encode(String(limit)));
+    disk.write('limit', 0, encodeLimit(limit));
     done();
   },
 }));

@@ -1,5 +1,5 @@
 /** Runs the class in a simulated node, whose process can crash and whose disk can lose unsynced writes. */
-import { type Env, type NodeId, type NodeProgram, replaceFile, type Target, valueCodec } from 'faultline';
+import { crc32, type Env, type NodeId, type NodeProgram, replaceFile, type Target, valueCodec } from 'faultline';
 import { BlockIds, type BlockStore } from './block-ids.ts';
 
 const FILE = 'limit';
@@ -9,9 +9,24 @@ type Message = { readonly asked: number } | { readonly asked: number; readonly i
 /** Implements the class's store on the node's disk. */
 export type StoreOf = (env: Env<Message>) => BlockStore;
 
+function checksumOf(digits: string): string {
+  return String(crc32(new TextEncoder().encode(digits)));
+}
+
+export function encodeLimit(limit: number): Uint8Array {
+  return new TextEncoder().encode(`${limit} ${checksumOf(String(limit))}`);
+}
+
+/** A corrupted limit may be too low, so the node refuses to start with it. */
+function decodeLimit(content: Uint8Array): number {
+  const [digits = '', checksum] = new TextDecoder().decode(content).split(' ');
+  if (checksum !== checksumOf(digits)) throw new Error('the saved limit is corrupted');
+  return Number(digits);
+}
+
 const safeStore: StoreOf = ({ disk }) => ({
   save: (limit, done) =>
-    replaceFile(disk, FILE, new TextEncoder().encode(String(limit)), (error) => {
+    replaceFile(disk, FILE, encodeLimit(limit), (error) => {
       if (error !== null) throw new Error('the disk failed');
       done();
     }),
@@ -23,7 +38,7 @@ function nodeWith(storeOf: StoreOf): (env: Env<Message>) => NodeProgram<Message>
     return {
       onStart: () =>
         env.disk.read(FILE, (error, content) => {
-          const saved = error === null ? Number(new TextDecoder().decode(content)) : 0;
+          const saved = error === null ? decodeLimit(content) : 0;
           ids = new BlockIds(saved, storeOf(env));
         }),
       onMessage: (from, { asked }) => ids?.take((id) => env.send(from, { asked, id: `${env.id}-${id}` })),
