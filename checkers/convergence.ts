@@ -63,7 +63,8 @@ function check(history: History): CheckResult {
   if (late !== undefined) return unknownResult(NAME, `operation ${late} does not precede the final reads`);
   const results = finalReads.map((read) => resultOf(history, read));
   const isSet = Array.isArray(results.find((each) => Array.isArray(each) || Number.isSafeInteger(each)));
-  const fits = (read: number): boolean => (isSet ? Array.isArray : Number.isSafeInteger)(resultOf(history, read));
+  const fits = (read: number): boolean =>
+    (isSet ? Array.isArray : Number.isSafeInteger)(resultOf(history, read));
   const misfit = finalReads.find((read) => !fits(read));
   const problem = `did not return ${isSet ? 'a list' : 'an integer'}`;
   return withSkippedResponses(

@@ -392,6 +392,22 @@ export {
   type SuiteTrouble,
   trackedIn,
 } from './views/suite.ts';
-export { anomalyMessage, bisectCommand, failureLabel, failureSentences, failureTitle, foundIn, greenText, historySentences } from './views/suite-failure.ts';
+export {
+  anomalyMessage,
+  bisectCommand,
+  failureLabel,
+  failureSentences,
+  failureTitle,
+  foundIn,
+  greenText,
+  historySentences,
+} from './views/suite-failure.ts';
 export type { NightStatus, SuiteHistory } from './views/suite-history.ts';
-export { cellName, earlierNightName, namedMatrixOf, nightName, subjectName, withShortCommits } from './views/suite-names.ts';
+export {
+  cellName,
+  earlierNightName,
+  namedMatrixOf,
+  nightName,
+  subjectName,
+  withShortCommits,
+} from './views/suite-names.ts';

@@ -215,7 +215,12 @@ const crdtWorkload: Workload = {
       doc: 'Returns the state of the responding replica, which may be stale. Every key always exists.',
     },
   ],
-  generator: (options) => new Operations(new ActiveKeys(keysOf(options)), { smallCounters: options.smallCounters === true, fresh: 1, sets: new Map() }),
+  generator: (options) =>
+    new Operations(new ActiveKeys(keysOf(options)), {
+      smallCounters: options.smallCounters === true,
+      fresh: 1,
+      sets: new Map(),
+    }),
   finalGenerator: (options, history) => finalRounds(usedKeys(options, history), options),
   simplifiers: [
     renumbered(valuesOf('add', 'remove', 'write')),

@@ -138,7 +138,11 @@ function check(
 }
 
 /** If all reads are within their bounds, compares them with each other, and estimates what that proves. */
-function afterBounds(history: History, checker: ReadChecker, { reads, fromIndex, compareReads }: Required<CounterOptions>): CheckResult {
+function afterBounds(
+  history: History,
+  checker: ReadChecker,
+  { reads, fromIndex, compareReads }: Required<CounterOptions>,
+): CheckResult {
   if (checker.findings.count > 0) return conclusion(checker, reads);
   const timelines = checker.timelines();
   // The replicas of an eventually consistent counter may disagree about an indeterminate add.

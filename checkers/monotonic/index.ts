@@ -91,7 +91,12 @@ function check(history: History, { realtime = true }: CheckContext, order: Order
   return withSkippedResponses(conclusion(findings, observations, tables, snapshots), malformedRead);
 }
 
-function conclusion(findings: Findings, observations: Observations, tables: Tables, snapshots: Snapshots): CheckResult {
+function conclusion(
+  findings: Findings,
+  observations: Observations,
+  tables: Tables,
+  snapshots: Snapshots,
+): CheckResult {
   const stats = {
     sightings: observations.count,
     keys: observations.keys,

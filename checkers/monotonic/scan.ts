@@ -15,7 +15,10 @@ interface Collectors {
 }
 
 /** Returns an error message if the history cannot be checked. */
-export function scan(history: History, { observations, tables, snapshots, onMalformedRead }: Collectors): string | undefined {
+export function scan(
+  history: History,
+  { observations, tables, snapshots, onMalformedRead }: Collectors,
+): string | undefined {
   const takesKeys = returnsMaps(history);
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
@@ -69,7 +72,14 @@ interface End extends Collectors {
   readonly completion: number;
 }
 
-function end({ history, completion, observations, tables, snapshots, onMalformedRead }: End): string | undefined {
+function end({
+  history,
+  completion,
+  observations,
+  tables,
+  snapshots,
+  onMalformedRead,
+}: End): string | undefined {
   const index = history.pairOf(completion);
   const f = history.fAt(index);
   const isOk = history.typeAt(completion) === 'ok';

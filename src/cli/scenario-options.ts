@@ -89,7 +89,9 @@ export const LOAD_OPTIONS = {
     takes: 'N',
     doc: 'Values that the queue workload enqueues before it dequeues (default: 1000 in half of the seeds with faults)',
   },
-  'small-counters': { doc: 'Counters get amounts up to 5 and keep their keys; this finds fewer lost updates' },
+  'small-counters': {
+    doc: 'Counters get amounts up to 5 and keep their keys; this finds fewer lost updates',
+  },
   'consistency-models': {
     list: true,
     takes: 'NAMES',

@@ -54,7 +54,9 @@ async function served(router: Router, { index, options, session }: Serving): Pro
   const { port: taken } = server.address() as AddressInfo;
   const url = `http://${host.includes(':') ? `[${host}]` : host}:${taken}/`;
   interrupt.notice = 'no longer serving';
-  terminal.note(`serving the directory ${displayPath(index.runsDir)}, with ${plural(runs, 'run')}, at ${url}; Ctrl-C stops it`);
+  terminal.note(
+    `serving the directory ${displayPath(index.runsDir)}, with ${plural(runs, 'run')}, at ${url}; Ctrl-C stops it`,
+  );
   await new Promise((resolve) => interrupt.signal.addEventListener('abort', resolve));
   server.closeAllConnections();
   server.close();

@@ -16,13 +16,20 @@ it.each([
 });
 
 it('a commit in the path of a bisect command stays whole', () => {
-  expect(bisectCommand({ bisect: `bisect ${COMMIT}/run --good ${COMMIT}` })).toBe(`bisect ${COMMIT}/run --good 0123456789`);
+  expect(bisectCommand({ bisect: `bisect ${COMMIT}/run --good ${COMMIT}` })).toBe(
+    `bisect ${COMMIT}/run --good 0123456789`,
+  );
 });
 
 it('a night has a time only if another shares its date, and an id only if it has no date', () => {
   const times = ['', '2026-12-29T07:00:00Z', '2026-12-30T07:19:00Z', '2026-12-30T09:00:00Z'];
   const nights = times.map((startedAt) => ({ night: `${COMMIT}-7`, startedAt }));
-  expect(nights.map((each) => nightName(each, nights))).toEqual(['0123456789-7', '2026-12-29', '2026-12-30 07:19', '2026-12-30 09:00']);
+  expect(nights.map((each) => nightName(each, nights))).toEqual([
+    '0123456789-7',
+    '2026-12-29',
+    '2026-12-30 07:19',
+    '2026-12-30 09:00',
+  ]);
 });
 
 it.each([

@@ -24,7 +24,10 @@ export function cellName(id: string): string {
 
 export function namedMatrixOf(cells: readonly CellOutcome[]): SuiteMatrix {
   const { columns, rows } = matrixOf(cells);
-  return { columns: columns.map(cellName), rows: rows.map((row) => ({ ...row, name: subjectName(row.name) })) };
+  return {
+    columns: columns.map(cellName),
+    rows: rows.map((row) => ({ ...row, name: subjectName(row.name) })),
+  };
 }
 
 /** Its date in UTC, with the time if another night has that date. Old outcomes may have only an id. */

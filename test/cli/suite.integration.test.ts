@@ -66,7 +66,9 @@ describe('a suite', () => {
       'suite matrix.yaml --night one --results summary.md,junit.xml',
     );
     expect(exitCode).toBe(1);
-    expect(stdout).toMatch(/^INVALID {2}suite matrix, \d{4}-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /);
+    expect(stdout).toMatch(
+      /^INVALID {2}suite matrix, \d{4}-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
+    );
     expect(stdout).toMatch(/✗ \.\/forgetful\.ts register: linearizable finds nonlinearizable \(new\)\n/);
     expect(stdout).toMatch(/\nraft register +✓ 3 +✓ 3\n/);
     expect(user.read('summary.md')).toMatch(/#### New failure\n\n\*\*\.\/forgetful\.ts register: /);

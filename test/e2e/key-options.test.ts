@@ -34,9 +34,15 @@ it('--backlog is part of the reproduce command', async () => {
 
 it('--small-counters reaches the workload and the reproduce command', async () => {
   const user = new InProcessUser();
-  const { valid, reproduce } = await user.runJson('test raft -w counter -t 1 --rate 30 -s 1 --small-counters --no-report');
+  const { valid, reproduce } = await user.runJson(
+    'test raft -w counter -t 1 --rate 30 -s 1 --small-counters --no-report',
+  );
   expect([valid, reproduce]).toEqual([true, expect.stringContaining('--small-counters')]);
-  const ops = user.read('runs/latest/history.jsonl').trim().split('\n').map((line) => JSON.parse(line));
+  const ops = user
+    .read('runs/latest/history.jsonl')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
   expect(Math.max(...ops.filter(({ f }) => f === 'add').map(({ value }) => value))).toBe(5);
 });
 

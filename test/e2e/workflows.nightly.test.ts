@@ -120,7 +120,9 @@ describe('the pods of the Indexed Job', TIMEOUT, () => {
       for (let i = 0; i < last; i++) expect((await pod(i)).exitCode).toBe(0);
       return pod(last);
     };
-    expect((await night('one')).stdout).toMatch(/^VALID {2}suite suite, \d{4}-.*\n1 test case \(1 valid\), 4 seeds, /);
+    expect((await night('one')).stdout).toMatch(
+      /^VALID {2}suite suite, \d{4}-.*\n1 test case \(1 valid\), 4 seeds, /,
+    );
     user.write('server.ts', FORGETFUL);
     const second = await night('two');
     expect(second.stdout).toMatch(/^INVALID {2}suite suite, \d{4}-.*\n/);

@@ -198,7 +198,9 @@ it.runIf(hasBrowser())(
       const headings = [/^new /, /since \d{4}-\d\d-\d\d /, /^Properties/, /^Coverage/].map((each) =>
         expect.stringMatching(each),
       );
-      expect((await texts('h2')).filter((text) => text !== 'Test cases with an unknown verdict').slice(0, 4)).toEqual(headings);
+      expect(
+        (await texts('h2')).filter((text) => text !== 'Test cases with an unknown verdict').slice(0, 4),
+      ).toEqual(headings);
       expect((await texts('#bisect-1'))[0].trim()).toBe(nights[5].failures[0].bisect);
       await page.getByRole('link', { name: 'Report of the smallest run' }).first().click();
       expect(await page.locator('.hero.invalid').count()).toBe(1);

@@ -78,10 +78,11 @@ const LARGE_DELTAS_MAX = 100_000;
 const SMALL_DELTA_MAX = 4;
 
 function counter(name: string, signs: readonly number[]): Workload {
-  const adds = (largeCount: number) => counting((number, { random }) => ({
-    f: 'add',
-    value: random.pick(signs) * (1 + random.int(number < largeCount ? DELTA_MAX : SMALL_DELTA_MAX)),
-  }));
+  const adds = (largeCount: number) =>
+    counting((number, { random }) => ({
+      f: 'add',
+      value: random.pick(signs) * (1 + random.int(number < largeCount ? DELTA_MAX : SMALL_DELTA_MAX)),
+    }));
   return workload({
     name,
     summary: 'every replica of a counter converges to the sum of the adds',

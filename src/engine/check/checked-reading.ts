@@ -18,7 +18,10 @@ export interface Disagreement {
   readonly hint: string;
 }
 
-export function disputed(found: Pick<CheckVerdict, 'faults'>, { about, verdicts, hint }: Disagreement): CheckVerdict {
+export function disputed(
+  found: Pick<CheckVerdict, 'faults'>,
+  { about, verdicts, hint }: Disagreement,
+): CheckVerdict {
   const listed = verdicts.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
   return undecided(found, `the verdict depends on ${about}: ${listed}`, hint);
 }

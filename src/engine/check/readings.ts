@@ -51,7 +51,10 @@ export async function checkReadings(
   if (agree) return { subject: { ...subject, notes }, found };
   const verdicts = all.map((each) => ({ valid: each.found.valid, choice: each.choice }));
   const hint = subject.ambiguity?.message ?? 'pass the option that describes your history';
-  return { subject, found: disputed({ faults: found.faults }, { about: 'how the file is read', verdicts, hint }) };
+  return {
+    subject,
+    found: disputed({ faults: found.faults }, { about: 'how the file is read', verdicts, hint }),
+  };
 }
 
 /** Checks the candidates. A reading that no checker can interpret is not plausible, and is left out. */
@@ -111,7 +114,10 @@ async function withOtherInit(
       ...other,
       found: { ...other.found, hint: `${evidence}; the history is invalid with ${choice} too, as shown` },
     };
-  const verdicts = [{ valid: false, choice: '-o init=null' }, { valid: other.found.valid, choice }];
+  const verdicts = [
+    { valid: false, choice: '-o init=null' },
+    { valid: other.found.valid, choice },
+  ];
   return { subject, found: disputed(found, { about: 'how the registers start', verdicts, hint: evidence }) };
 }
 

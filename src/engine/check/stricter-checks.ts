@@ -44,7 +44,10 @@ export async function confirmed(
       const hint = `the anomaly was found by a search of all orders, as with ${stricter.choice}`;
       return { subject: restated.subject, found: { ...other, hint } };
     }
-    const verdicts = [{ valid: true, choice: `--checker ${choices.map(({ checker }) => checker.name).join(',')}` }, { valid: false, choice: stricter.choice }];
+    const verdicts = [
+      { valid: true, choice: `--checker ${choices.map(({ checker }) => checker.name).join(',')}` },
+      { valid: false, choice: stricter.choice },
+    ];
     const hint = `the history is invalid if ${stricter.promise}; ${other.reasons[0]}`;
     return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
   }

@@ -20,7 +20,10 @@ export async function asBalances(
     request.checkers === undefined && found.results.some(({ checker }) => checker === 'monotonic');
   if (!isGuessed || clientFs(subject.history).some((f) => f !== 'read')) return undefined;
   if ((await check(subject, { checkers: ['bank'] }, context)).valid !== true) return undefined;
-  const verdicts = [{ valid: true, choice: '--checker bank' }, { valid: false, choice: '--checker monotonic' }];
+  const verdicts = [
+    { valid: true, choice: '--checker bank' },
+    { valid: false, choice: '--checker monotonic' },
+  ];
   const hint = 'the history has only reads, so its numbers may be balances or counters that only grow';
   return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
 }
@@ -43,7 +46,10 @@ export async function reconsidered(
     return { subject, found: { ...found, results: lenient.results, reasons: lenient.reasons, hint } };
   }
   if (doubts.every(({ isSlight }) => isSlight)) return { subject, found };
-  const verdicts = [{ valid: false, choice: choiceOf(false) }, { valid: lenient.valid, choice: choiceOf(true) }];
+  const verdicts = [
+    { valid: false, choice: choiceOf(false) },
+    { valid: lenient.valid, choice: choiceOf(true) },
+  ];
   const isAboutInit = doubts.every(({ option }) => option === 'anyInit');
   const hint = (isAboutInit ? found.hint : undefined) ?? evidence;
   return { subject, found: disputed(found, { about: 'how the file is read', verdicts, hint }) };
@@ -79,7 +85,10 @@ export async function asEventualCounter(
   if (from === undefined) return undefined;
   const eventual = await check(subject, { checkerOptions: { fromIndex: String(from) } }, context);
   if (eventual.valid !== true) return undefined;
-  const verdicts = [{ valid: true, choice: `-o fromIndex=${from}` }, { valid: false, choice: '-o fromIndex=0' }];
+  const verdicts = [
+    { valid: true, choice: `-o fromIndex=${from}` },
+    { valid: false, choice: '-o fromIndex=0' },
+  ];
   const hint = `the last reads are right, so the history is valid if the counter is only eventually consistent; ${found.reasons[0]}`;
   return { subject, found: disputed(found, { about: 'what is checked', verdicts, hint }) };
 }

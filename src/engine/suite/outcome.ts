@@ -296,7 +296,10 @@ function warningsOf(
     ...tracked.filter(({ lapsedReason }) => lapsedReason !== undefined).map(lapseText),
     ...verdicts
       .filter(({ isCutShort }) => isCutShort)
-      .map(({ cell }) => `${cellName(cell.id)} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`),
+      .map(
+        ({ cell }) =>
+          `${cellName(cell.id)} stopped early, after ${KNOWN_SEEDS_MAX} seeds with known failures`,
+      ),
   ];
 }
 

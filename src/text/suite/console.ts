@@ -7,7 +7,15 @@ import {
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
-import { failureLabel, failureSentences, failureTitle, foundIn, greenText, historySentences, mainReport } from '../../views/suite-failure.ts';
+import {
+  failureLabel,
+  failureSentences,
+  failureTitle,
+  foundIn,
+  greenText,
+  historySentences,
+  mainReport,
+} from '../../views/suite-failure.ts';
 import { cellName, namedMatrixOf } from '../../views/suite-names.ts';
 import { displayPath, labelled, plural } from '../format.ts';
 import type { Painter } from '../painter.ts';
@@ -45,7 +53,9 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
       `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ${goneText(each)}`,
       `  ${each.evidence ?? ''}`,
     ]),
-    ...errors.slice(0, ERRORS_MAX).map(({ where, sentence }) => `  could not be run: ${cellName(where)}: ${sentence}`),
+    ...errors
+      .slice(0, ERRORS_MAX)
+      .map(({ where, sentence }) => `  could not be run: ${cellName(where)}: ${sentence}`),
     ...(errors.length > ERRORS_MAX ? [`  … and ${plural(errors.length - ERRORS_MAX, 'more run')}`] : []),
     ...changes.map((change) => `  metric changed: ${changeText(change)}`),
     ...unknown.slice(0, UNKNOWN_CELLS_MAX).flatMap(cellLines),

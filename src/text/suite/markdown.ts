@@ -7,9 +7,21 @@ import {
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
-import { bisectCommand, failureSentences, foundIn, greenText, mainReport } from '../../views/suite-failure.ts';
-import { cellName, namedMatrixOf, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
+import {
+  bisectCommand,
+  failureSentences,
+  foundIn,
+  greenText,
+  mainReport,
+} from '../../views/suite-failure.ts';
 import type { SuiteHistory } from '../../views/suite-history.ts';
+import {
+  cellName,
+  namedMatrixOf,
+  nightName,
+  subjectName,
+  withShortCommits,
+} from '../../views/suite-names.ts';
 import { markOf } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
 import { qualifiedVerdict } from '../warnings.ts';
@@ -35,7 +47,10 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, outcome.cells)}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...section('Warnings', warnings),
-    ...listed(failures, (failure) => [`#### ${headingOf(failure)}: ${inert(titleOf(failure))}`, ...details(failure, outcome)]),
+    ...listed(failures, (failure) => [
+      `#### ${headingOf(failure)}: ${inert(titleOf(failure))}`,
+      ...details(failure, outcome),
+    ]),
     ...cellSection(
       'Other invalid test cases',
       ownRuns.filter((cell) => cell.valid === false),

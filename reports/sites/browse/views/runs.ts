@@ -1,5 +1,14 @@
 /** The run list. The latest invalid run comes first, because it is what an on-call reader needs. */
-import { type Alarm, failureSentences, failureTitle, type RunSelection, type RunSummary, type SitePage, type SuiteSummary, subjectName } from '../../../../src/index.ts';
+import {
+  type Alarm,
+  failureSentences,
+  failureTitle,
+  type RunSelection,
+  type RunSummary,
+  type SitePage,
+  type SuiteSummary,
+  subjectName,
+} from '../../../../src/index.ts';
 import { clip, commandPieces, plural, verdictLabel } from '../../../html/index.ts';
 import { countsText, dateText, introOf, reasonText, subjectOf } from './labels.ts';
 import type { Links } from './links.ts';
@@ -55,9 +64,14 @@ function suiteLine({ name, directory, startedAt, valid, failures }: SuiteSummary
     status: verdictLabel(valid),
     startedAt,
     date: dateText(startedAt),
-    failures: failures
-      .slice(0, SUITE_FAILURES_MAX)
-      .map((each) => ({ ...each, subject: subjectName(each.subject), title: failureTitle(each), conclusion: failureSentences(each).map((sentence) => clip(sentence, REASON_CHARS_MAX)).join(' ') })),
+    failures: failures.slice(0, SUITE_FAILURES_MAX).map((each) => ({
+      ...each,
+      subject: subjectName(each.subject),
+      title: failureTitle(each),
+      conclusion: failureSentences(each)
+        .map((sentence) => clip(sentence, REASON_CHARS_MAX))
+        .join(' '),
+    })),
     moreCount: Math.max(0, failures.length - SUITE_FAILURES_MAX),
   };
 }

@@ -1,5 +1,11 @@
 /** The parts of a suite's page that span nights and cells: the status of each property, and the coverage. */
-import { type NightStatus, nightName, type SuiteHistory, type SuiteOutcome, subjectName } from '../../../../src/index.ts';
+import {
+  type NightStatus,
+  nightName,
+  type SuiteHistory,
+  type SuiteOutcome,
+  subjectName,
+} from '../../../../src/index.ts';
 import { countText, plural } from '../../../html/index.ts';
 
 /** As many marks fit on a phone. */
@@ -33,7 +39,9 @@ export function propertiesView(history: SuiteHistory | undefined) {
   const shown = history.nights.slice(-NIGHTS_SHOWN);
   return {
     span:
-      shown.length === 1 ? 'in this suite run' : `in the ${shown.length} suite runs since ${nightName(shown[0]!, shown)}`,
+      shown.length === 1
+        ? 'in this suite run'
+        : `in the ${shown.length} suite runs since ${nightName(shown[0]!, shown)}`,
     subjects: subjects.map((subject) => ({ subject: subjectName(subject), rows: rowsOf(subject) })),
   };
 }
@@ -51,7 +59,11 @@ export function coverageView(
     faults: faults.map(({ subject, nemeses, missedPairs, isMostlyDown }) => ({
       subject: subjectName(subject),
       isMostlyDown,
-      nemeses: nemeses.map(({ name, faults, ok }) => ({ name, faults: countText(faults), ok: countText(ok) })),
+      nemeses: nemeses.map(({ name, faults, ok }) => ({
+        name,
+        faults: countText(faults),
+        ok: countText(ok),
+      })),
       missedPairs: missedPairs.map((pair) => pair.join(' and ')).join('; '),
     })),
     code: code.map(({ kind, total, reached, neverRan }) => ({

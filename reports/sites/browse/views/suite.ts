@@ -1,17 +1,26 @@
 /** The page of a suite, for triage: what is new, what is known, every property, and then the coverage. */
 import {
+  anomalyMessage,
+  bisectCommand,
   type CellChange,
   type CellOutcome,
+  cellName,
   cellsWithOwnRun,
+  earlierNightName,
   failureLabel,
+  failureSentences,
+  failureTitle,
+  foundIn,
   greenText,
-  historySentences, anomalyMessage, bisectCommand, cellName, earlierNightName, failureSentences, failureTitle, foundIn, subjectName, withShortCommits,
+  historySentences,
   isNews,
   METRICS,
   namedMatrixOf,
   type SuiteFailure,
   type SuiteOutcome,
+  subjectName,
   trackedIn,
+  withShortCommits,
 } from '../../../../src/index.ts';
 import {
   capitalised,
@@ -49,7 +58,12 @@ export function suiteView(outcome: SuiteOutcome) {
     ...failureView(failure, i, outcome),
     otherCells: ownRuns.filter((cell) => cell.failure === failure.id),
   }));
-  const goneViews = gone.map((each) => ({ ...each, subject: subjectName(each.subject), reason: anomalyMessage(each), ...pastOf(each.id, outcome) }));
+  const goneViews = gone.map((each) => ({
+    ...each,
+    subject: subjectName(each.subject),
+    reason: anomalyMessage(each),
+    ...pastOf(each.id, outcome),
+  }));
   return {
     title: `Suite ${name}`,
     status: verdictLabel(valid),
@@ -139,7 +153,12 @@ function changeView({ cell, name, from, to, isWorse }: CellChange, { cells }: Su
 
 function pastOf(id: string, outcome: SuiteOutcome) {
   const tracked = trackedIn(outcome, id);
-  return tracked && { history: historySentences(id, outcome).join(' '), nights: nightsView(tracked.statuses, outcome.history!) };
+  return (
+    tracked && {
+      history: historySentences(id, outcome).join(' '),
+      nights: nightsView(tracked.statuses, outcome.history!),
+    }
+  );
 }
 
 function failureView(failure: SuiteFailure, i: number, outcome: SuiteOutcome) {
