@@ -1,5 +1,13 @@
 /** Runs the class in a simulated node, whose process can crash and whose disk can lose unsynced writes. */
-import { crc32, type Env, type NodeId, type NodeProgram, replaceFile, type Target, valueCodec } from 'faultline';
+import {
+  crc32,
+  type Env,
+  type NodeId,
+  type NodeProgram,
+  replaceFile,
+  type Target,
+  valueCodec,
+} from 'faultline';
 import { BlockIds, type BlockStore } from './block-ids.ts';
 
 const FILE = 'limit';

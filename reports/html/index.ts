@@ -35,6 +35,7 @@ const html: ReportPlugin = {
   summary: 'one self-contained page: verdict, witness, timeline, latencies, faults, logs',
   fileName: 'report.html',
   render,
+  headline,
   charts: chartFiles,
 };
 
@@ -90,6 +91,12 @@ async function render(input: ReportInput): Promise<string> {
     logs: nodeLogsOf(logs, witness),
   };
   return pageOf(view, timeline);
+}
+
+async function headline(input: ReportInput): Promise<string | null> {
+  const explain = await loadViews();
+  const [witness = null] = ranked(input.result, checksOf({ ...input, explain }));
+  return leadOf(input, { witness, nodeSpans: [] }, explain).witness?.headline ?? null;
 }
 
 /** The most severe proof of the verdict comes first: the page leads with it. */

@@ -3,13 +3,11 @@
  * localization refine it. Each step stores what is known, so the budget or a signal may end any of them.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
-import { conclusionOf } from '../rca/conclusion/conclusion.ts';
 import { type Explanation, explain as explanationOf, NOT_MEASURED } from '../rca/explain.ts';
 import { nodesOfScenario } from '../rca/fewer-nodes.ts';
 import { dataPackets } from '../rca/steps/diagram.ts';
 import { nativeNodesOf } from '../rca/steps/native.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
-import { firstViolationOf } from '../text/explain/first-violation.ts';
 import { basisOf, NO_SUSPECT, nativeLimit, suspectsOf } from '../text/explain/suspects.ts';
 import { displayPath } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
@@ -18,8 +16,9 @@ import type { Cause } from '../views/report.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
 import { BlamePool } from './explain/blame-pool.ts';
-import { isOnKernel, type ObservedReplay, observe, timelinesOf } from './explain/observed-replay.ts';
+import { isOnKernel, type ObservedReplay, observe } from './explain/observed-replay.ts';
 import { explainUnshrunk } from './explain/original-run.ts';
+import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { nullIfOutOfTime, type ShrinkRequest, type ShrinkSession, withShrunk } from './shrink.ts';
 import { cutoffOf, type TimeBudget } from './time-budget.ts';
@@ -116,29 +115,17 @@ class Investigation {
   /** Describes the shrunk run with what has been measured so far, and stores that. */
   async #conclude(shrinking: Shrinking, explanation: Explanation): Promise<ExplainedShrunk> {
     const replay = this.#replay;
-    const { history, lines: logs, faults, results, anomaly, messages, events } = replay;
-    const { smallest, isMinimal } = shrinking;
     const isMeasured = explanation !== NOT_MEASURED;
-    const timelines = await timelinesOf(shrinking, replay, explanation, this.#context.catalog);
-    const nodes = nodesOfScenario(smallest.scenario);
-    const facts = { history, logs, faults, results, nodes, messages, events, isMinimal };
-    const evidence = {
-      ...(timelines.steps && { steps: timelines.steps }),
-      ...(isMeasured && { explanation }),
-    };
     const cause = {
-      conclusion: anomaly === undefined ? [] : conclusionOf({ ...facts, ...evidence, anomaly }),
+      ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog)),
       summary: summaryLine(shrinking),
-      firstViolation: firstViolationOf(results),
       reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
       findings: isMeasured ? findingsOf(explanation, cutoffOf(this.#context)) : [],
-      ...(anomaly && { anomaly: anomaly.message }),
-      ...timelines,
       suspects: [],
       basis: [NO_SUSPECT, ...nativeLimit([...nativeNodesOf(replay.actions)])].join(' '),
       ...explanationJson(explanation),
     };
-    const isCutShort = !isMinimal || (isMeasured && !explanation.isComplete);
+    const isCutShort = !shrinking.isMinimal || (isMeasured && !explanation.isComplete);
     const cutoff = isCutShort ? cutoffOf(this.#context) : null;
     return { shrinking, explanation, cause, report: await this.#store(cause), cutoff };
   }

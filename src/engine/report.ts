@@ -48,6 +48,11 @@ export async function writeReport(
   return out;
 }
 
+export async function reportHeadline(input: ReportInput, catalog: Catalog): Promise<string | null> {
+  const { plugin } = await catalog.find('report', REPORT);
+  return plugin.headline?.(input) ?? null;
+}
+
 export interface RenderedReport {
   readonly fileName: string;
   readonly text: string;

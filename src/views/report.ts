@@ -160,6 +160,8 @@ export interface ReportPlugin {
   /** The file name in the run directory, such as `report.html`. */
   readonly fileName: string;
   render(input: ReportInput): MaybePromise<string>;
+  /** What broke, in the few words with which the report starts; null if it shows no anomaly. */
+  headline?(input: ReportInput): MaybePromise<string | null>;
   /** The charts as separate files. */
   charts?(input: ReportInput): MaybePromise<readonly ChartFile[]>;
 }

@@ -66,17 +66,23 @@ describe('a suite', () => {
       'suite matrix.yaml --night one --results summary.md,junit.xml',
     );
     expect(exitCode).toBe(1);
+<<<<<<< ours
     expect(stdout).toMatch(
-      /^INVALID {2}suite matrix, \d{4}-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
+      /^INVALID 2suite matrix, \d4-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
     );
     expect(stdout).toMatch(/✗ \.\/forgetful\.ts register: linearizable finds nonlinearizable \(new\)\n/);
+=======
+    expect(stdout).toMatch(/^INVALID 2suite matrix, one\n3 cells \(2 valid, 1 invalid\), 7 seeds, /);
+    expect(stdout).toMatch(/\n✗ Stale read.* \(new\)\n/);
+>>>>>>> theirs
     expect(stdout).toMatch(/\nraft register +✓ 3 +✓ 3\n/);
-    expect(user.read('summary.md')).toMatch(/#### New failure\n\n\*\*\.\/forgetful\.ts register: /);
+    expect(user.read('summary.md')).toMatch(/#### New failure: Stale read.*\.\/forgetful\.ts register/);
     expect(user.read('junit.xml')).toContain('tests="3" failures="1" errors="0"');
     const again = /\n {2}reproduce +npx --no-install faultline (.+)\n/.exec(stdout)![1]!;
     expect(await user.run(`${again} --no-report`)).toMatchObject({ exitCode: 1 });
-    const smallest = /\n {2}as a file +npx --no-install faultline (.+)\n/.exec(stdout)![1]!;
-    expect(await user.run(`${smallest} --no-report`)).toMatchObject({ exitCode: 1 });
+    const next = /\n {2}next +npx --no-install faultline (.+)\n {2}report +\S+\n\n/.exec(stdout)![1]!;
+    const explained = await user.runHere(`${next} -j 1 --budget 3600 --json`, { jobMs: 600_000 });
+    expect(JSON.parse(explained.stdout).conclusion).not.toHaveLength(0);
   });
 
   it('compares each suite run with the previous one', async () => {

@@ -13,16 +13,16 @@ const FILES = {
     };`,
 };
 
-it.each([['./target.mjs --budget 1h', 'DATABASE_URL'], ['maelstrom:./broken.mjs -w echo --seeds 100 -k', 'node n0 exited with code 1']])(
-  'soak %s stops after five failed starts, with their reason',
-  async (words, reason) => {
-    const { exitCode, stdout } = await new InProcessUser(FILES).run(`soak ${words} --on sim -j 1`);
-    expect(exitCode).toBe(2);
-    expect(stdout).toMatch(/: 5 seeds( of 100)?, 5 unknown/);
-    expect(stdout).toContain(reason);
-    expect(stdout).toContain('the soak stopped early');
-  },
-);
+it.each([
+  ['./target.mjs --budget 1h', 'DATABASE_URL'],
+  ['maelstrom:./broken.mjs -w echo --seeds 100 -k', 'node n0 exited with code 1'],
+])('soak %s stops after five failed starts, with their reason', async (words, reason) => {
+  const { exitCode, stdout } = await new InProcessUser(FILES).run(`soak ${words} --on sim -j 1`);
+  expect(exitCode).toBe(2);
+  expect(stdout).toMatch(/: 5 seeds( of 100)?, 5 unknown/);
+  expect(stdout).toContain(reason);
+  expect(stdout).toContain('the soak stopped early');
+});
 
 it('a soak continues if the system has started once', () => {
   const failed = { valid: 'unknown', counts: { ok: 0 }, faultCount: 0 };

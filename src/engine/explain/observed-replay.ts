@@ -88,7 +88,7 @@ function endNsOf({ history, witness, anomaly }: ObservedReplay): number | undefi
 }
 
 export async function timelinesOf(
-  { smallest, pairs }: Shrinking,
+  { smallest, pairs }: Pick<Shrinking, 'smallest' | 'pairs'>,
   replay: ObservedReplay,
   explanation: Explanation,
   catalog: Catalog,

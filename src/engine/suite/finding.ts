@@ -12,6 +12,7 @@ import type { StoredFailingRun } from '../../views/suite-history.ts';
 import { type Context, inStep } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { pluginsOf, reproductionOf, shrinkAndRecord } from '../shrink.ts';
+import { descriptionOf } from './description.ts';
 import {
   type InvalidLine,
   kindOf,
@@ -80,6 +81,7 @@ export async function storeSighting(
   const { checker, type } = symptom;
   const finding = {
     ...symptom,
+    ...(await descriptionOf({ dir: recorded.dir, failure: symptom }, context)),
     cell,
     place,
     signature: signatureOf(symptom, null, cell),
@@ -126,9 +128,12 @@ export async function shrunkFinding(
     const symptoms = symptomsOf(smallest.scenario, anomaliesOf(run.result.results));
     // A seed can meet two bugs. The signature names the one that is left after shrinking, and so must this.
     const { reason } = symptoms.find((each) => kindOf(each) === kindOf(finding)) ?? finding;
+    // The description of the first run does not fit the report of the shrunk one.
+    const { headline: _, conclusion: __, ...undescribed } = finding;
     return {
-      ...finding,
+      ...undescribed,
       reason,
+      ...(await descriptionOf({ dir: run.dir, failure: smallest.failure, shrunk: shrinking }, context)),
       ...(await identify(finding, { shrink, ...causesFor(finding, () => smallest, workbench, context) })),
       shrunk: await shrunkView({ smallest, run, file }, store, context),
       note: isMinimal ? diskNote : 'the budget ran out before shrinking was complete',

@@ -1,10 +1,12 @@
 /** After all seeds have run, gives each cell that is not valid its own stored run, and names its failures. */
 import { hash } from 'node:crypto';
+import { containedPath } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { displayPath } from '../../text/format.ts';
 import { type Context, inStep } from '../context.ts';
 import { recordedRun } from '../recorded-run.ts';
 import { cellVerdicts, countedOf } from './cell-outcome.ts';
+import { descriptionOf } from './description.ts';
 import { type InvalidLine, isInvalid, type Symptom, symptomOfLine } from './failure-kind.ts';
 import { bareFinding, reportOf, shrunkFinding, storeSighting, type Workbench } from './finding.ts';
 import { attribute, type Lead } from './needs.ts';
@@ -88,8 +90,11 @@ class Investigator {
     const symptom = lead.symptom ?? symptomOfLine(line);
     const unexpected = store.triage.findings.filter((each) => !known.includes(each));
     const mayBeKnown = known.mayInclude(symptom);
-    if (line.run !== undefined || (!mayBeKnown && unexpected.length >= CELL_RUNS_MAX))
-      return bareFinding(line);
+    if (line.run !== undefined) {
+      const run = { dir: containedPath(store.runsDir, line.run), failure: symptom };
+      return { ...bareFinding(line), ...(await descriptionOf(run, this.#context)) };
+    }
+    if (!mayBeKnown && unexpected.length >= CELL_RUNS_MAX) return bareFinding(line);
     const replayedHash = isWhole && line.verified ? line.traceHash : null;
     const { file: own, ...filed } = this.#filed(line, lead, symptom);
     const sighting = { lead: filed, symptom, cell, place, replayedHash };

@@ -18,6 +18,7 @@ import { searchWith, type VariantSearch } from '../fix/search.ts';
 import { VariantRunner } from '../fix/variant-runner.ts';
 import { swarm } from '../seeds/swarm.ts';
 import type { Baseline } from './baseline.ts';
+import { descriptionOf } from './description.ts';
 import { isOpen } from './failure-history.ts';
 import { kindOf, sameAmong, signatureOf, symptomsOf } from './failure-kind.ts';
 import { keptRun, shrunkFinding, shrunkView, storeSighting, type Workbench } from './finding.ts';
@@ -159,6 +160,9 @@ async function findingOf(
   const stored = await storeSighting({ lead, symptom, cell, place: null }, store, context);
   if (context.signal.aborted) return provisional;
   if (!isSame) return { ...(await shrunkFinding(stored, request, context)), ...(file && { file: name }) };
-  const shrunk = file ? await shrunkView({ smallest, run: stored.recorded, file }, store, context) : null;
-  return { ...stored.finding, signature, needs, shrunk, ...(file && { file: name }) };
+  if (!file) return { ...stored.finding, signature, needs };
+  const shrunk = await shrunkView({ smallest, run: stored.recorded, file }, store, context);
+  // It was shrunk on an earlier commit, so its faults are not confirmed as necessary on this one.
+  const run = { dir: stored.recorded.dir, failure: symptom, shrunk: { smallest, isMinimal: false } };
+  return { ...stored.finding, ...(await descriptionOf(run, context)), signature, needs, shrunk, file: name };
 }

@@ -1,0 +1,32 @@
+/** What the observed replay of a shrunk run says about its failure. `explain` and suites both use it. */
+import type { Catalog } from '../../catalog.ts';
+import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
+import { type Explanation, NOT_MEASURED } from '../../rca/explain.ts';
+import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
+import { firstViolationOf } from '../../text/explain/first-violation.ts';
+import type { Explained } from '../../views/explained.ts';
+import type { Shrinking } from '../../views/shrinking.ts';
+import { type ObservedReplay, timelinesOf } from './observed-replay.ts';
+
+export async function causeOfReplay(
+  shrunk: Pick<Shrinking, 'smallest' | 'pairs' | 'isMinimal'>,
+  replay: ObservedReplay,
+  explanation: Explanation,
+  catalog: Catalog,
+): Promise<Omit<Explained['cause'], 'summary' | 'findings' | 'curve'>> {
+  const { history, lines: logs, faults, results, anomaly, messages, events } = replay;
+  const { smallest, isMinimal } = shrunk;
+  const timelines = await timelinesOf(shrunk, replay, explanation, catalog);
+  const nodes = nodesOfScenario(smallest.scenario);
+  const facts = { history, logs, faults, results, nodes, messages, events, isMinimal };
+  const evidence = {
+    ...(timelines.steps && { steps: timelines.steps }),
+    ...(explanation !== NOT_MEASURED && { explanation }),
+  };
+  return {
+    conclusion: anomaly === undefined ? [] : conclusionOf({ ...facts, ...evidence, anomaly }),
+    firstViolation: firstViolationOf(results),
+    ...(anomaly && { anomaly: anomaly.message }),
+    ...timelines,
+  };
+}

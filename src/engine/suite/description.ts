@@ -1,0 +1,75 @@
+/** Gives a finding its headline and its conclusion, and makes the report of its run open with the same. */
+import { FaultlineError } from '../../core/errors.ts';
+import { HANG } from '../../core/hang-error.ts';
+import type { Failure } from '../../core/reproduction.ts';
+import { conclusionOfRun } from '../../rca/conclusion/conclusion.ts';
+import { NOT_MEASURED } from '../../rca/explain.ts';
+import { anomaliesLike } from '../../run/trial.ts';
+import { readRun, type StoredRun } from '../../store/stored-run.ts';
+import { sizeOf, sizeText } from '../../text/shrink.ts';
+import type { Cause } from '../../views/report.ts';
+import { anomaliesOf } from '../../views/seed.ts';
+import type { Shrinking } from '../../views/shrinking.ts';
+import type { Context } from '../context.ts';
+import { observe } from '../explain/observed-replay.ts';
+import { causeOfStored } from '../explain/original-run.ts';
+import { causeOfReplay } from '../explain/replay-cause.ts';
+import { storeCause } from '../explain/stored-cause.ts';
+import { reportHeadline } from '../report.ts';
+import { pluginsOf } from '../shrink.ts';
+import { TimeBudget } from '../time-budget.ts';
+import type { Finding } from './triage.ts';
+
+/** A run that was hardly shrunk may be slow to replay with all of its steps recorded. */
+const REPLAY_MS_MAX = 30_000;
+
+type Description = Pick<Finding, 'headline' | 'conclusion'>;
+type Shrunk = Pick<Shrinking, 'smallest' | 'isMinimal'>;
+
+/**
+ * Describes the run in `dir` by its history, faults and logs, or by a replay with its steps if it is the run
+ * of `shrunk`. A failure that cannot be described is still a failure, and is shown with its message.
+ */
+export async function descriptionOf(
+  { dir, failure, shrunk }: { readonly dir: string; readonly failure: Failure; readonly shrunk?: Shrunk },
+  context: Context,
+): Promise<Description> {
+  if (context.signal.aborted) return {};
+  try {
+    const stored = readRun(dir);
+    const { result } = stored;
+    if (!result || anomaliesLike(failure, result.results).length === 0) return {};
+    const cause = (shrunk && (await replayedCause(shrunk, context))) ?? lesserCause(stored, failure);
+    if (cause !== undefined) await storeCause(dir, cause, context);
+    const input = { ...stored, result, ...(cause && { cause }) };
+    const headline = await reportHeadline(input, context.catalog);
+    return { ...(headline && { headline }), conclusion: cause?.conclusion ?? conclusionOfRun(input) };
+  } catch (thrown) {
+    if (!(thrown instanceof FaultlineError)) throw thrown;
+    context.observer.note(`faultline: a failure has no conclusion: ${thrown.message}`);
+    return {};
+  }
+}
+
+async function replayedCause(shrunk: Shrunk, context: Context): Promise<Cause | undefined> {
+  const { smallest } = shrunk;
+  const { catalog } = context;
+  // The replay of a hang would spin for seconds.
+  if (smallest.failure.checker === HANG) return undefined;
+  const signal = new TimeBudget(REPLAY_MS_MAX, context).signal();
+  const replay = await observe(smallest, catalog, { hasActions: true, signal });
+  if (signal.aborted || replay.anomaly === undefined) return undefined;
+  const { pairs } = await pluginsOf(smallest, catalog);
+  return {
+    ...(await causeOfReplay({ ...shrunk, pairs }, replay, NOT_MEASURED, catalog)),
+    summary: `A suite shrank this run to ${sizeText(sizeOf(smallest, pairs))}.`,
+    findings: [],
+    curve: [],
+  };
+}
+
+/** By itself a report opens with the most severe anomaly, so only a less severe one needs a stored cause. */
+function lesserCause(stored: StoredRun, failure: Failure): Cause | undefined {
+  const { checker, type } = anomaliesOf(stored.result!.results)[0]!;
+  return checker === failure.checker && type === failure.type ? undefined : causeOfStored(stored, failure);
+}

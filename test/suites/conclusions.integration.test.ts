@@ -1,0 +1,59 @@
+/** Every output of a night tells the same story about a failure as the report that it links to. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { failureTitle, mainReport } from '../../src/views/suite-failure.ts';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const example = (name) =>
+  readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
+/** Without markup, escapes and line breaks, which differ between the outputs. */
+const lettersOf = (text) => text.replace(/<\/?\w[^<>]*>|&#?\w+;/g, '').replace(/[^a-z\d]/gi, '');
+
+function userWith(shrinkS) {
+  return new InProcessUser({
+    'target.ts': example('target.ts'),
+    'server.mjs': example('server.mjs').replace('  fsyncSync(directory);', ''),
+    's.yaml': `shrink: ${shrinkS}
+tests:
+  - { targets: ./target.ts, nemeses: power, seeds: 20, time-limit: 2, recovery: 3, rate: 15, nemesis-interval: 0.3, op-timeout: 0.5, concurrency: 2 }`,
+  });
+}
+
+async function expectOneStory(user, night) {
+  const dir = `runs/suites/${night}`;
+  const { stdout } = await user.run(`suite s.yaml --night ${night} --out ${dir} --results ${night}.md -j 1`);
+  await user.run(`serve --export site-${night}`);
+  const [failure] = JSON.parse(user.read(`${dir}/outcome.json`)).failures;
+  const report = path.join(dir, mainReport(failure));
+  const files = [
+    `${night}.md`,
+    `${dir}/index.html`,
+    `${dir}/failures/${failure.id}.md`,
+    `site-${night}/index.html`,
+  ];
+  const story = lettersOf(failure.conclusion.join(''));
+  expect(failure.conclusion.length).toBeOneOf([1, 2, 3]);
+  for (const text of [stdout, ...files.map((file) => user.read(file))]) {
+    expect(lettersOf(text)).toContain(lettersOf(failureTitle(failure)));
+    expect(lettersOf(text)).toContain(story);
+  }
+  const hero = lettersOf(/<h1>.*?<\/header>/s.exec(user.read(report))[0]);
+  expect(hero).toContain(lettersOf(failure.headline));
+  expect(hero).toContain(story);
+  expect(stdout).toContain(`${report}\n\n`);
+  return failure;
+}
+
+it('a shrunk failure is told by its steps, when it is new and when only its retry finds it', async () => {
+  const user = userWith(3600);
+  const first = await expectOneStory(user, 'one');
+  user.write('s.yaml', user.read('s.yaml').replace('seeds: 20, time-limit: 2', 'seeds: 1, time-limit: 0.01'));
+  const second = await expectOneStory(user, 'two');
+  for (const { conclusion } of [first, second]) expect(conclusion.join()).toContain('server.mjs:');
+  expect(second).toMatchObject({ isNew: false, signature: first.signature, cells: [] });
+}, 600_000);
+
+it('a failure that is not shrunk is told by its first run', async () => {
+  expect(await expectOneStory(userWith(0), 'one')).toMatchObject({ shrunk: null });
+}, 600_000);
