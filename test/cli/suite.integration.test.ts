@@ -66,15 +66,10 @@ describe('a suite', () => {
       'suite matrix.yaml --night one --results summary.md,junit.xml',
     );
     expect(exitCode).toBe(1);
-<<<<<<< ours
     expect(stdout).toMatch(
       /^INVALID 2suite matrix, \d4-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
     );
-    expect(stdout).toMatch(/✗ \.\/forgetful\.ts register: linearizable finds nonlinearizable \(new\)\n/);
-=======
-    expect(stdout).toMatch(/^INVALID 2suite matrix, one\n3 cells \(2 valid, 1 invalid\), 7 seeds, /);
     expect(stdout).toMatch(/\n✗ Stale read.* \(new\)\n/);
->>>>>>> theirs
     expect(stdout).toMatch(/\nraft register +✓ 3 +✓ 3\n/);
     expect(user.read('summary.md')).toMatch(/#### New failure: Stale read.*\.\/forgetful\.ts register/);
     expect(user.read('junit.xml')).toContain('tests="3" failures="1" errors="0"');
