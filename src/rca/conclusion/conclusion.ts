@@ -7,6 +7,7 @@ import { bySeverity, invalidBySeverity } from '../../core/verdict/anomalies.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import { nodesOfScenario } from '../fewer-nodes.ts';
 import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
+import { mechanismOf } from './mechanisms/mechanism.ts';
 import { storyOf } from './story.ts';
 import { outcomeSentence } from './wording/outcome.ts';
 import { leadingSentences } from './wording/sentences.ts';
@@ -16,7 +17,7 @@ export type { ConclusionInput };
 export function conclusionOf(given: ConclusionInput): readonly string[] {
   const input = { ...given, faults: given.faults.map(completed) };
   const story = storyOf(input);
-  return [...leadingSentences(story, input), outcomeSentence(story, input)];
+  return [...(mechanismOf(input) ?? leadingSentences(story, input)), outcomeSentence(story, input)];
 }
 
 /** The conclusion for the most severe anomaly of a stored run; empty if it has none. */

@@ -8,7 +8,7 @@ import type { ProgramAction } from '../../core/program-action.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import type { Violation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
-import type { RunSteps } from '../../views/steps.ts';
+import type { RunSteps, Step } from '../../views/steps.ts';
 import type { Explanation } from '../explain.ts';
 
 export interface ConclusionInput {
@@ -27,7 +27,7 @@ export interface ConclusionInput {
   readonly events?: readonly NodeEvent[] | undefined;
   /** Shrinking has confirmed that every fault is necessary. */
   readonly isMinimal?: boolean | undefined;
-  readonly explanation?: Explanation | undefined;
+  readonly explanation?: Pick<Explanation, 'counterfactuals'> | undefined;
 }
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -73,6 +73,10 @@ export interface OperationFact extends Dated<'operation'> {
   readonly op: number;
   /** A later operation of the witness that repeats this one, whose outcome is unknown. */
   readonly retry?: number | undefined;
+  /** The steps show that its client sent the request more than once. */
+  readonly isRetried?: boolean;
+  /** A message that it caused, and that the node of the last response had not received by then. */
+  readonly missed?: Step | undefined;
 }
 
 export interface Overlap extends Dated<'overlap'> {
@@ -81,6 +85,8 @@ export interface Overlap extends Dated<'overlap'> {
 
 export interface ViolationFact extends Dated<'violation'> {
   readonly violation: Violation;
+  /** It preceded all faults, and those are not known to be necessary. */
+  readonly isBeforeFaults: boolean;
 }
 
 export interface LogFact extends Dated<'log'> {
@@ -109,8 +115,8 @@ export interface LastResponse {
 export interface Story {
   /** The faults, and then the other facts from the most important down. */
   readonly facts: readonly Fact[];
-  /** The faults before the failure that no fact mentions. Any of them may matter. */
-  readonly otherFaults: readonly FaultRecord[];
+  /** The faults from which those among the facts were chosen without an experiment; otherwise empty. */
+  readonly candidates: readonly FaultRecord[];
   readonly response: LastResponse | undefined;
 }
 

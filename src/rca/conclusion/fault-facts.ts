@@ -1,17 +1,20 @@
 /** Chooses the faults that a conclusion names. It singles one out only if the evidence does. */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
+import { isHigher } from '../explain.ts';
+import { nodesOf } from '../planned-faults.ts';
 import {
   type ConclusionInput,
-  type Fact,
+  type Election,
   type FaultFact,
   type Fields,
   fieldsOf,
   namesIn,
   type Story,
+  type ViolationFact,
 } from './facts.ts';
 import type { Leadership } from './leadership.ts';
-import { endMsOf, type Scope } from './scope.ts';
+import { endMsOf, IN_FLIGHT_MS, type Scope, scopeOf } from './scope.ts';
 
 /** More faults than this are counted by kind. */
 const NAMED_MAX = 3;
@@ -34,67 +37,128 @@ const VICTIM_FIELDS = [
   'crashedLate',
 ];
 
+/** What is known about the failure besides its witness. */
+export interface Clues {
+  readonly leadership: Leadership;
+  readonly election: Election | undefined;
+  readonly violation: ViolationFact | undefined;
+}
+
 export function faultFacts(
   input: ConclusionInput,
   scope: Scope,
-  leadership: Leadership,
-): Pick<Story, 'facts' | 'otherFaults'> {
+  clues: Clues,
+): Pick<Story, 'facts' | 'candidates'> {
   const { faults, isMinimal = false } = input;
   const injected = faults.filter(({ atMs }) => atMs <= scope.untilMs);
   if (injected.length === 0)
-    return { facts: [{ kind: 'no-fault', atMs: 0, isWholeRun: faults.length === 0 }], otherFaults: [] };
-  // Many faults count their effects when they are healed.
-  const earlier = injected.filter((each) => isMinimal || each.effectCount > 0 || each.untilMs === null);
-  const named = earlier.length <= NAMED_MAX ? earlier : isMinimal ? [] : nearWitness(earlier, input, scope);
-  if (named.length === 0 && earlier.length > 0) {
-    const summary: Fact = {
-      kind: 'faults',
-      atMs: earlier[0]!.atMs,
-      records: earlier,
-      areNecessary: isMinimal,
+    return { facts: [{ kind: 'no-fault', atMs: 0, isWholeRun: faults.length === 0 }], candidates: [] };
+  // Many faults count their effects only when they are healed.
+  const records = injected.filter((each) => isMinimal || each.effectCount > 0 || each.untilMs === null);
+  if (records.length === 0) return { facts: [], candidates: [] };
+  const all = records.map((record) => factOf(record, input, scope));
+  const confirmed = isMinimal ? all : all.filter((fault) => isConfirmed(fault, input));
+  const certain = faults.length <= NAMED_MAX ? all : confirmed.length <= NAMED_MAX ? confirmed : [];
+  const named = certain.length > 0 || isMinimal ? certain : outstanding(all, input, scope, clues);
+  if (named.length === 0)
+    return {
+      facts: [{ kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal }],
+      candidates: [],
     };
-    return { facts: [summary], otherFaults: [] };
-  }
-  const facts = named.map((record) => factOf(record, input, scope));
   return {
-    facts: facts.map((fact) => ({ ...fact, leader: leadership.soleLeaderAt(fact.atMs) })),
-    otherFaults: earlier.filter((each) => !named.includes(each)),
+    facts: named.map((fact) => ({ ...fact, leader: clues.leadership.soleLeaderAt(fact.atMs) })),
+    candidates: named === certain ? [] : records,
   };
 }
 
-/** The few faults that touch the witness's nodes and period; none if there are many. */
-function nearWitness(
-  faults: readonly FaultRecord[],
-  { history }: ConclusionInput,
-  scope: Scope,
-): FaultRecord[] {
-  const near = faults.filter((fault) => {
-    if ((fault.untilMs ?? Infinity) < scope.fromMs - AFTERMATH_MS) return false;
-    const touched = [...victimsOf(fault), ...namesIn([injectedValue(history, fault).links].flat(2))];
-    return scope.nodes.length === 0 || touched.some((node) => scope.nodes.includes(node));
-  });
-  if (near.length <= NEAR_MAX) return near;
-  const [first] = scope.ops;
-  if (first === undefined || history.outcomeOf(first) !== 'ok') return [];
-  const crash = near.find(({ atMs, evidence }) => {
-    const gapMs = atMs - endMsOf(history, first);
-    const isOfServer = namesIn(evidence.killed ?? evidence.cut).includes(history.nodeOf(first) ?? '');
-    return isOfServer && gapMs >= 0 && gapMs <= COINCIDENT_MS;
-  });
-  return crash === undefined ? [] : [crash];
+/** Significantly fewer reruns fail without it. */
+function isConfirmed({ record }: FaultFact, { explanation }: ConclusionInput): boolean {
+  return (explanation?.counterfactuals ?? []).some(
+    ({ fault, withIt, without }) =>
+      fault.f === record.f &&
+      fault.timeNs / 1e6 === record.atMs &&
+      nodesOf(fault).join() === record.nodes.join() &&
+      isHigher(withIt, without),
+  );
 }
 
-function factOf(record: FaultRecord, { history, events = [] }: ConclusionInput, scope: Scope): FaultFact {
+/** The faults that the first decisive clue points to; none if every clue points to many. */
+function outstanding(
+  all: readonly FaultFact[],
+  input: ConclusionInput,
+  scope: Scope,
+  { election, violation }: Clues,
+): readonly FaultFact[] {
+  const faults = all.filter(
+    ({ atMs, record, value }) => atMs <= scope.untilMs && (record.effectCount > 0 || 'links' in value),
+  );
+  const byClue = [
+    election === undefined ? [] : faults.filter((fault) => isolatesRival(fault, election)),
+    faults.filter((fault) => followsResponse(fault, input.history, scope)),
+    // A fault that came after the system's state had gone wrong would be blamed by mistake.
+    ...(violation === undefined
+      ? [near(faults, scope)]
+      : [
+          faults.filter(({ atMs }) => atMs <= violation.atMs),
+          near(faults, scopeOf({ ...input, anomaly: violation.violation })),
+        ]),
+  ];
+  return byClue.find(({ length }) => length > 0 && length <= NEAR_MAX) ?? [];
+}
+
+/** The faults that touch the nodes and the period of a scope. */
+function near(faults: readonly FaultFact[], { nodes, fromMs, untilMs }: Scope): FaultFact[] {
+  return faults
+    .filter(({ atMs, record }) => atMs <= untilMs && (record.untilMs ?? Infinity) >= fromMs - AFTERMATH_MS)
+    .filter((fault) => nodes.length === 0 || nodes.some((node) => touches(fault, node)));
+}
+
+function touches({ victims, value }: FaultFact, node: string): boolean {
+  return victims.includes(node) || [value.links].flat(2).includes(node);
+}
+
+/** It hindered the old leader's communication while the new leader was elected. */
+function isolatesRival(fault: FaultFact, { rival, atMs }: Election): boolean {
+  const { record, value } = fault;
+  const isActive = record.atMs <= atMs && atMs <= (record.untilMs ?? Infinity);
+  return (
+    rival !== undefined &&
+    isActive &&
+    touches(fault, rival) &&
+    (value.links ?? record.evidence.paused) !== undefined
+  );
+}
+
+/** It crashed a node just after that node had acknowledged the first operation of the witness. */
+function followsResponse(
+  { atMs, record: { evidence } }: FaultFact,
+  history: History,
+  { ops: [op] }: Scope,
+): boolean {
+  if (op === undefined || history.outcomeOf(op) !== 'ok') return false;
+  const gapMs = atMs - endMsOf(history, op);
+  const isOfServer = namesIn(evidence.killed ?? evidence.cut).includes(history.nodeOf(op) ?? '');
+  return isOfServer && gapMs >= -IN_FLIGHT_MS && gapMs <= COINCIDENT_MS;
+}
+
+function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): FaultFact {
   const { atMs, untilMs } = record;
   const victims = victimsOf(record);
-  const fact = { kind: 'fault', atMs, record, victims, value: injectedValue(history, record) } as const;
+  const fact = { kind: 'fault', atMs, record, victims, value: injectedValue(input.history, record) } as const;
   if (record.evidence.crashed === undefined || untilMs === null)
     return { ...fact, lastedMs: untilMs !== null && untilMs < scope.untilMs ? untilMs - atMs : undefined };
   // The record of a crash point has the time at which it was armed, not that of the crash.
-  const crash = events.findLast(({ kind, node, timeNs }) => {
-    return kind === 'killed' && victims.includes(node) && timeNs / 1e6 >= atMs && timeNs / 1e6 <= untilMs;
-  });
-  return { ...fact, atMs: crash ? crash.timeNs / 1e6 : untilMs, isTimeBound: !crash || victims.length > 1 };
+  const crashesMs = endsMsOf(victims, input).filter((ms) => ms >= atMs && ms <= untilMs);
+  return { ...fact, atMs: crashesMs.at(-1) ?? untilMs, isTimeBound: new Set(crashesMs).size !== 1 };
+}
+
+/** When the processes of these nodes ended, in order. */
+function endsMsOf(nodes: readonly string[], { events, outages = [] }: ConclusionInput): number[] {
+  if (events === undefined)
+    return outages.filter(({ node }) => nodes.includes(node)).map(({ fromMs }) => fromMs);
+  return events
+    .filter(({ kind, node }) => kind === 'killed' && nodes.includes(node))
+    .map(({ timeNs }) => timeNs / 1e6);
 }
 
 function victimsOf({ evidence, nodes }: FaultRecord): readonly string[] {

@@ -1,10 +1,7 @@
 /** Which node was leader when, as far as the nodes log it. */
 import { type NodeSpan, nodeSpansOf } from '../../views/node-spans.ts';
 import type { ConclusionInput, Election } from './facts.ts';
-import type { Scope } from './scope.ts';
-
-/** A leader may step down while its last response is on the way to the client. */
-const RESPONSE_MS = 5;
+import { IN_FLIGHT_MS, type Scope } from './scope.ts';
 
 export class Leadership {
   readonly #terms: readonly NodeSpan[];
@@ -32,7 +29,7 @@ export class Leadership {
         node !== last.node &&
         untilMs > last.fromMs &&
         scope.nodes.includes(node) &&
-        untilMs >= scope.untilMs - RESPONSE_MS,
+        untilMs >= scope.untilMs - IN_FLIGHT_MS,
     );
     return { kind: 'election', atMs: last.fromMs, node: last.node, rival: rival?.node };
   }

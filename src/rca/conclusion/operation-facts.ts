@@ -1,11 +1,13 @@
 /** What the operations of a witness add to a conclusion. */
 import { type History, NONE } from '../../core/history/history.ts';
 import { isLiveness } from '../../core/verdict/anomalies.ts';
+import type { Step } from '../../views/steps.ts';
 import type { ConclusionInput, LastResponse, OperationFact, Overlap } from './facts.ts';
 import { endMsOf, type Scope, startMsOf } from './scope.ts';
 
 /** In a larger witness, no single operation stands out. */
 const WITNESS_OPS_MAX = 5;
+const RETRY_MS_MIN = 50;
 
 /** An operation with an argument is taken for an update. */
 function isUpdate(history: History, op: number): boolean {
@@ -60,4 +62,30 @@ export function lastResponse(input: ConclusionInput, scope: Scope): LastResponse
       from === node && arrivesNs !== null && sentNs >= fromNs && sentNs <= untilNs,
   );
   return { op, node, isLocal: messages.length > 0 && !hasContact };
+}
+
+/** Adds what the steps show about the messages of an acknowledged update. */
+export function withMessages(
+  update: OperationFact,
+  response: LastResponse | undefined,
+  { history, steps, nodes }: ConclusionInput,
+): OperationFact {
+  if (steps === undefined || steps.omitted > 0 || history.outcomeOf(update.op) !== 'ok') return update;
+  const messages = steps.steps.filter(
+    ({ kind, operation, title, atMs }) =>
+      kind === 'message' && operation === update.op && title !== '' && atMs <= update.atMs,
+  );
+  const requests = messages.filter(({ lanes }) => !nodes.includes(lanes[0]!));
+  const attempts = requests.filter(
+    ({ title, body }) => title === requests[0]!.title && body === requests[0]!.body,
+  );
+  const toReader = messages.filter(({ lanes }) => lanes[1] === response?.node);
+  const isMissed = ({ receivedMs, repeats }: Step): boolean =>
+    repeats === undefined && (receivedMs === null || (receivedMs ?? 0) > endMsOf(history, response!.op));
+  const missed = toReader.every(isMissed)
+    ? toReader.find(({ lanes }) => nodes.includes(lanes[0]!))
+    : undefined;
+  // A client that follows a redirect sends its request again at once, which is routine.
+  const isRetried = attempts.length > 1 && attempts.at(-1)!.atMs - attempts[0]!.atMs >= RETRY_MS_MIN;
+  return { ...update, missed, isRetried };
 }

@@ -12,6 +12,9 @@ export interface Scope {
   readonly untilMs: number;
 }
 
+/** A node may crash or step down while its response is on the way to the client. */
+export const IN_FLIGHT_MS = 5;
+
 export function startMsOf(history: History, op: number): number {
   return history.timeNsAt(op) / 1e6;
 }

@@ -2,7 +2,7 @@
 import type { ConclusionInput, Story } from './facts.ts';
 import { faultFacts } from './fault-facts.ts';
 import { Leadership } from './leadership.ts';
-import { decisiveUpdate, lastResponse, overlapIn } from './operation-facts.ts';
+import { decisiveUpdate, lastResponse, overlapIn, withMessages } from './operation-facts.ts';
 import { scopeOf } from './scope.ts';
 import { earlierViolation, rareLogLine } from './symptoms.ts';
 
@@ -10,22 +10,36 @@ import { earlierViolation, rareLogLine } from './symptoms.ts';
 const FACTS_MAX = 4;
 
 export function storyOf(input: ConclusionInput): Story {
-  if (input.nodes.length === 0) return { facts: [], otherFaults: [], response: undefined };
+  if (input.nodes.length === 0) return { facts: [], candidates: [], response: undefined };
   const scope = scopeOf(input);
   const leadership = new Leadership(input);
-  const { facts: faults, otherFaults } = faultFacts(input, scope, leadership);
-  const [first] = faults;
-  const sinceMs = first?.kind === 'fault' ? first.atMs : scope.fromMs;
   const violation = earlierViolation(input, scope);
   const election = leadership.lastElection(scope);
+  const response = lastResponse(input, scope);
+  const { facts: faults, candidates } = faultFacts(input, scope, { leadership, election, violation });
+  const [first] = faults;
+  const sinceMs = first?.kind === 'fault' ? first.atMs : scope.fromMs;
+  const hasRival = election?.rival !== undefined;
+  const update = decisiveUpdate(input, scope);
+  const traced = update && withMessages(update, hasRival ? undefined : response, input);
+  const overlap = first?.kind === 'no-fault' && !traced?.missed ? overlapIn(input, scope) : undefined;
+  // Otherwise the acknowledgement would only repeat the last sentence.
+  const isUpdateTelling =
+    first?.kind === 'fault' ||
+    input.anomaly.type === 'nonlinearizable' ||
+    traced?.missed ||
+    traced?.isRetried ||
+    traced?.retry;
   const byImportance = [
     ...faults,
     violation,
-    election?.rival === undefined ? undefined : election,
-    (first?.kind === 'no-fault' ? overlapIn(input, scope) : undefined) ?? decisiveUpdate(input, scope),
-    election !== undefined && election.rival === undefined && election.atMs >= sinceMs ? election : undefined,
-    violation === undefined ? rareLogLine(input, sinceMs, scope) : undefined,
+    hasRival ? election : undefined,
+    overlap ?? (isUpdateTelling ? traced : undefined),
+    first?.kind === 'fault' && election !== undefined && !hasRival && election.atMs >= sinceMs
+      ? election
+      : undefined,
+    violation === undefined && first?.kind !== 'faults' ? rareLogLine(input, sinceMs, scope) : undefined,
   ];
   const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX);
-  return { facts, otherFaults, response: lastResponse(input, scope) };
+  return { facts, candidates, response };
 }

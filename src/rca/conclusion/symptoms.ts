@@ -6,20 +6,21 @@ import type { Scope } from './scope.ts';
 
 /** A kind of line that a run has more often is routine. */
 const RARE_MAX = 3;
-const ALARMING =
-  /\b(error|fatal|panic|exception|failed|corrupt(ed)?|damaged|truncated|discarded|dropped|lost|refused|expired)\b/i;
+const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncated|discard|lost|expired)/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */
 export function earlierViolation(
-  { results, anomaly }: ConclusionInput,
+  { results, anomaly, faults, isMinimal }: ConclusionInput,
   scope: Scope,
 ): ViolationFact | undefined {
   const violation = firstViolation(results);
   if (violation === undefined || violation.message === anomaly.message) return undefined;
   const atMs = violation.atNs / 1e6;
-  return atMs <= scope.untilMs ? { kind: 'violation', atMs, violation } : undefined;
+  const firstFaultMs = faults[0]?.atMs ?? Infinity;
+  const isBeforeFaults = !isMinimal && atMs < firstFaultMs && firstFaultMs <= scope.untilMs;
+  return atMs <= scope.untilMs ? { kind: 'violation', atMs, violation, isBeforeFaults } : undefined;
 }
 
 /** The first rare line between `sinceMs` and the failure that reports a problem of a new kind. */

@@ -31,13 +31,18 @@ export function clauseOf(
     case 'no-fault':
       return fact.isWholeRun ? 'the failure needs no fault' : 'the failure came before the first fault';
     case 'election':
-      return `${fact.node} was elected leader ${when}${fact.rival ? ` while ${fact.rival} stayed leader too` : ''}`;
+      return fact.rival === undefined
+        ? `${fact.node} was elected leader ${when}`
+        : `${fact.node} was elected leader ${when} while ${fact.rival} stayed leader too`;
     case 'operation':
       return completionText(fact, when, history);
     case 'overlap':
       return `${fact.ops.map((op) => servedText(history, op)).join(' and ')} overlapped ${when}`;
     case 'violation':
-      return clipped(messageText(fact.violation), VIOLATION_CHARS_MAX);
+      return (
+        (fact.isBeforeFaults ? 'before any fault, ' : '') +
+        clipped(messageText(fact.violation), VIOLATION_CHARS_MAX)
+      );
     case 'log':
       return `${fact.line.node} logged "${clipped(logText(fact.line.text), LOG_CHARS_MAX)}" ${when}`;
   }
@@ -45,10 +50,11 @@ export function clauseOf(
 
 /** The message of an anomaly. That of an invariant is reordered, so that it starts with what happened. */
 export function messageText({ message }: Anomaly): string {
-  const [prefix, name, time] = INVARIANT_PREFIX.exec(message) ?? [];
-  return prefix === undefined
-    ? String(message)
-    : `at ${time}, ${message.slice(prefix.length)} (invariant ${name})`;
+  const [prefix, name, time, where = ''] = INVARIANT_PREFIX.exec(message) ?? [];
+  if (prefix === undefined) return String(message);
+  const what = message.slice(prefix.length);
+  const isNodeNamed = what.includes(where.split(' ').at(-1)!);
+  return `at ${time}, ${what} (violating ${name}${isNodeNamed ? '' : where})`;
 }
 
 function whenText(fact: Fact, previous: Fact | undefined): string {
@@ -61,16 +67,28 @@ function whenText(fact: Fact, previous: Fact | undefined): string {
 }
 
 function summaryText({ records, areNecessary }: FaultSummary): string {
-  const period = `between ${moment(records[0]!.atMs)} and ${moment(records.at(-1)!.atMs)}`;
+  const first = moment(records[0]!.atMs);
+  if (records.length === 1)
+    return `${faultCounts(records)} was injected at ${first} (whether it matters is not known)`;
+  const period = `between ${first} and ${moment(records.at(-1)!.atMs)}`;
   return areNecessary
-    ? `this run needs ${faultCounts(records)}, injected ${period}, to fail`
-    : `${faultCounts(records)} were injected ${period} (which of them matter is not known)`;
+    ? `this run needs ${faultCounts(records, Infinity)}, injected ${period}, to fail`
+    : `${faultCounts(records)} were injected ${period} (whether they matter is not known)`;
 }
 
-function completionText({ op, retry }: OperationFact, when: string, history: History): string {
+function completionText(
+  { op, retry, isRetried, missed }: OperationFact,
+  when: string,
+  history: History,
+): string {
   const outcome = history.outcomeOf(op);
-  if (outcome === 'ok')
-    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${operationText(history, op)} ${when}`;
+  if (outcome === 'ok') {
+    const gap = missed
+      ? `, but the "${missed.title}" message from ${missed.lanes[0]} had not reached ${missed.lanes[1]}`
+      : '';
+    const what = `${isRetried ? 'the retried ' : ''}${operationText(history, op)}`;
+    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${what} ${when}${gap}`;
+  }
   const isTimeout = history.errorAt(history.pairOf(op)) === 'timeout';
   const end = outcome === 'fail' ? 'failed' : isTimeout ? 'timed out' : 'ended with an unknown outcome';
   return `${servedText(history, op)} ${end} ${when}${retry === undefined ? '' : ' and was sent again'}`;

@@ -30,7 +30,8 @@ interface FaultKind {
   readonly wording: Wording;
 }
 
-const KINDS_LISTED_MAX = 4;
+const KINDS_LISTED_MAX = 3;
+const SIZES_LISTED_MAX = 2;
 
 const DAMAGES: Fields = {
   flip: 'flipped bits',
@@ -73,8 +74,10 @@ function power(parts: Parts): string {
 function clock({ fact, value: { offsetMs, ratio }, their, when }: Parts): string | undefined {
   const { f } = fact.record;
   const reset = fact.lastedMs === undefined ? '' : ` (reset after ${duration(fact.lastedMs)})`;
-  if (f === 'drift-clock' && typeof ratio === 'number')
-    return `${their('clock')} began to run ${percent(Math.abs(ratio))} ${ratio > 0 ? 'fast' : 'slow'} ${when}${reset}`;
+  if (f === 'drift-clock' && typeof ratio === 'number') {
+    const rate = `${percent(Math.abs(ratio))} ${ratio > 0 ? 'fast' : 'slow'}`;
+    return `${their('clock')} began to run ${rate} ${when}${reset}`;
+  }
   if (typeof offsetMs !== 'number') return undefined;
   const size = duration(Math.abs(offsetMs));
   if (f === 'strobe-clock')
@@ -88,7 +91,9 @@ function packet({ fact, nodes, value, during }: Parts): string | undefined {
     Number(shape[name]) > 0 ? text(Number(shape[name])) : [],
   );
   if (sizes.length === 0) return undefined;
-  return `the network added ${listed(sizes)} to messages ${linksText(fact, nodes)} ${during}`;
+  const what =
+    sizes.length > SIZES_LISTED_MAX ? sizes.map((size) => size.replace(/^[\d.]+(%| \w+ of) /, '')) : sizes;
+  return `the network added ${listed(what)} to messages ${linksText(fact, nodes)} ${during}`;
 }
 
 function crashPoint({ fact, value, evidence, who, was, when }: Parts): string | undefined {
@@ -131,7 +136,8 @@ function reset({ fact, nodes, when, during }: Parts): string {
 }
 
 function slowDisk({ value: { stallMs }, who, during }: Parts): string {
-  return `disk syncs on ${who} stalled${typeof stallMs === 'number' ? ` by up to ${duration(stallMs)}` : ''} ${during}`;
+  const size = typeof stallMs === 'number' ? ` by up to ${duration(stallMs)}` : '';
+  return `disk syncs on ${who} stalled${size} ${during}`;
 }
 
 function failpoint({ fact, value, during }: Parts): string | undefined {
@@ -216,17 +222,19 @@ export function faultText(fact: FaultFact, when: string, nodes: readonly string[
     their,
   };
   const injection = `the fault "${record.f}" was injected${who && ` on ${who}`}`;
-  if (record.effectCount === 0 && !record.isNegligible)
+  // A network fault counts its effects when it is healed, and a shrunk run may end before that.
+  const isUncounted = record.untilMs === null && record.evidence.links !== undefined;
+  if (record.effectCount === 0 && !record.isNegligible && !isUncounted)
     return `${injection} ${when} (no effect was observed)`;
   const hasSubject = victims.length > 0 || namesIn([value.links].flat(2)).length > 0;
   return (hasSubject ? KINDS.get(record.nemesis)?.wording(parts) : undefined) ?? `${injection} ${during}`;
 }
 
 /** `3 partitions and 1 kill` */
-export function faultCounts(records: readonly FaultRecord[]): string {
+export function faultCounts(records: readonly FaultRecord[], kindsMax = KINDS_LISTED_MAX): string {
   const counts = new Map<string, number>();
   for (const { nemesis } of records) counts.set(nemesis, (counts.get(nemesis) ?? 0) + 1);
-  if (counts.size > KINDS_LISTED_MAX) return `${records.length} faults of ${counts.size} kinds`;
+  if (counts.size > kindsMax) return `${records.length} faults of ${counts.size} kinds`;
   return listed(
     [...counts].map(([name, count]) => counted(count, KINDS.get(name)?.noun ?? `"${name}" fault`)),
   );

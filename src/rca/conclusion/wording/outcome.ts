@@ -8,12 +8,21 @@ const MESSAGE_CHARS_MAX = 240;
 
 export function outcomeSentence(story: Story, input: ConclusionInput): string {
   const { response } = story;
-  const { anomaly, history, nodes } = input;
+  const { anomaly, nodes } = input;
   const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
   if (response === undefined) return sentence(message, nodes);
-  const isNamed = nodes.length === 1 || message.split(/[^\w-]+/).includes(response.node);
-  const served = `${response.node} served "${history.fAt(response.op)}" at ${moment(endMsOf(history, response.op))}`;
-  return sentence(oldValueText(response, input) ?? (isNamed ? message : `${message} (${served})`), nodes);
+  return sentence(oldValueText(response, input) ?? message + servingNote(message, response, input), nodes);
+}
+
+function servingNote(
+  message: string,
+  { op, node }: LastResponse,
+  { history, nodes }: ConclusionInput,
+): string {
+  if (nodes.length === 1 || message.split(/[^\w-]+/).some((word) => nodes.includes(word))) return '';
+  // A large result is usually an audit of the whole state, and the node that returned it is incidental.
+  if (valueText(history.valueAt(history.pairOf(op))) === undefined) return '';
+  return ` (${node} served "${history.fAt(op)}" at ${moment(endMsOf(history, op))})`;
 }
 
 /** For a read that the linearizability checker has proved to return an overwritten value. */

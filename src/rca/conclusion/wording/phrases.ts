@@ -5,6 +5,8 @@ import type { History } from '../../../core/history/history.ts';
 const NUMBERS = ['zero', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 const NODES_LISTED_MAX = 4;
 const VALUE_CHARS_MAX = 24;
+/** Some workloads pad their keys and values to a given size. */
+const PADDING = /(\D)\1{11,}/g;
 const UNITS = [
   [7_200_000, 3_600_000, 'h'],
   [120_000, 60_000, 'min'],
@@ -48,7 +50,7 @@ export function nodesText(some: readonly string[], all: readonly string[], leade
 
 /** The first line of a text, cut off after a word if it is too long. */
 export function clipped(text: string, charsMax: number): string {
-  const line = text.trim().split('\n', 1)[0]!.trimEnd();
+  const line = text.trim().split('\n', 1)[0]!.trimEnd().replace(PADDING, '…');
   return line.length <= charsMax ? line : `${line.slice(0, charsMax).replace(/[,;:]? \S*$|.$/, '')}…`;
 }
 
@@ -62,7 +64,7 @@ export function valueText(value: unknown): string | undefined {
 export function operationText(history: History, op: number): string {
   const [f, key, value = null] = [history.fAt(op), history.keyAt(op), history.valueAt(op)];
   const argument = value === null ? '' : valueText(value)?.replaceAll('"', '');
-  const call = argument === undefined ? `"${f}" (operation ${op})` : `"${`${f} ${argument}`.trimEnd()}"`;
+  const call = argument === undefined ? `"${f}" (op ${op})` : `"${`${f} ${argument}`.trimEnd()}"`;
   return key === undefined ? call : `${call} on key ${key}`;
 }
 

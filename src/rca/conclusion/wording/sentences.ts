@@ -1,7 +1,8 @@
 /** Arranges the facts before a failure in at most two sentences, in time order. */
 import type { ConclusionInput, Fact, Story } from '../facts.ts';
 import { clauseOf } from './clauses.ts';
-import { counted, sentence } from './phrases.ts';
+import { faultCounts } from './faults.ts';
+import { sentence } from './phrases.ts';
 
 /** Minor facts are left out as long as a sentence is longer. */
 const SENTENCE_CHARS_MAX = 175;
@@ -13,8 +14,9 @@ export function leadingSentences(story: Story, input: ConclusionInput): string[]
   return leadingSentences({ ...story, facts: story.facts.toSpliced(index, 1) }, input);
 }
 
-function isMinor({ kind }: Fact): boolean {
-  return kind === 'log' || kind === 'election' || kind === 'operation' || kind === 'overlap';
+function isMinor(fact: Fact): boolean {
+  if (fact.kind === 'election') return fact.rival === undefined;
+  return fact.kind === 'log' || fact.kind === 'operation' || fact.kind === 'overlap';
 }
 
 function longest(sentences: readonly string[]): number {
@@ -22,13 +24,16 @@ function longest(sentences: readonly string[]): number {
 }
 
 /** Splits the clauses where the two sentences are most alike in length. */
-function arranged({ facts, otherFaults }: Story, input: ConclusionInput): string[] {
+function arranged({ facts, candidates }: Story, input: ConclusionInput): string[] {
   // A fault that a response or a log line triggered has the same time, and comes second.
   const ordered = facts.toSorted(
     (a, b) => a.atMs - b.atMs || Number(a.kind === 'fault') - Number(b.kind === 'fault'),
   );
-  const lastFault = otherFaults.length === 0 ? undefined : ordered.findLast(({ kind }) => kind === 'fault');
-  const caveat = ` (${counted(otherFaults.length, 'other fault')} may matter too)`;
+  const lastFault = candidates.length === 0 ? undefined : ordered.findLast(({ kind }) => kind === 'fault');
+  const caveat =
+    candidates.length === 1
+      ? ' (not confirmed as the cause)'
+      : ` (among ${faultCounts(candidates)}, not confirmed as the cause)`;
   const clauses = ordered.map(
     (fact, i) => clauseOf(fact, ordered[i - 1], input) + (fact === lastFault ? caveat : ''),
   );
