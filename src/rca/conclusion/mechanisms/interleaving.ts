@@ -2,7 +2,7 @@
 import { appliedAt, type Call, decidingCall, isApplied, isSameData } from './calls.ts';
 import { cited, during, firstOf, nameOf, quoted, replyOf, type Sentences } from './phrases.ts';
 import type { Recording, Request } from './recording.ts';
-import { isObserved, type Suspect } from './suspects.ts';
+import { isObserved, mentions, type Suspect } from './suspects.ts';
 
 /** A write, and the read of the same data on which the request based it. */
 interface Update {
@@ -34,13 +34,18 @@ export function racingUpdates(suspect: Suspect): Sentences {
 }
 
 function updatesOf(request: Request): Update[] {
-  return request.calls.filter(isApplied).flatMap((write) => {
-    const read = request.calls.findLast(
-      (call) =>
-        call.kind === 'read' && !call.isRejected && call.confirmed < write.sent && isSameData(call, write),
-    );
-    return read === undefined ? [] : [{ request, read, write }];
-  });
+  // The loser of a race for a row finds nothing to delete, and may succeed regardless.
+  const isIgnored = (call: Call) =>
+    call.isVoid && call.change === 'removes' && request.outcome === 'ok' && !request.calls.some(isApplied);
+  return request.calls
+    .filter((call) => isApplied(call) || isIgnored(call))
+    .flatMap((write) => {
+      const read = request.calls.findLast(
+        (call) =>
+          call.kind === 'read' && !call.isRejected && call.confirmed < write.sent && isSameData(call, write),
+      );
+      return read === undefined ? [] : [{ request, read, write }];
+    });
 }
 
 function isRace(one: Update, other: Update): boolean {
@@ -147,4 +152,28 @@ export function skippedRow({ run, request, trail, symptom }: Suspect): Sentences
       `${next.node} had read that later row by then, and its next ${cited(run, next)} skipped the earlier one.`,
     ];
   });
+}
+
+/** Another request replaced the data, without having read the write. */
+export function blindOverwrite(suspect: Suspect): Sentences {
+  const { run, request, observer, trail, symptom } = suspect;
+  const own = trail.findLast(
+    (call) => call.change === 'replaces' && isApplied(call) && isObserved(suspect, call),
+  );
+  if (symptom !== 'missing' || request.outcome !== 'ok' || own === undefined) return null;
+  const next = run.calls.find(
+    (call) =>
+      isSameData(call, own) && appliedAt(call) > appliedAt(own) && appliedAt(call) < observer.received,
+  );
+  const rival = next && run.requestOf(next);
+  if (!rival || rival === request || next.change !== 'replaces' || updatesOf(rival).length > 0) return null;
+  // Otherwise the statements may concern different rows, members or fields.
+  if (!/^(H?SET|PUT) /.test(next.text) && next.row === undefined) return null;
+  // A node that handles its requests in turn may well know the current value.
+  if (rival.node === request.node && rival.received > request.responded) return null;
+  if (suspect.hasId && mentions(next, request.value)) return null;
+  return [
+    `${own.node} stored ${nameOf(request)} with ${quoted(own)}.`,
+    `For ${nameOf(rival)}, ${next.node} overwrote that with ${cited(run, next)}, without reading it from ${next.peer}.`,
+  ];
 }

@@ -1,6 +1,5 @@
 /** The parts of which the sentences about mechanisms are made. */
 import type { CallStack } from '../../../core/program-action.ts';
-import type { StackFrame } from '../../../core/stack.ts';
 import { type Call, decidingCall, isSameStatement, NEVER } from './calls.ts';
 import type { Crash, Recording, Request } from './recording.ts';
 
@@ -60,14 +59,14 @@ export function siteOf(run: Recording, call: Call): string {
   const others = run.calls.filter(
     (each) => each.kind !== 'other' && each.protocol === call.protocol && !each.isRejected,
   );
-  const isShared = ({ file, line }: StackFrame) =>
-    others.some(
-      (each) =>
-        each.stack.some((frame) => frame.line === line && frame.file === file) &&
-        !isSameStatement({ ...each, peer: call.peer }, call),
-    );
-  const own = call.stack.find((frame) => !isShared(frame));
-  return lineOf(own === undefined ? call.stack : [own]);
+  const different = others.filter((each) => !isSameStatement({ ...each, peer: call.peer }, call));
+  const counts = call.stack.map(
+    ({ file, line }) =>
+      different.filter(({ stack }) => stack.some((frame) => frame.line === line && frame.file === file))
+        .length,
+  );
+  const position = counts.includes(0) ? counts.indexOf(0) : counts.findIndex((count) => count < counts[0]!);
+  return lineOf(call.stack.slice(Math.max(0, position)));
 }
 
 /** The innermost frame in parentheses, after a space. Empty for a native program. */

@@ -1,5 +1,14 @@
 /** Recognizes a write that was performed twice, and what happened between the two. */
-import { type Call, decidingCall, isApplied, isSameStatement, mayHaveApplied } from './calls.ts';
+
+import {
+  appliedAt,
+  type Call,
+  decidingCall,
+  isApplied,
+  isSameData,
+  isSameStatement,
+  mayHaveApplied,
+} from './calls.ts';
 import {
   cited,
   crashText,
@@ -13,22 +22,26 @@ import {
   type Sentences,
   timeOf,
 } from './phrases.ts';
+import type { Request } from './recording.ts';
 import { isObserved, mentions, type Suspect } from './suspects.ts';
 
 type Pair = readonly [Call, Call];
 
 /** A request with more writes is polling or retrying in a loop, and its first writes show that. */
 const WRITES_MAX = 100;
+const OVERDUE_MS = 20;
 
 export function repeatedWrite(suspect: Suspect): Sentences {
   if (suspect.symptom === 'missing') return null;
   const writes = suspect.trail.filter(mayHaveApplied).slice(0, WRITES_MAX);
   const pairs = writes.flatMap((second, i): Pair[] => {
-    const first = writes.slice(0, i).find((each) => isRepetition(suspect, each, second));
+    const earlier = writes.slice(0, i).filter((each) => isRepetition(suspect, each, second));
+    const first = earlier.find((each) => isIdentical([each, second])) ?? earlier[0];
     return first === undefined ? [] : [[first, second]];
   });
   const observed = pairs.filter(([first]) => isObserved(suspect, first));
-  const effects = observed.length > 0 ? observed : pairs.toReversed();
+  const candidates = observed.length > 0 ? observed : pairs.toReversed();
+  const effects = candidates.some(isIdentical) ? candidates.filter(isIdentical) : candidates;
   const retry = (pair: Pair) => retried(suspect, pair);
   if (suspect.symptom !== 'extra') return firstOf(effects, retry);
   return (
@@ -39,12 +52,37 @@ export function repeatedWrite(suspect: Suspect): Sentences {
   );
 }
 
+function isIdentical([first, second]: Pair): boolean {
+  return first.text === second.text && first.data === second.data;
+}
+
+/** Another request's write to the same key, which the later of the two attempts has overwritten. */
+function writeBetween({ run, request }: Suspect, pair: Pair): Request | undefined {
+  if (pair[0].change !== 'replaces') return undefined;
+  const moments = pair.map(({ received }) => received);
+  const isBetween = (call: Call) =>
+    isSameData(call, pair[0]) &&
+    appliedAt(call) > Math.min(...moments) &&
+    appliedAt(call) < Math.max(...moments);
+  return run.requests.find(
+    (each) => each !== request && each.key === request.key && each.calls.some(isBetween),
+  );
+}
+
+/** The first write's reply was lost or overdue when the second was sent, and not merely in flight. */
+function isUnanswered({ run }: Suspect, [first, second]: Pair): boolean {
+  const { sent, confirmed, closing } = decidingCall(first);
+  const isOverdue = run.msAt(second.sent) - run.msAt(sent) >= OVERDUE_MS;
+  return confirmed > second.sent && (isOverdue || (closing !== undefined && closing.order < second.sent));
+}
+
 function isRepetition(suspect: Suspect, first: Call, second: Call): boolean {
   const { hasId, request, symptom } = suspect;
   const { change, protocol } = second;
   if (change === 'takes' || change === 'removes' || !isSameStatement(first, second)) return false;
   if (first.transaction !== undefined && first.transaction === second.transaction) return false;
-  const isEqual = first.text === second.text && first.data === second.data;
+  const isEqual = isIdentical([first, second]);
+  if (isEqual && symptom === 'inconsistent' && writeBetween(suspect, [first, second])) return true;
   // Storing the same value again is harmless, but a retry may have computed a new value from the first one.
   if (change === 'replaces')
     return !isEqual && symptom === 'extra' && protocol !== 'file' && isObserved(suspect, first);
@@ -56,17 +94,24 @@ function isRepetition(suspect: Suspect, first: Call, second: Call): boolean {
 }
 
 /** The node sent the write again because it had no reply. */
-function retried({ run, request }: Suspect, [first, second]: Pair): Sentences {
+function retried(suspect: Suspect, [first, second]: Pair): Sentences {
+  const { run, request } = suspect;
   const { node, peer } = first;
-  const { confirmed, received } = decidingCall(first);
-  if (confirmed < second.sent || second.node !== node || run.crashOf(node, first.sent, second.sent))
+  const { received } = decidingCall(first);
+  if (
+    !isUnanswered(suspect, [first, second]) ||
+    second.node !== node ||
+    run.crashOf(node, first.sent, second.sent)
+  )
     return null;
   if (second.operation !== undefined && second.operation !== first.operation) return null;
   const crash = run.crashOf(peer, received, second.received);
+  const other = writeBetween(suspect, [first, second]);
+  const between = other ? nameOf(other) : crash && 'a restart';
   const verb = isApplied(first) && isApplied(second) ? 'executed' : 'received';
   return [
     `For ${nameOf(request)}, ${node}'s ${cited(run, first)} ${failureOf(run, first, second.sent)}.`,
-    `${node} retried it ${later(run, first.sent, second.sent)}, and ${peer} ${verb} both attempts${crash ? ', with a restart in between' : ''}.`,
+    `${node} retried it ${later(run, first.sent, second.sent)}, and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : ''}.`,
   ];
 }
 
@@ -152,7 +197,7 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
 
 function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const { run, request } = suspect;
-  const isUnconfirmed = decidingCall(first).confirmed > second.sent;
+  const isUnconfirmed = isUnanswered(suspect, [first, second]);
   const outcome = isUnconfirmed
     ? `, and ${failureOf(run, first, second.sent)}`
     : ` at ${timeOf(run, first.sent)}`;

@@ -24,6 +24,8 @@ export interface Suspect {
 /** In a run with more writes, a write outside the witness probably has nothing to do with the anomaly. */
 const FEW_WRITES = 6;
 const SUSPECTS_MAX = 40;
+/** A smaller number also occurs in the data of other requests, as a key or a count. */
+const DISTINCTIVE_MIN = 1000;
 
 /** The witness's writes come first, and later writes before earlier ones. */
 export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
@@ -42,20 +44,27 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const attempts = writes.filter(({ value }) => id !== undefined && value === id);
   const common = { run, observer, symptom: symptomOf(anomaly.type, writes) };
   const isInTime = ({ sent }: Call) => sent < observer.responded;
+  const named = writes.filter((each) => witness.includes(each));
+  const single = (request: Request): Suspect => {
+    const isDistinctive =
+      Number(request.value) >= DISTINCTIVE_MIN &&
+      !writes.some((each) => each !== request && each.value === request.value);
+    const calls = writes.length === 1 || isDistinctive ? trailOf(run, [request]) : request.calls;
+    return { ...common, request, attempts: [request], hasId: false, trail: calls.filter(isInTime) };
+  };
   if (attempts.length > 0) {
     const request = attempts.find(({ outcome }) => outcome === 'ok') ?? attempts[0]!;
-    return [{ ...common, request, attempts, hasId: true, trail: trailOf(run, attempts).filter(isInTime) }];
+    const trail = trailOf(run, attempts).filter(isInTime);
+    // Two dequeues that returned the same value have written too.
+    const takers = common.symptom === 'extra' ? named.filter((each) => !attempts.includes(each)) : [];
+    return [
+      { ...common, request, attempts, hasId: true, trail },
+      ...takers.map((each): Suspect => ({ ...single(each), symptom: 'inconsistent' })),
+    ];
   }
-  const named = writes.filter((each) => witness.includes(each));
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
   const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
-  return [...others, ...named]
-    .slice(-SUSPECTS_MAX)
-    .reverse()
-    .map((request) => {
-      const calls = writes.length === 1 ? trailOf(run, [request]) : request.calls;
-      return { ...common, request, attempts: [request], hasId: false, trail: calls.filter(isInTime) };
-    });
+  return [...others, ...named].slice(-SUSPECTS_MAX).reverse().map(single);
 }
 
 function idOf({ detail }: Anomaly): unknown {
@@ -66,7 +75,11 @@ function idOf({ detail }: Anomaly): unknown {
 function symptomOf(type: string, writes: readonly Request[]): Symptom {
   if (type === 'wrong-total') return 'partial';
   // A counter is also too high if a decrement is missing.
-  if (type.startsWith('read-too-') && writes.some(({ value }) => Number(value) < 0)) return 'inconsistent';
+  const decrements = writes.filter(({ value }) => Number(value) < 0);
+  if (type.startsWith('read-too-') && decrements.length > 0) {
+    if (decrements.length < writes.length) return 'inconsistent';
+    return type === 'read-too-low' ? 'extra' : 'missing';
+  }
   if (/^(lost|stale$|stale-read|read-too-low)/.test(type)) return 'missing';
   return /^(duplicate(?!-id|-token)|unexpected|aborted|read-too-high)/.test(type) ? 'extra' : 'inconsistent';
 }

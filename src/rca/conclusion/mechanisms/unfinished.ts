@@ -20,7 +20,6 @@ import {
   replyOf,
   type Sentences,
   siteOf,
-  timeOf,
 } from './phrases.ts';
 import type { Recording } from './recording.ts';
 import { isObserved, mayBeMissed, type Suspect } from './suspects.ts';
@@ -53,13 +52,6 @@ export function unconfirmedWrite(suspect: Suspect): Sentences {
     const crash = run.crashOf(node, responded, Math.min(end.received, observer.received));
     if (call.isVoid)
       return [`${acknowledged} although its ${statement} had no effect: the reply was ${replyOf(call)}.`];
-    if (call.transaction !== undefined && call.transaction.begin.operation !== call.operation) {
-      const { begin } = call.transaction;
-      return [
-        `${acknowledged} after ${statement}.`,
-        `That connection was still in another request's transaction, begun at ${timeOf(run, begin.sent)}${siteOf(run, begin)}, which ${isApplied(call) ? 'committed only later' : 'never committed'}.`,
-      ];
-    }
     if (Math.min(end.confirmed, end.closing?.order ?? NEVER) < responded) {
       const error = trail.find(
         (each) =>
@@ -98,12 +90,6 @@ export function failedButApplied(suspect: Suspect): Sentences {
   );
   const write = writes.find((call) => decidingCall(call).confirmed > request.responded);
   if (write === undefined || request.responded === NEVER) return null;
-  const end = decidingCall(write);
-  if (end.operation !== write.operation)
-    return [
-      `${request.node} reported ${nameOf(request)} as failed, but did not roll back ${cited(run, write)}.`,
-      `Another request then used the same connection, and its ${cited(run, end)} committed that write.`,
-    ];
   return [
     `${write.node}'s ${cited(run, write)} ${failureOf(run, write, request.responded)}.`,
     `${request.node} reported ${nameOf(request)} as failed, but ${write.peer} ${isApplied(write) ? 'executed' : 'received'} the write.`,
