@@ -9,7 +9,8 @@ export function lastWrites({ run, request, observer, trail }: Suspect): Sentence
   if (last === undefined) return null;
   const outcome = isApplied(last) ? '' : `, which ${failureOf(run, last, observer.responded)}`;
   const step = `The last write for ${nameOf(request)} was ${last.node}'s ${cited(run, last)}${outcome}.`;
-  const crash = run.crashes.find(({ at }) => at > last.sent && at < observer.responded);
+  const crashes = run.crashes.filter(({ at }) => at > last.sent && at < observer.responded);
+  const crash = crashes.find(({ node }) => node === last.node) ?? crashes[0];
   if (crash === undefined) return last.protocol === 'file' ? null : [step];
   const final = run.callsOf(crash.node, last.sent, crash.at).findLast(isApplied);
   const prevented = run.actions.findLast(

@@ -115,7 +115,7 @@ export function fracturedRead(suspect: Suspect): Sentences {
   if (seen === undefined || missed === undefined) return null;
   if (decidingCall(seen) !== decidingCall(missed))
     return [
-      `${seen.node} applied ${nameOf(request)} in separate steps, not in one transaction: first ${cited(run, seen)}.`,
+      `${seen.node} applied ${nameOf(request)} in separate commits: first ${cited(run, seen)}.`,
       `A concurrent ${observer.f} ran before the next step, ${cited(run, missed)}, had completed.`,
     ];
   const [early, late] = [readOf(missed)!, readOf(seen)!];

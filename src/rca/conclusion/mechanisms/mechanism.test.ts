@@ -164,6 +164,29 @@ describe('a response', () => {
     `);
   });
 
+  it('without a write is traced to a failed call, a failed first attempt or a failed flush', () => {
+    expect(after((add) => add.loseRequest('db', 'BEGIN').end())).toMatchInlineSnapshot(
+      `"api acknowledged add 7 without a write, although its \`BEGIN\` never reached db (the connection was reset)."`,
+    );
+    const retry = (run) => {
+      run.request('submit', 7).loseRequest('db', INSERT, 3).end('info');
+      run.request('submit', 7).end();
+    };
+    expect(explained('lost-effect', retry)).toMatchInlineSnapshot(`
+      "In the first attempt at submit 7, api's \`INSERT INTO t VALUES (7)\` (app.js:3) never reached db (the connection was reset).
+      api acknowledged the client's retry without a write."
+    `);
+    const flush = (reply) => (run) => {
+      run.request('add', 7).end();
+      run.task('api').call('db', set(42), reply);
+    };
+    expect(explained('read-too-low', flush('ERROR'))).toMatchInlineSnapshot(`
+      "api acknowledged add 7 before writing it to db.
+      In the background, its next \`UPDATE t SET n = 42 WHERE id = 1\` failed with ERROR 40001: conflict."
+    `);
+    expect(explained('read-too-low', flush('UPDATE 1'))).toBe('');
+  });
+
   it("inside another request's transaction is named", () => {
     const script = (run) => {
       const other = run.request('add', 1).call('db', 'BEGIN', 'BEGIN', 2).end('info');
@@ -205,6 +228,30 @@ describe('interleaving', () => {
     expect(race('0', set(7), set(3, 2))).toBe('');
   });
 
+  it('names an overwrite without a read, unless one node handled both requests in turn', () => {
+    const script = (node) => (run) => {
+      run.request('add', 7).call('db', set(7), 'UPDATE 1').end();
+      run.request('add', 3, node).call('db', set(3), 'UPDATE 1').end();
+    };
+    expect(explained('read-too-low', script('api2'))).toMatchInlineSnapshot(`
+      "api stored add 7 with \`UPDATE t SET n = 7 WHERE id = 1\`.
+      For add 3, api2 overwrote that with \`UPDATE t SET n = 3 WHERE id = 1\`, without reading it from db."
+    `);
+    expect(explained('read-too-low', script('api'))).toBe('');
+  });
+
+  it('names two dequeues that selected the same row', () => {
+    const run = new ScriptedRun();
+    run.request('enqueue', 7).call('db', INSERT, 'INSERT 0 1').end();
+    const dequeues = [1, 0].map((count) => [run.request('dequeue').call('db', SELECT, '7'), count]);
+    for (const [dequeue, count] of dequeues)
+      dequeue.call('db', 'DELETE FROM t WHERE id = 1', `DELETE ${count}`).end();
+    expect(run.explain('duplicated', { value: 7 })).toMatchInlineSnapshot(`
+      "Two concurrent dequeue requests on api both got 7 from \`SELECT n FROM t WHERE id = 1\`.
+      Then both went on to write, the second with \`DELETE FROM t WHERE id = 1\`."
+    `);
+  });
+
   it('says that a lock expired only if it was not released', () => {
     const script = (isReleased) => (run) => {
       const start = (add) => add.call('redis', 'SET lock x NX PX 1', 'OK').call('redis', 'GET c', '0');
@@ -232,7 +279,7 @@ describe('interleaving', () => {
       transfer.call('db', set(17, 2), 'UPDATE 1').call('db', 'COMMIT').end('info');
     };
     expect(explained('wrong-total', script(false), () => {})).toMatchInlineSnapshot(`
-      "api applied transfer 7 in separate steps, not in one transaction: first \`UPDATE t SET n = 3 WHERE id = 1\`.
+      "api applied transfer 7 in separate commits: first \`UPDATE t SET n = 3 WHERE id = 1\`.
       A concurrent read ran before the next step, \`UPDATE t SET n = 17 WHERE id = 2\`, had completed."
     `);
     expect(explained('wrong-total', script(true), () => {})).toMatch(NO_CLAIM);
@@ -297,6 +344,34 @@ describe('a repeated write', () => {
     expect(retry(loseReply, INCREMENT, 'read-too-low')).toMatch(NO_CLAIM);
   });
 
+  it('of the same value is named only if another write came in between', () => {
+    const script = (run) => {
+      const write = loseReply(run.request('write', 7), set(7));
+      run.request('write', 3).call('db', set(3), 'UPDATE 1').end();
+      write.call('db', set(7), 'UPDATE 1').end();
+    };
+    expect(explained('nonlinearizable', script)).toMatchInlineSnapshot(`
+      "For write 7, api's \`UPDATE t SET n = 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
+      api retried it 3 ms later, and db executed both attempts, with write 3 in between."
+    `);
+    expect(retry(loseReply, set(7), 'nonlinearizable')).toMatch(NO_CLAIM);
+  });
+
+  it('is traced to a job that two workers took', () => {
+    const script = (run) => {
+      run.request('submit', 7).call('redis', 'LPUSH jobs 7', '1').end();
+      run.pause('worker');
+      const workers = ['worker', 'worker2'].map((node) =>
+        run.task(node).call('redis', 'RPOPLPUSH jobs busy', '7'),
+      );
+      for (const worker of workers) worker.call('db', INSERT, 'INSERT 0 1');
+    };
+    expect(explained('duplicated-effect', script)).toMatchInlineSnapshot(`
+      "worker took submit 7 at 0.003 s, and worker2 took it too during a pause of worker, with \`RPOPLPUSH jobs busy\`.
+      worker and worker2 both ran \`INSERT INTO t VALUES (7)\`."
+    `);
+  });
+
   it('is traced to the crash of a worker, and not confused with the job of another id', () => {
     const script = (first) => (run) => {
       run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
@@ -357,6 +432,47 @@ describe('unfinished work', () => {
     expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
       "api ran \`SET k:7 x NX\` (app.js:2), but the next step, \`INSERT INTO t VALUES (7)\` (app.js:3), never reached db (the connection was reset).
       The client's retry of submit 7 got nil from the first of these steps, and was acknowledged without doing the work."
+    `);
+  });
+
+  it('names a job that was marked as done after its write, only if that write failed', () => {
+    const script = (reply) => (run) => {
+      run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
+      run.task('worker').call('db', INSERT, reply).call('db', DONE, 'UPDATE 1');
+    };
+    expect(explained('lost-effect', script('ERROR'))).toMatchInlineSnapshot(`
+      "For submit 7, worker's \`INSERT INTO t VALUES (7)\` failed with ERROR 40001: conflict.
+      worker went on with \`UPDATE jobs SET done = true WHERE id = 7\`, and no node repeated the failed write."
+    `);
+    expect(explained('lost-effect', script('INSERT 0 1'))).toMatch(NO_CLAIM);
+  });
+
+  it('names an open transaction that another request committed, but not one that it rolled back', () => {
+    const script = (end) => (run) => {
+      const failed = run
+        .request('transfer', 7)
+        .call('db', 'BEGIN')
+        .call('db', set(3), 'UPDATE 1')
+        .end('fail');
+      run.request('transfer', 1).useConnectionsOf(failed).call('db', end).end();
+    };
+    expect(explained('wrong-total', script('COMMIT'))).toMatchInlineSnapshot(`
+      "For transfer 7, api ran \`UPDATE t SET n = 3 WHERE id = 1\` and left the transaction open.
+      Another request used the same connection, and its \`COMMIT\` committed that write."
+    `);
+    expect(explained('wrong-total', script('ROLLBACK'))).toBe('');
+  });
+
+  it('names a write on another connection than its BEGIN', () => {
+    const script = (run) =>
+      run
+        .request('transfer', 7)
+        .call('db', 'BEGIN')
+        .useConnectionsOf(run.task('api'))
+        .call('db', set(3), 'UPDATE 1');
+    expect(explained('wrong-total', script)).toMatchInlineSnapshot(`
+      "For transfer 7, api sent \`BEGIN\` on one connection to db.
+      It sent \`UPDATE t SET n = 3 WHERE id = 1\` on another connection, outside that transaction."
     `);
   });
 
@@ -423,4 +539,16 @@ describe('a stale read', () => {
     `);
     expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
   });
+});
+
+it('calls a fault necessary only after shrinking, and explains no outage with a write', () => {
+  const run = new ScriptedRun();
+  run.pause('db');
+  run.request('add', 7).call('db', INCREMENT, 'ERROR').end();
+  fromDb(run);
+  expect(run.explain('read-too-low', undefined, true)).toContain(
+    'The failure needs the pause of db at 0.000 s.',
+  );
+  expect(run.explain('read-too-low')).not.toContain('needs');
+  expect(run.explain('unavailable')).toBe('');
 });

@@ -4,15 +4,19 @@ import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { lastWrites } from './account.ts';
 import { damagedAtStart, destroyedFile, onlyInMemory, unsyncedWrite, volatileStore } from './durability.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
+import { withNeededFault } from './needed-fault.ts';
 import { firstOf, type Sentences } from './phrases.ts';
 import { type RecordedRun, Recording } from './recording.ts';
 import { repeatedWrite } from './repetition.ts';
+import { failedButApplied, skippedWrite, unconfirmedWrite } from './responses.ts';
 import { readElsewhere, staleCache } from './staleness.ts';
 import { type Suspect, suspectsOf } from './suspects.ts';
 import { wrongTransaction } from './transactions.ts';
-import { failedButApplied, interruptedWork, unconfirmedWrite } from './unfinished.ts';
+import { ignoredFailure, interruptedWork } from './unfinished.ts';
 
 export interface MechanismInput extends Omit<RecordedRun, 'actions'> {
+  /** Shrinking has confirmed that every fault is necessary. */
+  readonly isMinimal?: boolean | undefined;
   readonly anomaly: Anomaly;
   readonly actions?: readonly ProgramAction[] | undefined;
 }
@@ -28,12 +32,14 @@ const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
   destroyedFile,
   fracturedRead,
   skippedRow,
+  ignoredFailure,
   interruptedWork,
   unconfirmedWrite,
   volatileStore,
   onlyInMemory,
   readElsewhere,
   blindOverwrite,
+  skippedWrite,
 ];
 /** What became of a write does not explain these anomalies. */
 const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-flight|error|exception/;
@@ -42,7 +48,11 @@ const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-fli
 export function mechanismOf({ actions = [], anomaly, ...input }: MechanismInput): Sentences {
   if (!actions.some(({ kind }) => kind === 'connect')) return null;
   if (NOT_ABOUT_DATA.test(anomaly.type)) return null;
-  const run = new Recording({ ...input, actions });
+  const sentences = explain(new Recording({ ...input, actions }), anomaly);
+  return sentences && input.isMinimal ? withNeededFault(sentences, input.faults) : sentences;
+}
+
+function explain(run: Recording, anomaly: Anomaly): Sentences {
   if (anomaly.type === 'node-exit') return damagedAtStart(run);
   const suspects = suspectsOf(run, anomaly);
   const recognized = firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern));

@@ -122,6 +122,13 @@ export function failureOf(run: Recording, write: Call, until: number): string {
   return `${what}${isUnsent ? '' : ' in time'}${during(run, call, end)}`;
 }
 
+/** Names the fault because of which a call did not reach its peer, after a space. */
+export function outage(run: Recording, call: Call): string {
+  const crash = run.crashes.findLast(({ node, at }) => node === call.peer && at < call.sent);
+  const isDown = call.closing?.error === 'ECONNREFUSED' && crash !== undefined;
+  return isDown ? ` (${crashText(run, crash)})` : during(run, call, call.sent);
+}
+
 /** The first result that is not null. */
 export function firstOf<T>(items: readonly T[], explain: (item: T) => Sentences): Sentences {
   for (const item of items) {

@@ -90,7 +90,7 @@ function isRepetition(suspect: Suspect, first: Call, second: Call): boolean {
   if (change === 'unknown' && symptom !== 'extra') return false;
   if (isEqual) return true;
   if (hasId) return protocol !== 'file' && [first, second].every((call) => mentions(call, request.value));
-  return symptom === 'extra' && decidingCall(first).confirmed > second.sent;
+  return symptom === 'extra' && protocol !== 'redis' && decidingCall(first).confirmed > second.sent;
 }
 
 /** The node sent the write again because it had no reply. */
@@ -104,7 +104,7 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
     run.crashOf(node, first.sent, second.sent)
   )
     return null;
-  if (second.operation !== undefined && second.operation !== first.operation) return null;
+  if (retryText(suspect, [first, second]) !== '') return null;
   const crash = run.crashOf(peer, received, second.received);
   const other = writeBetween(suspect, [first, second]);
   const between = other ? nameOf(other) : crash && 'a restart';
@@ -181,7 +181,7 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const fault = during(run, one, other.answered, one.answered);
   if (other.change === 'takes' && one.node !== other.node && attempts.length === 1)
     return [
-      `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, and${fault} ${other.node} took it too, with ${cited(run, other)}.`,
+      `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, and ${other.node} took it too${fault}, with ${cited(run, other)}.`,
       `${one.node} and ${other.node} both ran ${cited(run, first)}.`,
     ];
   const done = decidingCall(nextWrite(suspect, first, suspect.observer.responded) ?? first).confirmed;

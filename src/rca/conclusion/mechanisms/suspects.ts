@@ -1,6 +1,6 @@
 /** Selects the requests that an anomaly is about, and follows each of them into background work. */
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
-import type { Call } from './calls.ts';
+import { type Call, isApplied } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
 /** What the clients saw of a write: too little, too much, only a part, or a state that may be any of these. */
@@ -49,12 +49,12 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
     const isDistinctive =
       Number(request.value) >= DISTINCTIVE_MIN &&
       !writes.some((each) => each !== request && each.value === request.value);
-    const calls = writes.length === 1 || isDistinctive ? trailOf(run, [request]) : request.calls;
+    const calls = trailOf(run, [request], writes.length === 1 || isDistinctive);
     return { ...common, request, attempts: [request], hasId: false, trail: calls.filter(isInTime) };
   };
   if (attempts.length > 0) {
     const request = attempts.find(({ outcome }) => outcome === 'ok') ?? attempts[0]!;
-    const trail = trailOf(run, attempts).filter(isInTime);
+    const trail = trailOf(run, attempts, true).filter(isInTime);
     // Two dequeues that returned the same value have written too.
     const takers = common.symptom === 'extra' ? named.filter((each) => !attempts.includes(each)) : [];
     return [
@@ -84,13 +84,32 @@ function symptomOf(type: string, writes: readonly Request[]): Symptom {
   return /^(duplicate(?!-id|-token)|unexpected|aborted|read-too-high)/.test(type) ? 'extra' : 'inconsistent';
 }
 
-function trailOf(run: Recording, attempts: readonly Request[]): Call[] {
-  const { value, received } = attempts[0]!;
+function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: boolean): Call[] {
+  const { key, value, node, received, responded } = attempts[0]!;
+  const filed = new Set(
+    attempts
+      .flatMap(({ calls }) => calls)
+      .filter((call) => call.protocol === 'file' && isApplied(call))
+      .map((call) => call.node),
+  );
   return run.calls.filter((call) => {
     const cause = run.requestOf(call);
     const isOwn = cause !== undefined && attempts.includes(cause);
+    // A client library that reconnects sends the queued commands of all requests in one turn.
+    const isMisattributed =
+      call.protocol === 'redis' &&
+      call.change === 'adds' &&
+      call.node === node &&
+      (isValueUnique || cause?.key === key) &&
+      !mentions(call, cause?.value);
+    if (isMisattributed && call.sent > received && call.sent < responded && mentions(call, value))
+      return true;
+    if (!isValueUnique) return isOwn;
     // A blocking pop is sent before the request whose data it returns.
     if (call.change === 'takes') return call.answered > received && mentions(call, value);
+    // A snapshot or a compaction writes old data again.
+    if (!isOwn && call.protocol === 'file' && call.change === 'replaces' && filed.has(call.node))
+      return false;
     const isBackground = cause === undefined || cause.isRead || call.sent > cause.responded;
     return isOwn || (isBackground && call.kind === 'write' && call.sent > received && mentions(call, value));
   });

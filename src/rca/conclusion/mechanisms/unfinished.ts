@@ -1,100 +1,19 @@
-/** Recognizes work that was left unfinished, and responses that contradict what became of a write. */
-import {
-  appliedAt,
-  type Call,
-  decidingCall,
-  isApplied,
-  isSameStatement,
-  mayHaveApplied,
-  NEVER,
-} from './calls.ts';
+/** Recognizes work that a request or a worker left unfinished. */
+import { type Call, decidingCall, isApplied, isSameStatement, mayHaveApplied, NEVER } from './calls.ts';
 import {
   cited,
   crashText,
-  during,
   failureOf,
-  firstOf,
   later,
   nameOf,
+  outage,
   quoted,
   replyOf,
   type Sentences,
   siteOf,
 } from './phrases.ts';
 import type { Recording } from './recording.ts';
-import { isObserved, mayBeMissed, type Suspect } from './suspects.ts';
-
-/** A request was acknowledged although one of its writes had failed, or was still pending. */
-export function unconfirmedWrite(suspect: Suspect): Sentences {
-  const { run, request, observer, trail } = suspect;
-  if (!mayBeMissed(suspect)) return null;
-  const { node, responded } = request;
-  const isDone = (call: Call) => appliedAt(call) < observer.received;
-  if (trail.some((call) => isDone(call) && isObserved(suspect, call))) return null;
-  const unfinished = request.calls.filter(
-    (call) =>
-      call.kind === 'write' &&
-      call.node === node &&
-      (call.protocol === 'file'
-        ? call.isRejected
-        : isObserved(suspect, call) || call.peer === observer.node || !trail.some(isDone)) &&
-      !trail.some(
-        (other) =>
-          isDone(other) &&
-          isSameStatement(other, call) &&
-          (call.protocol !== 'file' || other.sent > call.sent),
-      ),
-  );
-  const acknowledged = `${node} acknowledged ${nameOf(request)}`;
-  return firstOf(unfinished, (call) => {
-    const end = decidingCall(call);
-    const statement = cited(run, call);
-    const crash = run.crashOf(node, responded, Math.min(end.received, observer.received));
-    if (call.isVoid)
-      return [`${acknowledged} although its ${statement} had no effect: the reply was ${replyOf(call)}.`];
-    if (Math.min(end.confirmed, end.closing?.order ?? NEVER) < responded) {
-      const error = trail.find(
-        (each) =>
-          each.isRejected &&
-          each.kind !== 'commit' &&
-          each !== call &&
-          each.transaction &&
-          each.transaction === call.transaction,
-      );
-      const restart = call.protocol === 'file' && run.crashOf(node, responded, observer.received);
-      return [
-        `${acknowledged} although its ${statement} ${failureOf(run, call, responded)}.`,
-        ...(error
-          ? [`In the same transaction, ${cited(run, error)} had failed with ${replyOf(error)}.`]
-          : []),
-        ...(restart ? [`${crashText(run, restart)}.`] : []),
-      ];
-    }
-    const fate = isApplied(call)
-      ? `took effect only ${later(run, responded, appliedAt(call))}${during(run, call, appliedAt(call))}`
-      : failureOf(run, call, observer.responded);
-    return [
-      `${acknowledged} before ${call.peer} had confirmed ${end.kind === 'commit' ? 'the commit of ' : ''}${statement}.`,
-      `That write ${fate}${crash ? `, and ${crashText(run, crash)}` : ''}.`,
-    ];
-  });
-}
-
-/** A request was reported as failed, but its write took effect. */
-export function failedButApplied(suspect: Suspect): Sentences {
-  const { run, request, attempts, trail, symptom } = suspect;
-  if (symptom === 'missing' || symptom === 'partial' || attempts.some(({ outcome }) => outcome !== 'fail'))
-    return null;
-  const writes = trail.filter(
-    (call) => mayHaveApplied(call) && (symptom === 'extra' || isObserved(suspect, call)),
-  );
-  const write = writes.find((call) => decidingCall(call).confirmed > request.responded);
-  if (write === undefined || request.responded === NEVER) return null;
-  return [
-    `${write.node}'s ${cited(run, write)} ${failureOf(run, write, request.responded)}.`,
-    `${request.node} reported ${nameOf(request)} as failed, but ${write.peer} ${isApplied(write) ? 'executed' : 'received'} the write.`,
-  ];
-}
+import { isObserved, type Suspect } from './suspects.ts';
 
 /** A request or a worker made one write, and did not get to make the next one. */
 export function interruptedWork(suspect: Suspect): Sentences {
@@ -184,16 +103,21 @@ function interruptionAfter(suspect: Suspect, write: Call): string | undefined {
       run.requestOf(write)!.responded < crash.at)
   )
     return undefined;
+  // The node may have finished with this work, and gone on to other work.
+  if (
+    following.some(
+      (call) =>
+        call.operation === write.operation &&
+        isApplied(call) &&
+        !trail.includes(call) &&
+        call.change !== 'takes',
+    )
+  )
+    return write.change === 'takes' ? crashText(run, crash) : undefined;
   const usual = usualNextWrite(run, write);
   const when =
     answered < crash.at ? `${node} ${crash.how} ${later(run, answered, crash.at)}` : crashText(run, crash);
   return `${when}, before its next write${usual ? siteOf(run, usual) : ''}`;
-}
-
-function outage(run: Recording, call: Call): string {
-  const crash = run.crashes.findLast(({ node, at }) => node === call.peer && at < call.sent);
-  const isDown = call.closing?.error === 'ECONNREFUSED' && crash !== undefined;
-  return isDown ? ` (${crashText(run, crash)})` : during(run, call, call.sent);
 }
 
 /** The write that followed the same statement in a request that succeeded. */
@@ -214,4 +138,28 @@ function usualNextWrite(run: Recording, write: Call): Call | undefined {
           call.node === same.node && call.sent > same.sent && isApplied(call) && call.change !== 'takes',
       )
   );
+}
+
+/** A worker's write failed, and the worker went on to its next step. */
+export function ignoredFailure(suspect: Suspect): Sentences {
+  const { run, request, trail, symptom } = suspect;
+  const effects = trail.filter((call) => call.kind === 'write' && isObserved(suspect, call));
+  const failed = effects.at(-1);
+  if (
+    symptom !== 'missing' ||
+    !failed ||
+    failed.isVoid ||
+    failed.operation !== undefined ||
+    effects.some(mayHaveApplied)
+  )
+    return null;
+  const next = trail.find(
+    (call) =>
+      call.node === failed.node && call.sent > failed.sent && isApplied(call) && call.change !== 'takes',
+  );
+  if (next === undefined || run.crashOf(failed.node, failed.sent, next.sent)) return null;
+  return [
+    `For ${nameOf(request)}, ${failed.node}'s ${cited(run, failed)} ${failureOf(run, failed, next.sent)}.`,
+    `${failed.node} went on with ${cited(run, next)}, and no node repeated the failed write.`,
+  ];
 }

@@ -160,9 +160,13 @@ export class ScriptedRun {
   }
 
   /** The sentences for an anomaly whose witness has every operation. */
-  explain(type, detail) {
+  explain(type, detail, isMinimal = false) {
     const { actions, faults } = this;
     const anomaly = { type, message: '', ops: this.#ops, detail };
-    return mechanismOf({ history: this.#history, faults, nodes: NODES, actions, anomaly })?.join('\n') ?? '';
+    return (
+      mechanismOf({ history: this.#history, faults, nodes: NODES, actions, anomaly, isMinimal })?.join(
+        '\n',
+      ) ?? ''
+    );
   }
 }
