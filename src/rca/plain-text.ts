@@ -2,7 +2,7 @@
 import { unwrapped } from '../core/sent-message.ts';
 
 const ITEMS_MAX = 8;
-const DEPTH_MAX = 4;
+const DEPTH_MAX = 7;
 const EVENT = /^(?:([^\s{]+) )?(\{.*\})$/s;
 
 export function plainText(value: unknown, depth = 0): string {
@@ -27,11 +27,20 @@ export function fieldsText(object: object, depth = 0): string {
 
 /** The kind of a message on `Env` or of a Maelstrom node, and its other fields. */
 export function messageParts(message: unknown): { title: string; body: string } {
-  if (typeof message !== 'object' || message === null || Symbol.iterator in message)
+  if (!isRecord(message))
     return { title: 'message', body: plainText(message) };
   const fields = unwrapped(message);
   const { [fields.kind === undefined ? 'type' : 'kind']: kind = 'message', ...rest } = fields;
-  return { title: plainText(kind), body: fieldsText(rest) };
+  const title = plainText(kind);
+  // Of `requests items [(f get)]` and `grant grant (number 3)`, the field's name says nothing.
+  const [only, ...others] = Object.values(rest);
+  const content: unknown = Array.isArray(only) && only.length === 1 ? only[0] : only;
+  const isWrapper = others.length === 0 && isRecord(content);
+  return { title, body: fieldsText(isWrapper ? content : rest) };
+}
+
+function isRecord(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value);
 }
 
 /** The recorded body of a Maelstrom message. One that was cut short stays as it is. */
@@ -44,12 +53,12 @@ export function bodyText(json: string): string {
   }
 }
 
-/** A log line. One of the form `{…}` or `name {…}` loses its JSON syntax, and its timestamp. */
+/** A log line. One of the form `{…}` or `name {…}` loses its JSON syntax, its timestamp and its stack. */
 export function eventText(line: string): string {
   const [, prefix, json] = EVENT.exec(line) ?? [];
   if (json === undefined) return line;
   try {
-    const all = JSON.parse(json) as Record<string, unknown>;
+    const { stack, ...all } = JSON.parse(json) as Record<string, unknown>;
     if (prefix !== undefined) return `${prefix} ${fieldsText(all)}`.trim();
     const { t, ts, time, level, caller, name, msg, ...fields } = all;
     const heads = [name, msg].filter((each) => each !== undefined).map((each) => plainText(each));

@@ -79,8 +79,10 @@ export function stepsOfReplay(
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */
-function endNsOf({ history, witness, anomaly }: ObservedReplay): number | undefined {
+function endNsOf({ history, witness, anomaly, results }: ObservedReplay): number | undefined {
   if (anomaly === undefined || (anomaly.atNs === undefined && witness.length === 0)) return undefined;
+  const invariants = results.find(({ checker }) => checker === STATE_INVARIANTS);
+  if (witness.length === 0 && invariants?.anomalies.includes(anomaly)) return anomaly.atNs;
   const entries = witness.flatMap((index) => [index, history.pairOf(index)]);
   const lastClient = Array.from({ length: history.length }, (_, i) => i).findLast((i) => history.isClient(i));
   const indices = witness.length === 0 || entries.includes(NONE) ? [lastClient ?? NONE] : entries;

@@ -48,8 +48,8 @@ function firstAfter(steps: readonly Draft[], order: number): number {
   return low;
 }
 
-function titleOf({ title, request }: Message): string {
-  return request === undefined ? title : `${title} for ${request.title}`;
+function titleOf({ role, title, request }: Message): string {
+  return request === undefined || role !== 'response' ? title : `${title} for ${request.title}`;
 }
 
 function sentStep(message: Message): Draft {

@@ -13,10 +13,11 @@ const LINES_MAX = 28;
 const OUTLINE_LINES_MAX = 50;
 /** However long the outline is, this many lines remain for what the programs did. */
 const DETAIL_LINES_MIN = 10;
-/** A power failure may change many files of a database. */
-const LOSSES_MAX = 2;
+/** A power failure may change many files at once, and a node may become the leader of many partitions. */
+const BURST_STEPS_MAX = 2;
+const BURST_MS = 100;
 const SIMULTANEOUS_MS = 5;
-const SHAPE_LENGTH = 24;
+const SHAPE_LENGTH = 40;
 
 /** In the order of the steps. */
 export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => number): StepRow[] {
@@ -46,20 +47,24 @@ export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => n
   return rows.filter((row) => chosen.has(row));
 }
 
-function seriesOf({ kind, operation, lanes, atMs, title, body = '' }: Step): string {
+/** Steps of one series say much the same, so the first to be left out are its repetitions. */
+function seriesOf(step: Step): string {
+  const { kind, operation, lanes, atMs, title, body = '', mishap } = step;
   if (kind === 'loss') return `${lanes} ${atMs}`;
-  return `${kind} ${operation} ${shapeOf(`${lanes} ${title} ${body}`.slice(0, `${lanes}`.length + SHAPE_LENGTH))}`;
+  const shape = shapeOf(`${title} ${body}`).slice(0, SHAPE_LENGTH);
+  if (isLandmark(step)) return `${lanes} ${Math.floor(atMs / BURST_MS)} ${shape}`;
+  return `${kind} ${operation} ${mishap} ${shapeOf(`${lanes}`)} ${shape}`;
 }
 
 /** Lower ranks are shown first. Those up to 0 are the outline. */
 function rankOf(step: Step, repetition: number): number {
   const { kind, isWitness, isDecisive, mishap, body } = step;
   if (kind === 'operation' || kind === 'result') return isWitness ? -1 : 3;
-  if (kind === 'loss' && repetition >= LOSSES_MAX) return 6;
+  if ((kind === 'loss' || kind === 'log') && repetition >= BURST_STEPS_MAX) return 6 + repetition;
   if (isLandmark(step)) return 0;
   const isOpaque = kind === 'file' && body === undefined;
-  const own = isWitness ? (mishap ? 1 : isOpaque ? 3 : 2) : mishap || isDecisive ? 3 : 4;
-  return own + 2 * repetition;
+  if (mishap) return (isWitness ? 1 : 3) + 2 * repetition;
+  return (isWitness ? 2 : isDecisive ? 3 : 4) + (isOpaque ? 2 : 0) + 2 * repetition;
 }
 
 /** The line names the recipient already, and the notes of a dropped broadcast then are equal. */

@@ -11,6 +11,8 @@ const SOURCE_LENGTH_MAX = 50;
 /** Of a text that is cut, this share is taken from its end: the fields after a large one. */
 const TAIL_RATIO = 0.25;
 const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
+/** Their titles continue the name of one node. */
+const SENTENCES: readonly Step['kind'][] = ['start', 'stop', 'loss', 'receipt'];
 const DIRECTED: readonly Step['kind'][] = ['operation', 'result', 'message'];
 
 export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): string[] {
@@ -24,7 +26,8 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
     const source = sourceText(step, frames);
     const own = source.length > SOURCE_LENGTH_MAX ? source.split(' ← ')[0]! : source;
     const tail = own && `  (${clipped(own, SOURCE_LENGTH_MAX)})`;
-    const what = whatOf(step, named, LINE_LENGTH_MAX - head.length - tail.length);
+    const each = row.others.length > 0 && SENTENCES.includes(step.kind) ? 'each ' : '';
+    const what = each + whatOf(step, named, LINE_LENGTH_MAX - (head + each + tail).length);
     const detail = named(detailOf(step));
     const below = detail === '' ? [] : [clipped(`${' '.repeat(width + 16)}↳ ${detail}`, LINE_LENGTH_MAX)];
     return [head + what + tail, ...below];
