@@ -6,7 +6,7 @@ const DEPTH_MAX = 7;
 const EVENT = /^(?:([^\s{]+) )?(\{.*\})$/s;
 
 export function plainText(value: unknown, depth = 0): string {
-  if (typeof value === 'string') return value === '' ? '""' : value.replace(/\s*\n\s*/g, ' ⏎ ');
+  if (typeof value === 'string') return stringText(value, depth);
   if (typeof value !== 'object' || value === null) return String(value);
   if (value instanceof Uint8Array) return `${value.length} ${value.length === 1 ? 'byte' : 'bytes'}`;
   if (depth >= DEPTH_MAX) return '…';
@@ -14,6 +14,15 @@ export function plainText(value: unknown, depth = 0): string {
   const items = [...(value as Iterable<unknown>)];
   const more = items.length > ITEMS_MAX ? [`… ${items.length - ITEMS_MAX} more`] : [];
   return `[${[...items.slice(0, ITEMS_MAX).map((item) => plainText(item, depth + 1)), ...more].join(', ')}]`;
+}
+
+function stringText(text: string, depth: number): string {
+  try {
+    if (/^\[?\{"/.test(text)) return plainText(JSON.parse(text), depth);
+  } catch {
+    // It only starts like JSON.
+  }
+  return text === '' ? '""' : text.replace(/\n\s*/g, ' ⏎ ');
 }
 
 /** Empty fields are omitted, and a `kind` comes first, without its name. */
@@ -27,12 +36,20 @@ export function fieldsText(object: object, depth = 0): string {
 
 /** The kind of a message on `Env` or of a Maelstrom node, and its other fields. */
 export function messageParts(message: unknown): { title: string; body: string } {
-  if (!isRecord(message))
-    return { title: 'message', body: plainText(message) };
+  if (!isRecord(message)) return { title: 'message', body: plainText(message) };
   const fields = unwrapped(message);
   const { [fields.kind === undefined ? 'type' : 'kind']: kind = 'message', ...rest } = fields;
   const title = plainText(kind);
   // Of `requests items [(f get)]` and `grant grant (number 3)`, the field's name says nothing.
+  const { [title]: inner, ...envelope } = rest;
+  if (isRecord(inner))
+    return {
+      title,
+      body: [inner, envelope]
+        .map((each) => fieldsText(each))
+        .filter(Boolean)
+        .join('; '),
+    };
   const [only, ...others] = Object.values(rest);
   const content: unknown = Array.isArray(only) && only.length === 1 ? only[0] : only;
   const isWrapper = others.length === 0 && isRecord(content);

@@ -32,9 +32,14 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
 
   const replay = await replayWith('off');
   expect(replay.anomaly?.type).toBe('read-too-low');
-  const text = runStepLines(stepsOfReplay(replay, ['db-1', 'api-1'])).join('\n');
+  const run = stepsOfReplay(replay, ['db-1', 'api-1']);
+  const text = runStepLines(run).join('\n');
   expect(text).toMatch(/api-1 → db-1 +\[\d+\] UPDATE accounts .* \[-?\d+, \d\].*server\.mjs:\d+ deposit/);
-  expect(text).toMatch(/db-1 +write pg\/pg_wal\/\w+ \(\d+ bytes\)/);
+  const marked = run.steps.filter(({ isWitness }) => isWitness).map(({ title }) => title);
+  expect(marked.join('\n')).toMatch(/^write pg\/pg_wal\/\w+ \(\d+ bytes\)/m);
+  expect(run.steps.filter(({ title, notes }) => /bytes\)/.test(title) && /not synced/.test(notes))).toEqual(
+    [],
+  );
   expect(text).not.toMatch(/db-1 +(read|log:) /);
 
   const user = new InProcessUser();

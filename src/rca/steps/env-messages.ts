@@ -17,8 +17,8 @@ export function envMessagesOf(actions: readonly ProgramAction[]): Message[] {
     if (action.kind === 'delivery' && !receipts.has(action.id))
       receipts.set(action.id, { order, timeNs: action.timeNs });
   });
-  /** The latest request of each operation to each node. */
-  const requests = new Map<string, Message>();
+  /** Of each operation and node. If requests overlap, no reply can be matched with one of them. */
+  const exchanges = new Map<string, { request: Message | undefined; unanswered: number }>();
   return actions.flatMap((action, order) => {
     if (action.kind !== 'message') return [];
     const { node, peer, client, timeNs, stack, operation } = action;
@@ -41,9 +41,15 @@ export function envMessagesOf(actions: readonly ProgramAction[]): Message[] {
       isCutOff: actions.at(-1)!.timeNs - timeNs < LATE_NS,
       closing: undefined,
     };
-    if (operation === undefined) return [message];
-    if (client === node) requests.set(`${operation} ${peer}`, message);
-    const request = client === peer ? requests.get(`${operation} ${node}`) : undefined;
+    if (operation === undefined || client === undefined) return [message];
+    const key = `${operation} ${client === node ? peer : node}`;
+    const { request, unanswered = 0 } = exchanges.get(key) ?? {};
+    if (client === node) {
+      if (message.received !== undefined)
+        exchanges.set(key, { request: unanswered === 0 ? message : undefined, unanswered: unanswered + 1 });
+      return [message];
+    }
+    exchanges.set(key, { request, unanswered: Math.max(0, unanswered - 1) });
     if (request?.received === undefined || request.received.order > order) return [message];
     // A node may send a notification first. The response is the last message before the completion.
     const isInTime = (message.received?.order ?? actions.length) < (completions.get(operation) ?? 0);

@@ -30,7 +30,6 @@ const CALLS_MAX = 6;
 /** Each call of a native program takes time, so none are simultaneous. */
 const NATIVE_GAP_NS = 100e3;
 const PAGE_BYTES_MIN = 512;
-const TAB = 9;
 
 export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet<string>): FileSteps {
   const isOnEnv = actions.some(({ kind }) => kind === 'message');
@@ -121,7 +120,7 @@ function isPage(data: Uint8Array): boolean {
 }
 
 function isBinary(data: Uint8Array): boolean {
-  return data.some((byte) => byte < TAB);
+  return data.some((byte) => byte < 0x20 && !'\t\n\r'.includes(String.fromCharCode(byte)));
 }
 
 function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
