@@ -10,9 +10,11 @@ import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import { truncations } from '../rca/focus-on-witness.ts';
 import { shrink } from '../rca/shrink.ts';
 import { strictDiskNeed } from '../rca/strict-disk.ts';
 import type { Variant } from '../rca/variants.ts';
+import { earliestProof } from '../run/trial.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -100,12 +102,16 @@ export async function withShrunk<T>(
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
   const startMs = performance.now();
   try {
-    const trial = await pool.begin(original);
+    // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.
+    const { provenNs } = earliestProof(original.failure, stored.result!.results, stored.history);
+    const first = await pool.begin([...truncations(original, provenNs).slice(0, 1), original]);
+    const trial = first?.trial ?? null;
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
-    if (trial?.fails) onSmaller(original);
+    if (first?.trial.fails) onSmaller(first.reproduction);
     const areReplaysSlow = trial?.nativeFiles !== undefined;
     const input = {
       reproduction: original,
+      start: first?.reproduction,
       firstViolation: violation,
       ...plugins,
       areReplaysSlow,

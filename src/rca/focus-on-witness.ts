@@ -12,8 +12,23 @@ import { STARTUP_NS, withoutPeriod } from './shorten-pauses.ts';
 const MARGINS_S = [1, 2.5, 5];
 /** A candidate must save this share of the run. */
 const SAVING_MIN = 0.4;
+/** Seconds to keep after the witness, because some checkers need more than the operations that they name. */
+const AFTER_PROOF_S = [0, 0.1, 0.5, 2, 5, 10];
+/** Less idle time than this at the end is not worth a replay. */
+const IDLE_NS_MIN = 20e6;
 
 type Period = readonly [fromNs: number, untilNs: number];
+
+/** Candidates without what follows the proof of the anomaly, the shortest first. */
+export function truncations(run: Reproduction, provenNs: number): Reproduction[] {
+  const { ops, endNs = 0 } = run.plan;
+  return AFTER_PROOF_S.map((s) => provenNs + s * 1e9)
+    .filter((ns) => ns < Math.max(endNs - IDLE_NS_MIN, ops.at(-1)?.timeNs ?? 0))
+    .map((ns) => ({
+      ...run,
+      plan: { ...run.plan, ops: ops.filter(({ timeNs }) => timeNs <= ns), endNs: ns },
+    }));
+}
 
 export function* focusedOnWitness(
   run: Reproduction,

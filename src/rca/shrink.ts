@@ -10,7 +10,8 @@ import type { Simplifier } from '../core/simplifier.ts';
 import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
-import { focusedOnWitness } from './focus-on-witness.ts';
+import { nearWitness, onlyWitness, sharingWithWitness, withoutLoadInGaps } from './fewer-operations.ts';
+import { focusedOnWitness, truncations } from './focus-on-witness.ts';
 import { isFault, missingEnds, unpairedHeals, withoutFaults } from './planned-faults.ts';
 import {
   phaseAligned,
@@ -21,10 +22,12 @@ import {
 } from './shorten-pauses.ts';
 import { fewerClients, firstThreads, simplified } from './simplify-clients.ts';
 import { milderFaults, simplerFaults } from './simplify-faults.ts';
-import type { Trials } from './trials.ts';
+import type { Failing, Trials } from './trials.ts';
 
 export interface ShrinkInput {
   readonly reproduction: Reproduction;
+  /** A part of it that is known to fail, from which the search starts. */
+  readonly start?: Reproduction | undefined;
   /** The start and heal operations of the run's nemeses. */
   readonly pairs: readonly FaultPair[];
   /** Those of its workload. */
@@ -52,14 +55,18 @@ export interface Shrunk {
 
 /** Null if the original run does not fail again. */
 export async function shrink(input: ShrinkInput): Promise<Shrunk | null> {
-  const first = await input.trials.firstFailing([input.reproduction]);
+  const first = await input.trials.firstFailing([input.start ?? input.reproduction]);
   if (first === null) return null;
-  const shrinker = new Shrinker(input, first.trial);
+  const shrinker = new Shrinker(input, first);
   await shrinker.coarsePass();
   const { firstViolation: failure, reproduction } = input;
   if (failure !== undefined && !isSameFailure(failure, reproduction.failure) && shrinker.hasManyFaults) {
     const { checker, type } = failure;
-    const shrunk = await shrink({ ...input, reproduction: { ...reproduction, failure: { checker, type } } });
+    const shrunk = await shrink({
+      ...input,
+      start: undefined,
+      reproduction: { ...reproduction, failure: { checker, type } },
+    });
     if (shrunk !== null) return shrunk;
   }
   await shrinker.finePass();
@@ -77,6 +84,7 @@ const OPS_READ_MAX = 30;
 /** Re-seeded attempts per candidate, once the recorded randomness yields nothing more. */
 const RERUNS = 5;
 const ROUNDS_MAX = 6;
+const SMALL_WITNESS_OPS = 3;
 /** Operations that start further apart are not taken for a race. */
 const RACE_NS_MAX = 100e6;
 /** Two faults are simple enough; with more faults than this there are too many pairs to try. */
@@ -94,11 +102,6 @@ const LONG_NS = 4e9;
 const PERIODS = [3, 5, 8];
 const PERIOD_ATTEMPTS = 3;
 const PROGRESS = 0.75;
-/** Seconds of operations to keep before the witness, the most aggressive first. */
-const BEFORE_WITNESS_S = [0, 0.3, 1, 3];
-
-/** And after it, for checkers that need later operations. */
-const AFTER_PROOF_S = [0, 0.1, 0.5, 2, 5, 10];
 
 type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
 type Keeping = (kept: readonly PlanOp[]) => Change;
@@ -110,9 +113,9 @@ class Shrinker {
   /** Re-seeded attempts per candidate. */
   #attempts = 1;
 
-  constructor(input: ShrinkInput, trial: Trial) {
+  constructor(input: ShrinkInput, { reproduction, trial }: Failing) {
     this.#input = input;
-    this.best = input.reproduction;
+    this.best = reproduction;
     this.trial = trial;
   }
 
@@ -124,13 +127,16 @@ class Shrinker {
     return this.#input.hasFixedNodes ? [] : fewerNodes(this.best, this.#input.pairs);
   }
 
-  /** Removes time and faults, in few replays. */
+  /** Removes time, faults and the operations that are unrelated to the witness, in few replays. */
   async coarsePass(): Promise<void> {
     await this.#truncate();
-    if (this.best.plan.ops.length > HEAVY_OPS) await this.#adopt([this.#changed(this.#onlyWitness())]);
+    if (this.#input.areReplaysSlow === true) await this.#keepKeysOfWitness();
+    if (this.#input.areReplaysSlow === true || this.best.plan.ops.length > HEAVY_OPS)
+      await this.#adopt([onlyWitness(this.best, this.trial)]);
     await this.#focus();
     await this.#keepKeysOfWitness();
-    await this.#keepNearWitness();
+    await this.#adopt(nearWitness(this.best, this.trial));
+    await this.#adopt(withoutLoadInGaps(this.best, this.trial));
     await this.#minimizeFaults();
     await this.#truncate();
     await this.#adoptAll(() => withoutLongestPause(this.best));
@@ -140,6 +146,8 @@ class Shrinker {
 
   /** Removes single operations, nodes and pauses, and simplifies values. */
   async finePass(): Promise<void> {
+    if (this.#clientOps().length > OPS_ENOUGH)
+      await this.#adopt(sharingWithWitness(this.best, this.trial, 'thread'));
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
       await this.#minimizeFaults();
@@ -253,6 +261,7 @@ class Shrinker {
       before = this.best;
       await this.#minimizeFaults();
       await this.#minimizeOps();
+      await this.#adoptAll(() => this.#clientOps().map((op) => this.#changed(keepingAmong([op])([]))));
     }
   }
 
@@ -269,40 +278,12 @@ class Shrinker {
     return faults <= FAULTS_ENOUGH && this.#clientOps().length <= OPS_ENOUGH;
   }
 
-  /** Drops what follows the witness; some checkers need a little more than the operations that they name. */
   async #truncate(): Promise<void> {
-    const { ops, endNs = 0 } = this.best.plan;
-    const ends = AFTER_PROOF_S.map((s) => this.trial.provenNs + s * 1e9).filter((ns) => ns < endNs);
-    await this.#adopt(
-      ends.map((ns) => {
-        const kept = ops.filter(({ timeNs }) => timeNs <= ns);
-        return withPlan(this.best, kept, ns);
-      }),
-    );
+    await this.#adopt(truncations(this.best, this.trial.provenNs));
   }
 
   async #keepKeysOfWitness(): Promise<void> {
-    const { ops } = this.best.plan;
-    const keys = new Set(this.trial.witness.map((index) => ops[index]!.key));
-    const kept = ops.filter(({ key }) => key === undefined || keys.has(key));
-    if (kept.length < ops.length) await this.#adopt([withPlan(this.best, kept)]);
-  }
-
-  /** Most failures need little of what was done long before. */
-  async #keepNearWitness(): Promise<void> {
-    const { ops } = this.best.plan;
-    const witness = this.trial.witness.map((index) => ops[index]!);
-    const firstNs = Math.min(this.trial.provenNs, ...witness.map(({ timeNs }) => timeNs));
-    const near = BEFORE_WITNESS_S.map((s): Change => {
-      return (all) =>
-        all.filter((op) => op.thread < 0 || op.timeNs >= firstNs - s * 1e9 || witness.includes(op));
-    });
-    await this.#adopt([this.#onlyWitness(), ...near].map((change) => this.#changed(change)));
-  }
-
-  #onlyWitness(): Change {
-    const witness = new Set(this.trial.witness.map((index) => this.best.plan.ops[index]!));
-    return (all) => all.filter((op) => op.thread < 0 || witness.has(op));
+    await this.#adopt(sharingWithWitness(this.best, this.trial, 'key'));
   }
 
   async #minimizeFaults(): Promise<void> {
@@ -333,8 +314,12 @@ class Shrinker {
     return (ops) => withoutFaults(ops, gone, this.#input.pairs);
   }
 
+  /** The operations of a small witness are seldom unnecessary, so only `minimizeAll` tries to remove them. */
   async #minimizeOps(): Promise<void> {
-    const ops = this.#clientOps();
+    const witness = this.trial.witness.map((index) => this.best.plan.ops[index]!);
+    // The last operation of a large witness is the one that observes the anomaly.
+    const kept = witness.length <= SMALL_WITNESS_OPS ? witness : witness.slice(-1);
+    const ops = this.#clientOps().filter((op) => !kept.includes(op));
     await this.#minimize(ops, keepingAmong(ops));
   }
 

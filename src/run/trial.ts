@@ -28,16 +28,23 @@ async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catal
     soughtChecker: failure.checker,
   });
   const ran = { traceHash: trace!.hash, ...(nativeFiles && { nativeFiles }) };
-  // The anomaly that is proven first, which needs the least of the run.
+  return { ...earliestProof(failure, results, history), ...ran };
+}
+
+/** Describes the anomaly of this kind that is proven first, which needs the least of the run. */
+export function earliestProof(
+  failure: Failure,
+  results: readonly CheckResult[],
+  history: History,
+): Pick<Trial, 'fails' | 'provenNs' | 'witness'> {
   const anomaly = anomaliesLike(failure, results).toSorted(
     (a, b) => provenNs(history, a) - provenNs(history, b),
   )[0];
-  if (anomaly === undefined) return { fails: false, provenNs: 0, witness: [], ...ran };
+  if (anomaly === undefined) return { fails: false, provenNs: 0, witness: [] };
   return {
     fails: true,
     provenNs: provenNs(history, anomaly),
     witness: planIndicesOf(history, anomaly),
-    ...ran,
   };
 }
 

@@ -1,5 +1,4 @@
 /** `explain` and `shrink` print and store a conclusion wherever the budget or a signal ends them. */
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { quietContext } from '../../src/engine/context.ts';
@@ -10,16 +9,16 @@ import { TimeBudget } from '../../src/engine/time-budget.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { ManualClock } from '../inline-workers.ts';
 import { InProcessUser } from './in-process.ts';
+import { FORGETFUL } from './modules.ts';
 import { withoutSuspects } from './without-suspects.ts';
 
-const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
-const user = new InProcessUser({ 'hopeful.ts': CORRECT.replace('if (message.done)', 'if (true)') });
+const user = new InProcessUser({ 'forgetful.ts': FORGETFUL });
 /** Each replay takes a second of the budget. */
 const jobMs = 1000;
 
 /** A run on another deployment is a simulated one that claims so. */
 async function failingRun(on = 'sim'): Promise<string> {
-  const { run, valid } = await user.runJson('test ./hopeful.ts -t 1 --rate 30 --seed 1 --no-report');
+  const { run, valid } = await user.runJson('test ./forgetful.ts -t 1 --rate 20 --seed 1 --no-report');
   expect(valid).toBe(false);
   const dir = `runs/${path.basename(run)}`;
   user.write(`${dir}/scenario.json`, JSON.stringify({ ...JSON.parse(user.read(dir, 'scenario.json')), on }));
@@ -52,7 +51,8 @@ describe.each(['explain', 'shrink'])('%s', (command) => {
 
   it('describes the smallest run so far if it is interrupted', async () => {
     const words = `${command} ${await failingRun()} --json`;
-    const json = JSON.parse((await user.runHere(words, { jobMs, interruptMs: 3000 })).stdout);
+    const { stdout, exitCode } = await user.runHere(words, { jobMs, interruptMs: 2000 });
+    const json = { ...JSON.parse(stdout), exitCode };
     expect(json).toMatchObject({ exitCode: 1, cutoff: 'interrupted', isMinimal: false });
     expect(json.conclusion).not.toEqual([]);
     expect(json.size.operations).toBeLessThan(json.originalSize.operations);
@@ -94,7 +94,10 @@ it("a real run keeps its own conclusion, and links to the simulated run's report
 
 it("the search for suspects ends when the budget's clock says so", async () => {
   const original = reproductionOf(readRun(path.join(user.dir, await failingRun())));
-  const run = { ...original, scenario: { ...original.scenario, target: path.join(user.dir, 'hopeful.ts') } };
+  const run = {
+    ...original,
+    scenario: { ...original.scenario, target: path.join(user.dir, 'forgetful.ts') },
+  };
   const context = { ...quietContext(), clock: new ManualClock() };
   const onRun = vi.fn(() => context.clock.advance(3_600_000));
   const pool = new BlamePool(1, onRun);

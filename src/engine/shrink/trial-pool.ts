@@ -7,6 +7,7 @@ import type { Reproduction, Trial } from '../../core/reproduction.ts';
 import type { Failing, Trials } from '../../rca/trials.ts';
 import { TrialLog } from '../../store/trial-log.ts';
 import type { Measurement } from '../fix/baseline.ts';
+import { WAIT } from '../pool/batch.ts';
 import type { WorkerLauncher } from '../pool/launcher.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 
@@ -62,20 +63,25 @@ export class TrialPool implements Trials {
     return this.#signal.aborted;
   }
 
-  /** Replays the original. Its trace hash identifies the code, and so decides whether the cache is valid. */
-  async begin(original: Reproduction): Promise<Trial | null> {
-    const trials: Trial[] = [];
-    const job = jobOf(original, 0);
-    await this.#pool.run({
-      jobs: [job],
-      signal: this.#signal,
-      inOrder: (trial) => trials.push(trial) > 0,
-    });
-    const trial = trials[0];
-    if (trial === undefined) return null;
-    this.#log = new TrialLog(this.#options.log, trial.traceHash);
-    this.#remember(job, trial);
-    return trial;
+  /**
+   * Replays the candidates one at a time until one fails, and returns the last that it replayed; null if the
+   * time is up. That trace hash identifies the code, and so decides whether the cache is valid.
+   */
+  async begin(candidates: readonly Reproduction[]): Promise<Omit<Failing, 'index'> | null> {
+    const done: (TrialJob & { readonly trial: Trial })[] = [];
+    for (const job of candidates.map(jobOf)) {
+      await this.#pool.run({
+        jobs: [job],
+        signal: this.#signal,
+        inOrder: (trial) => done.push({ ...job, trial }) > 0,
+      });
+      if (this.isOver) return null;
+      if (done.at(-1)!.trial.fails) break;
+    }
+    const last = done.at(-1)!;
+    this.#log = new TrialLog(this.#options.log, last.trial.traceHash);
+    for (const each of done) this.#remember(each, each.trial);
+    return last;
   }
 
   async firstFailing(candidates: Iterable<Reproduction>): Promise<Failing | null> {
@@ -83,12 +89,14 @@ export class TrialPool implements Trials {
     await setImmediate();
     const known: Failing[] = [];
     const found: Failing[] = [];
+    let passed = 0;
     await this.#pool.run({
-      jobs: this.#unknown(candidates, known),
+      jobs: rampedUp(this.#unknown(candidates, known), () => passed),
       signal: this.#signal,
       onResult: (trial, job) => void this.#remember(job, trial),
       inOrder(trial, job) {
         if (trial.fails) found.push({ trial, ...job });
+        else passed++;
         return trial.fails;
       },
     });
@@ -159,6 +167,19 @@ export class TrialPool implements Trials {
   #remember({ key }: TrialJob, trial: Trial): void {
     this.runs++;
     this.#log?.add(key, trial);
+  }
+}
+
+/**
+ * The first candidates often fail, and replays that started beside them are then wasted. So the number of
+ * parallel replays starts at one, and grows with the number of candidates that have passed.
+ */
+function* rampedUp(jobs: Iterable<TrialJob>, passed: () => number): Generator<TrialJob | typeof WAIT> {
+  let started = 0;
+  for (const job of jobs) {
+    while (started - passed() >= Math.max(1, passed() - 1)) yield WAIT;
+    started++;
+    yield job;
   }
 }
 
