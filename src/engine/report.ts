@@ -3,6 +3,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
+import { conclusionOfRun } from '../rca/conclusion/conclusion.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { readExplainedRun } from '../store/explained-run.ts';
 import { guarded } from '../store/file-errors.ts';
@@ -62,6 +63,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
   const { plugin } = await catalog.find('report', REPORT);
   const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
   const explained = input.dir === undefined || input.cause === undefined ? null : readExplainedRun(input.dir);
+  const isFailedRun = input.result.valid === false && input.source === undefined;
   // A relative path keeps the suggested commands valid when the project moves.
   const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };
   return {
@@ -69,6 +71,7 @@ export async function renderReport(input: ReportInput, catalog: Catalog): Promis
     text: await plugin.render({
       ...input,
       ...dir,
+      ...(isFailedRun && { conclusion: conclusionOfRun(input) }),
       ...(messages && { messages }),
       ...(explained && { explained }),
     }),

@@ -14,11 +14,11 @@ export async function causeOfReplay(
   explanation: Explanation,
   catalog: Catalog,
 ): Promise<Omit<Explained['cause'], 'summary' | 'findings' | 'curve'>> {
-  const { history, lines: logs, faults, results, anomaly, messages, events } = replay;
+  const { history, lines: logs, faults, results, anomaly, messages, events, actions } = replay;
   const { smallest, isMinimal } = shrunk;
   const timelines = await timelinesOf(shrunk, replay, explanation, catalog);
   const nodes = nodesOfScenario(smallest.scenario);
-  const facts = { history, logs, faults, results, nodes, messages, events, isMinimal };
+  const facts = { history, logs, faults, results, nodes, messages, events, actions, isMinimal };
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
     ...(explanation !== NOT_MEASURED && { explanation }),
