@@ -411,3 +411,4 @@ export {
   subjectName,
   withShortCommits,
 } from './views/suite-names.ts';
+export { testedName } from './views/tested-name.ts';

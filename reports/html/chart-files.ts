@@ -2,8 +2,7 @@
  * The charts of a run as standalone files, each with a title and a legend. Other programs support less CSS
  * than a browser, so variables are inlined and one data unit is one pixel.
  */
-import type { ChartFile, ReportInput, RunResult } from '../../src/index.ts';
-import { knownToXml } from '../../src/index.ts';
+import { type ChartFile, knownToXml, type ReportInput, type RunResult, testedName } from '../../src/index.ts';
 import { readAsset } from './assets.ts';
 import { INNER_WIDTH } from './charts/frame.ts';
 import { latencyPanels } from './charts/latency.ts';
@@ -45,7 +44,7 @@ export async function chartFiles(input: ReportInput): Promise<ChartFile[]> {
   const { renderAsync } = await import('@resvg/resvg-js');
   const render = Handlebars.compile(readAsset('templates/chart-file.hbs'), { strict: true });
   const { scenario } = input.result;
-  const subject = `${scenario.target} ${scenario.workload}, seed ${scenario.seed}`;
+  const subject = `${testedName(scenario)}, seed ${scenario.seed}`;
   const frame = { style: plain(chartStyle()), innerWidth: INNER_WIDTH };
   const files = (await drawingsOf(input)).map(async ({ name, title, svg, keys }): Promise<ChartFile> => {
     const height = Number(/ height="(\d+)"/.exec(svg)![1]) + MARGIN.top + MARGIN.bottom;

@@ -2,7 +2,13 @@
  * The HTML report: one self-contained page that needs no network. It leads with the verdict and the most
  * severe witness. Its size is bounded, however long the run.
  */
-import { bySeverity, type ReportInput, type ReportPlugin, type RunResult } from '../../src/index.ts';
+import {
+  bySeverity,
+  type ReportInput,
+  type ReportPlugin,
+  type RunResult,
+  testedName,
+} from '../../src/index.ts';
 import { chartFiles } from './chart-files.ts';
 import type { ChartTime } from './charts/frame.ts';
 import { latencyPanels } from './charts/latency.ts';
@@ -149,5 +155,5 @@ function timelineNotes(timeline: Timeline) {
 function titleOf({ result, source }: ReportInput): string {
   const word = result.valid === true ? 'valid' : result.valid === false ? 'INVALID' : 'unknown';
   if (source !== undefined) return `${word}: ${source.file}`;
-  return `${word}: ${result.scenario.target} ${result.scenario.workload}, seed ${result.scenario.seed}`;
+  return `${word}: ${testedName(result.scenario)}, seed ${result.scenario.seed}`;
 }

@@ -11,6 +11,7 @@ import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import { probesOf } from '../views/probes.ts';
 import type { RecordedRun } from '../views/seed.ts';
+import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
 import { faultSummaries } from './faults.ts';
 import { displayPath, duration, grouped, labelled, plural, speed } from './format.ts';
@@ -29,7 +30,7 @@ export function announcement(scenario: Scenario, position?: { number: number; co
   const faults = nemeses.length === 0 ? 'no faults' : `faults ${nemeses.join(', ')}`;
   const load = `${plural(nodes, 'node')}, ${plural(concurrency, 'client')}, ${grouped(rate)} ops/s`;
   const run = position === undefined ? '' : `, run ${position.number} of ${position.count}`;
-  return `${target} ${workload}${planted} on ${on}: ${load}, ${faults}, seed ${seed}${run}`;
+  return `${testedName({ target, workload })}${planted} on ${on}: ${load}, ${faults}, seed ${seed}${run}`;
 }
 
 export function runLines(run: RecordedRun, paint: Painter): string[] {
@@ -51,7 +52,7 @@ export function findingLines(result: RunResult, paint: Painter): string[] {
 export function headline(result: RunResult, paint: Painter): string {
   const { scenario } = result;
   const bug = scenario.bug === null ? '' : ` with bug ${scenario.bug}`;
-  const what = `${scenario.target} ${scenario.workload}${bug} on ${scenario.on}, seed ${scenario.seed}`;
+  const what = `${testedName(scenario)}${bug} on ${scenario.on}, seed ${scenario.seed}`;
   return `${paint.verdict(qualifiedVerdict(result.valid, [result]), result.valid)}  ${what}`;
 }
 

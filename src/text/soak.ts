@@ -1,4 +1,5 @@
 /** The console text and the JSON of a soak. */
+
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { isSimulated } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
@@ -11,6 +12,7 @@ import {
   type SoakResult,
   type SoakSubject,
 } from '../views/seed.ts';
+import { testedName } from '../views/tested-name.ts';
 import { assertionLines } from './assertions.ts';
 import { coverageJson, coverageLines } from './coverage.ts';
 import { duration, grouped, labelled, plural, speed, verdictWord } from './format.ts';
@@ -27,7 +29,7 @@ export function soakAnnouncement(subject: SoakSubject): string {
   const span =
     seeds === Infinity ? `seeds from ${firstSeed}` : `seeds ${firstSeed} to ${firstSeed + seeds - 1}`;
   const range = budgetMs === undefined ? span : `${span} for ${duration(budgetMs)}`;
-  return `${target} ${workload}${planted} on ${on}: ${range}, ${jobs} at a time`;
+  return `${testedName({ target, workload })}${planted} on ${on}: ${range}, ${jobs} at a time`;
 }
 
 /** The findings of the first failure, then the summary. */
@@ -47,7 +49,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
-    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${target} ${workload}: ${totalsText(subject, totals)}`,
+    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName({ target, workload })}: ${totalsText(subject, totals)}`,
     ...warningLines(valid === false ? [] : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),

@@ -4,6 +4,7 @@
  */
 import { type CellOutcome, matrixOf, type SuiteMatrix, type SuiteOutcome } from './suite.ts';
 import type { SuiteNight } from './suite-history.ts';
+import { testedName } from './tested-name.ts';
 
 /** Enough for git to find the commit in a large repository. */
 const COMMIT_DIGITS = 10;
@@ -12,9 +13,9 @@ export function withShortCommits(text: string): string {
   return text.replace(/\b[0-9a-f]{40,64}\b/g, (commit) => commit.slice(0, COMMIT_DIGITS));
 }
 
-/** `raft register`, or only `crdt` if the workload is named after its target. */
+/** For a stored subject, which starts with its target and its workload. */
 export function subjectName(subject: string): string {
-  return subject.replace(/^(\S+) \1(?= |$)/, '$1');
+  return subject.replace(/^(\S+) (\S+)/, (_, target, workload) => testedName({ target, workload }));
 }
 
 /** For the id or the column of a cell: `raft register / random faults`. */

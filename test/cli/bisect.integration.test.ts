@@ -128,9 +128,9 @@ it('a suite bisects a new failure from its last green commit', { timeout: TIMEOU
   expect(JSON.parse(first.stdout)).toMatchObject({ valid: true });
   project.edit(RENAME, WRONG_RENAME);
   const bad = project.commit('Rename the files');
-  const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect');
-  expect(stdout).toMatch(
-    new RegExp(`bisect +npx --no-install faultline bisect runs/suites/\\S+ --good ${good}`),
+  const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect --results b.md');
+  expect(project.read('b.md')).toMatch(
+    new RegExp(`npx --no-install faultline bisect runs/suites/\\S+ --good ${good.slice(0, 10)}\n`),
   );
   expect(stdout).toContain(`First bad commit: ${bad.slice(0, 10)} Rename the files`);
   expect(exitCode).toBe(1);

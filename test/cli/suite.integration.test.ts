@@ -67,7 +67,7 @@ describe('a suite', () => {
     );
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(
-      /^INVALID 2suite matrix, \d4-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
+      /^INVALID {2}suite matrix, \d{4}-\d\d-\d\d.*\n3 test cases \(2 valid, 1 invalid\), 7 seeds, /,
     );
     expect(stdout).toMatch(/\n✗ Stale read.* \(new\)\n/);
     expect(stdout).toMatch(/\nraft register +✓ 3 +✓ 3\n/);

@@ -4,17 +4,19 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { failureTitle, mainReport } from '../../src/views/suite-failure.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { FORGETFUL } from '../cli/modules.ts';
+import { nightly } from '../tiers.ts';
 
 const example = (name) =>
   readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
 /** Without markup, escapes and line breaks, which differ between the outputs. */
 const lettersOf = (text) => text.replace(/<\/?\w[^<>]*>|&#?\w+;/g, '').replace(/[^a-z\d]/gi, '');
 
-function userWith(shrinkS) {
+function userWithUnsyncedServer() {
   return new InProcessUser({
     'target.ts': example('target.ts'),
     'server.mjs': example('server.mjs').replace('  fsyncSync(directory);', ''),
-    's.yaml': `shrink: ${shrinkS}
+    's.yaml': `shrink: 3600
 tests:
   - { targets: ./target.ts, nemeses: power, seeds: 20, time-limit: 2, recovery: 3, rate: 15, nemesis-interval: 0.3, op-timeout: 0.5, concurrency: 2 }`,
   });
@@ -45,15 +47,23 @@ async function expectOneStory(user, night) {
   return failure;
 }
 
-it('a shrunk failure is told by its steps, when it is new and when only its retry finds it', async () => {
-  const user = userWith(3600);
-  const first = await expectOneStory(user, 'one');
-  user.write('s.yaml', user.read('s.yaml').replace('seeds: 20, time-limit: 2', 'seeds: 1, time-limit: 0.01'));
-  const second = await expectOneStory(user, 'two');
-  for (const { conclusion } of [first, second]) expect(conclusion.join()).toContain('server.mjs:');
-  expect(second).toMatchObject({ isNew: false, signature: first.signature, cells: [] });
-}, 600_000);
+nightly(() => {
+  it('a shrunk failure is told by its steps, when it is new and when only its retry finds it', async () => {
+    const user = userWithUnsyncedServer();
+    const first = await expectOneStory(user, 'one');
+    user.write(
+      's.yaml',
+      user.read('s.yaml').replace('seeds: 20, time-limit: 2', 'seeds: 1, time-limit: 0.01'),
+    );
+    const second = await expectOneStory(user, 'two');
+    for (const { conclusion } of [first, second]) expect(conclusion.join()).toContain('server.mjs:');
+    expect(second).toMatchObject({ isNew: false, signature: first.signature, cells: [] });
+  }, 600_000);
+});
 
-it('a failure that is not shrunk is told by its first run', async () => {
-  expect(await expectOneStory(userWith(0), 'one')).toMatchObject({ shrunk: null });
-}, 600_000);
+it.each([0, 3600])('with %i s for shrinking, a failure is told alike everywhere', async (shrinkS) => {
+  const test = '{ targets: ./t.mjs, nemeses: none, seeds: 1, time-limit: 1, recovery: 1, rate: 20 }';
+  const user = new InProcessUser({ 't.mjs': FORGETFUL, 's.yaml': `shrink: ${shrinkS}\ntests: [${test}]` });
+  const { shrunk } = await expectOneStory(user, 'one');
+  expect(shrunk === null).toBe(shrinkS === 0);
+});

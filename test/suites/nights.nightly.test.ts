@@ -201,7 +201,9 @@ it.runIf(hasBrowser())(
       expect(
         (await texts('h2')).filter((text) => text !== 'Test cases with an unknown verdict').slice(0, 4),
       ).toEqual(headings);
-      expect((await texts('#bisect-1'))[0].trim()).toBe(nights[5].failures[0].bisect);
+      expect((await texts('#bisect-1'))[0].trim()).toBe(
+        nights[5].failures[0].bisect.replace(/[0-9a-f]{30}$/, ''),
+      );
       await page.getByRole('link', { name: 'Report of the smallest run' }).first().click();
       expect(await page.locator('.hero.invalid').count()).toBe(1);
 

@@ -1,5 +1,5 @@
 /** Labels for a run's scenario, status and metrics, shared by all pages. */
-import { type RunSummary, type Scenario, subjectName, type VerdictCounts } from '../../../../src/index.ts';
+import { type RunSummary, type Scenario, testedName, type VerdictCounts } from '../../../../src/index.ts';
 import {
   capitalised,
   countText,
@@ -22,7 +22,7 @@ type Identity = Pick<Scenario, 'target' | 'workload' | 'bug' | 'nemeses' | 'on'>
 
 /** `raft register` */
 export function subjectOf({ target, workload }: Identity): string {
-  return subjectName(`${target} ${workload}`);
+  return testedName({ target, workload });
 }
 
 /** `under kill, partition on local` */
