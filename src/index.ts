@@ -69,7 +69,7 @@ export {
   clientLinks,
   servingView,
 } from './core/faults/connection-aim.ts';
-export { evidenceTotals, nameInWords, type Total } from './core/faults/evidence.ts';
+export { evidenceTotals, nameInWords, type Total, withStartsCredited } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';

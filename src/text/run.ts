@@ -158,16 +158,9 @@ export function nextStepLines(
   return [
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     labelled('reproduce', result.reproduce),
-    ...(result.valid === false ? ['', nextLine('explain', name)] : []),
-    locationLine({ dir, report }),
+    ...(result.valid === false
+      ? ['', labelled('next', `npx --no-install faultline explain ${quoted(name)}`)]
+      : []),
+    labelled(report === null ? 'run' : 'report', quoted(displayPath(report ?? dir))),
   ];
-}
-
-export function nextLine(command: string, argument: string): string {
-  return labelled('next', `npx --no-install faultline ${command} ${quoted(argument)}`);
-}
-
-/** The path of the report, or that of the run if it has no report. */
-export function locationLine({ dir, report }: Pick<RecordedRun, 'dir' | 'report'>): string {
-  return labelled(report === null ? 'run' : 'report', quoted(displayPath(report ?? dir)));
 }

@@ -63,3 +63,7 @@ it('loses no text, respects the limit, and starts no line with a CI command', ()
     ),
   );
 });
+
+it('omits the end of a huge line', () => {
+  expect(wrapLine('x'.repeat(1e7), 80).slice(-2).join('')).toMatch(/x… +\(10,000,000 +characters\)$/);
+});

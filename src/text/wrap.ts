@@ -3,11 +3,13 @@
  * URL. The line has been escaped already, and may contain colour codes.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { LABEL_COLUMNS } from './format.ts';
+import { grouped, LABEL_COLUMNS } from './format.ts';
 
 /** No line is wider than this, on any terminal or in a pipe. */
 export const COLUMNS_MAX = 200;
 
+/** A longer line would fill many screens, so its end is omitted. */
+const LINE_CHARS_MAX = 100_000;
 const HANGING_COLUMNS = 2;
 /** A label or a list marker that ends a line's prefix, as in `faultline: `, `✗ ` or `12. `. */
 const MARKER = /^ *(?:(?:faultline:|[✓✗?↳│-]|\d+\.) )?/;
@@ -31,7 +33,7 @@ export function wrapLine(line: string, columns: number, givenIndent?: number): s
   const indent = givenIndent ?? indentOf(stripVTControlCharacters(line), columns);
   const lines = [''];
   let width = 0;
-  for (const [, space = '', word = ''] of line.trimEnd().matchAll(WORD)) {
+  for (const [, space = '', word = ''] of truncated(line).trimEnd().matchAll(WORD)) {
     for (const [i, piece] of piecesOf(word, columns, indent).entries()) {
       const text = i === 0 ? space + piece : piece;
       // A label keeps its first word, so that a script finds a command or a path beside its label.
@@ -43,6 +45,11 @@ export function wrapLine(line: string, columns: number, givenIndent?: number): s
     }
   }
   return lines;
+}
+
+function truncated(line: string): string {
+  if (line.length <= LINE_CHARS_MAX) return line;
+  return `${line.slice(0, LINE_CHARS_MAX)}… (${grouped(line.length)} characters)`;
 }
 
 function widthOf(text: string): number {

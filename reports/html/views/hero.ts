@@ -19,6 +19,7 @@ import {
   quoted,
   STATE_INVARIANTS,
   TYPE,
+  withStartsCredited,
 } from '../../../src/index.ts';
 import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
@@ -157,8 +158,9 @@ function checkLine(check: CheckResult) {
 
 /** What each nemesis did, all its faults taken together. */
 function injectedOf(result: RunResult) {
+  const all = withStartsCredited(result.faults);
   return nemesesOf(result).map((nemesis) => {
-    const faults = result.faults.filter((fault) => fault.nemesis === nemesis);
+    const faults = all.filter((fault) => fault.nemesis === nemesis);
     const effective = faults.filter((fault) => fault.effectCount > 0);
     const lastedMs = faults.reduce(
       (sum, fault) => sum + (fault.untilMs ?? result.durationMs) - fault.atMs,

@@ -57,7 +57,7 @@ export class RunProgress implements RunTracker {
   end(): void {
     this.#signal.removeEventListener('abort', this.#stopping);
     this.#line.end();
-    const nemeses = [...(this.#extendedFor ?? [])].join(', ');
+    const nemeses = [...(this.#extendedFor ?? [])].join(' and ');
     if (nemeses === '') return;
     const limit = `the time limit of ${this.#scenario.timeLimitS} s`;
     this.#terminal.note(
