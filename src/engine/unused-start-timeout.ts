@@ -1,4 +1,4 @@
-/** `--start-timeout` is accepted where it has no effect, so that one file of options serves all deployments. */
+/** `--start-timeout` is accepted where it has no effect, so that one config file serves all deployments. */
 import { isSimulated } from '../core/scenario.ts';
 import { defaultDeploymentOf, hasStartTimeout, type ScenarioInput } from '../run/resolve.ts';
 import type { Context } from './context.ts';

@@ -24,7 +24,7 @@ it.each([
   `npx --no-install faultline test raft ${'--set a=1 '.repeat(30)}--seed 1`,
   `"faultline check runs/latest --out FILE --checker linearizable"`,
   `${'directory/'.repeat(30)}report.html`,
-  `'/home/a user with a long name/the user'\\''s own runs/report.html'`,
+  `'files/a user with a long name/the user'\\''s own runs/report.html'`,
   JSON.stringify(Array.from({ length: 40 }, (_, i) => i)),
 ])('keeps %s whole, and beside its label', (text) => {
   for (const label of ['report', '    reproduce'])

@@ -16,7 +16,7 @@ options whose names end in \`Ms\` or \`S\`, where a bare number has that unit.
 Lines wrap at the terminal's width, and at 200 characters in a pipe, unless \`FAULTLINE_NO_WRAP=1\` is set. Commands, paths, \`--json\` and
 exported histories stay whole.
 
-Three other spellings work too: \`--quiet\` for \`--fault-free-period\`, \`--nemeses\` for \`--nemesis\`, and \`--netns\` for \`--on netns\`.`;
+These also work: \`--quiet\` for \`--fault-free-period\`, \`--nemeses\` for \`--nemesis\`, and \`--netns\` for \`--on netns\`.`;
 
 const link = (name: string): string => `[${name}](#${name})`;
 
