@@ -194,6 +194,15 @@ describe('the page of other runs', () => {
     expect(page.data.bands[0]!.until).toBe(page.data.endUs);
   });
 
+  it('shows the output that a step quotes to its end', async () => {
+    const run = sampleRun({ valid: true, opCount: 20 });
+    const step = `Its output ended with:\n${'a line about its progress\n'.repeat(39)}Error: lost`;
+    const anomalies = [{ type: 'command-failed', message: 'it failed', ops: [], steps: [step] }];
+    const results = [{ checker: 'test-commands', valid: false, summary: '', anomalies }];
+    const page = await openPage({ ...run, result: { ...run.result, valid: false, results } });
+    expect(page.all('ol.steps li').map((item) => item.textContent)).toContain(step);
+  });
+
   it('handles a witness whose operations are missing, pending or numerous', async () => {
     const run = sampleRun({ valid: false });
     const [check, ...rest] = run.result.results;

@@ -45,7 +45,7 @@ export const list: Command = async (options, { terminal }) => {
     ]);
   }
   if (hasHiddenDetails)
-    terminal.note(`"faultline list ${kind ?? 'KIND'} NAME" shows the details of an item.`);
+    terminal.out(`\n"faultline list ${kind ?? 'KIND'} NAME" shows the details of an item.`);
   return { exitCode: EXIT.valid, json };
 };
 

@@ -72,7 +72,7 @@ describe.concurrent('list', () => {
   it.each(['targets', 'bugs', 'workloads', 'nemeses', 'checkers'])(
     'has a line for each of the %s',
     async (kind) => {
-      const lines = (await user.run(`list ${kind}`)).stdout.split('\n').slice(1);
+      const lines = (await user.run(`list ${kind}`)).stdout.split('\n\n')[0].split('\n').slice(1);
       const items = (await user.runJson(`list ${kind}`))[kind];
       expect(lines.map((line) => line.split(' ')[2])).toEqual(items.map(({ name }) => name));
       expect(items.length).toBeGreaterThan(9);

@@ -95,6 +95,7 @@ export interface Witness {
 
 const ROWS_MAX = 30;
 const STEPS_MAX = 30;
+const QUOTED_LINES_MAX = 40;
 const STEPS_OPEN_MAX = 8;
 const TEXT_CHARS_MAX = 600;
 
@@ -140,7 +141,7 @@ export function witnessOf(
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
     message: clip(anomaly.message, TEXT_CHARS_MAX),
     rulesOut: (anomaly.rulesOut ?? []).join(', ') || null,
-    steps: steps.slice(0, STEPS_MAX).map((step) => capitalised(clip(step, TEXT_CHARS_MAX))),
+    steps: steps.slice(0, STEPS_MAX).map(stepText),
     foldsArgument: scene !== undefined || pictures.length > 0 || steps.length > STEPS_OPEN_MAX,
     rows,
     table,
@@ -239,4 +240,10 @@ function spacing(invocations: readonly number[], history: History): Map<number, 
 
 function round1(value: number): number {
   return Math.round(value * 10) / 10;
+}
+
+/** A step may quote a program's output after its first line. The end of that output matters most. */
+function stepText(step: string): string {
+  const [sentence = '', ...output] = step.split('\n').map((line) => clip(line, TEXT_CHARS_MAX));
+  return [capitalised(sentence), ...output.slice(-QUOTED_LINES_MAX)].join('\n');
 }
