@@ -1,24 +1,69 @@
-/** When no pattern fits: the last writes for a request and the crash after them, without naming a cause. */
-import { isApplied } from './calls.ts';
-import { cited, crashText, failureOf, nameOf, type Sentences } from './phrases.ts';
+/** When no pattern fits: the last steps that changed any state, without naming a cause. */
+import { isApplied, isSameData, isSameStatement } from './calls.ts';
+import { cited, clipped, crashText, failureOf, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
 import type { Suspect } from './suspects.ts';
 
-export function lastWrites({ run, request, observer, trail }: Suspect): Sentences {
-  const writes = trail.filter(({ kind, isVoid }) => kind === 'write' && !isVoid);
-  const last = writes.at(-1);
+/** File operations that are further apart are probably unrelated. */
+const SAME_TASK_NS = 50e6;
+
+export function accountOf(suspects: readonly Suspect[]): Sentences {
+  const [first, second, ...rest] = suspects;
+  if (first === undefined) return null;
+  const crash = crashBetweenFiles(first);
+  // An account of some writes among many would suggest that these are to blame.
+  if (crash !== null || rest.length > 0) return crash;
+  return second === undefined ? lastWrite(first) : overlappingWrites(first, second);
+}
+
+/** The only crash fell between changes of two files. */
+function crashBetweenFiles({ run, observer }: Suspect): Sentences {
+  const [crash, ...others] = run.crashes.filter(({ at }) => at < observer.responded);
+  if (crash === undefined || others.length > 0 || run.native.has(crash.node)) return null;
+  const before = run.actions.slice(0, crash.at).filter(({ node }) => node === crash.node);
+  const prevented = before.findLast((action) => action.kind === 'interrupted');
+  const files = before.filter((action) => action.kind === 'file');
+  const done = files.findLast(({ call }) => call === 'rename');
+  if (
+    !prevented ||
+    !done ||
+    done.operation !== prevented.operation ||
+    prevented.timeNs - done.timeNs > SAME_TASK_NS
+  )
+    return null;
+  const reads = run
+    .callsOf(crash.node, crash.at, observer.responded)
+    .filter(({ protocol, kind }) => protocol === 'file' && kind === 'read');
+  const paths = [...new Set(reads.map(({ resource }) => resource))];
+  return [
+    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${lineOf(done.stack)} and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}.`,
+    ...(paths.length === 2 ? [`After its restart, it read both ${paths.join(' and ')}.`] : []),
+  ];
+}
+
+function lastWrite({ run, request, observer, trail }: Suspect): Sentences {
+  const last = trail.findLast(({ kind, isVoid }) => kind === 'write' && !isVoid);
   if (last === undefined) return null;
   const outcome = isApplied(last) ? '' : `, which ${failureOf(run, last, observer.responded)}`;
   const step = `The last write for ${nameOf(request)} was ${last.node}'s ${cited(run, last)}${outcome}.`;
   const crashes = run.crashes.filter(({ at }) => at > last.sent && at < observer.responded);
   const crash = crashes.find(({ node }) => node === last.node) ?? crashes[0];
   if (crash === undefined) return last.protocol === 'file' ? null : [step];
-  const final = run.callsOf(crash.node, last.sent, crash.at).findLast(isApplied);
-  const prevented = run.actions.findLast(
-    ({ kind, node }, at) => kind === 'interrupted' && node === crash.node && at > last.sent && at < crash.at,
-  );
-  const position = [
-    ...(final ? [`after its ${cited(run, final)}`] : []),
-    ...(prevented?.kind === 'interrupted' ? [`just before \`${prevented.call} ${prevented.path}\``] : []),
-  ].join(' and ');
-  return [step, `${crashText(run, crash)}${position && `, ${position}`}.`];
+  const other = run
+    .callsOf(crash.node, request.responded, crash.at)
+    .findLast((call) => isApplied(call) && !isSameStatement(call, last));
+  return [step, `${crashText(run, crash)}${other ? `, after its ${cited(run, other)}` : ''}.`];
+}
+
+/** Without any fault, one node handled both requests at the same time, and both wrote to one file. */
+function overlappingWrites({ run, request: one }: Suspect, { request: other }: Suspect): Sentences {
+  const isConcurrent = one.received < other.responded && other.received < one.responded;
+  if (run.faults.length > 0 || one.node !== other.node || !isConcurrent) return null;
+  const [first, second] = [one, other]
+    .flatMap(({ calls }) => calls.findLast(isApplied) ?? [])
+    .sort((a, b) => a.sent - b.sent);
+  if (first?.protocol !== 'file' || second === undefined || !isSameData(first, second)) return null;
+  return [
+    `${one.node} handled ${nameOf(run.requestOf(first)!)} and ${nameOf(run.requestOf(second)!)} concurrently, without any fault.`,
+    `The first wrote \`${clipped(first.data)}\` to ${first.resource}, and then the second wrote \`${clipped(second.data)}\`${siteOf(run, second)}.`,
+  ];
 }

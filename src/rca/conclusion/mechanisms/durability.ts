@@ -14,7 +14,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
   const writes = trail.filter((call) => call.protocol === 'file' && isApplied(call));
   return firstOf(writes, (call) => {
     const { node, resource, sent } = call;
-    const { synced, lost } = run.fileWrites.find(({ order }) => order === sent)!;
+    const { path: written, synced, lost } = run.fileWrites.find(({ order }) => order === sent)!;
     const failure = run.actions.findIndex(
       (each, at) => at > sent && each.kind === 'power-loss' && each.node === node,
     );
@@ -24,7 +24,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     const power = `${node} lost power${failure > request.responded ? ` ${later(run, request.responded, failure)}` : ''}`;
     if (lost !== undefined)
       return [
-        `${acknowledged} before ${whose} write to ${resource} was synced${siteOf(run, call)}.`,
+        `${acknowledged} before ${whose} write to ${written === resource ? resource : `${written}, which it renames to ${resource},`} was synced${siteOf(run, call)}.`,
         `${power}, and that write was lost.`,
       ];
     const loss = lossesAt(run, failure).find(({ path, isNameLost }) => isNameLost && path === resource);

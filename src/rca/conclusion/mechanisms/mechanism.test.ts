@@ -552,3 +552,45 @@ it('calls a fault necessary only after shrinking, and explains no outage with a 
   expect(run.explain('read-too-low')).not.toContain('needs');
   expect(run.explain('unavailable')).toBe('');
 });
+
+describe('without a pattern', () => {
+  it('the last write and the steps before a crash are listed', () => {
+    const script = (run) => {
+      run.request('submit', 7).write('outbox', '7', 2).end();
+      run.task('api').write('cursor', '1', 6);
+      run.kill('api');
+      run.task('api').write('outbox', '7');
+      run.kill('api');
+    };
+    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
+      "The last write for submit 7 was api's \`write outbox\` (app.js:2).
+      api was killed at 0.006 s, after its \`write cursor\` (app.js:6)."
+    `);
+  });
+
+  it('a crash between two files is described, unless the first change was long before', () => {
+    const script = (gapNs) => (run) => {
+      run.request('add', 7).write('log', '7').end();
+      const task = run.task('api').file('rename', ['new', 'snapshot'], {}, 5);
+      run.timeNs += gapNs;
+      run.add('api', { kind: 'interrupted', call: 'truncate', path: 'log' });
+      run.kill('api');
+      for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
+    };
+    expect(explained('read-too-high', script(0), fromMemory)).toMatchInlineSnapshot(`
+      "api was killed at 0.006 s, after \`rename new to snapshot\` (app.js:5) and before \`truncate log\`.
+      After its restart, it read both snapshot and log."
+    `);
+    expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(NO_CLAIM);
+  });
+
+  it('two writes to one file are quoted only if their requests overlapped', () => {
+    const start = (run, n) => run.request('add', n).write('log', `n=${n}`, 4);
+    const lost = (script) => explained('read-too-low', script, fromMemory);
+    expect(lost((run) => [start(run, 7), start(run, 3)].map((add) => add.end()))).toMatchInlineSnapshot(`
+      "api handled add 7 and add 3 concurrently, without any fault.
+      The first wrote \`n=7\` to log, and then the second wrote \`n=3\` (app.js:4)."
+    `);
+    expect(lost((run) => [start(run, 7).end(), start(run, 3).end()])).toBe('');
+  });
+});

@@ -1,7 +1,7 @@
 /** Names the step at which a simulated service went wrong, from what its programs were recorded to do. */
 import type { ProgramAction } from '../../../core/program-action.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
-import { lastWrites } from './account.ts';
+import { accountOf } from './account.ts';
 import { damagedAtStart, destroyedFile, onlyInMemory, unsyncedWrite, volatileStore } from './durability.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
 import { withNeededFault } from './needed-fault.ts';
@@ -55,7 +55,5 @@ export function mechanismOf({ actions = [], anomaly, ...input }: MechanismInput)
 function explain(run: Recording, anomaly: Anomaly): Sentences {
   if (anomaly.type === 'node-exit') return damagedAtStart(run);
   const suspects = suspectsOf(run, anomaly);
-  const recognized = firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern));
-  // An account of one write among several would suggest that this write is to blame.
-  return recognized ?? (suspects.length === 1 ? lastWrites(suspects[0]!) : null);
+  return firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern)) ?? accountOf(suspects);
 }

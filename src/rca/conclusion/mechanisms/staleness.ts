@@ -119,7 +119,7 @@ function acknowledgement({ run, request, observer }: Suspect, holder: string, so
     return crash ? `${text}, and ${crashText(run, crash)}.` : `${text}.`;
   }
   const what = message.protocol === 'other' ? 'message' : quoted(message);
-  return `${text}, before ${holder}'s ${what}${siteOf(run, message)} had reached ${source}${during(run, message, observer.received)}.`;
+  return `${text}, before ${stored ? `${holder}'s` : 'its'} ${what}${siteOf(run, message)} had reached ${source}${during(run, message, observer.received)}.`;
 }
 
 /** The node's last query was executed before the write, but its result arrived after the write's. */
