@@ -2,6 +2,8 @@
 import type { History, Key } from '../../src/index.ts';
 import { clockFor } from './wording.ts';
 
+const NS_PER_MS = 1e6;
+
 /** `process 3's read on n2 (op 12)` */
 export function describeOp(history: History, index: number): string {
   return `process ${history.processAt(index)}'s ${history.fAt(index)}${onNode(history, index)} (op ${index})`;
@@ -18,10 +20,11 @@ export function completionsOf(
   history: History,
   ops: readonly number[],
 ): (op: number, node?: string) => string {
-  const ends = ops.map((op) => history.pairOf(op));
-  const at = timesOf(history, ends);
+  // Microseconds would only distract in a message.
+  const endNs = (op: number) => history.timeNsAt(history.pairOf(op));
+  const clock = clockFor(ops.map((op) => Math.round(endNs(op) / NS_PER_MS) * NS_PER_MS));
   return (op, node = history.nodeOf(op)) =>
-    `${node === undefined ? `by process ${history.processAt(op)}` : `on ${node}`} at ${at(history.pairOf(op))}`;
+    `${node === undefined ? `by process ${history.processAt(op)}` : `on ${node}`} at ${clock(endNs(op))}`;
 }
 
 /** `key 7: `, or empty if there is no key. */

@@ -2,7 +2,7 @@
  * Lookups and text for the operations that anomaly views refer to. An operation is its invocation's index.
  */
 import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../src/index.ts';
-import { momentText, NS_PER_MS, valueText } from './format.ts';
+import { momentText, NS_PER_MS, naturalOrder, valueText } from './format.ts';
 
 /** The client operations on a key, in order of invocation. */
 export function opsOnKey(history: History, key: Key | undefined): number[] {
@@ -61,4 +61,29 @@ export function presenceText(list: unknown, element: unknown): string {
 /** The operation whose response came last. It is the one that contradicts what was known before. */
 export function lastCompleted(history: History, ops: readonly number[]): number | undefined {
   return ops.toSorted((a, b) => history.pairOf(a) - history.pairOf(b)).at(-1);
+}
+
+/** A response may be wrapped as `{ value, replica, seen }`. */
+export function replicaResult(
+  history: History,
+  op: number,
+): { replica: string | number | undefined; value: unknown } {
+  const response = responseOf(history, op);
+  const fields = typeof response === 'object' && response !== null ? Object.keys(response) : [];
+  const isWrapped =
+    fields.some((name) => name === 'replica' || name === 'seen') &&
+    fields.every((name) => ['value', 'replica', 'seen'].includes(name));
+  if (!isWrapped) return { replica: undefined, value: response };
+  const { value, replica } = response as { value?: unknown; replica?: unknown };
+  return { replica: typeof replica === 'string' || typeof replica === 'number' ? replica : undefined, value };
+}
+
+/** The elements of a list that the other list lacks, in ascending order. */
+export function onlyIn(list: readonly unknown[], other: readonly unknown[]): unknown[] {
+  // Comparing texts first keeps this fast for large sets. Equal objects may still differ in their text.
+  const texts = new Set(other.map((element) => JSON.stringify(element)));
+  return list
+    .filter((element) => !texts.has(JSON.stringify(element)))
+    .filter((element) => typeof element !== 'object' || occurrences(other, element) === 0)
+    .sort((x, y) => naturalOrder(valueText(x), valueText(y)));
 }

@@ -33,6 +33,7 @@ const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void
   [/^The values of/, siblings],
   [/^The accounts as read/, accounts],
   [/^Acknowledged writes/, revisions],
+  [/^The last actions on/, actions],
 ];
 
 export const ORACLE_NAMES: readonly string[] = ORACLES.map(([, oracle]) => oracle.name);
@@ -333,5 +334,17 @@ function revisions({ picture, rows, ops, ruleOut }: Shown): void {
     if (difference === 'out of order')
       expect(items!.some(([at], i) => at === Number(revision) && i > 0 && items![i - 1]![0] > at)).toBe(true);
     if (difference !== '') ruleOut(row, 3, 4);
+  }
+}
+
+function actions({ rows, anomaly, ops, ruleOut }: Shown): void {
+  const trail = ops.at(anomaly.ops.at(-1)!).output as object[];
+  for (const [row, [revision, by, text]] of rows.entries()) {
+    const [first, second] = text!.split(' ');
+    const [did, member] = text!.endsWith('takes the lease') ? ['lead', first] : [first, second];
+    const action = { revision: Number(revision), by, did, member };
+    expect(trail).toContainEqual(expect.objectContaining(action));
+    // The claim of the headline is about this action.
+    if (isEqual(anomaly.detail, { ...Object(anomaly.detail), ...action })) ruleOut(row, 2);
   }
 }

@@ -115,6 +115,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   convergence: ofReplica,
   set: ofSet,
   'set-full': ofSet,
+  'list-order': ({ op, element }) => copiesIn(op, element) > 1,
   queue: ofQueue,
   'total-queue': ofQueue,
   counter: ofCounter,

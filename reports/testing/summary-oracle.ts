@@ -6,7 +6,7 @@ import type { PlainOp } from './plain-ops.ts';
 export function expectTrueSummary(text: string, op: PlainOp): void {
   const list = replicaValue(op) as unknown[];
   const number = (digits: string | undefined) => Number(digits!.replaceAll(',', ''));
-  const size = /→ ([\d,]+) elements(?:, (with|without) (?:(\d+) copies of )?(\S+))?$/.exec(text);
+  const size = /→ ([\d,]+) (?:elements|actions?)(?:, (with|without) (?:(\d+) copies of )?(\S+))?$/.exec(text);
   const log = /^\w+, key (\S+): (?!read )(.*)$/.exec(text);
   const jobs = /^ledger → ([\d,]+) jobs?, ([\d,]+) leases?$/.exec(text);
   if (jobs !== null) {

@@ -69,7 +69,10 @@ export function checkCaption(text: string, op: PlainOp): unknown {
     check(count(effectsOf(op.output), parsed(effects[2]!)) === (Number(effects[1]) || 0), text);
     return parsed(effects[2]!);
   }
-  if (tokens === undefined) expectTrueSummary(text, op);
+  if (/^read → \S+( before \S+)+$/.test(text)) {
+    const order = text.slice('read → '.length).split(' before ').map(parsed);
+    expect([replicaValue(op)].flat().filter((item) => count(order, item) > 0)).toEqual(order);
+  } else if (tokens === undefined) expectTrueSummary(text, op);
   else {
     const [stale, newer] = tokens as [number, number];
     const all = (op.output as { token?: number }[]).map(({ token }) => token);
@@ -104,9 +107,8 @@ function checkFaults(drawn: readonly Drawn[], drawing: Drawing, { faults }: Subj
   const shown = boxesOf(drawing)
     .filter(({ kind }) => kind === 'fault')
     .map((box) => {
-      const [, nemesis, of, time, idle] = /^(\S+)(?: of (.*))? at ([\d.]+) s( \(no proven effect\))?$/.exec(
-        box.text,
-      )!;
+      const [, nemesis, of, time, idle] =
+        /^(\S+)(?: fault| failure)?(?: o[fn] (.*))? at ([\d.]+) s( \(no proven effect\))?$/.exec(box.text)!;
       const matching = faults.filter(
         (fault) =>
           fault.nemesis === nemesis &&

@@ -4,9 +4,17 @@
  */
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
-import { naturalOrder, opText, plural, valueText } from '../format.ts';
+import { opText, plural, valueText } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { isSame, lastCompleted, occurrences, opsOnKey, presenceText, responseOf } from '../operations.ts';
+import {
+  isSame,
+  lastCompleted,
+  occurrences,
+  onlyIn,
+  opsOnKey,
+  presenceText,
+  replicaResult,
+} from '../operations.ts';
 import { type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
 const HEADLINES: Readonly<Record<string, string>> = {
@@ -84,7 +92,7 @@ function sceneOf(object: Replicated): Scene {
     ...updates.toReversed(),
   ]);
   const marks = ops.map((op): Mark => {
-    const { replica, value } = resultOf(history, op);
+    const { replica, value } = replicaResult(history, op);
     const isAboutElement = element !== undefined && reads.includes(op);
     const text = isAboutElement ? `read → ${presenceText(value, element)}` : summaryOf(history, op, false);
     const mark = { op, text, lane: typeof replica === 'number' ? `replica ${replica}` : replica };
@@ -92,7 +100,7 @@ function sceneOf(object: Replicated): Scene {
     return op === last ? { ...mark, tone: 'wrong', note: objectionTo(anomaly) } : mark;
   });
   const notes = isDisagreement ? ['The reads must agree, but they do not show which of them is wrong.'] : [];
-  return { title, marks, omittedCount, notes };
+  return { title, marks, omittedCount, notes, focus: updates.at(-1) };
 }
 
 function objectionTo({ type, detail }: Anomaly): string {
@@ -103,7 +111,7 @@ function objectionTo({ type, detail }: Anomaly): string {
 
 function subjectOf(object: Replicated): Subject {
   const { history, reads, updates } = object;
-  const values = reads.map((op) => resultOf(history, op).value);
+  const values = reads.map((op) => replicaResult(history, op).value);
   if (updates.some((op) => history.fAt(op) === 'write')) {
     const returned = [...values, ...values.flat()];
     const sources = updates.filter((op) => occurrences(returned, history.valueAt(op)) > 0);
@@ -125,41 +133,19 @@ function disputedElement(object: Replicated, [a = [], b = []]: readonly unknown[
   if (element !== undefined) return element;
   const update = updates.find((op) => anomaly.ops.includes(op));
   if (update !== undefined) return history.valueAt(update);
-  const candidates = [...onlyIn(a, b), ...onlyIn(b, a)];
+  const candidates = [onlyIn(a, b), onlyIn(b, a)].flatMap((surplus) => surplus.slice(0, CANDIDATES_MAX));
   const counts = candidates.map((candidate) => updatesOf(object, candidate).length);
   return candidates[counts.indexOf(Math.min(...counts))];
-}
-
-function onlyIn(list: readonly unknown[], other: readonly unknown[]): unknown[] {
-  // Comparing texts first keeps this fast for large sets. Equal objects may still differ in their text.
-  const texts = new Set(other.map((element) => JSON.stringify(element)));
-  return list
-    .filter((element) => !texts.has(JSON.stringify(element)))
-    .filter((element) => typeof element !== 'object' || occurrences(other, element) === 0)
-    .sort((x, y) => naturalOrder(valueText(x), valueText(y)))
-    .slice(0, CANDIDATES_MAX);
 }
 
 function isRead(history: History, op: number): boolean {
   return history.fAt(op) === 'read' && history.outcomeOf(op) === 'ok';
 }
 
-/** A response may be wrapped as `{ value, replica, seen }`. */
-function resultOf(history: History, op: number): { replica: string | number | undefined; value: unknown } {
-  const response = responseOf(history, op);
-  const fields = typeof response === 'object' && response !== null ? Object.keys(response) : [];
-  const isWrapped =
-    fields.some((name) => name === 'replica' || name === 'seen') &&
-    fields.every((name) => ['value', 'replica', 'seen'].includes(name));
-  if (!isWrapped) return { replica: undefined, value: response };
-  const { value, replica } = response as { value?: unknown; replica?: unknown };
-  return { replica: typeof replica === 'string' || typeof replica === 'number' ? replica : undefined, value };
-}
-
 /** `add 2 at replica n1`, `read at replica n2 → [1,2]` */
 function summaryOf(history: History, op: number, namesReplica = true): string {
   if (history.outcomeOf(op) !== 'ok') return opText(history, op);
-  const { replica, value } = resultOf(history, op);
+  const { replica, value } = replicaResult(history, op);
   const where = replica === undefined || !namesReplica ? '' : ` at replica ${replica}`;
   const isLong = Array.isArray(value) && value.length > VALUES_MAX;
   if (isRead(history, op))

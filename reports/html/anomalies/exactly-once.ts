@@ -89,5 +89,10 @@ function requestScene(anomaly: Anomaly, history: History, read: number, id: unkn
     const text = `submit ${idText(id)}${op === attempts[0] ? '' : ' again'}`;
     return { op, text, note: history.outcomeOf(op) === 'ok' ? 'acknowledged' : undefined };
   });
-  return { title: `Request ${idText(id)}: its attempts and its effects`, marks, omittedCount };
+  return {
+    title: `Request ${idText(id)}: its attempts and its effects`,
+    marks,
+    omittedCount,
+    focus: anomaly.ops[0],
+  };
 }

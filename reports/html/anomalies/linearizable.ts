@@ -5,6 +5,7 @@
 import type { Anomaly, History } from '../../../src/index.ts';
 import type { AnomalyView } from '../explained.ts';
 import { opText, plural } from '../format.ts';
+import { onlyIn, presenceText, responseOf } from '../operations.ts';
 import { cell, type Picture, table } from '../picture.ts';
 import { MARKS_MAX, type Mark, mostRelevant, type Scene } from '../swimlanes/scene.ts';
 
@@ -28,6 +29,8 @@ interface Detail {
 }
 
 const ORDER_MAX = 6;
+/** A list of this length can still be compared by eye. */
+const ELEMENTS_MAX = 6;
 
 const HEADLINES: Readonly<Record<string, string>> = {
   'never-set': 'Impossible value: no operation had set it',
@@ -81,17 +84,44 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
   ];
   const { ops, omittedCount } = mostRelevant(ranked);
   const marks = ops.map((op): Mark => {
-    if (op === last) return { op, tone: 'wrong', note: `impossible: the state is ${state}` };
+    if (op === last)
+      return {
+        op,
+        tone: 'wrong',
+        text: differenceText(history, op, state),
+        note: `impossible: the state is ${state}`,
+      };
     return { op, note: history.nodeOf(op) === undefined ? undefined : `process ${history.processAt(op)}` };
   });
   const legend = 'A dot marks where an operation takes effect in the longest valid order of the witness.';
   return {
-    title: 'No order of the operations explains the red result',
+    title: 'The operations, and the result that no order of them explains',
     marks,
     omittedCount,
     linearization: { order, impossible: last },
     notes: order.length === 0 ? [] : [legend, ...(note === undefined ? [] : [note])],
   };
+}
+
+/** For a read of a long list: an element in which the list differs from the state, as in `read → lacks 7`. */
+function differenceText(history: History, op: number, state: string): string | undefined {
+  const list = responseOf(history, op);
+  if (history.fAt(op) !== 'read' || !Array.isArray(list) || list.length <= ELEMENTS_MAX) return undefined;
+  // The set model checks each element on its own, and describes that state in words.
+  const [, subject] = /^a set with(?:out)? (.*)$/.exec(state) ?? [];
+  const expected = parsedList(subject === undefined ? state : `[${subject}]`);
+  if (expected === null) return undefined;
+  const [element] = subject === undefined ? [...onlyIn(expected, list), ...onlyIn(list, expected)] : expected;
+  return element === undefined ? undefined : `read → ${presenceText(list, element)}`;
+}
+
+/** A model describes its state as it likes, so the text may be anything. */
+function parsedList(text: string): unknown[] | null {
+  try {
+    return text.startsWith('[') ? JSON.parse(text) : null;
+  } catch {
+    return null;
+  }
 }
 
 function furthestOrder(detail: Detail, history: History): Picture {

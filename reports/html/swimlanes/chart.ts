@@ -1,9 +1,10 @@
 /** Turns a scene into swimlanes: the faults on top, a lane per node, and the states of a linearization below. */
 import { type FaultRecord, type History, NONE } from '../../../src/index.ts';
-import { momentText, NS_PER_MS, naturalOrder, opText, plainText, plural } from '../format.ts';
+import { clip, momentText, NS_PER_MS, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
 import { faultText } from '../views/active-faults.ts';
 import { nodesText } from '../views/bands.ts';
+import type { Window } from '../views/window.ts';
 import { END, type Moment } from './axis.ts';
 import { chooseFaults } from './faults.ts';
 import { type Drawing, type Lane, layOut, type Screen, type Span } from './layout.ts';
@@ -19,6 +20,8 @@ export interface Swimlanes {
 export interface ChartSource {
   readonly history: History;
   readonly faults: readonly FaultRecord[];
+  /** When the anomaly happened. */
+  readonly window: Window;
   readonly summaries: ReadonlyMap<number, string> | undefined;
 }
 
@@ -26,18 +29,22 @@ const SCREENS: readonly Screen[] = [
   { name: 'desktop', widthPx: 900 },
   { name: 'phone', widthPx: 340 },
 ];
+/** These names of nemeses say what happened. Others, such as `clock`, only name what was affected. */
+const NOUNS = ['kill', 'partition', 'pause'];
+const REQUEST_CHARS_MAX = 40;
 const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
 
 export function swimlanesOf(scene: Scene, source: ChartSource): Swimlanes {
   const { marks, linearization, notes = [], omittedCount = 0 } = scene;
-  const { history } = source;
+  const { history, window } = source;
   const points = linearization && pointsOf(linearization);
   const operations = marks.map((mark) => ({ ...operationSpan(mark, source), point: points?.get(mark.op) }));
   const events = operations.flatMap(({ from, until }) => (until === END ? [from] : [from, until]));
   const times = events.map(({ ms }) => ms!);
-  const [fromMs, untilMs] = [Math.min(...times), Math.max(...times)];
-  // The last operation is often a final read, long after the damage, so the focus is on the one before.
-  const focusMs = operations.at(-2)?.until.ms ?? fromMs;
+  const [fromMs, untilMs] = [Math.min(window.fromMs, ...times), Math.max(...times)];
+  const focus = operations.find(({ op }) => op === scene.focus);
+  // An operation that did not succeed may have completed only with its timeout, long after the fault.
+  const focusMs = (focus?.kind === 'ok' ? focus.until : focus?.from)?.ms ?? window.focusMs;
   const chosen = chooseFaults(source.faults, { fromMs, untilMs, focusMs });
   const faults = chosen.drawn.map((fault) => faultSpan(fault, events, untilMs));
   const names = marks.map(({ op, lane }) => lane ?? history.nodeOf(op) ?? `process ${history.processAt(op)}`);
@@ -62,7 +69,7 @@ export function swimlanesOf(scene: Scene, source: ChartSource): Swimlanes {
 }
 
 function operationSpan(mark: Mark, { history, summaries }: ChartSource): Span {
-  const { op, tone = 'plain', text = summaries?.get(op) ?? opText(history, op) } = mark;
+  const { op, tone = 'plain', text = summaries?.get(op) ?? captionOf(history, op) } = mark;
   const [completion, kind] = [history.pairOf(op), history.outcomeOf(op)];
   const momentOf = (event: number) => ({ order: event, ms: history.timeNsAt(event) / NS_PER_MS });
   const error = completion === NONE ? undefined : history.errorAt(completion);
@@ -74,6 +81,13 @@ function operationSpan(mark: Mark, { history, summaries }: ChartSource): Span {
   return { kind, op, text, note, tooltip, tone, from: momentOf(op), until };
 }
 
+/** Field names lose their quotes, and a long argument leaves room for the result. */
+function captionOf(history: History, op: number): string {
+  const text = opText(history, op).replaceAll(/(?<=[{,])"(\w+)":/g, '$1:');
+  const arrow = text.indexOf(' → ');
+  return arrow < 0 ? text : clip(text.slice(0, arrow), REQUEST_CHARS_MAX) + text.slice(arrow);
+}
+
 function faultSpan(fault: FaultRecord, events: readonly Moment[], lastMs: number): Span {
   const { nemesis, nodes, atMs, untilMs, effectCount } = fault;
   const momentOf = (ms: number): Moment => {
@@ -81,10 +95,13 @@ function faultSpan(fault: FaultRecord, events: readonly Moment[], lastMs: number
     // Faults take the upper half of the room after an event, and linearization points the lower half.
     return { order: previous + 0.5 + ms / (lastMs + 1) / 2, ms };
   };
-  const of = nodes.length === 0 ? '' : ` of ${nodesText(nodes)}`;
+  const [name, preposition] = NOUNS.includes(nemesis)
+    ? [nemesis, 'of']
+    : [`${nemesis} ${nemesis === 'power' ? 'failure' : 'fault'}`, 'on'];
+  const of = nodes.length === 0 ? '' : ` ${preposition} ${nodesText(nodes)}`;
   return {
     ...{ kind: 'fault', op: null, tone: 'plain', note: '', tooltip: faultText(fault) },
-    text: `${nemesis}${of} at ${momentText(atMs)}${effectCount > 0 ? '' : ' (no proven effect)'}`,
+    text: `${name}${of} at ${momentText(atMs)}${effectCount > 0 ? '' : ' (no proven effect)'}`,
     from: momentOf(atMs),
     until: untilMs === null || untilMs > lastMs ? END : momentOf(untilMs),
   };

@@ -8,7 +8,7 @@ const DRAWN_MAX = 4;
 export interface ChosenFaults {
   /** In time order. Faults that differ only in their nodes are merged into one. */
   readonly drawn: readonly FaultRecord[];
-  /** How many other faults were active in the window. */
+  /** How many other faults had begun when the window ended. */
   readonly omittedCount: number;
 }
 
@@ -26,13 +26,14 @@ export function chooseFaults(faults: readonly FaultRecord[], window: Window): Ch
     .sort((a, b) => isIdle(a) - isIdle(b) || distance(a) - distance(b));
   const nearest =
     active.length > 0 ? active.slice(0, DRAWN_MAX) : groups.toSorted((a, b) => endOf(a) - endOf(b)).slice(-1);
-  const drawn = (groups.length <= DRAWN_MAX ? groups : nearest).map((group) => ({
+  const chosen = groups.length <= DRAWN_MAX ? groups : nearest;
+  const drawn = chosen.map((group) => ({
     ...group[0],
     nodes: [...new Set(group.flatMap(({ nodes }) => nodes))],
   }));
   return {
     drawn: drawn.sort((a, b) => a.atMs - b.atMs),
-    omittedCount: active.slice(DRAWN_MAX).flat().length,
+    omittedCount: groups.flat().length - chosen.flat().length,
   };
 }
 

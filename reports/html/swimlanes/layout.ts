@@ -76,7 +76,7 @@ export interface Drawing {
 
 /** The width of a character in the fonts of `swimlanes.css`. */
 const CHAR_PX = { caption: 7.85, remark: 6.6 } as const;
-const LINE_CHARS_MAX = { caption: 40, remark: 48 } as const;
+const LINE_CHARS_MAX = { caption: 40, remark: 49 } as const;
 const LINES_MAX = 2;
 const NAME_CHARS_MAX = 16;
 const LINE_PX = 15;

@@ -26,6 +26,8 @@ export interface Linearization {
 export interface Scene {
   readonly title: string;
   readonly marks: readonly Mark[];
+  /** Of many faults, those nearest to this operation are drawn. Default: those nearest to the anomaly. */
+  readonly focus?: number | undefined;
   readonly linearization?: Linearization;
   /** Sentences below the picture. */
   readonly notes?: readonly string[];

@@ -111,6 +111,12 @@ describe('a request', () => {
     verify();
   });
 
+  it('keeps the fault at its acknowledgement if more faults surround a later attempt', () => {
+    const faults = [10, 800, 900, 1100, 1200].map((atMs) => kill('n1', atMs));
+    const { lanes } = drawn(exactlyOnce(), [['submit', 0], ...LOST], { faults });
+    expect(lanes.faults[0]).toBe('kill of n1 at 0.010 s');
+  });
+
   it('shows the effect that it had before the loss', () => {
     const { anomaly, lanes } = drawn(exactlyOnce(), LOST.toSpliced(1, 0, ['effects', null, [0]]));
     expect(anomaly.message).toContain('and took effect, but the final read lacks that effect');
@@ -141,5 +147,17 @@ it('a duplicate element has both of its adds', () => {
   ]);
   expect(anomaly.message).toContain('clients added it twice, but a set must ignore a repeated add');
   expect(lanes['process 0']).toEqual(['add 0', 'add 0', 'read → has 2 copies of 0 (wrong)']);
+  verify();
+});
+
+it.each([
+  ['append-list', 'append'],
+  ['set', 'add'],
+])('a long read of the model %s is reduced to its difference', (model, f) => {
+  const elements = Array.from({ length: 12 }, (_, i) => 1000 + i);
+  const steps = [...elements.map((element) => [f, element]), ['read', null, elements.slice(0, -1)]];
+  const { anomaly, lanes, verify } = drawn(linearizable({ model }), steps);
+  expect(lanes['process 0'].at(-1)).toBe('read → lacks 1011 (wrong)');
+  expect(anomaly.message).not.toContain('1004,1005');
   verify();
 });

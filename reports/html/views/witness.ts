@@ -125,7 +125,8 @@ export function witnessOf(
   const window = windowOf(anomaly, invocations, history);
   const active = window === null || nodeEnd !== null ? [] : faultsDuring(faults, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
-  const hasLanes = invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
+  const hasLanes =
+    window !== null && invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
   return {
     checker: check.checker,
     type: anomaly.type,
@@ -133,7 +134,12 @@ export function witnessOf(
     pictures,
     total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,
     swimlanes: hasLanes
-      ? swimlanesOf(scene ?? plainScene(anomaly, invocations, history), { history, faults, summaries })
+      ? swimlanesOf(scene ?? plainScene(anomaly, invocations, history), {
+          history,
+          faults,
+          summaries,
+          window,
+        })
       : null,
     operations: plural(invocations.length, 'operation'),
     hasNodes: nodes.length > 0,
