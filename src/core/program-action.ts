@@ -61,7 +61,7 @@ export type ActionDetail =
       /** The sender or the recipient, if it is a client. */
       readonly client: NodeId | undefined;
       readonly message: unknown;
-      /** A fault has cut its link. */
+      /** The network has dropped or held it, or its recipient is down. */
       readonly isBlocked: boolean;
     }
   /** The recipient handles the message with this id. */

@@ -25,6 +25,7 @@ export class ActionLog {
   #historyLength = 0;
   /** The envelope that each event delivers. */
   readonly #envelopes = new WeakMap<SimEvent, object>();
+  #lastEnqueued: object | undefined;
 
   constructor(clock: { readonly nowNs: number }, listener: Listener) {
     this.operations = new OperationTracker(clock);
@@ -93,7 +94,7 @@ export class ActionLog {
 
   // ---- messages on Env --------------------------------------------------------------------------
 
-  /** `message` is a copy that no program can modify. */
+  /** Call once the network has taken it. `message` is a copy that no program can modify. */
   onMessage(from: Machine, to: Machine, envelope: object, message: unknown): void {
     const { operations } = this;
     const outer = operations.current;
@@ -101,13 +102,14 @@ export class ActionLog {
     if (client === from.id) operations.enterClient(clientProcessOf(client));
     else if (client === to.id) operations.enterReply(clientProcessOf(client));
     operations.save(envelope);
-    const isBlocked = from.links[to.index]?.cut === true;
+    const isBlocked = this.#lastEnqueued !== envelope;
     this.add(from.id, { kind: 'message', id: this.idOf(envelope), peer: to.id, client, message, isBlocked });
     operations.current = outer;
   }
 
   onEnqueue(event: SimEvent, envelope: object): void {
     this.#envelopes.set(event, envelope);
+    this.#lastEnqueued = envelope;
   }
 
   // ---- files ------------------------------------------------------------------------------------

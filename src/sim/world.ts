@@ -309,9 +309,9 @@ export class SimWorld {
       return;
     }
     if (from.storage !== null) for (const each of this.observers) each.onSend?.(from, toId, envelope.message);
-    this.actions?.onMessage(from, to, envelope, this.#copier.envelope(protocol, digest, 0).message);
     if (from.storage === null || to.storage === null) this.#carry(from, to, envelope);
     else this.#carryNumbered(from, to, envelope);
+    this.actions?.onMessage(from, to, envelope, this.#copier.envelope(protocol, digest, 0).message);
   }
 
   /** Messages between nodes are numbered, so that a counterfactual can name one. */

@@ -27,7 +27,10 @@ describe('a Maelstrom node as a target', { timeout: 300_000 }, () => {
     expect(ops.map(({ f }) => f).sort()).toEqual(['broadcast', 'read', 'start-partition', 'stop-partition']);
     // Without the quiet period, a correct node would fail too.
     expect(ops[3]!.timeNs - ops[2]!.timeNs).toBeGreaterThanOrEqual(10e9);
-    const { story } = JSON.parse(user.read('runs/latest/explanation.json'));
+    const { story, steps } = JSON.parse(user.read('runs/latest/explanation.json'));
+    expect(steps.steps).toContainEqual(
+      expect.objectContaining({ isWitness: true, notes: [expect.stringMatching(/^dropped/)] }),
+    );
     expect(story.rows).toContainEqual(
       expect.objectContaining({ kind: 'message', text: 'broadcast message 1', isStopped: true }),
     );
