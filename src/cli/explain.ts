@@ -15,14 +15,14 @@ import {
   conclusionLines,
   cutoffLines,
   paragraph,
-  pathLine,
   readyLines,
+  reportLine,
   timelineLines,
 } from '../text/explain/console.ts';
 import { mainFindingsOf } from '../text/explain/explanation.ts';
 import { suspectLines } from '../text/explain/suspects.ts';
 import { displayPath, duration, labelled, plural } from '../text/format.ts';
-import { sizeJson, strictDiskLines } from '../text/shrink.ts';
+import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../text/shrink-schedule.ts';
 import type { Explained } from '../views/explained.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
@@ -49,10 +49,14 @@ async function explainSimulated(request: ShrinkRequest, session: Session): Promi
   const { terminal } = session;
   let printed: readonly string[] = [];
   const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
-    onConclusion({ cause, report, shrinking, cutoff }) {
+    onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
+      const size = sizeText(sizeOf(smallest, pairs));
+      const status = `That describes the smallest run so far (${size}). Shrinking continues; Ctrl-C stops it.`;
+      terminal.print([...paragraph(cause.conclusion), ...paragraph([status, reportLine(report)])]);
+    },
+    onConclusion({ cause, report }, hasTimeLeft) {
       printed = cause.conclusion;
-      const continues = shrinking !== undefined && cutoff !== 'interrupted';
-      terminal.print([...conclusionLines(cause), ...(continues ? readyLines(report) : [])]);
+      terminal.print([...conclusionLines(cause), ...(hasTimeLeft ? readyLines(report) : [])]);
     },
     onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {
       const isRefined = conclusion.some((sentence) => !printed.includes(sentence));
@@ -71,7 +75,7 @@ function closingLines({ shrinking, report, cutoff }: Explained, request: ShrinkR
   const next = shrinking?.isMinimal
     ? commandLine('keep', shrinking.file)
     : resumeLine('explain', request, cutoff);
-  return [...cutoffLines(cutoff), next, pathLine('report', report)];
+  return [...cutoffLines(cutoff), next, reportLine(report)];
 }
 
 function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {
@@ -133,7 +137,7 @@ async function explainReal(
     const heading = 'In a failing rerun of that schedule, which the report now describes:';
     terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
   }
-  terminal.print([...cutoffLines(cutoff), labelled('next', shrinking.reproduce), pathLine('report', report)]);
+  terminal.print([...cutoffLines(cutoff), labelled('next', shrinking.reproduce), reportLine(report)]);
   const rates = { ...scheduleJson(shrinking), similar: rateLines(shrinking) };
   return outcomeOf(
     { ...rerun.cause, ...rates, report: path.resolve(report), cutoff },

@@ -7,6 +7,7 @@ import { causeOfStored, explainUnshrunk } from '../engine/explain/original-run.t
 import type { Recording } from '../engine/recorded-run.ts';
 import { writeReport } from '../engine/report.ts';
 import { shrinkRealRun } from '../engine/shrink/real-run.ts';
+import { storeBaseline, withStrictDisk } from '../engine/shrink/session.ts';
 import {
   failureOf,
   isDeterministic,
@@ -18,7 +19,7 @@ import {
 import { cutoffOf } from '../engine/time-budget.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
-import { commandLine, cutoffLines, paragraph, pathLine } from '../text/explain/console.ts';
+import { commandLine, cutoffLines, locationLine, paragraph } from '../text/explain/console.ts';
 import { labelled } from '../text/format.ts';
 import { shrunkRunLines } from '../text/history-lines.ts';
 import { findingLines, headline } from '../text/run.ts';
@@ -67,14 +68,14 @@ function shrinkSimulated(
     const history = shrunkRunLines(stored.history, run.result.results).map((line) => `  ${line}`);
     terminal.print(paragraph([summaryLine(shrunk), ...history]));
 
-    const shrinking = { ...shrunk, strictDisk: await steps.strictDisk(budget) };
-    await steps.measureBaseline(budget);
+    const shrinking = await withStrictDisk(shrunk, steps);
+    await storeBaseline(shrunk, steps);
     const cutoff = shrunk.isMinimal && !context.signal.aborted ? null : cutoffOf(context);
     terminal.print([
       ...paragraph(strictDiskLines(shrinking)),
       ...cutoffLines(cutoff),
       shrunk.isMinimal ? commandLine('keep', shrunk.file) : resumeLine('shrink', request, cutoff),
-      run.report === null ? pathLine('run', run.dir) : pathLine('report', run.report),
+      locationLine(run),
     ]);
     const json = { ...runJson(run), conclusion, ...sizeJson(shrinking), cutoff };
     return { exitCode: exitCodeOf(run.result.valid), json };
@@ -102,7 +103,7 @@ async function shrinkReal(
     ...paragraph(shrunkScheduleLines(shrinking)),
     ...cutoffLines(cutoff),
     labelled('next', shrinking.reproduce),
-    report === null ? pathLine('run', (run ?? request.stored).dir) : pathLine('report', report),
+    locationLine({ dir: (run ?? request.stored).dir, report }),
   ]);
   const rerun = run === null ? { valid: 'unknown' } : runJson({ ...run, report });
   return {
@@ -128,7 +129,7 @@ async function describeOriginal(
     ...paragraph(['The text above describes the original run.', ...(shrunk ? [summaryLine(shrunk)] : [])]),
     ...cutoffLines(cutoff),
     resumeLine('shrink', request, cutoff),
-    report === null ? pathLine('run', stored.dir) : pathLine('report', report),
+    locationLine({ dir: stored.dir, report }),
   ]);
   const run = runJson({ dir: stored.dir, result: stored.result!, report, replayed: null });
   const size = shrunk ? sizeJson(shrunk) : { failure, isMinimal: false };

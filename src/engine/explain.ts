@@ -20,7 +20,8 @@ import { isOnKernel, type ObservedReplay, observe } from './explain/observed-rep
 import { explainUnshrunk } from './explain/original-run.ts';
 import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
-import { nullIfOutOfTime, type ShrinkRequest, type ShrinkSession, withShrunk } from './shrink.ts';
+import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
+import { nullIfOutOfTime, type ShrinkRequest, withShrunk } from './shrink.ts';
 import { cutoffOf, type TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
@@ -32,25 +33,35 @@ interface ExplainedShrunk extends Explained {
 }
 
 export interface ExplainRequest extends ShrinkRequest {
-  /** Receives the first conclusion, which is already stored. */
-  onConclusion?(explained: Explained): void;
+  /** If shrinking is slow, this receives the stored conclusion about a small run that is not yet minimal. */
+  onEarlyConclusion?(explained: ExplainedShrunk): void;
+  /** Receives the conclusion that follows shrinking, which is already stored. */
+  onConclusion?(explained: Explained, hasTimeLeft: boolean): void;
   /** Receives the results of the counterfactuals, before the search for suspect functions starts. */
   onCounterfactuals?(explained: ExplainedShrunk): void;
 }
 
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
-  const explainShrunk = async (shrinking: Shrinking, session: ShrinkSession): Promise<Explained | null> => {
+  const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     session.tracker.phase('recording the shrunk run');
     const signal = session.budget.signalWithGrace();
     const replay = await observe(shrinking.smallest, context.catalog, { hasActions: true, signal });
-    return signal.aborted ? null : new Investigation(request, session, replay, context).run(shrinking);
+    return signal.aborted ? null : new Investigation(request, session, replay, context);
   };
-  const shrunk = withShrunk({ ...request, share: SHARES.shrinking }, context, explainShrunk);
-  const explained = await shrunk.catch(nullIfOutOfTime);
+  let early: ExplainedShrunk | undefined;
+  const onInterim = async (shrinking: Shrinking, session: ShrinkSession): Promise<void> => {
+    early = await (await investigate(shrinking, session))?.conclude(shrinking, NOT_MEASURED);
+    if (early !== undefined) request.onEarlyConclusion?.(early);
+  };
+  const explained = await withShrunk(
+    { ...request, share: SHARES.shrinking, onInterim },
+    context,
+    async (shrinking, session) => (await investigate(shrinking, session))?.run(shrinking) ?? null,
+  ).catch(nullIfOutOfTime);
   if (explained !== null) return explained;
-  const unshrunk = await explainUnshrunk(request, context);
-  request.onConclusion?.(unshrunk);
-  return unshrunk;
+  const known = { ...(early ?? (await explainUnshrunk(request, context))), cutoff: cutoffOf(context) };
+  request.onConclusion?.(known, false);
+  return known;
 }
 
 /** The steps that follow shrinking. */
@@ -70,16 +81,16 @@ class Investigation {
   async run(shrunk: Shrinking): Promise<ExplainedShrunk> {
     const session = this.#session;
     const leftMs = session.budget.leftMs;
-    const first = await this.#conclude(shrunk, NOT_MEASURED);
-    this.#request.onConclusion?.(first);
+    const first = await this.conclude(shrunk, NOT_MEASURED);
     // The last report must be rendered within the budget too, and takes about as long as the first.
     const budget = session.budget.less(leftMs - session.budget.leftMs);
+    this.#request.onConclusion?.(first, !budget.isOver);
     if (budget.isOver) return { ...first, cutoff: cutoffOf(this.#context) };
 
-    const shrinking = { ...shrunk, strictDisk: await session.strictDisk(budget.part(SHARES.strictDisk)) };
-    const variants = await session.measureBaseline(budget.part(SHARES.baseline));
+    const shrinking = await withStrictDisk(shrunk, { ...session, budget: budget.part(SHARES.strictDisk) });
+    const variants = await storeBaseline(shrunk, { ...session, budget: budget.part(SHARES.baseline) });
     const explanation = await this.#counterfactuals(shrinking, budget.part(SHARES.counterfactuals));
-    const refined = await this.#conclude(shrinking, explanation);
+    const refined = await this.conclude(shrinking, explanation);
     this.#request.onCounterfactuals?.(refined);
     if (budget.isOver) return { ...refined, cutoff: cutoffOf(this.#context) };
 
@@ -113,7 +124,7 @@ class Investigation {
   }
 
   /** Describes the shrunk run with what has been measured so far, and stores that. */
-  async #conclude(shrinking: Shrinking, explanation: Explanation): Promise<ExplainedShrunk> {
+  async conclude(shrinking: Shrinking, explanation: Explanation): Promise<ExplainedShrunk> {
     const replay = this.#replay;
     const isMeasured = explanation !== NOT_MEASURED;
     const cause = {

@@ -12,8 +12,6 @@ import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { truncations } from '../rca/focus-on-witness.ts';
 import { shrink } from '../rca/shrink.ts';
-import { strictDiskNeed } from '../rca/strict-disk.ts';
-import type { Variant } from '../rca/variants.ts';
 import { earliestProof } from '../run/trial.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
@@ -24,19 +22,19 @@ import { displayPath } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
-import type { Context, ShrinkTracker } from './context.ts';
+import type { Context } from './context.ts';
 import { fingerprintField } from './fingerprint.ts';
-import { FAILURES_MIN, totalOf } from './fix/baseline.ts';
 import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 import { versionChanges } from './replay-comparison.ts';
+import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
 
-/** Of the baseline's budget. In the rest, the worker ends its last variant and sends the results. */
-const VARIANTS_SHARE = 0.8;
+/** A search that has taken this long reports its interim result. */
+const SLOW_SEARCH_MS = 30_000;
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -46,6 +44,8 @@ export interface ShrinkRequest {
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
+  /** Called once in a slow search, when most faults and operations are gone. The search waits for it. */
+  onInterim?(shrinking: Shrinking, session: ShrinkSession): Promise<void>;
 }
 
 /** Shrinks, and stores the result as a run of its own. */
@@ -54,10 +54,7 @@ export async function shrinkAndRecord(
   recording: Recording,
   context: Context,
 ): Promise<{ readonly shrinking: Shrinking; readonly run: RecordedRun }> {
-  const shrinking = await withShrunk(request, context, async (shrunk, { strictDisk, budget }) => ({
-    ...shrunk,
-    strictDisk: await strictDisk(budget),
-  }));
+  const shrinking = await withShrunk(request, context, withStrictDisk);
   return { shrinking, run: await recordedRun({ ...replayOf(shrinking), ...recording }, context) };
 }
 
@@ -72,22 +69,9 @@ export function nullIfOutOfTime(thrown: unknown): null {
   throw thrown;
 }
 
-export interface ShrinkSession {
-  readonly pool: TrialPool;
-  readonly budget: TimeBudget;
-  readonly tracker: ShrinkTracker;
-  /** Measures `Shrinking.strictDisk`. */
-  strictDisk(budget: TimeBudget): Promise<Shrinking['strictDisk']>;
-  /**
-   * Adds the baseline for the check of a fix to `shrunk.json`, and returns its variants. It cannot be
-   * measured once the code is fixed.
-   */
-  measureBaseline(budget: TimeBudget): Promise<readonly Variant[]>;
-}
-
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, jobs, share = 1 }: ShrinkRequest,
+  { stored, anomaly, budgetMs, jobs, share = 1, onInterim }: ShrinkRequest,
   context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
@@ -100,6 +84,7 @@ export async function withShrunk<T>(
   const log = path.join(stored.dir, FILES.trials);
   const pool = new TrialPool({ jobs, launcher, signal: budget.part(share).signal(), log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
+  const session = { pool, budget, tracker };
   const startMs = performance.now();
   try {
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.
@@ -109,6 +94,17 @@ export async function withShrunk<T>(
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
     if (first?.trial.fails) onSmaller(first.reproduction);
     const areReplaysSlow = trial?.nativeFiles !== undefined;
+    const store = (best: Reproduction): Shrinking => {
+      const smallest = { ...withUsedNemeses(best, nemeses), ...fingerprintField(trial?.nativeFiles) };
+      const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
+      const effort = { runs: pool.runs, wallMs: performance.now() - startMs };
+      return { original, smallest, pairs, isMinimal: false, cutoff: null, file, ...effort };
+    };
+    const onReduced = async (best: Reproduction): Promise<void> => {
+      if (areReplaysSlow || budgetMs - budget.leftMs >= SLOW_SEARCH_MS)
+        await onInterim?.(store(best), session);
+      onSmaller(best);
+    };
     const input = {
       reproduction: original,
       start: first?.reproduction,
@@ -116,6 +112,7 @@ export async function withShrunk<T>(
       ...plugins,
       areReplaysSlow,
       onSmaller,
+      onReduced,
     };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {
@@ -123,32 +120,9 @@ export async function withShrunk<T>(
       throw new BadInputError('no-time', message);
     }
     if (shrunk === null) throw await notReproduced(stored, trial);
-    const smallest = {
-      ...withUsedNemeses(shrunk.reproduction, nemeses),
-      ...fingerprintField(trial?.nativeFiles),
-    };
-    const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
     const { isMinimal } = shrunk;
     const cutoff = isMinimal ? null : cutoffOf(context);
-    const wallMs = performance.now() - startMs;
-    const strictDisk: ShrinkSession['strictDisk'] = async (time) => {
-      if (trial?.nativeFiles === undefined) return undefined;
-      tracker.phase('comparing disk models');
-      pool.continueUntil(time.signal());
-      return strictDiskNeed(smallest, pool);
-    };
-    const measureBaseline: ShrinkSession['measureBaseline'] = async (time) => {
-      tracker.phase('running variants, for the check of a fix');
-      const deadline = time.part(VARIANTS_SHARE).signal();
-      const { baseline, variants = [] } = (await pool.measure(smallest, deadline, time.signal())) ?? {};
-      if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
-        writeContained(stored.dir, FILES.shrunk, reproductionText({ ...smallest, baseline }));
-      return variants;
-    };
-    return await next(
-      { original, smallest, pairs, isMinimal, cutoff, runs: pool.runs, wallMs, file },
-      { pool, budget, tracker, strictDisk, measureBaseline },
-    );
+    return await next({ ...store(shrunk.reproduction), isMinimal, cutoff }, session);
   } finally {
     tracker.end();
     pool.close();

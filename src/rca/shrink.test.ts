@@ -94,3 +94,30 @@ it('removes a fault that only makes two operations overlap', async () => {
   };
   expect([await killsLeftIf(true), await killsLeftIf(false)]).toEqual([0, 1]);
 });
+
+it('drops the load after a lost write before it minimizes the faults', async () => {
+  const load = Array.from({ length: 300 }, (_, i) => ({
+    thread: i % 5,
+    timeNs: i * 1e7,
+    f: 'add',
+    value: i,
+  }));
+  const ops = load.toSpliced(21, 0, fault('kill', 2e8 + 1));
+  const indexOf = (run, value) => run.plan.ops.findIndex((op) => op.value === value);
+  const sizesWithoutFault = [];
+  const firstFailing = async (candidates) => {
+    for (const [index, run] of [...candidates].entries()) {
+      const [setUp, ...witness] = [3, 20, 299].map((value) => indexOf(run, value));
+      if (count(run, 'kill') === 0) sizesWithoutFault.push(count(run, 'add'));
+      else if (![setUp, ...witness].includes(-1))
+        return { reproduction: run, index, trial: { fails: true, provenNs: run.plan.endNs, witness } };
+    }
+    return null;
+  };
+  const scenario = { seed: 1, nodes: 1, concurrency: 5 };
+  const reproduction = { scenario, plan: { ops, endNs: 3e9 }, failure: LOST };
+  const trials = { isOver: false, firstFailing };
+  const { plan } = (await shrink({ reproduction, pairs: PAIRS, simplifiers: [], trials })).reproduction;
+  expect(plan.ops.map(({ f, value }) => (f === 'add' ? value : f))).toEqual([3, 20, 'kill', 299, 'start']);
+  expect(sizesWithoutFault[0]).toBeLessThan(50);
+});

@@ -44,6 +44,8 @@ export interface ShrinkInput {
   readonly firstViolation?: Failure | undefined;
   /** Called for each smaller run that fails. */
   onSmaller?(best: Reproduction): void;
+  /** Called when faults and operations have been minimized once. Nodes, times and values are still to do. */
+  onReduced?(best: Reproduction): Promise<void>;
 }
 
 export interface Shrunk {
@@ -152,6 +154,7 @@ class Shrinker {
       const before = this.best;
       await this.#minimizeFaults();
       await this.#minimizeOps();
+      if (round === 0 && !this.#input.trials.isOver) await this.#input.onReduced?.(this.best);
       await this.#adoptAll(() => this.#fewerNodes());
       await this.#adoptAll(() => simplerFaults(this.best, this.#input.pairs));
       await this.#adoptAll(() => shorterTimes(this.best, 'other'));

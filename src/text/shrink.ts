@@ -35,11 +35,11 @@ export const CUTOFF_TEXTS: Readonly<Record<Cutoff, string>> = {
 };
 
 export function summaryLine(shrinking: Shrinking): string {
-  const { original, smallest, pairs, cutoff } = shrinking;
-  const proof =
-    cutoff === null
-      ? 'removing any one fault or operation makes it pass'
-      : `${CUTOFF_TEXTS[cutoff]}, so it may not be minimal`;
+  const { original, smallest, pairs, isMinimal, cutoff } = shrinking;
+  const reason = cutoff === null ? 'the search has not finished' : CUTOFF_TEXTS[cutoff];
+  const proof = isMinimal
+    ? 'removing any one fault or operation makes it pass'
+    : `${reason}, so it may not be minimal`;
   const { type } = original.failure;
   const instead = isSameFailure(original.failure, smallest.failure)
     ? ''

@@ -11,7 +11,7 @@ export interface Shrinking {
   readonly pairs: readonly FaultPair[];
   /** False if the budget ran out first. */
   readonly isMinimal: boolean;
-  /** Null if the run is minimal. */
+  /** Null if the run is minimal, or if the search continues. */
   readonly cutoff: Cutoff | null;
   /** Set if it passes on the `ext4` disk, as all its reruns do: how many of those fail on `posix`. */
   readonly strictDisk?: { readonly failing: number; readonly runs: number } | undefined;

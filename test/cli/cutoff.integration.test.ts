@@ -1,6 +1,7 @@
 /** `explain` and `shrink` print and store a conclusion wherever the budget or a signal ends them. */
 import path from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { completeRun } from '../../src/engine/complete-run.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { BlamePool } from '../../src/engine/explain/blame-pool.ts';
 import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
@@ -105,4 +106,25 @@ it("the search for suspects ends when the budget's clock says so", async () => {
   const budget = new TimeBudget(3_600_000, context);
   const { reason } = await pool.blame({ original: run, smallest: run }, budget, context.catalog);
   expect([reason, onRun.mock.calls.length]).toEqual(['no-time', 1]);
+});
+
+it('a slow search states a conclusion before it has ended', async () => {
+  withoutSuspects();
+  const { stdout } = await user.runHere(`explain ${await failingRun()} --budget 600`, { jobMs: 30_000 });
+  expect(stdout).toMatch(/^\S.*\.\n\nThat describes the smallest run so far .*report\.html\n.*\nShrunk to /s);
+});
+
+it('a recording that the limit cuts short leaves no run behind', async () => {
+  const run = await failingRun();
+  const runs = user.runs();
+  const scenario = {
+    ...readRun(path.join(user.dir, run)).scenario,
+    target: path.join(user.dir, 'forgetful.ts'),
+  };
+  const limit = new AbortController();
+  const request = { scenario, runsDir: path.join(user.dir, 'runs'), report: false };
+  const recording = completeRun(request, limit.signal, quietContext());
+  limit.abort();
+  expect([await recording, user.runs()]).toEqual([null, runs]);
+  expect(user.read('runs/latest/result.json')).toBe(user.read(run, 'result.json'));
 });

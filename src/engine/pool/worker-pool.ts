@@ -65,9 +65,14 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
         if (worker.assignment?.batch === batch) worker.handle.send({ kind: 'cancel' });
     };
     deadline?.addEventListener('abort', cancel);
-    while (this.#workers.size < Math.min(this.#options.size, this.#launcher.workersMax)) this.#spawn();
+    this.growTo(this.#options.size);
     this.#dispatchAll();
     await batch.finished.finally(() => deadline?.removeEventListener('abort', cancel));
+  }
+
+  /** Starts workers until there are this many. They join the current batch when they are ready. */
+  growTo(size: number): void {
+    while (this.#workers.size < Math.min(size, this.#launcher.workersMax)) this.#spawn();
   }
 
   /** Simulated work leaves nothing behind, so the workers are simply killed. */

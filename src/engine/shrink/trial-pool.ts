@@ -14,6 +14,12 @@ import { WorkerPool } from '../pool/worker-pool.ts';
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
 const MODULE = fileURLToPath(new URL(`./trial-worker${EXTENSION}`, import.meta.url));
 
+/**
+ * A new worker takes seconds to warm up, which a short search never recovers. Further workers start when this
+ * many candidates in a row have passed, or when more than this many must all be replayed.
+ */
+const SERIAL_REPLAYS_MAX = 4;
+
 /** Asks a worker whether a reproduction fails in the expected way. */
 export interface TrialJob {
   readonly reproduction: Reproduction;
@@ -49,7 +55,7 @@ export class TrialPool implements Trials {
     this.#pool = new WorkerPool({
       module: MODULE,
       launcher: options.launcher,
-      size: options.jobs,
+      size: 1,
       purpose: 'replays runs',
     });
   }
@@ -94,9 +100,9 @@ export class TrialPool implements Trials {
       jobs: rampedUp(this.#unknown(candidates, known), () => passed),
       signal: this.#signal,
       onResult: (trial, job) => void this.#remember(job, trial),
-      inOrder(trial, job) {
+      inOrder: (trial, job) => {
         if (trial.fails) found.push({ trial, ...job });
-        else passed++;
+        else if (++passed === SERIAL_REPLAYS_MAX) this.#pool.growTo(this.#options.jobs);
         return trial.fails;
       },
     });
@@ -109,6 +115,7 @@ export class TrialPool implements Trials {
 
   async observe(candidates: readonly Reproduction[]): Promise<Trial[]> {
     const jobs = candidates.map(jobOf);
+    if (jobs.length > SERIAL_REPLAYS_MAX && !this.isOver) this.#pool.growTo(this.#options.jobs);
     const trials = jobs.map(({ key }) => this.#log?.get(key));
     await this.#pool.run({
       jobs: jobs.filter((_, index) => trials[index] === undefined),

@@ -2,6 +2,7 @@
 import { quoted } from '../../core/escaping/shell-word.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Cause, DiagramRow } from '../../views/report.ts';
+import type { RecordedRun } from '../../views/seed.ts';
 import type { Cutoff } from '../../views/shrinking.ts';
 import { displayPath, labelled, plural } from '../format.ts';
 import { rowLines } from './explanation.ts';
@@ -18,7 +19,8 @@ export function paragraph(lines: readonly string[]): string[] {
 /** The conclusion, followed by the run that it describes. */
 export function conclusionLines(cause: Explained['cause']): string[] {
   const { conclusion, anomaly, firstViolation, summary } = cause;
-  const isRepeated = anomaly === undefined || anomaly === firstViolation?.message;
+  const stated = [...conclusion, firstViolation?.message].join(' ').toLowerCase();
+  const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
     ...paragraph(conclusion),
     ...paragraph([...violationLines(firstViolation), ...(isRepeated ? [] : [`Anomaly: ${anomaly}`])]),
@@ -43,11 +45,7 @@ export function timelineLines({ steps, story }: Pick<Cause, 'steps' | 'story'>):
 
 /** Follows the first conclusion, while the command continues. */
 export function readyLines(report: string): string[] {
-  return [
-    'The report is ready. Experiments now add to it; Ctrl-C stops them.',
-    pathLine('report', report),
-    '',
-  ];
+  return ['The report is ready. Experiments now add to it; Ctrl-C stops them.', reportLine(report), ''];
 }
 
 export function cutoffLines(cutoff: Cutoff | null): string[] {
@@ -59,8 +57,13 @@ export function cutoffLines(cutoff: Cutoff | null): string[] {
   ]);
 }
 
-export function pathLine(label: string, file: string): string {
-  return labelled(label, quoted(displayPath(file)));
+export function reportLine(file: string): string {
+  return labelled('report', quoted(displayPath(file)));
+}
+
+/** The path of the report, or that of the run if it has no report. */
+export function locationLine({ dir, report }: Pick<RecordedRun, 'dir' | 'report'>): string {
+  return report === null ? labelled('run', quoted(displayPath(dir))) : reportLine(report);
 }
 
 /** The line that suggests running a command of faultline on a run or a file. */

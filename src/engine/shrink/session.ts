@@ -1,0 +1,48 @@
+/** The workers, the budget and the progress line of a shrink, and the measurements that may follow it. */
+import path from 'node:path';
+import { strictDiskNeed } from '../../rca/strict-disk.ts';
+import type { Variant } from '../../rca/variants.ts';
+import { writeContained } from '../../store/contained-file.ts';
+import { reproductionText } from '../../store/reproduction-file.ts';
+import { FILES } from '../../store/run-directory.ts';
+import type { Shrinking } from '../../views/shrinking.ts';
+import type { ShrinkTracker } from '../context.ts';
+import { FAILURES_MIN, totalOf } from '../fix/baseline.ts';
+import type { TimeBudget } from '../time-budget.ts';
+import type { TrialPool } from './trial-pool.ts';
+
+/** Of the baseline's budget. In the rest, the worker ends its last variant and sends the results. */
+const VARIANTS_SHARE = 0.8;
+
+export interface ShrinkSession {
+  readonly pool: TrialPool;
+  readonly budget: TimeBudget;
+  readonly tracker: ShrinkTracker;
+}
+
+/** Measures `strictDisk`. It applies only to native programs, whose runs have a fingerprint. */
+export async function withStrictDisk(
+  shrinking: Shrinking,
+  { pool, budget, tracker }: ShrinkSession,
+): Promise<Shrinking> {
+  if (shrinking.smallest.fingerprint === undefined) return shrinking;
+  tracker.phase('comparing disk models');
+  pool.continueUntil(budget.signal());
+  return { ...shrinking, strictDisk: await strictDiskNeed(shrinking.smallest, pool) };
+}
+
+/**
+ * Adds the baseline for the check of a fix to `shrunk.json`, and returns its variants. It cannot be measured
+ * once the code is fixed.
+ */
+export async function storeBaseline(
+  { smallest, file }: Shrinking,
+  { pool, budget, tracker }: ShrinkSession,
+): Promise<readonly Variant[]> {
+  tracker.phase('running variants, for the check of a fix');
+  const deadline = budget.part(VARIANTS_SHARE).signal();
+  const { baseline, variants = [] } = (await pool.measure(smallest, deadline, budget.signal())) ?? {};
+  if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))
+    writeContained(path.dirname(file), FILES.shrunk, reproductionText({ ...smallest, baseline }));
+  return variants;
+}
