@@ -7,6 +7,7 @@ import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 
 const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
+const { mechanismOf } = load('./rca/conclusion/mechanisms/mechanism.js');
 const { runStepLines } = load('./text/explain/steps.js');
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -41,6 +42,9 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
     [],
   );
   expect(text).not.toMatch(/db-1 +(read|log:) /);
+  expect(mechanismOf({ ...replay, nodes: ['db-1', 'api-1'] }).join(' ')).toMatch(
+    /both got \d+ from `SELECT balance .*server\.mjs:29.*`UPDATE accounts .*server\.mjs:31\) overwrote/,
+  );
 
   const user = new InProcessUser();
   const fixed = await user.runJson(`test ${TARGET} --on sim --time-limit 1 --seed 1 --set rowLock=on`);

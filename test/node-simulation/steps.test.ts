@@ -6,6 +6,7 @@ import { catalog, lostWrite, observe, timelinesOf } from './gateway-store.ts';
 
 const { pluginsOf } = load('./engine/shrink.js');
 const { dataPackets } = load('./rca/steps/diagram.js');
+const { mechanismOf } = load('./rca/conclusion/mechanisms/mechanism.js');
 const { runStepLines } = load('./text/explain/steps.js');
 
 const { reproduction, replay, run } = await lostWrite();
@@ -97,4 +98,12 @@ it('are of all nodes: a target with roles is not shrunk to fewer', async () => {
 
 it('tell a heal from its fault', () => {
   expect(runStepLines(run).join('\n')).toMatch(/FAULT +cut-power.*HEAL +restore-power/s);
+});
+
+it('lead to the rename whose directory was not synced', () => {
+  const [step, loss] = mechanismOf({ ...replay, nodes: ['gateway-1', 'store-1'] });
+  expect(step).toMatch(
+    /store-1's rename of values.tmp to values.json \(.+:\d+\), but the directory was not synced/,
+  );
+  expect(loss).toMatch(/^store-1 lost power \d+ ms later, and values.json was gone/);
 });

@@ -399,7 +399,7 @@ describe('a repeated write', () => {
       explained('duplicated-effect', (run) => [insert(check(run)), insert(check(run))]),
     ).toMatchInlineSnapshot(`
       "api ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7 at 0.003 s.
-      api ran it again for the client's retry 3 ms later."
+      api ran it again for the client's retry 3 ms later, after it got no rows from \`SELECT n FROM t WHERE id = 1\` (app.js:4)."
     `);
   });
 });
@@ -407,7 +407,7 @@ describe('a repeated write', () => {
 describe('unfinished work', () => {
   it('names a job that a worker took before it crashed, unless it finished the job or took another', () => {
     const script = (job, isFinished) => (run) => {
-      run.request('submit', 7).call('redis', 'LPUSH jobs 7', '1').end();
+      for (const id of [7, 8]) run.request('submit', id).call('redis', `LPUSH jobs ${id}`, '1').end();
       const worker = run.task('worker').call('redis', 'RPOP jobs', job, 4);
       if (isFinished) worker.call('db', INSERT, 'INSERT 0 1');
       run.kill('worker');
@@ -473,6 +473,18 @@ describe('unfinished work', () => {
     expect(explained('wrong-total', script)).toMatchInlineSnapshot(`
       "For transfer 7, api sent \`BEGIN\` on one connection to db.
       It sent \`UPDATE t SET n = 3 WHERE id = 1\` on another connection, outside that transaction."
+    `);
+  });
+
+  it('follows the only job although the worker knows it by another id', () => {
+    const script = (run) => {
+      run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
+      run.task('worker').call('db', 'DELETE FROM jobs WHERE seq = 1', 'DELETE 1');
+      run.kill('worker');
+    };
+    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
+      "For submit 7, worker ran \`DELETE FROM jobs WHERE seq = 1\`.
+      But worker was killed 3 ms later, before its next write, and no node finished the work."
     `);
   });
 

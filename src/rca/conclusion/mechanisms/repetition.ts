@@ -197,12 +197,19 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
 
 function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const { run, request } = suspect;
+  const check = run
+    .requestOf(second)
+    ?.calls.findLast(
+      ({ kind, text, confirmed, sent }) =>
+        sent > first.sent && confirmed < second.sent && (kind === 'read' || /NX\b/.test(text)),
+    );
+  const checked = check ? `, after it got ${replyOf(check)} from ${cited(run, check)}` : '';
   const isUnconfirmed = isUnanswered(suspect, [first, second]);
   const outcome = isUnconfirmed
     ? `, and ${failureOf(run, first, second.sent)}`
     : ` at ${timeOf(run, first.sent)}`;
   return [
     `${first.node} ran ${cited(run, first)} for ${nameOf(request)}${outcome}.`,
-    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}${isUnconfirmed ? `, and ${first.peer} received both` : during(run, first, second.sent)}.`,
+    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}${isUnconfirmed ? `, and ${first.peer} received both` : checked || during(run, first, second.sent)}.`,
   ];
 }

@@ -35,7 +35,10 @@ const SQL_KINDS: Rules<Statement['kind']> = [
 const SQL_CHANGES: Rules<Statement['change']> = [
   [/^DELETE .* RETURNING |^(UPDATE|WITH) .*\bSELECT .* RETURNING /i, 'takes'],
   [/^DELETE /i, 'removes'],
-  [/\bSET .*?\b(\w+)"? ?= ?(\w+\()?([\w"]+\.)?"?\1"? ?[-+|,](?! ?\w+ ?=)/i, 'adds'],
+  [
+    /\bSET .*?\b(?!version|revision|attempts)(\w+)"? ?= ?(\w+\()?([\w"]+\.)?"?\1"? ?[-+|,](?! ?\w+ ?=)/i,
+    'adds',
+  ],
   [/\bUPDATE\b.* SET /i, 'replaces'],
   [/\bINSERT /i, 'adds'],
 ];

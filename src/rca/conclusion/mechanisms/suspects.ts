@@ -1,6 +1,6 @@
 /** Selects the requests that an anomaly is about, and follows each of them into background work. */
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
-import { type Call, isApplied } from './calls.ts';
+import { type Call, isApplied, isSameData } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
 /** What the clients saw of a write: too little, too much, only a part, or a state that may be any of these. */
@@ -92,6 +92,11 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
       .filter((call) => call.protocol === 'file' && isApplied(call))
       .map((call) => call.node),
   );
+  // A worker may know a job by another id. With only one job, every change to the queue concerns that job.
+  const isAlone = run.requests.every((each) => each.isRead || attempts.includes(each));
+  const queued = isAlone
+    ? attempts.flatMap(({ calls }) => calls).filter((call) => call.protocol !== 'file' && isApplied(call))
+    : [];
   return run.calls.filter((call) => {
     const cause = run.requestOf(call);
     const isOwn = cause !== undefined && attempts.includes(cause);
@@ -105,6 +110,13 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
     if (isMisattributed && call.sent > received && call.sent < responded && mentions(call, value))
       return true;
     if (!isValueUnique) return isOwn;
+    if (
+      call.answered > received &&
+      isApplied(call) &&
+      cause === undefined &&
+      queued.some((each) => isSameData(each, call))
+    )
+      return true;
     // A blocking pop is sent before the request whose data it returns.
     if (call.change === 'takes') return call.answered > received && mentions(call, value);
     // A snapshot or a compaction writes old data again.
