@@ -69,8 +69,9 @@ export function siteOf(run: Recording, call: Call): string {
   return lineOf(call.stack.slice(Math.max(0, position)));
 }
 
-/** The innermost frame in parentheses, after a space. Empty for a native program. */
-export function lineOf([frame]: CallStack): string {
+/** The innermost frame outside libraries, in parentheses and after a space. Empty for a native program. */
+export function lineOf(stack: CallStack): string {
+  const frame = stack.find(({ file }) => !/node_modules[/\\](?!faultline)/.test(file));
   return frame === undefined ? '' : ` (${frame.file.split(/[/\\]/).at(-1)}:${frame.line})`;
 }
 
