@@ -35,7 +35,7 @@ export function soakAnnouncement(subject: SoakSubject): string {
 /** The findings of the first failure, then the summary. */
 export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const { subject, results, failure, totals, wallMs, valid, gaps, skippedSeeds } = soak;
-  const { target, workload, bug, on } = subject;
+  const { bug, on } = subject;
   const { faults, ownMs } = totals;
   const probes = probesOfAll(results);
   const counts = probes ?? totals.counts;
@@ -49,7 +49,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
-    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName({ target, workload })}: ${totalsText(subject, totals)}`,
+    `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
     ...warningLines(valid === false ? [] : seedWarnings(results), paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),

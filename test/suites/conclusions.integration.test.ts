@@ -18,7 +18,8 @@ function userWithUnsyncedServer() {
     'server.mjs': example('server.mjs').replace('  fsyncSync(directory);', ''),
     's.yaml': `shrink: 3600
 tests:
-  - { targets: ./target.ts, nemeses: power, seeds: 20, time-limit: 2, recovery: 3, rate: 15, nemesis-interval: 0.3, op-timeout: 0.5, concurrency: 2 }`,
+  - { targets: ./target.ts, nemeses: power, seeds: 20, time-limit: 2, recovery: 3, rate: 15,
+      nemesis-interval: 0.3, op-timeout: 0.5, concurrency: 2 }`,
   });
 }
 

@@ -45,7 +45,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Aliases', 'src/core YAML_ALIASES_MAX', '', REJECTED],
     ['Values after aliases are expanded', 'src/core YAML_VALUES_MAX', '', REJECTED],
     ['Variants of one family in the baseline of a regression', 'src/core VARIANTS_MAX', '', REJECTED],
-    ['Cells of a suite', 'src/core SUITE_CELLS_MAX', '', REJECTED],
+    ['Test cases of a suite', 'src/core SUITE_CELLS_MAX', '', REJECTED],
   ],
   'Histories and stored files': [
     ['Characters in one operation of a history', 'src/store ITEM_CHARS_MAX', '', REJECTED],
@@ -183,7 +183,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   ],
   'Suites, shrinking and reports': [
     [
-      'Cells whose failing run a suite stores, and as many unknown ones',
+      'Test cases whose failing run a suite stores, and as many unknown ones',
       'src/engine/suite CELL_RUNS_MAX',
       '',
       'the rest has only a command',
@@ -201,10 +201,10 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the variants are measured in a later night',
     ],
     [
-      'Seeds with a known failure in one cell',
+      'Seeds with a known failure in one test case',
       'src/engine/suite KNOWN_SEEDS_MAX',
       '',
-      'the cell stops, with a warning',
+      'the test case stops, with a warning',
     ],
     ['Nights in the history of a suite', 'src/engine/suite NIGHTS_MAX', '', 'the oldest is forgotten'],
     ['Failures in it', 'src/engine/suite TRACKED_MAX', '', 'fixed and old ones are forgotten first'],

@@ -43,7 +43,7 @@ export function runsView(page: Extract<SitePage, { kind: 'runs' }>, links: Links
     runningNames: running.map(({ name }) => name).join(' '),
     compare: links.compare,
     isEmpty: total === 0 && isAll && suites.length === 0,
-    summary: `${plural(total, 'run')}: ${countsText(counts)}`,
+    summary: total === 0 ? 'No runs' : `${plural(total, 'run')}: ${countsText(counts)}`,
     isAll,
     all: links.runs({}),
     query: { q: '', from: '', until: '', sort: '', ...query },
