@@ -39,7 +39,9 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const limit = isLow ? bounds.low : bounds.high;
   const deciding = [...needed, ...possible];
   return {
-    message: `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, but the adds until then put the counter at ${limit} or ${isLow ? 'more' : 'less'}`,
+    message:
+      `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, ` +
+      `but the adds until then put the counter at ${limit} or ${isLow ? 'more' : 'less'}`,
     steps: [
       ...stepsOf(wrong, { certain, needed, possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,

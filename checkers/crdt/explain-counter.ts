@@ -36,7 +36,9 @@ export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong
   const at = explainer.completions(read);
   return explainer.evidence({
     ops: [read, ...[...needed, ...may].slice(0, LISTED_MAX)],
-    claim: `a read ${at(read)} returned ${read.value}, but the updates until then put the counter at ${bound} or ${isLow ? 'more' : 'less'}`,
+    claim:
+      `a read ${at(read)} returned ${read.value}, ` +
+      `but the updates until then put the counter at ${bound} or ${isLow ? 'more' : 'less'}`,
     steps: [
       ...(last === undefined
         ? []

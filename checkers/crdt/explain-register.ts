@@ -101,7 +101,9 @@ export function explainLast(
   const at = explainer.completions(read, known);
   return explainer.evidence({
     ops: [last, known, read],
-    claim: `a read ${at(read)} lacks the latest value ${formatValue(last.value)}, which was ${isUpdate(known) ? 'written' : 'read'} ${at(known)}`,
+    claim:
+      `a read ${at(read)} lacks the latest value ${formatValue(last.value)}, ` +
+      `which was ${isUpdate(known) ? 'written' : 'read'} ${at(known)}`,
     steps: [
       `${capital(explainer.operation(last))} wrote ${formatValue(last.value)} when all other writes that may have taken ` +
         'effect had ended: none of them can have overwritten it.',

@@ -11,8 +11,11 @@ export function explainCycle(history: History, key: Key | undefined, steps: read
     ({ first, second, read }) =>
       `${describeOp(history, read)} shows ${formatValue(first)} before ${formatValue(second)}`,
   );
+  const [one, other] = described;
+  const text =
+    steps.length > 2 ? `${one}, ${other}, and further pairs close a cycle` : described.join(', but ');
   return {
-    message: `${keyPrefix(key)}${described.slice(0, 2).join(steps.length > 2 ? ', ' : ', but ')}${steps.length > 2 ? ', and further pairs close a cycle' : ''}`,
+    message: `${keyPrefix(key)}${text}`,
     steps: [...described.map((step) => `${step}.`), 'No order of the elements agrees with all of that.'],
     ops: inOrder(steps.map(({ read }) => read)),
     ...(key === undefined ? {} : { key }),

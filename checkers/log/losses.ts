@@ -62,7 +62,9 @@ function explainUnseen(subject: Subject, message: number, drain: Drain) {
   return explainer.evidence({
     message,
     ops: [writer, drain.assignedBy, drain.op],
-    claim: `${explainer.op(writer)} sent message ${explainer.value(message)}, which no consumer received, although ${drained} polled to the end`,
+    claim:
+      `${explainer.op(writer)} sent message ${explainer.value(message)}, which no consumer received, ` +
+      `although ${drained} polled to the end`,
     steps: [
       `${explainer.value(message)} was acknowledged to ${explainer.operation(writer)}.`,
       `After the last send, ${drained} polled, with the key assigned by ` +

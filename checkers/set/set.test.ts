@@ -100,7 +100,7 @@ describe('set', () => {
         message:
           'element {"a":1,"b":2} appears twice in a read by process 20 at 0.03 s, although clients ' +
           'added it only once',
-        ops: [2],
+        ops: [0, 2],
         detail: { times: 2 },
       },
     ]);

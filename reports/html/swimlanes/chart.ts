@@ -1,4 +1,4 @@
-/** Turns a scene into swimlanes: the faults on top, a lane per node, and the states of a linearization below. */
+/** Turns a scene into swimlanes: the faults on top, a lane per node, and any linearized states below. */
 import { type FaultRecord, type History, NONE } from '../../../src/index.ts';
 import { clip, momentText, NS_PER_MS, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
