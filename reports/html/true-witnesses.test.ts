@@ -8,8 +8,10 @@ import { contextOf } from '../../checkers/testing/history.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { KeyedRandom } from '../../src/core/random.ts';
 import { type FaultRecord, History, type Random } from '../../src/index.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
 import { scaled } from '../../test/tiers.ts';
 import { headlinesOnlyOf } from '../testing/claims/all.ts';
+import { expectTrueConclusion } from '../testing/conclusion/true-conclusion.ts';
 import { ORACLE_NAMES } from '../testing/picture-oracles.ts';
 import { PlainOps } from '../testing/plain-ops.ts';
 import { sourcesOf } from '../testing/sources/all.ts';
@@ -107,6 +109,9 @@ it.each(checkers)('the witnesses of $name are true, for every type', async ({ na
           expect(anomaly.message.length, anomaly.message).toBeLessThanOrEqual(MESSAGE_CHARS_MAX);
           for (const oracle of expectTrueWitness(witness, { checker: name, anomaly, ops, faults, logs }))
             usedOracles.add(oracle);
+          const run = { history, logs, faults, results: [check], anomaly, nodes: ['n0', 'n1', 'n2'] };
+          for (const input of [run, { ...run, isMinimal: true }, { ...run, faults: [] }])
+            expectTrueConclusion(conclusionOf(input), input);
         } catch (cause) {
           const listing = ops.all.map(({ index, end, process, f, key, value, outcome, output }) =>
             JSON.stringify([index, end, process, f, key, value, outcome, output]),

@@ -5,7 +5,10 @@
  */
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { Catalog } from '../../src/catalog.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
 import { verify } from '../../src/run/verify.ts';
 import { run } from '../../src/run.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
@@ -48,13 +51,19 @@ it.each(replayed.map((known) => [planNameOf(known), known] as const))(
     const { scenario, plan, failure } = readReproduction(planFileOf(known));
     expect(scenario, STALE).toMatchObject({ target: known.target, bug: known.bug });
     const request = { scenario, plan, catalog };
-    const outcome = await run(request);
+    const [logs, messages] = [[], []];
+    const recorder = { dir: '', op() {}, log: (line) => logs.push(line) };
+    const outcome = await run({ ...request, recorder, onSend: (sent) => messages.push(sent) });
     const anomalies = outcome.results.flatMap(({ checker, anomalies }) =>
       anomalies.map((each) => ({ ...each, checker })),
     );
     const expected = { checker: await checkerOf(known), type: known.invariant ?? failure.type };
     expect(anomalies, STALE).toContainEqual(expect.objectContaining(expected));
     for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
+    for (const anomaly of new Map(anomalies.map((each) => [each.type, each])).values()) {
+      const input = { ...outcome, logs, messages, anomaly, nodes: nodesOfScenario(scenario) };
+      expectTrueConclusion(conclusionOf(input), input);
+    }
     // The first plan of each target also shows that its failure replays.
     if (EXHAUSTIVE || known === replayed.find(({ target }) => target === known.target))
       expect(await verify(outcome, request)).toMatchObject({ same: true });

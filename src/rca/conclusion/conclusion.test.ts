@@ -1,0 +1,257 @@
+/** The selection and the wording of conclusions. The oracle checks each one against its run as well. */
+import { describe, expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../../reports/testing/conclusion/true-conclusion.ts';
+import { Catalog } from '../../catalog.ts';
+import { History } from '../../core/history/history.ts';
+import { conclusionOf, conclusionOfRun } from './conclusion.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+const links = (text) => text.split(' ').map(([from, to]) => [`n${from}`, `n${to}`]);
+const line = (node, atMs, text) => ({ node, timeNs: atMs * 1e6, text });
+const fault = (nemesis, f, value = {}, evidence = {}, atMs = 500) => ({
+  nemesis,
+  f,
+  value,
+  evidence,
+  atMs,
+  nodes: ['n2'],
+  untilMs: atMs + 200,
+  effectCount: 1,
+});
+const kill = (atMs, victims = ['n2']) => ({
+  ...fault('kill', 'kill', {}, { killed: victims }, atMs),
+  nodes: victims,
+});
+const partition = (text) => fault('partition', 'start-partition', { links: links(text) });
+
+/** n1 acknowledges a write at 5 s, and n2 returns the old value at 6 s. */
+function staleRead(faults, more = {}) {
+  const op = (atMs, type, f, value, node) => ({ timeNs: atMs * 1e6, type, f, value, node, process: 0 });
+  const events = [
+    ...faults.flatMap(({ atMs, f, value, nodes }) =>
+      ['invoke', 'info'].map((type) => ({ ...op(atMs, type, f, { ...value, nodes }), process: 'nemesis' })),
+    ),
+    ...[op(4900, 'invoke', 'write', 3), op(5000, 'ok', 'write', 3, 'n1')],
+    ...[op(5990, 'invoke', 'read', null), op(6000, 'ok', 'read', 1, 'n2')],
+  ];
+  const history = History.of(events.sort((a, b) => a.timeNs - b.timeNs));
+  const ops = [...history]
+    .filter(({ type, process }) => type === 'invoke' && process === 0)
+    .map(({ index }) => index);
+  const anomaly = {
+    type: 'nonlinearizable',
+    message: 'a read was stale',
+    ops,
+    detail: { shape: 'returned', last: ops[1] },
+  };
+  return { history, faults, anomaly, nodes, logs: [], results: [], ...more };
+}
+
+function told(input) {
+  const sentences = conclusionOf(input);
+  expectTrueConclusion(sentences, input);
+  return sentences.join(' ');
+}
+
+describe('a deposed leader that serves a read', () => {
+  const cut = { ...partition('21 12 23 32'), untilMs: 7000 };
+  const logs = [line('n2', 300, 'became-leader {"term":1}'), line('n1', 900, 'became-leader {"term":2}')];
+  const blocked = { from: 'n2', to: 'n1', sentNs: 5995e6, arrivesNs: null };
+  const input = staleRead([cut], { logs, messages: [blocked], isMinimal: true });
+
+  it('is told in time order', () => {
+    told(input);
+    expect(conclusionOf(input)).toEqual([
+      'A partition cut the leader n2 off from the other nodes at 0.500 s.',
+      'n1 was elected leader at 0.900 s while n2 stayed leader too, ' +
+        'and n1 acknowledged "write 3" at 5.000 s.',
+      'At 6.000 s, n2 answered "read" with the old value 1, without contacting another node.',
+    ]);
+  });
+
+  it('is said to answer alone only if the messages prove it', () => {
+    for (const messages of [undefined, [{ ...blocked, arrivesNs: 5996e6 }]])
+      expect(told({ ...input, messages })).not.toContain('without contacting');
+  });
+
+  it('points to its partition among many faults', () => {
+    const faults = [cut, ...[4000, 4500, 5500].map((atMs) => kill(atMs, ['n3']))];
+    expect(told(staleRead(faults, { logs }))).toContain(
+      'nodes at 0.500 s (among 1 partition and 3 kills, not confirmed as the cause)',
+    );
+  });
+
+  it.each([
+    ['0.500', '0.600'],
+    ['the leader n2', 'n3'],
+    ['n1 was', 'n3 was'],
+    ['while n2', 'while n3'],
+    ['write 3', 'write 4'],
+    ['n2 answered', 'n1 answered'],
+    ['value 1', 'value 3'],
+  ])('fails the oracle if "%s" becomes "%s"', (right, wrong) => {
+    const sentences = conclusionOf(input).map((each) => each.replace(right, wrong));
+    expect(() => expectTrueConclusion(sentences, input)).toThrow('is false');
+  });
+});
+
+describe('the words for a fault', () => {
+  const link = { links: links('21') };
+  const cases = [
+    ['API became unreachable', fault('api', 'break-api', { mode: 'unreachable' })],
+    ["n2's clock jumped 4 s back", fault('clock', 'bump-clock', { offsetMs: -4000 })],
+    ['back and forth by 3 min', fault('clock', 'strobe-clock', { offsetMs: 180_000 })],
+    ['began to run 10% fast', fault('clock', 'drift-clock', { ratio: 0.1 })],
+    ["n2's CPU was throttled", fault('cpu', 'throttle-cpu')],
+    [
+      'by 0.700 s, just before the file operation "rename a"',
+      fault('crash-point', 'crash-at', {}, { crashed: ['n2'], crashedBefore: { n2: 'rename a' } }),
+    ],
+    ['Clients of n2 disconnected', fault('disconnect', 'start-disconnect')],
+    ['(flipped bits)', fault('disk-corrupt', 'corrupt-disk', { damage: 'flip' })],
+    ['Disk syncs on n2 failed', fault('disk-error', 'fail-disk', { call: 'fsync' })],
+    ["n2's disk was full at 0.500 s for 200 ms", fault('disk-full', 'fill-disk')],
+    ['stalled by up to 2 s', fault('disk-slow', 'slow-disk', { stallMs: 2000 })],
+    ['DNS lookups on n2 failed', fault('dns', 'servfail')],
+    ['from n2 to n1 were silently dropped', fault('drop', 'start-drop', link)],
+    ['All three nodes were killed 2 ms later', kill(5002, nodes)],
+    ['n2 was killed', { ...kill(500), nodes }],
+    ["n2's disk was wiped", fault('lost-disk', 'lose-disk')],
+    ['n2 was asked to leave', fault('membership', 'remove-member')],
+    ['n2 ran into a memory limit', fault('memory', 'limit-memory')],
+    [
+      '80 ms of delay to messages from n2 to n1',
+      fault('packet', 'start-packet', { ...link, shape: { delayMs: 80 } }),
+    ],
+    ['one-way partition blocked messages from the other nodes to n2', partition('12 32')],
+    ['A partition blocked messages from n2 to the other nodes', partition('21 23 12')],
+    ['n2 was paused', fault('pause', 'pause')],
+    ['Pods went into a crash loop', fault('pods', 'break-pods', { mode: 'flapping' })],
+    ['erased 9 bytes not yet synced', fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 })],
+    ['before its response', fault('reset', 'reset-responses', link)],
+    ['killed after the grace period', fault('restart', 'terminate', {}, { killedAfterGrace: ['n2'] })],
+    ['an upgrade (v1 to v2)', fault('upgrade', 'upgrade', {}, { version: { n2: 'v1 to v2' } })],
+    ['Watch events were dropped', fault('watch', 'break-watch', { mode: 'dropped' })],
+    ['The fault "flush" was injected on n2', fault('cache', 'flush')],
+    ['(no effect was observed)', { ...kill(500), effectCount: 0 }],
+  ];
+
+  it.each(cases)('are "%s"', (words, record) => {
+    expect(told(staleRead([record], { isMinimal: true }))).toContain(words);
+  });
+
+  it('exist for every bundled nemesis', () => {
+    expect(cases.map(([, { nemesis }]) => nemesis)).toEqual(
+      expect.arrayContaining([...new Catalog().names('nemesis')]),
+    );
+  });
+
+  it('are true for every set of links between three nodes', () => {
+    for (let mask = 1; mask < 64; mask++) {
+      const text = ['12', '21', '13', '31', '23', '32'].filter((_, i) => mask & (1 << i)).join(' ');
+      expect(told(staleRead([partition(text)]))).toContain('partition');
+      expect(told(staleRead([fault('drop', 'start-drop', { links: links(text) })]))).toContain('dropped');
+    }
+  });
+});
+
+describe('of many faults', () => {
+  const many = [5200, 5400, 5600, 5800].map((atMs) => kill(atMs));
+
+  it('none is singled out without a clue', () => {
+    expect(told(staleRead(many))).toContain('4 kills were injected between 5.200 s and 5.800 s (whether');
+    expect(told(staleRead(many, { isMinimal: true }))).toContain('This run needs 4 kills');
+  });
+
+  it('those on other nodes, at other times or without effect are not named', () => {
+    const faults = [kill(100), kill(5200, ['n3']), kill(5400), { ...kill(5600), effectCount: 0 }, kill(7000)];
+    expect(told(staleRead(faults)).match(/killed at \S+/g)).toEqual(['killed at 5.400']);
+  });
+
+  it('a crash just after the acknowledgement is named', () => {
+    expect(told(staleRead([kill(5000, ['n1']), ...many]))).toContain('n1 was killed at that moment (among 5');
+  });
+
+  it('the one that reruns confirm is named', () => {
+    const counterfactuals = many.map(({ f, atMs, nodes }) => ({
+      fault: { f, timeNs: atMs * 1e6, thread: -1, value: { nodes } },
+      withIt: { failing: 25, futures: 30 },
+      without: { failing: atMs === 5400 ? 0 : 24, futures: 30 },
+    }));
+    expect(told(staleRead(many, { explanation: { counterfactuals } }))).toContain(
+      '. n2 was killed at 5.400 s.',
+    );
+  });
+
+  it('the one before the first violated invariant is named', () => {
+    const violation = {
+      type: 'durable',
+      message: 'durable violated at 1.000 s on n2: entry 4 is gone',
+      atNs: 1e9,
+    };
+    const text = told(
+      staleRead([kill(100), ...many], { results: [{ checker: 'invariants', anomalies: [violation] }] }),
+    );
+    expect(text).toMatch(/^n2 was killed at 0.100 s .* entry 4 is gone \(violating durable on n2\)/);
+  });
+});
+
+it('says that no fault is needed', () => {
+  expect(told(staleRead([]))).toContain('The failure needs no fault.');
+  expect(told(staleRead([kill(7000)]))).toContain('The failure came before the first fault.');
+});
+
+it('quotes a rare log line, but none of a kind that preceded the fault', () => {
+  const logs = [
+    line('n1', 100, 'ping failed'),
+    line('n1', 600, 'ping failed'),
+    line('n2', 800, 'truncated {"to":5}'),
+  ];
+  expect(told(staleRead([kill(500)], { logs }))).toContain('n2 logged "truncated: to 5" at 0.800 s');
+});
+
+it('finds a retry and a late message in the steps', () => {
+  const step = (atMs, lanes, title, receivedMs) => ({
+    kind: 'message',
+    operation: 0,
+    atMs,
+    lanes,
+    title,
+    receivedMs,
+  });
+  const requests = [4900, 4990].map((atMs) => step(atMs, ['process 0', 'n1'], 'put', atMs));
+  const textFor = (receivedMs) =>
+    told(
+      staleRead([], {
+        steps: { omitted: 0, steps: [...requests, step(4995, ['n1', 'n2'], 'evict', receivedMs)] },
+      }),
+    );
+  expect(textFor(6500)).toContain(
+    'the retried "write 3" at 5.000 s, but the "evict" message from n1 had not reached n2',
+  );
+  expect(textFor(5500)).not.toContain('evict');
+});
+
+it("gives a history file only the checker's message", () => {
+  expect(told(staleRead([], { nodes: [] }))).toBe('A read was stale.');
+});
+
+it('reads a run with missing fields, and with a witness outside its history', () => {
+  const { history } = staleRead([]);
+  const of = (result) =>
+    conclusionOfRun({ result: { scenario: { nodes: 3 }, ...result }, history, logs: [line('n1', 1, 'up')] });
+  for (const nemesis of new Catalog().names('nemesis')) {
+    for (const [ops, victims] of [[[-1, 99, 'x'], ['n1']], []]) {
+      const results = [
+        {
+          checker: 'own',
+          valid: false,
+          anomalies: [{ type: 'own', message: 'it broke', ops, detail: null }],
+        },
+      ];
+      const sentences = of({ results, faults: [{ nemesis, f: 'begin', atMs: 1, nodes: victims }] });
+      expect(sentences).toEqual([expect.not.stringMatching(/undefined|NaN/), 'It broke.']);
+    }
+  }
+  expect(of({ results: [], faults: [] })).toEqual([]);
+});
