@@ -157,10 +157,14 @@ function violationsMs(text: string, { results }: Run): number[] {
 }
 
 function failureMs({ anomaly, witness }: Run): number {
-  const ends = witness.map((op) => 1000 * (op.outcome === 'info' ? op.fromS : op.toS!));
-  const datedMs = Object(anomaly.detail).atMs ?? (anomaly.atNs ?? Infinity) / 1e6;
   // Seconds and nanoseconds round differently.
-  return Math.min(datedMs, ends.length === 0 ? Infinity : Math.max(...ends)) + 1e-7;
+  const ROUNDING_MS = 1e-7;
+  if (witness.length === 0 || anomaly.atNs !== undefined)
+    return (Object(anomaly.detail).atMs ?? (anomaly.atNs ?? Infinity) / 1e6) + ROUNDING_MS;
+  const last = witness.filter(
+    ({ outcome, end }) => outcome !== 'info' && witness.every(({ index }) => index < end),
+  );
+  return 1000 * Math.max(...(last.length > 0 ? last : witness).map((op) => op.toS ?? op.fromS)) + ROUNDING_MS;
 }
 
 function earlierFaults(run: Run): Run['faults'] {
@@ -174,7 +178,7 @@ function earlierFaults(run: Run): Run['faults'] {
 function quotes(text: string, { message }: Anomaly): boolean {
   const parts = /^(at [\d.]+ s, )?(.*?)…?(?: \(violating (\S+)( on [^)]*)?\))?$/.exec(text)!.slice(1);
   return parts
-    .flatMap((part = '') => part.split('…'))
+    .flatMap((part = '') => part.split(/[…"]/))
     .every((part) => message.toLowerCase().includes(part.replace(/, $/, '').toLowerCase()));
 }
 
@@ -215,7 +219,7 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
     throw new Error(`"${clause}" is false, in: ${sentences.join(' ')}`);
   };
   expect([1, 2, 3]).toContain(sentences.length);
-  for (const sentence of sentences) expectGrammatical(sentence);
+
   const texts = sentences.map((each) =>
     each.replace(/^[A-Z](?![A-Z])/, (first) => first.toLowerCase()).replace(/\.$/, ''),
   );
@@ -231,6 +235,8 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
       )
       .split('\n'),
   );
+  // The message of a violation is the target's own text, and may show a value such as `undefined`.
+  for (const text of [...clauses, outcome]) if (!text.includes('(violating ')) expectGrammatical(text);
   clauses.reduce((previousMs, clause) => timeOf(clause, previousMs, run) ?? fail(clause), 0);
   // No earlier fault is passed over in silence, except on the strength of experiments.
   if (input.nodes.length === 0 || input.explanation || /\(whether|, to fail/.test(texts.join())) return;

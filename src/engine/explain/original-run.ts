@@ -21,12 +21,20 @@ export function causeOfStored(
   failure: Failure,
   others: ComparedLogs = { failing: [], passing: [] },
 ): Explained['cause'] {
-  const { faults, results } = result!;
+  const { faults, outages, results } = result!;
   const anomaly = anomaliesLike(failure, results)[0]!;
   const rows = timelineOf({ history, logs, faults }, anomaly, others);
   const lanes = [...new Set(rows.flatMap((row) => row.lanes))];
   return {
-    conclusion: conclusionOf({ history, logs, faults, results, anomaly, nodes: nodesOfScenario(scenario) }),
+    conclusion: conclusionOf({
+      history,
+      logs,
+      faults,
+      outages,
+      results,
+      anomaly,
+      nodes: nodesOfScenario(scenario),
+    }),
     summary:
       "This conclusion comes from the original run's history, faults and logs; no experiment has confirmed it.",
     firstViolation: firstViolationOf(results),

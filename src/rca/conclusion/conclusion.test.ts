@@ -255,3 +255,26 @@ it('reads a run with missing fields, and with a witness outside its history', ()
   }
   expect(of({ results: [], faults: [] })).toEqual([]);
 });
+
+it('keeps the faults between the time that a checker gives and the end of the witness', () => {
+  const input = staleRead([kill(5500)]);
+  expect(told({ ...input, anomaly: { ...input.anomaly, detail: { atMs: 5000 } } })).toContain(
+    'n2 was killed',
+  );
+});
+
+it('quotes a harmless log line only for a lone operation of a minimal run', () => {
+  const input = staleRead([kill(500)], { logs: [line('n2', 800, 'breaker open')], isMinimal: true });
+  const anomaly = { type: 'shed', message: 'a read was shed', ops: input.anomaly.ops.slice(1) };
+  expect(told({ ...input, anomaly })).toContain('n2 logged "breaker open"');
+  expect(told({ ...input, anomaly, isMinimal: false })).not.toContain('logged');
+  expect(told(input)).not.toContain('logged');
+});
+
+it('names a fault that interrupted the only operation of the witness', () => {
+  const history = History.of(
+    ['invoke', 'info'].map((type, i) => ({ type, process: 0, f: 'read', value: null, timeNs: i * 1e9 })),
+  );
+  const anomaly = { type: 'interrupted', message: 'a read got no response', ops: [0] };
+  expect(told(staleRead([kill(500)], { history, anomaly }))).toContain('n2 was killed at 0.500 s');
+});

@@ -32,10 +32,17 @@ export function scopeOf({ history, anomaly }: ConclusionInput): Scope {
   const detail = fieldsOf(anomaly.detail);
   const named = namesIn([detail.node, detail.nodes].flat());
   const nodes = [...new Set([...named, ...ops.flatMap((op) => history.nodeOf(op) ?? [])])];
-  // An operation may time out long after the others have proved the anomaly.
-  const provenMs = ops.map((op) => (history.outcomeOf(op) === 'info' ? startMsOf : endMsOf)(history, op));
   const datedMs = typeof detail.atMs === 'number' ? detail.atMs : (anomaly.atNs ?? Infinity) / 1e6;
-  const untilMs = Math.min(datedMs, ops.length === 0 ? Infinity : provenMs.reduce((a, b) => Math.max(a, b)));
-  const fromMs = ops.reduce((ms, op) => Math.min(ms, startMsOf(history, op)), untilMs);
+  // With a witness, `detail.atMs` may be only the start of the problem, such as a lost job's first run.
+  const isDated = ops.length === 0 || anomaly.atNs !== undefined;
+  const untilMs = isDated ? datedMs : provenMsOf(history, ops);
+  const fromMs = ops.reduce((ms, op) => Math.min(ms, startMsOf(history, op)), datedMs);
   return { ops, nodes, fromMs: Number.isFinite(fromMs) ? fromMs : 0, untilMs };
+}
+
+/** An operation that was in flight at the last response may time out long after the anomaly was proved. */
+function provenMsOf(history: History, ops: readonly number[]): number {
+  const answered = ops.findLast((op) => history.outcomeOf(op) !== 'info');
+  const isLast = answered !== undefined && ops.every((op) => op < history.pairOf(answered));
+  return endMsOf(history, isLast ? answered : ops.at(-1)!);
 }

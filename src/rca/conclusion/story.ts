@@ -20,6 +20,8 @@ export function storyOf(input: ConclusionInput): Story {
   const [first] = faults;
   const sinceMs = first?.kind === 'fault' ? first.atMs : scope.fromMs;
   const hasRival = election?.rival !== undefined;
+  const followsFault =
+    first?.kind === 'fault' && candidates.length === 0 && (election?.atMs ?? -1) >= sinceMs;
   const update = decisiveUpdate(input, scope);
   const traced = update && withMessages(update, hasRival ? undefined : response, input);
   const overlap = first?.kind === 'no-fault' && !traced?.missed ? overlapIn(input, scope) : undefined;
@@ -35,9 +37,7 @@ export function storyOf(input: ConclusionInput): Story {
     violation,
     hasRival ? election : undefined,
     overlap ?? (isUpdateTelling ? traced : undefined),
-    first?.kind === 'fault' && election !== undefined && !hasRival && election.atMs >= sinceMs
-      ? election
-      : undefined,
+    followsFault && !hasRival ? election : undefined,
     violation === undefined && first?.kind !== 'faults' ? rareLogLine(input, sinceMs, scope) : undefined,
   ];
   const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX);

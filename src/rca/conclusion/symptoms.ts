@@ -1,5 +1,6 @@
 /** The first sign inside the system that something was wrong. It is usually close to the bug. */
 import { logEventName } from '../../core/log-event-name.ts';
+import type { LogLine } from '../../core/log-line.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
 import type { ConclusionInput, LogFact, ViolationFact } from './facts.ts';
 import type { Scope } from './scope.ts';
@@ -7,6 +8,8 @@ import type { Scope } from './scope.ts';
 /** A kind of line that a run has more often is routine. */
 const RARE_MAX = 3;
 const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncated|discard|lost|expired)/i;
+/** Elections and restarts are told from other evidence. */
+const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
 
@@ -23,21 +26,27 @@ export function earlierViolation(
   return atMs <= scope.untilMs ? { kind: 'violation', atMs, violation, isBeforeFaults } : undefined;
 }
 
-/** The first rare line between `sinceMs` and the failure that reports a problem of a new kind. */
-export function rareLogLine(
-  { logs, nodes }: ConclusionInput,
-  sinceMs: number,
-  scope: Scope,
-): LogFact | undefined {
-  const kinds = new Map<string, { readonly first: LogFact; count: number }>();
-  for (const line of logs) {
-    if (!ALARMING.test(line.text) || OF_HARNESS.test(line.text) || !nodes.includes(line.node)) continue;
+/**
+ * A rare line of a kind that first appears between `sinceMs` and the failure: the first that reports a
+ * problem. If a minimal run's witness is too small to tell a story, the last one of its node will do too.
+ */
+export function rareLogLine(input: ConclusionInput, sinceMs: number, scope: Scope): LogFact | undefined {
+  const isAnyKind = input.isMinimal && input.faults.length > 0 && scope.ops.length <= 1;
+  const kinds = new Map<string, { readonly line: LogLine; count: number }>();
+  for (const line of input.logs) {
+    const isCandidate = ALARMING.test(line.text) || (isAnyKind && !ROUTINE.test(line.text));
+    if (!isCandidate || OF_HARNESS.test(line.text) || !input.nodes.includes(line.node)) continue;
     const name = logEventName(line.text);
-    const kind = kinds.get(name) ?? { first: { kind: 'log', atMs: line.timeNs / 1e6, line }, count: 0 };
+    const kind = kinds.get(name) ?? { line, count: 0 };
     kind.count++;
     kinds.set(name, kind);
   }
-  return [...kinds.values()].find(
-    ({ first, count }) => count <= RARE_MAX && first.atMs > sinceMs && first.atMs < scope.untilMs,
-  )?.first;
+  const rare = [...kinds.values()]
+    .filter(({ count }) => count <= RARE_MAX)
+    .map(({ line }): LogFact => ({ kind: 'log', atMs: line.timeNs / 1e6, line }))
+    .filter(({ atMs }) => atMs > sinceMs && atMs < scope.untilMs);
+  return (
+    rare.find(({ line }) => ALARMING.test(line.text)) ??
+    rare.findLast(({ line }) => scope.nodes.includes(line.node))
+  );
 }

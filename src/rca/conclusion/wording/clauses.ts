@@ -15,6 +15,7 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 const SOON_MS = 100;
 const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 190;
+const JSON_OBJECT = /\{"\S{20,}\}/g;
 const INVARIANT_PREFIX = /^(\S+) violated at ([\d.]+ s)( on [^:]*)?: /;
 
 export function clauseOf(
@@ -52,9 +53,14 @@ export function clauseOf(
 export function messageText({ message }: Anomaly): string {
   const [prefix, name, time, where = ''] = INVARIANT_PREFIX.exec(message) ?? [];
   if (prefix === undefined) return String(message);
-  const what = message.slice(prefix.length);
+  const what = message.slice(prefix.length).replace(JSON_OBJECT, abridged);
   const isNodeNamed = what.includes(where.split(' ').at(-1)!);
   return `at ${time}, ${what} (violating ${name}${isNodeNamed ? '' : where})`;
+}
+
+/** A message or a command is known by its kind. */
+function abridged(json: string): string {
+  return /"kind":("[^"]*")/.exec(json)?.[1] ?? (json.length > LOG_CHARS_MAX ? '{…}' : json);
 }
 
 function whenText(fact: Fact, previous: Fact | undefined): string {
