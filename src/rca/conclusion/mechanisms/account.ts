@@ -35,7 +35,8 @@ function crashBetweenFiles({ run, observer }: Suspect): Sentences {
     .filter(({ protocol, kind }) => protocol === 'file' && kind === 'read');
   const paths = [...new Set(reads.map(({ resource }) => resource))];
   return [
-    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${lineOf(done.stack)} and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}.`,
+    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${lineOf(done.stack)} ` +
+      `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}.`,
     ...(paths.length === 2 ? [`After its restart, it read both ${paths.join(' and ')}.`] : []),
   ];
 }
@@ -64,6 +65,7 @@ function overlappingWrites({ run, request: one }: Suspect, { request: other }: S
   if (first?.protocol !== 'file' || second === undefined || !isSameData(first, second)) return null;
   return [
     `${one.node} handled ${nameOf(run.requestOf(first)!)} and ${nameOf(run.requestOf(second)!)} concurrently, without any fault.`,
-    `The first wrote \`${clipped(first.data)}\` to ${first.resource}, and then the second wrote \`${clipped(second.data)}\`${siteOf(run, second)}.`,
+    `The first wrote \`${clipped(first.data)}\` to ${first.resource}, ` +
+      `and then the second wrote \`${clipped(second.data)}\`${siteOf(run, second)}.`,
   ];
 }

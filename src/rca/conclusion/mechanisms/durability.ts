@@ -24,7 +24,8 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     const power = `${node} lost power${failure > request.responded ? ` ${later(run, request.responded, failure)}` : ''}`;
     if (lost !== undefined)
       return [
-        `${acknowledged} before ${whose} write to ${written === resource ? resource : `${written}, which it renames to ${resource},`} was synced${siteOf(run, call)}.`,
+        `${acknowledged} before ${whose} write to ` +
+          `${written === resource ? resource : `${written}, which it renames to ${resource},`} was synced${siteOf(run, call)}.`,
         `${power}, and that write was lost.`,
       ];
     const loss = lossesAt(run, failure).find(({ path, isNameLost }) => isNameLost && path === resource);
@@ -104,7 +105,8 @@ function tornWrite(run: Recording, crash: Crash, path: string): Sentences {
   const left = lost && lossesAt(run, lost.order).find((loss) => loss.path === path)?.after;
   if (!write || !left || left.length <= write.offset!) return null;
   return [
-    `${crashText(run, crash)}, before its write to ${path}${lineOf(write.stack)} was synced, which left a torn record in the file.`,
+    `${crashText(run, crash)}, before its write to ${path}${lineOf(write.stack)} was synced, ` +
+      `which left a torn record in the file.`,
   ];
 }
 
@@ -179,7 +181,8 @@ export function volatileStore(suspect: Suspect): Sentences {
           .at(-1)}`
       : 'writing it to disk';
     return [
-      `${peer} confirmed ${write.transaction ? 'the commit of ' : ''}${cited(run, write)} before ${state}${asynchronousCommit(run, write)}.`,
+      `${peer} confirmed ${write.transaction ? 'the commit of ' : ''}` +
+        `${cited(run, write)} before ${state}${asynchronousCommit(run, write)}.`,
       `${request.node} acknowledged ${nameOf(request)}, and ${crashText(run, crash)}, before the data was durable.`,
     ];
   });

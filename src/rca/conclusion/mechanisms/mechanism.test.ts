@@ -30,10 +30,10 @@ describe('durability', () => {
       run.request('add', 7).write('log', '7', 21).end();
       run.cutPower('api', loss);
     };
-    expect(lost(script(LOSS))).toMatchInlineSnapshot(`
-      "api acknowledged add 7 before its write to log was synced (app.js:21).
-      api lost power 3 ms later, and that write was lost."
-    `);
+    expect(lost(script(LOSS))).toBe(
+      'api acknowledged add 7 before its write to log was synced (app.js:21).\n' +
+        'api lost power 3 ms later, and that write was lost.',
+    );
     expect(lost(script(undefined))).toMatch(NO_CLAIM);
   });
 
@@ -55,10 +55,10 @@ describe('durability', () => {
         .end();
       run.cutPower('api', { ...LOSS, after, isNameLost: true });
     };
-    expect(lost(script('0'))).toMatchInlineSnapshot(`
-      "api acknowledged add 7 after its rename of new to log (app.js:5), but the directory was not synced.
-      api lost power 3 ms later, and an older log came back."
-    `);
+    expect(lost(script('0'))).toBe(
+      'api acknowledged add 7 after its rename of new to log (app.js:5), but the directory was not synced.\n' +
+        'api lost power 3 ms later, and an older log came back.',
+    );
     expect(lost(script('7'))).toMatch(NO_CLAIM);
   });
 
@@ -69,10 +69,10 @@ describe('durability', () => {
       rewrite(run.task('api'));
       run.kill('api');
     };
-    expect(lost(script(truncate))).toMatchInlineSnapshot(`
-      "api truncated log (app.js:8), which held earlier writes.
-      api was killed at 0.007 s, before the new content was written."
-    `);
+    expect(lost(script(truncate))).toBe(
+      'api truncated log (app.js:8), which held earlier writes.\n' +
+        'api was killed at 0.007 s, before the new content was written.',
+    );
     expect(lost(script((task) => truncate(task).write('log', '7')))).toMatch(NO_CLAIM);
     expect(lost(script((task) => truncate(task.write('snapshot', '7'))))).toMatch(NO_CLAIM);
   });
@@ -84,8 +84,8 @@ describe('durability', () => {
       run.task('api').file('read', ['log'], { data: Buffer.from(after) });
       run.kill('api', { kind: 'exited' });
     };
-    expect(explained('node-exit', script('{"a'))).toMatchInlineSnapshot(
-      `"api lost power at 0.005 s, before its write to log (app.js:4) was synced, which left a torn record in the file."`,
+    expect(explained('node-exit', script('{"a'))).toBe(
+      'api lost power at 0.005 s, before its write to log (app.js:4) was synced, which left a torn record in the file.',
     );
     expect(explained('node-exit', script(''))).toBe('');
   });
@@ -96,10 +96,10 @@ describe('durability', () => {
       flush(run.task('api'));
       run.kill('api');
     };
-    expect(lost(script(() => {}))).toMatchInlineSnapshot(`
-      "api acknowledged add 7 without having written it to disk or to another node.
-      api was killed 3 ms later, and had still not stored it."
-    `);
+    expect(lost(script(() => {}))).toBe(
+      'api acknowledged add 7 without having written it to disk or to another node.\n' +
+        'api was killed 3 ms later, and had still not stored it.',
+    );
     expect(lost(script((task) => task.write('log', '42')))).toMatch(NO_CLAIM);
     expect(lost(script((task) => task.call('db', set(42), 'UPDATE 1')))).toMatch(NO_CLAIM);
   });
@@ -112,10 +112,10 @@ describe('durability', () => {
       if (isSynced) writer.file('fsync', ['pg_wal/01']);
       run.cutPower('db', isSynced ? undefined : LOSS);
     };
-    expect(explained('read-too-low', script(false))).toMatchInlineSnapshot(`
-      "db confirmed \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) before syncing its WAL.
-      api acknowledged add 7, and db lost power at 0.006 s, before the data was durable."
-    `);
+    expect(explained('read-too-low', script(false))).toBe(
+      'db confirmed `UPDATE t SET n = n + 7 WHERE id = 1` (app.js:3) before syncing its WAL.\n' +
+        'api acknowledged add 7, and db lost power at 0.006 s, before the data was durable.',
+    );
     expect(explained('read-too-low', script(true))).toMatch(NO_CLAIM);
   });
 
@@ -133,23 +133,24 @@ describe('a response', () => {
 
   it('despite a failed write is named, unless a retry succeeded', () => {
     const fail = (add) => add.call('db', INCREMENT, 'ERROR', 3);
-    expect(after((add) => fail(add).end())).toMatchInlineSnapshot(
-      `"api acknowledged add 7 although its \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) failed with ERROR 40001: conflict."`,
+    expect(after((add) => fail(add).end())).toBe(
+      'api acknowledged add 7 although its `UPDATE t SET n = n + 7 WHERE id = 1` (app.js:3) ' +
+        'failed with ERROR 40001: conflict.',
     );
     expect(after((add) => fail(add).call('db', INCREMENT, 'UPDATE 1').end())).toMatch(NO_CLAIM);
   });
 
   it('before the write is named, unless the write preceded the read', () => {
-    expect(after((add) => add.end().loseRequest('db', INCREMENT, 3))).toMatchInlineSnapshot(`
-      "api acknowledged add 7 before db had confirmed \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3).
-      That write never reached db (the connection was reset)."
-    `);
+    expect(after((add) => add.end().loseRequest('db', INCREMENT, 3))).toBe(
+      'api acknowledged add 7 before db had confirmed `UPDATE t SET n = n + 7 WHERE id = 1` (app.js:3).\n' +
+        'That write never reached db (the connection was reset).',
+    );
     expect(after((add) => add.end().call('db', INCREMENT, 'UPDATE 1'))).toMatch(NO_CLAIM);
   });
 
   it('after an update of no row, or a commit that rolled back, is named', () => {
-    expect(after((add) => add.call('db', set(7), 'UPDATE 0').end())).toMatchInlineSnapshot(
-      `"api acknowledged add 7 although its \`UPDATE t SET n = 7 WHERE id = 1\` had no effect: the reply was UPDATE 0."`,
+    expect(after((add) => add.call('db', set(7), 'UPDATE 0').end())).toBe(
+      'api acknowledged add 7 although its `UPDATE t SET n = 7 WHERE id = 1` had no effect: the reply was UPDATE 0.',
     );
     const aborted = (add) =>
       add
@@ -158,32 +159,33 @@ describe('a response', () => {
         .call('db', DONE, 'ERROR')
         .call('db', 'COMMIT', 'ROLLBACK')
         .end();
-    expect(after(aborted)).toMatchInlineSnapshot(`
-      "api acknowledged add 7 although its \`UPDATE t SET n = n + 7 WHERE id = 1\` was rolled back.
-      In the same transaction, \`UPDATE jobs SET done = true WHERE id = 7\` had failed with ERROR 40001: conflict."
-    `);
+    expect(after(aborted)).toBe(
+      'api acknowledged add 7 although its `UPDATE t SET n = n + 7 WHERE id = 1` was rolled back.\n' +
+        'In the same transaction, `UPDATE jobs SET done = true WHERE id = 7` had failed with ERROR 40001: conflict.',
+    );
   });
 
   it('without a write is traced to a failed call, a failed first attempt or a failed flush', () => {
-    expect(after((add) => add.loseRequest('db', 'BEGIN').end())).toMatchInlineSnapshot(
-      `"api acknowledged add 7 without a write, although its \`BEGIN\` never reached db (the connection was reset)."`,
+    expect(after((add) => add.loseRequest('db', 'BEGIN').end())).toBe(
+      'api acknowledged add 7 without a write, although its `BEGIN` never reached db (the connection was reset).',
     );
     const retry = (run) => {
       run.request('submit', 7).loseRequest('db', INSERT, 3).end('info');
       run.request('submit', 7).end();
     };
-    expect(explained('lost-effect', retry)).toMatchInlineSnapshot(`
-      "In the first attempt at submit 7, api's \`INSERT INTO t VALUES (7)\` (app.js:3) never reached db (the connection was reset).
-      api acknowledged the client's retry without a write."
-    `);
+    expect(explained('lost-effect', retry)).toBe(
+      "In the first attempt at submit 7, api's `INSERT INTO t VALUES (7)` (app.js:3) never " +
+        'reached db (the connection was reset).\n' +
+        "api acknowledged the client's retry without a write.",
+    );
     const flush = (reply) => (run) => {
       run.request('add', 7).end();
       run.task('api').call('db', set(42), reply);
     };
-    expect(explained('read-too-low', flush('ERROR'))).toMatchInlineSnapshot(`
-      "api acknowledged add 7 before writing it to db.
-      In the background, its next \`UPDATE t SET n = 42 WHERE id = 1\` failed with ERROR 40001: conflict."
-    `);
+    expect(explained('read-too-low', flush('ERROR'))).toBe(
+      'api acknowledged add 7 before writing it to db.\n' +
+        'In the background, its next `UPDATE t SET n = 42 WHERE id = 1` failed with ERROR 40001: conflict.',
+    );
     expect(explained('read-too-low', flush('UPDATE 1'))).toBe('');
   });
 
@@ -192,19 +194,19 @@ describe('a response', () => {
       const other = run.request('add', 1).call('db', 'BEGIN', 'BEGIN', 2).end('info');
       run.request('add', 7).useConnectionsOf(other).call('db', INCREMENT, 'UPDATE 1').end();
     };
-    expect(explained('read-too-low', script)).toMatchInlineSnapshot(`
-      "api acknowledged add 7 after \`UPDATE t SET n = n + 7 WHERE id = 1\`.
-      That connection was still in another request's transaction, begun at 0.002 s (app.js:2), which never committed."
-    `);
+    expect(explained('read-too-low', script)).toBe(
+      'api acknowledged add 7 after `UPDATE t SET n = n + 7 WHERE id = 1`.\n' +
+        "That connection was still in another request's transaction, begun at 0.002 s (app.js:2), which never committed.",
+    );
   });
 
   it('that reports an executed write as failed is named, but not one that reports an unknown outcome', () => {
     const script = (type) => (run) =>
       run.request('add', 7).loseReply('db', INCREMENT, 'UPDATE 1', 3).end(type);
-    expect(explained('read-too-high', script('fail'))).toMatchInlineSnapshot(`
-      "api's \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
-      api reported add 7 as failed, but db executed the write."
-    `);
+    expect(explained('read-too-high', script('fail'))).toBe(
+      "api's `UPDATE t SET n = n + 7 WHERE id = 1` (app.js:3) got no reply (the connection was reset).\n" +
+        'api reported add 7 as failed, but db executed the write.',
+    );
     expect(explained('read-too-high', script('info'))).toMatch(NO_CLAIM);
   });
 });
@@ -219,10 +221,10 @@ describe('interleaving', () => {
     });
 
   it('names a lost update, but not with a row lock, increments or different rows', () => {
-    expect(race('0', set(7), set(3))).toMatchInlineSnapshot(`
-      "Two concurrent add requests on api and api2 both got 0 from \`SELECT n FROM t WHERE id = 1\` (app.js:2).
-      Then the second one's \`UPDATE t SET n = 3 WHERE id = 1\` (app.js:3) overwrote the first one's update."
-    `);
+    expect(race('0', set(7), set(3))).toBe(
+      'Two concurrent add requests on api and api2 both got 0 from `SELECT n FROM t WHERE id = 1` (app.js:2).\n' +
+        "Then the second one's `UPDATE t SET n = 3 WHERE id = 1` (app.js:3) overwrote the first one's update.",
+    );
     expect(race('7', set(7), set(10))).toBe('');
     expect(race('0', INCREMENT, INCREMENT)).toBe('');
     expect(race('0', set(7), set(3, 2))).toBe('');
@@ -233,10 +235,10 @@ describe('interleaving', () => {
       run.request('add', 7).call('db', set(7), 'UPDATE 1').end();
       run.request('add', 3, node).call('db', set(3), 'UPDATE 1').end();
     };
-    expect(explained('read-too-low', script('api2'))).toMatchInlineSnapshot(`
-      "api stored add 7 with \`UPDATE t SET n = 7 WHERE id = 1\`.
-      For add 3, api2 overwrote that with \`UPDATE t SET n = 3 WHERE id = 1\`, without reading it from db."
-    `);
+    expect(explained('read-too-low', script('api2'))).toBe(
+      'api stored add 7 with `UPDATE t SET n = 7 WHERE id = 1`.\n' +
+        'For add 3, api2 overwrote that with `UPDATE t SET n = 3 WHERE id = 1`, without reading it from db.',
+    );
     expect(explained('read-too-low', script('api'))).toBe('');
   });
 
@@ -246,10 +248,10 @@ describe('interleaving', () => {
     const dequeues = [1, 0].map((count) => [run.request('dequeue').call('db', SELECT, '7'), count]);
     for (const [dequeue, count] of dequeues)
       dequeue.call('db', 'DELETE FROM t WHERE id = 1', `DELETE ${count}`).end();
-    expect(run.explain('duplicated', { value: 7 })).toMatchInlineSnapshot(`
-      "Two concurrent dequeue requests on api both got 7 from \`SELECT n FROM t WHERE id = 1\`.
-      Then both went on to write, the second with \`DELETE FROM t WHERE id = 1\`."
-    `);
+    expect(run.explain('duplicated', { value: 7 })).toBe(
+      'Two concurrent dequeue requests on api both got 7 from `SELECT n FROM t WHERE id = 1`.\n' +
+        'Then both went on to write, the second with `DELETE FROM t WHERE id = 1`.',
+    );
   });
 
   it('says that a lock expired only if it was not released', () => {
@@ -263,10 +265,11 @@ describe('interleaving', () => {
         .end();
       one.call('redis', 'SET c 7', 'OK').end();
     };
-    expect(explained('read-too-low', script(false), fromCache)).toMatchInlineSnapshot(`
-      "Two concurrent add requests on api2 and api both got 0 from \`GET c\`.
-      api's lock \`lock\` expired during a pause of api, and the second one's \`SET c 7\` overwrote the first one's update."
-    `);
+    expect(explained('read-too-low', script(false), fromCache)).toBe(
+      'Two concurrent add requests on api2 and api both got 0 from `GET c`.\n' +
+        "api's lock `lock` expired during a pause of api, and the second one's `SET c 7` overwrote " +
+        "the first one's update.",
+    );
     expect(explained('read-too-low', script(true), fromCache)).toContain('was released too early');
   });
 
@@ -278,10 +281,10 @@ describe('interleaving', () => {
       run.request('read').call('db', 'SELECT n FROM t', '3').end();
       transfer.call('db', set(17, 2), 'UPDATE 1').call('db', 'COMMIT').end('info');
     };
-    expect(explained('wrong-total', script(false), () => {})).toMatchInlineSnapshot(`
-      "api applied transfer 7 in separate commits: first \`UPDATE t SET n = 3 WHERE id = 1\`.
-      A concurrent read ran before the next step, \`UPDATE t SET n = 17 WHERE id = 2\`, had completed."
-    `);
+    expect(explained('wrong-total', script(false), () => {})).toBe(
+      'api applied transfer 7 in separate commits: first `UPDATE t SET n = 3 WHERE id = 1`.\n' +
+        'A concurrent read ran before the next step, `UPDATE t SET n = 17 WHERE id = 2`, had completed.',
+    );
     expect(explained('wrong-total', script(true), () => {})).toMatch(NO_CLAIM);
   });
 
@@ -297,10 +300,10 @@ describe('interleaving', () => {
         .end();
       read.call('db', 'SELECT n FROM t WHERE id = 2', '17').end();
     };
-    expect(explained('wrong-total', script('BEGIN'), () => {})).toMatchInlineSnapshot(`
-      "api answered the read with 2 separate queries, such as \`SELECT n FROM t WHERE id = 1\`.
-      The transfer 7 committed between that query and \`SELECT n FROM t WHERE id = 2\`."
-    `);
+    expect(explained('wrong-total', script('BEGIN'), () => {})).toBe(
+      'api answered the read with 2 separate queries, such as `SELECT n FROM t WHERE id = 1`.\n' +
+        'The transfer 7 committed between that query and `SELECT n FROM t WHERE id = 2`.',
+    );
     expect(explained('wrong-total', script('BEGIN ISOLATION LEVEL REPEATABLE READ'), () => {})).toMatch(
       NO_CLAIM,
     );
@@ -317,10 +320,11 @@ describe('interleaving', () => {
       slow.call('db', 'COMMIT').end();
       worker.call('db', 'SELECT id FROM jobs WHERE seq > 2', result);
     };
-    expect(explained('lost-effect', script('SELECT 0'))).toMatchInlineSnapshot(`
-      "For submit 7, api's \`INSERT INTO jobs VALUES (7)\` committed only after a later insert had.
-      worker had read that later row by then, and its next \`SELECT id FROM jobs WHERE seq > 2\` skipped the earlier one."
-    `);
+    expect(explained('lost-effect', script('SELECT 0'))).toBe(
+      "For submit 7, api's `INSERT INTO jobs VALUES (7)` committed only after a later insert had.\n" +
+        'worker had read that later row by then, and its next `SELECT id FROM jobs WHERE seq > 2` ' +
+        'skipped the earlier one.',
+    );
     expect(explained('lost-effect', script('7'))).toMatch(NO_CLAIM);
   });
 });
@@ -331,10 +335,10 @@ describe('a repeated write', () => {
   const loseReply = (add, sql) => add.loseReply('db', sql, 'UPDATE 1', 3);
 
   it('is named after a lost reply', () => {
-    expect(retry(loseReply)).toMatchInlineSnapshot(`
-      "For add 7, api's \`UPDATE t SET n = n + 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
-      api retried it 1 ms later, and db executed both attempts."
-    `);
+    expect(retry(loseReply)).toBe(
+      "For add 7, api's `UPDATE t SET n = n + 7 WHERE id = 1` (app.js:3) got no reply (the connection was reset).\n" +
+        'api retried it 1 ms later, and db executed both attempts.',
+    );
   });
 
   it('is not named if the first attempt had no effect, the write is idempotent, or data is missing', () => {
@@ -350,10 +354,10 @@ describe('a repeated write', () => {
       run.request('write', 3).call('db', set(3), 'UPDATE 1').end();
       write.call('db', set(7), 'UPDATE 1').end();
     };
-    expect(explained('nonlinearizable', script)).toMatchInlineSnapshot(`
-      "For write 7, api's \`UPDATE t SET n = 7 WHERE id = 1\` (app.js:3) got no reply (the connection was reset).
-      api retried it 3 ms later, and db executed both attempts, with write 3 in between."
-    `);
+    expect(explained('nonlinearizable', script)).toBe(
+      "For write 7, api's `UPDATE t SET n = 7 WHERE id = 1` (app.js:3) got no reply (the connection was reset).\n" +
+        'api retried it 3 ms later, and db executed both attempts, with write 3 in between.',
+    );
     expect(retry(loseReply, set(7), 'nonlinearizable')).toMatch(NO_CLAIM);
   });
 
@@ -366,10 +370,10 @@ describe('a repeated write', () => {
       );
       for (const worker of workers) worker.call('db', INSERT, 'INSERT 0 1');
     };
-    expect(explained('duplicated-effect', script)).toMatchInlineSnapshot(`
-      "worker took submit 7 at 0.003 s, and worker2 took it too during a pause of worker, with \`RPOPLPUSH jobs busy\`.
-      worker and worker2 both ran \`INSERT INTO t VALUES (7)\`."
-    `);
+    expect(explained('duplicated-effect', script)).toBe(
+      'worker took submit 7 at 0.003 s, and worker2 took it too during a pause of worker, with `RPOPLPUSH jobs busy`.\n' +
+        'worker and worker2 both ran `INSERT INTO t VALUES (7)`.',
+    );
   });
 
   it('is traced to the crash of a worker, and not confused with the job of another id', () => {
@@ -379,28 +383,26 @@ describe('a repeated write', () => {
       run.kill('worker');
       run.task('worker').call('db', INSERT, 'INSERT 0 1', 5).call('db', DONE, 'UPDATE 1', 6);
     };
-    expect(explained('duplicated-effect', script(INSERT))).toMatchInlineSnapshot(`
-      "worker ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7, and was killed 3 ms later.
-      Its next step, \`UPDATE jobs SET done = true WHERE id = 7\` (app.js:6), was not done, and worker repeated the INSERT at 0.007 s."
-    `);
+    expect(explained('duplicated-effect', script(INSERT))).toBe(
+      'worker ran `INSERT INTO t VALUES (7)` (app.js:5) for submit 7, and was killed 3 ms later.\n' +
+        'Its next step, `UPDATE jobs SET done = true WHERE id = 7` (app.js:6), was not done, and ' +
+        'worker repeated the INSERT at 0.007 s.',
+    );
     expect(explained('duplicated-effect', script('INSERT INTO t VALUES (17)'))).toMatch(NO_CLAIM);
   });
 
   it('is traced to a check that both requests passed, but only if they overlapped', () => {
     const check = (run) => run.request('submit', 7).call('db', SELECT, 'SELECT 0', 4);
     const insert = (submit) => submit.call('db', INSERT, 'INSERT 0 1', 5).end();
-    expect(
-      explained('duplicated-effect', (run) => [check(run), check(run)].map(insert)),
-    ).toMatchInlineSnapshot(`
-      "Two concurrent tasks on api both got no rows from \`SELECT n FROM t WHERE id = 1\` (app.js:4).
-      Both then ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7: the check and the write are not atomic."
-    `);
-    expect(
-      explained('duplicated-effect', (run) => [insert(check(run)), insert(check(run))]),
-    ).toMatchInlineSnapshot(`
-      "api ran \`INSERT INTO t VALUES (7)\` (app.js:5) for submit 7 at 0.003 s.
-      api ran it again for the client's retry 3 ms later, after it got no rows from \`SELECT n FROM t WHERE id = 1\` (app.js:4)."
-    `);
+    expect(explained('duplicated-effect', (run) => [check(run), check(run)].map(insert))).toBe(
+      'Two concurrent tasks on api both got no rows from `SELECT n FROM t WHERE id = 1` (app.js:4).\n' +
+        'Both then ran `INSERT INTO t VALUES (7)` (app.js:5) for submit 7: the check and the write are not atomic.',
+    );
+    expect(explained('duplicated-effect', (run) => [insert(check(run)), insert(check(run))])).toBe(
+      'api ran `INSERT INTO t VALUES (7)` (app.js:5) for submit 7 at 0.003 s.\n' +
+        "api ran it again for the client's retry 3 ms later, after it got no rows from `SELECT n " +
+        'FROM t WHERE id = 1` (app.js:4).',
+    );
   });
 });
 
@@ -412,10 +414,10 @@ describe('unfinished work', () => {
       if (isFinished) worker.call('db', INSERT, 'INSERT 0 1');
       run.kill('worker');
     };
-    expect(explained('lost-effect', script('7', false))).toMatchInlineSnapshot(`
-      "worker took submit 7 from redis with \`RPOP jobs\` (app.js:4).
-      But worker was killed 3 ms later, before its next write, and no node finished the work."
-    `);
+    expect(explained('lost-effect', script('7', false))).toBe(
+      'worker took submit 7 from redis with `RPOP jobs` (app.js:4).\n' +
+        'But worker was killed 3 ms later, before its next write, and no node finished the work.',
+    );
     expect(explained('lost-effect', script('7', true))).toMatch(NO_CLAIM);
     expect(explained('lost-effect', script('8', false))).toMatch(NO_CLAIM);
   });
@@ -429,10 +431,12 @@ describe('unfinished work', () => {
         .end('info');
       run.request('submit', 7).call('redis', 'SET k:7 x NX', 'nil', 2).end();
     };
-    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
-      "api ran \`SET k:7 x NX\` (app.js:2), but the next step, \`INSERT INTO t VALUES (7)\` (app.js:3), never reached db (the connection was reset).
-      The client's retry of submit 7 got nil from the first of these steps, and was acknowledged without doing the work."
-    `);
+    expect(explained('lost-effect', script)).toBe(
+      'api ran `SET k:7 x NX` (app.js:2), but the next step, `INSERT INTO t VALUES (7)` ' +
+        '(app.js:3), never reached db (the connection was reset).\n' +
+        "The client's retry of submit 7 got nil from the first of these steps, and was " +
+        'acknowledged without doing the work.',
+    );
   });
 
   it('names a job that was marked as done after its write, only if that write failed', () => {
@@ -440,10 +444,10 @@ describe('unfinished work', () => {
       run.request('submit', 7).call('db', 'INSERT INTO jobs VALUES (7)', 'INSERT 0 1').end();
       run.task('worker').call('db', INSERT, reply).call('db', DONE, 'UPDATE 1');
     };
-    expect(explained('lost-effect', script('ERROR'))).toMatchInlineSnapshot(`
-      "For submit 7, worker's \`INSERT INTO t VALUES (7)\` failed with ERROR 40001: conflict.
-      worker went on with \`UPDATE jobs SET done = true WHERE id = 7\`, and no node repeated the failed write."
-    `);
+    expect(explained('lost-effect', script('ERROR'))).toBe(
+      "For submit 7, worker's `INSERT INTO t VALUES (7)` failed with ERROR 40001: conflict.\n" +
+        'worker went on with `UPDATE jobs SET done = true WHERE id = 7`, and no node repeated the failed write.',
+    );
     expect(explained('lost-effect', script('INSERT 0 1'))).toMatch(NO_CLAIM);
   });
 
@@ -456,10 +460,10 @@ describe('unfinished work', () => {
         .end('fail');
       run.request('transfer', 1).useConnectionsOf(failed).call('db', end).end();
     };
-    expect(explained('wrong-total', script('COMMIT'))).toMatchInlineSnapshot(`
-      "For transfer 7, api ran \`UPDATE t SET n = 3 WHERE id = 1\` and left the transaction open.
-      Another request used the same connection, and its \`COMMIT\` committed that write."
-    `);
+    expect(explained('wrong-total', script('COMMIT'))).toBe(
+      'For transfer 7, api ran `UPDATE t SET n = 3 WHERE id = 1` and left the transaction open.\n' +
+        'Another request used the same connection, and its `COMMIT` committed that write.',
+    );
     expect(explained('wrong-total', script('ROLLBACK'))).toBe('');
   });
 
@@ -470,10 +474,10 @@ describe('unfinished work', () => {
         .call('db', 'BEGIN')
         .useConnectionsOf(run.task('api'))
         .call('db', set(3), 'UPDATE 1');
-    expect(explained('wrong-total', script)).toMatchInlineSnapshot(`
-      "For transfer 7, api sent \`BEGIN\` on one connection to db.
-      It sent \`UPDATE t SET n = 3 WHERE id = 1\` on another connection, outside that transaction."
-    `);
+    expect(explained('wrong-total', script)).toBe(
+      'For transfer 7, api sent `BEGIN` on one connection to db.\n' +
+        'It sent `UPDATE t SET n = 3 WHERE id = 1` on another connection, outside that transaction.',
+    );
   });
 
   it('follows the only job although the worker knows it by another id', () => {
@@ -482,10 +486,10 @@ describe('unfinished work', () => {
       run.task('worker').call('db', 'DELETE FROM jobs WHERE seq = 1', 'DELETE 1');
       run.kill('worker');
     };
-    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
-      "For submit 7, worker ran \`DELETE FROM jobs WHERE seq = 1\`.
-      But worker was killed 3 ms later, before its next write, and no node finished the work."
-    `);
+    expect(explained('lost-effect', script)).toBe(
+      'For submit 7, worker ran `DELETE FROM jobs WHERE seq = 1`.\n' +
+        'But worker was killed 3 ms later, before its next write, and no node finished the work.',
+    );
   });
 
   it('names half a transfer, but not one that the crash rolled back', () => {
@@ -493,10 +497,10 @@ describe('unfinished work', () => {
       run.request('transfer', 7).call('db', first).call('db', set(3), 'UPDATE 1', 2);
       run.kill('api');
     };
-    expect(explained('wrong-total', script('SELECT 0'))).toMatchInlineSnapshot(`
-      "For transfer 7, api ran \`UPDATE t SET n = 3 WHERE id = 1\` (app.js:2) outside a transaction.
-      That write stayed, but api was killed 3 ms later, before its next write."
-    `);
+    expect(explained('wrong-total', script('SELECT 0'))).toBe(
+      'For transfer 7, api ran `UPDATE t SET n = 3 WHERE id = 1` (app.js:2) outside a transaction.\n' +
+        'That write stayed, but api was killed 3 ms later, before its next write.',
+    );
     expect(explained('wrong-total', script('BEGIN'))).toMatch(NO_CLAIM);
   });
 });
@@ -519,18 +523,19 @@ describe('a stale read', () => {
   };
 
   it('is traced to the order of the steps around a cache', () => {
-    expect(cached('query write invalidate fill')).toMatchInlineSnapshot(`
-      "A read on api got 0 from db; then api stored add 7 in db and ran \`DEL c\` (app.js:4) on the cache.
-      Only after that did the earlier request put its old value into the cache, with \`SET c 0\` (app.js:11)."
-    `);
-    expect(cached('invalidate query fill write')).toMatchInlineSnapshot(`
-      "api ran \`DEL c\` (app.js:4) on the cache before add 7 was committed in db.
-      A concurrent read still got 0 from db, and put that old value back into the cache with \`SET c 0\` (app.js:11)."
-    `);
-    expect(cached('query fill write fail')).toMatchInlineSnapshot(`
-      "api stored add 7 in db and acknowledged it, but its \`DEL c\` (app.js:4) never reached redis (the connection was reset).
-      api then answered a read from the old cache entry in redis, with \`GET c\` (app.js:9)."
-    `);
+    expect(cached('query write invalidate fill')).toBe(
+      'A read on api got 0 from db; then api stored add 7 in db and ran `DEL c` (app.js:4) on the cache.\n' +
+        'Only after that did the earlier request put its old value into the cache, with `SET c 0` (app.js:11).',
+    );
+    expect(cached('invalidate query fill write')).toBe(
+      'api ran `DEL c` (app.js:4) on the cache before add 7 was committed in db.\n' +
+        'A concurrent read still got 0 from db, and put that old value back into the cache with `SET c 0` (app.js:11).',
+    );
+    expect(cached('query fill write fail')).toBe(
+      'api stored add 7 in db and acknowledged it, but its `DEL c` (app.js:4) never reached ' +
+        'redis (the connection was reset).\n' +
+        'api then answered a read from the old cache entry in redis, with `GET c` (app.js:9).',
+    );
   });
 
   it('is not blamed on a cache that was filled or invalidated after the write', () => {
@@ -541,14 +546,14 @@ describe('a stale read', () => {
   it('is traced to memory or a replica, unless the reader asked the node with the write', () => {
     const add = (run) => run.request('add', 7).call('db', INCREMENT, 'UPDATE 1').end();
     const fromReplica = (run) => run.request('read').call('replica', SELECT, '0', 9).end();
-    expect(explained('read-too-low', add, fromMemory)).toMatchInlineSnapshot(`
-      "api stored add 7 in db and acknowledged it at 0.002 s.
-      api answered a read at 0.003 s from its own state, without asking db."
-    `);
-    expect(explained('read-too-low', add, fromReplica)).toMatchInlineSnapshot(`
-      "api stored add 7 in db and acknowledged it at 0.002 s.
-      api answered a read at 0.004 s from replica (app.js:9), without asking db."
-    `);
+    expect(explained('read-too-low', add, fromMemory)).toBe(
+      'api stored add 7 in db and acknowledged it at 0.002 s.\n' +
+        'api answered a read at 0.003 s from its own state, without asking db.',
+    );
+    expect(explained('read-too-low', add, fromReplica)).toBe(
+      'api stored add 7 in db and acknowledged it at 0.002 s.\n' +
+        'api answered a read at 0.004 s from replica (app.js:9), without asking db.',
+    );
     expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
   });
 });
@@ -574,10 +579,10 @@ describe('without a pattern', () => {
       run.task('api').write('outbox', '7');
       run.kill('api');
     };
-    expect(explained('lost-effect', script)).toMatchInlineSnapshot(`
-      "The last write for submit 7 was api's \`write outbox\` (app.js:2).
-      api was killed at 0.006 s, after its \`write cursor\` (app.js:6)."
-    `);
+    expect(explained('lost-effect', script)).toBe(
+      "The last write for submit 7 was api's `write outbox` (app.js:2).\n" +
+        'api was killed at 0.006 s, after its `write cursor` (app.js:6).',
+    );
   });
 
   it('a crash between two files is described, unless the first change was long before', () => {
@@ -589,20 +594,20 @@ describe('without a pattern', () => {
       run.kill('api');
       for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
     };
-    expect(explained('read-too-high', script(0), fromMemory)).toMatchInlineSnapshot(`
-      "api was killed at 0.006 s, after \`rename new to snapshot\` (app.js:5) and before \`truncate log\`.
-      After its restart, it read both snapshot and log."
-    `);
+    expect(explained('read-too-high', script(0), fromMemory)).toBe(
+      'api was killed at 0.006 s, after `rename new to snapshot` (app.js:5) and before `truncate log`.\n' +
+        'After its restart, it read both snapshot and log.',
+    );
     expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(NO_CLAIM);
   });
 
   it('two writes to one file are quoted only if their requests overlapped', () => {
     const start = (run, n) => run.request('add', n).write('log', `n=${n}`, 4);
     const lost = (script) => explained('read-too-low', script, fromMemory);
-    expect(lost((run) => [start(run, 7), start(run, 3)].map((add) => add.end()))).toMatchInlineSnapshot(`
-      "api handled add 7 and add 3 concurrently, without any fault.
-      The first wrote \`n=7\` to log, and then the second wrote \`n=3\` (app.js:4)."
-    `);
+    expect(lost((run) => [start(run, 7), start(run, 3)].map((add) => add.end()))).toBe(
+      'api handled add 7 and add 3 concurrently, without any fault.\n' +
+        'The first wrote `n=7` to log, and then the second wrote `n=3` (app.js:4).',
+    );
     expect(lost((run) => [start(run, 7).end(), start(run, 3).end()])).toBe('');
   });
 });

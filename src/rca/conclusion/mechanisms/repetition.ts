@@ -111,7 +111,8 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
   const verb = isApplied(first) && isApplied(second) ? 'executed' : 'received';
   return [
     `For ${nameOf(request)}, ${node}'s ${cited(run, first)} ${failureOf(run, first, second.sent)}.`,
-    `${node} retried it ${later(run, first.sent, second.sent)}, and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : ''}.`,
+    `${node} retried it ${later(run, first.sent, second.sent)}, ` +
+      `and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : ''}.`,
   ];
 }
 
@@ -124,7 +125,9 @@ function redone(suspect: Suspect, [first, second]: Pair): Sentences {
   const own = nextWrite(suspect, first, crash?.at ?? second.sent);
   const isRecorded = own !== undefined && mayHaveApplied(own) && own.received < second.sent;
   const ran = `${node} ran ${cited(run, first)} for ${nameOf(request)}`;
-  const again = `${second.node} repeated the ${second.text.split(' ')[0]}${retryText(suspect, [first, second])} at ${timeOf(run, second.sent)}`;
+  const again =
+    `${second.node} repeated the ${second.text.split(' ')[0]}` +
+    `${retryText(suspect, [first, second])} at ${timeOf(run, second.sent)}`;
   if (isRecorded) {
     const restart = run.crashOf(own.peer, own.received, second.sent);
     if (restart === undefined) return null;
@@ -181,7 +184,8 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const fault = during(run, one, other.answered, one.answered);
   if (other.change === 'takes' && one.node !== other.node && attempts.length === 1)
     return [
-      `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, and ${other.node} took it too${fault}, with ${cited(run, other)}.`,
+      `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, ` +
+        `and ${other.node} took it too${fault}, with ${cited(run, other)}.`,
       `${one.node} and ${other.node} both ran ${cited(run, first)}.`,
     ];
   const done = decidingCall(nextWrite(suspect, first, suspect.observer.responded) ?? first).confirmed;
@@ -210,6 +214,7 @@ function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
     : ` at ${timeOf(run, first.sent)}`;
   return [
     `${first.node} ran ${cited(run, first)} for ${nameOf(request)}${outcome}.`,
-    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}${isUnconfirmed ? `, and ${first.peer} received both` : checked || during(run, first, second.sent)}.`,
+    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}` +
+      `${isUnconfirmed ? `, and ${first.peer} received both` : checked || during(run, first, second.sent)}.`,
   ];
 }

@@ -90,7 +90,8 @@ export function failedButApplied(suspect: Suspect): Sentences {
   if (write === undefined || request.responded === NEVER) return null;
   return [
     `${write.node}'s ${cited(run, write)} ${failureOf(run, write, request.responded)}.`,
-    `${request.node} reported ${nameOf(request)} as failed, but ${write.peer} ${isApplied(write) ? 'executed' : 'received'} the write.`,
+    `${request.node} reported ${nameOf(request)} as failed, ` +
+      `but ${write.peer} ${isApplied(write) ? 'executed' : 'received'} the write.`,
   ];
 }
 

@@ -46,7 +46,8 @@ export function staleCache(suspect: Suspect): Sentences {
   if (!changes.includes(update)) {
     const fate = update.sent > hit.sent ? 'was sent only later' : failureOf(run, update, hit.answered);
     return [
-      `${stored}${request.responded < hit.sent && request.outcome === 'ok' ? ' and acknowledged it' : ''}, but its ${cited(run, update)} ${fate}.`,
+      `${stored}${request.responded < hit.sent && request.outcome === 'ok' ? ' and acknowledged it' : ''}, ` +
+        `but its ${cited(run, update)} ${fate}.`,
       served,
     ];
   }
@@ -57,7 +58,8 @@ export function staleCache(suspect: Suspect): Sentences {
   if (update.answered < appliedAt(write) && source.kind === 'read')
     return [
       `${update.node} ran ${cited(run, update)} on the cache before ${nameOf(request)} was committed in ${write.peer}.`,
-      `A concurrent read still got ${replyOf(source)} from ${write.peer}, and put that old value back into the cache with ${cited(run, fill)}.`,
+      `A concurrent read still got ${replyOf(source)} from ${write.peer}, ` +
+        `and put that old value back into the cache with ${cited(run, fill)}.`,
     ];
   const earlier =
     source.kind === 'read'
@@ -119,7 +121,10 @@ function acknowledgement({ run, request, observer }: Suspect, holder: string, so
     return crash ? `${text}, and ${crashText(run, crash)}.` : `${text}.`;
   }
   const what = message.protocol === 'other' ? 'message' : quoted(message);
-  return `${text}, before ${stored ? `${holder}'s` : 'its'} ${what}${siteOf(run, message)} had reached ${source}${during(run, message, observer.received)}.`;
+  return (
+    `${text}, before ${stored ? `${holder}'s` : 'its'} ${what}` +
+    `${siteOf(run, message)} had reached ${source}${during(run, message, observer.received)}.`
+  );
 }
 
 /** The node's last query was executed before the write, but its result arrived after the write's. */
@@ -137,5 +142,8 @@ function lateFill({ run, request, observer }: Suspect, writes: readonly Call[]):
     .at(-1);
   if (!write || fill?.peer !== write.peer || !isApplied(write)) return undefined;
   if (fill.answered > write.answered || fill.confirmed < write.confirmed) return undefined;
-  return `The old result of ${cited(run, fill)} reached ${fill.node} late, after it had stored ${nameOf(request)} in ${write.peer}.`;
+  return (
+    `The old result of ${cited(run, fill)} reached ${fill.node} late, ` +
+    `after it had stored ${nameOf(request)} in ${write.peer}.`
+  );
 }

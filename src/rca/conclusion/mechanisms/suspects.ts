@@ -3,7 +3,7 @@ import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { type Call, isApplied, isSameData } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
 
-/** What the clients saw of a write: too little, too much, only a part, or a state that may be any of these. */
+/** What the clients saw of a write: too little, too much, only a part, or any of these. */
 export type Symptom = 'missing' | 'extra' | 'partial' | 'inconsistent';
 
 /** A write whose handling may explain the anomaly. */

@@ -24,7 +24,8 @@ export function wrongTransaction(suspect: Suspect): Sentences {
       const fate = mayHaveApplied(write) ? 'committed only later' : 'never committed';
       return [
         `${node} acknowledged ${nameOf(request)} after ${cited(run, write)}.`,
-        `That connection was still in another request's transaction, begun at ${timeOf(run, begin.sent)}${siteOf(run, begin)}, which ${fate}.`,
+        `That connection was still in another request's transaction, ` +
+          `begun at ${timeOf(run, begin.sent)}${siteOf(run, begin)}, which ${fate}.`,
       ];
     }
     const isUnwanted = isPartial || (symptom !== 'missing' && symptom !== 'partial' && outcome === 'fail');

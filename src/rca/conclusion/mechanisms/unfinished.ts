@@ -45,7 +45,8 @@ export function interruptedWork(suspect: Suspect): Sentences {
   if (isRetried && check !== undefined)
     return [
       `${last.node} ran ${cited(run, last)}, but ${interruption}.`,
-      `The client's retry of ${nameOf(request)} got ${replyOf(check)} from ${check.text === last.text ? 'the first of these steps' : quoted(check)}, and was acknowledged without doing the work.`,
+      `The client's retry of ${nameOf(request)} got ${replyOf(check)} from ` +
+        `${check.text === last.text ? 'the first of these steps' : quoted(check)}, and was acknowledged without doing the work.`,
     ];
   const step =
     last.change === 'takes'
