@@ -52,9 +52,10 @@ nightly(() => {
   it('a shrunk failure is told by its steps, when it is new and when only its retry finds it', async () => {
     const user = userWithUnsyncedServer();
     const first = await expectOneStory(user, 'one');
+    // With hardly any load, the search misses the failure.
     user.write(
       's.yaml',
-      user.read('s.yaml').replace('seeds: 20, time-limit: 2', 'seeds: 1, time-limit: 0.01'),
+      user.read('s.yaml').replace('seeds: 20', 'seeds: 1').replace('rate: 15', 'rate: 0.01'),
     );
     const second = await expectOneStory(user, 'two');
     for (const { conclusion } of [first, second]) expect(conclusion.join()).toContain('server.mjs:');
