@@ -35,8 +35,7 @@ export function causeOfStored(
       anomaly,
       nodes: nodesOfScenario(scenario),
     }),
-    summary:
-      "This conclusion comes from the original run's history, faults and logs; no experiment has confirmed it.",
+    summary: "The conclusion comes from the original run's history, faults and logs, without experiments.",
     firstViolation: firstViolationOf(results),
     anomaly: anomaly.message,
     findings: [],

@@ -79,8 +79,9 @@ export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]
   const later = limitOf(moves.filter(({ byMs }) => byMs > 0));
   const limits = [earlier, later].filter((limit) => limit !== null);
   if (moves.length === 0) return undefined;
+  const widestMs = Math.max(...moves.map(({ byMs }) => Math.abs(byMs)));
   if (limits.length === 0)
-    return `The shrunk run still fails if ${faultAt(fault)} is shifted by up to ${Math.max(...moves.map(({ byMs }) => Math.abs(byMs)))} ms.`;
+    return `The shrunk run still fails if ${faultAt(fault)} is shifted by up to ${widestMs} ms.`;
   const named = limits.map((byMs) => `${Math.abs(byMs)} ms ${directionOf(byMs)}`).join(' or ');
   return `The shrunk run passes if ${faultAt(fault)} comes ${named}.`;
 }
