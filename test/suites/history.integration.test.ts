@@ -72,10 +72,18 @@ describe('with a known failure', () => {
     expect(failures).toMatchObject([{ isNew: false, since: 'a', newCells: [cells[1].id] }]);
     expect(cells.map(({ isNew }) => isNew)).toEqual([false, true]);
     expect(new Set(cells.flatMap(({ reproduce, report }) => [reproduce, report])).size).toBe(4);
-    const texts = [stdout, ...['o/index.html', 'o.md', 'o.xml'].map((name) => user.read(name))];
-    for (const text of texts.map((each) => each.replace(/<\/?(span|wbr)[^>]*>|\\/g, '')))
-      for (const { reproduce, report } of cells)
+    // In the summaries, the failure stands for its first cell, and leads to the report of its shrunk run.
+    const summarized = cells.with(0, { ...cells[0], report: failures[0].shrunk.report });
+    for (const [output, shown] of [
+      [stdout, summarized],
+      [user.read('o.md'), summarized],
+      [user.read('o/index.html'), [...summarized, ...cells]],
+      [user.read('o.xml'), cells],
+    ]) {
+      const text = output.replace(/<\/?(span|wbr)[^>]*>|\\/g, '');
+      for (const { reproduce, report } of shown)
         for (const part of [reproduce, report]) expect(text).toContain(part);
+    }
     expect(user.read('o/index.html')).toContain('1 test case turned red');
   });
 

@@ -37,9 +37,13 @@ interface StoredSuite {
 export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter): string[] {
   const { valid, cells, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
   const unknown = cellsWithOwnRun(outcome).filter((cell) => cell.valid === 'unknown');
+  // A known failure that turns another cell red may be another bug, so that cell shows its own run.
+  const turnedRed = cellsWithOwnRun(outcome).filter(
+    (cell) => cell.isNew && failures.some(({ id, isNew }) => id === cell.failure && !isNew),
+  );
   const unlisted = unknown.length - UNKNOWN_CELLS_MAX;
   const cellLines = (cell: CellOutcome) => [
-    `  ${mark(cell.valid, paint)} ${cellName(cell.id)}: ${cell.reason}`,
+    `  ${mark(cell.valid, paint)} ${cellName(cell.id)}${cell.isNew ? ' (new)' : ''}: ${cell.reason}`,
     ...(cell.reproduce ? [labelled('    reproduce', cell.reproduce)] : []),
     ...(cell.report ? [labelled('    report', pathIn(dir, cell.report))] : []),
   ];
@@ -48,6 +52,7 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     sumOf(outcome),
     ...warnings.map((warning) => `  warning: ${warning}`),
     ...failures.flatMap((failure) => failureLines(failure, { outcome, dir, page }, paint)),
+    ...turnedRed.flatMap((cell) => ['', ...cellLines(cell)]),
     ...(gone.length + errors.length + changes.length + unknown.length === 0 ? [] : ['']),
     ...gone.flatMap((each) => [
       `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ${goneText(each)}`,
