@@ -142,8 +142,14 @@ class Investigation {
   }
 
   #store(cause: Cause): Promise<string> {
-    const { history, lines: logs, faults, results } = this.#replay;
+    const { history, lines: logs, faults, results, outages = [] } = this.#replay;
     this.#session.tracker.phase('rendering the report');
-    return storeCause(this.#request.stored.dir, cause, this.#context, { history, logs, faults, results });
+    return storeCause(this.#request.stored.dir, cause, this.#context, {
+      history,
+      logs,
+      faults,
+      results,
+      outages,
+    });
   }
 }

@@ -23,7 +23,7 @@ import type { Shrinking } from '../../views/shrinking.ts';
 import type { RunSteps } from '../../views/steps.ts';
 import { sourceLocator } from './source-frames.ts';
 
-export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'results' | 'trace'> {
+export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'results' | 'trace' | 'outages'> {
   /** Empty unless they were asked for. */
   readonly actions: readonly ProgramAction[];
   /** That of the reproduction's failure; undefined if the run passes. */
@@ -45,7 +45,13 @@ export async function observe(
   const events: NodeEvent[] = [];
   const onNodeEvent = (event: NodeEvent) => events.push(event);
   const actions: ProgramAction[] = [];
-  const { history, faults, results, trace } = await run({
+  const {
+    history,
+    faults,
+    results,
+    trace,
+    outages = [],
+  } = await run({
     scenario,
     plan,
     catalog,
@@ -62,7 +68,20 @@ export async function observe(
     ({ checker }) => checker !== STATE_INVARIANTS || checker === failure.checker,
   );
   const valid = mergeVerdicts(relevant.map((each) => each.valid));
-  return { messages, lines, events, history, faults, witness, valid, results, trace, actions, anomaly };
+  return {
+    messages,
+    lines,
+    events,
+    history,
+    faults,
+    witness,
+    valid,
+    results,
+    trace,
+    outages,
+    actions,
+    anomaly,
+  };
 }
 
 /** Programs on `Env` and Maelstrom nodes exchange messages without the kernel. */
