@@ -30,7 +30,7 @@ export function nemesesOf({ scenario, faults }: RunResult): string[] {
   );
 }
 
-/** The most common nemeses have the same colour in every report; the others take the colours that are free. */
+/** Common nemeses have the same colour in every report; the others take the colours that are free. */
 export function colourOf(nemesis: string, result: RunResult): number {
   if (COLOUR_OWNERS.includes(nemesis)) return COLOUR_OWNERS.indexOf(nemesis);
   const nemeses = nemesesOf(result);
