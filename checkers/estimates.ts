@@ -7,6 +7,7 @@
  * The true value lies between what had definitely been counted at the estimate's invocation and what may have
  * been counted by its completion.
  */
+
 import {
   type Checker,
   type CheckerPlugin,
@@ -19,6 +20,7 @@ import {
 } from '../src/index.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -43,7 +45,7 @@ export function estimates(options: EstimatesOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(estimates, options),
-    check: (history) => check(history, options),
+    check: skippingMalformed(isMalformed, (history) => check(history, options)),
   };
 }
 
@@ -189,4 +191,8 @@ function check(history: History, options: EstimatesOptions): CheckResult {
   if (scan.findings.count > 0) return scan.findings.result({ checker: NAME, scope, stats });
   if (scan.scope === 0) return unknownResult(NAME, 'no estimate was returned, so there is nothing to check');
   return { checker: NAME, valid: true, summary: `${scope} within their bounds`, anomalies: [], stats };
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f !== 'count' && typeof value !== 'number';
 }

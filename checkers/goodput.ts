@@ -24,7 +24,7 @@ import {
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { meetsOnset, overlapsFault, spanOf } from './lib/fault-overlap.ts';
-import { formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { formatValue, malformed, unknownResult, withSkippedResponses } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { PerSecond } from './lib/per-second.ts';
 import { counted } from './lib/wording.ts';
@@ -92,6 +92,7 @@ class Tally {
   readonly needless: number[] = [];
   answered = 0;
   heldUp = 0;
+  malformedResponse: string | undefined;
   /** The two responses between which the most work was wasted. */
   widest = { gap: 0, ops: [] as number[] };
   #last = NONE;
@@ -123,18 +124,22 @@ class Tally {
     this.#rates.asked.add(history.timeNsAt(index), 1);
     if (outcome === 'fail') known.shed++;
     if (outcome === 'fail' && isAlone(history.valueAt(index))) this.needless.push(index);
-    return outcome === 'ok' ? this.#addResponse(of, completion) : undefined;
+    if (outcome === 'ok') this.#addResponse(of, completion);
+    return undefined;
   }
 
-  #addResponse(of: { index: number; f: string }, completion: number): string | undefined {
+  #addResponse(of: { index: number; f: string }, completion: number): void {
+    // Even a malformed response shows that its client was still waiting.
+    this.answered++;
     const value = this.#history.valueAt(completion);
     const { life, served } = fieldsOf(value);
-    if (life === undefined || served === undefined)
-      return malformed(of, `returned ${formatValue(value)}, not {life, served}`);
+    if (life === undefined || served === undefined) {
+      this.malformedResponse ??= malformed(of, `returned ${formatValue(value)}, not {life, served}`);
+      return;
+    }
     const before = this.served.get(life) ?? 0;
     const timeNs = this.#history.timeNsAt(completion);
     this.served.set(life, Math.max(before, served));
-    this.answered++;
     if (served - before > this.widest.gap)
       this.widest = { gap: served - before, ops: [this.#last, of.index].filter((index) => index !== NONE) };
     this.#last = of.index;
@@ -142,7 +147,6 @@ class Tally {
     // When the other requests were served was not observed, so spread them over the interval.
     this.#rates.done.spread({ fromNs: this.#seenNs, toNs: timeNs }, Math.max(0, served - before));
     this.#seenNs = timeNs;
-    return undefined;
   }
 
   get done(): number {
@@ -199,12 +203,20 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
     answered,
     shed,
     heldUp: tally.heldUp,
-    vainRatio: Math.round((1000 * Math.max(0, done - answered)) / done) / 1000,
+    vainRatio: Math.round((1000 * Math.max(0, done - answered)) / Math.max(1, done)) / 1000,
   };
   const summary =
     anomalies[0]?.message ??
     `${answered} of the ${done} executed queries had a waiting client; ${counted(shed, 'other')} shed`;
-  return { checker: NAME, valid: anomalies.length === 0, summary, anomalies, stats, plots: [tally.plot()] };
+  const result = {
+    checker: NAME,
+    valid: anomalies.length === 0,
+    summary,
+    anomalies,
+    stats,
+    plots: [tally.plot()],
+  };
+  return withSkippedResponses(result, tally.malformedResponse);
 }
 
 function wastedWork({ done, answered, heldUp, widest }: Tally, vainRatio: number): Anomaly[] {

@@ -4,9 +4,11 @@
  * before its invocation and those attempted before its completion. A migration that ran twice or overwrote an
  * increment shows up in the counts.
  */
+
 import type { Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
 import { clientFs } from './lib/client-ops.ts';
 import { Findings, malformed, unknownResult } from './lib/findings.ts';
+import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 import { observationOf } from './rollout/index.ts';
@@ -14,7 +16,7 @@ import { observationOf } from './rollout/index.ts';
 const NAME = 'migration';
 
 export function migration(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -112,4 +114,8 @@ function* violationsOf(
           `after ${counted(least, 'increment')} had succeeded and ${most} had been attempted`,
       ];
   }
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f === 'scan' && !isScan(value);
 }

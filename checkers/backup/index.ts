@@ -6,12 +6,14 @@
  * state. `restore` returns the system's state after restoring the same process's last backup. Everything
  * after the first restore is invoked belongs to a separate history and is checked only against the backups.
  */
+
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { KnownChanges } from '../lib/revisions/known-changes.ts';
-import { operationsOf } from '../lib/revisions/operations.ts';
+import { isMalformed, operationsOf } from '../lib/revisions/operations.ts';
 import { checkRealTime } from '../lib/revisions/real-time.ts';
 import { checkState } from '../lib/revisions/states.ts';
 import { counted } from '../lib/wording.ts';
@@ -20,7 +22,7 @@ import { checkRestores } from './restores.ts';
 const NAME = 'backup';
 
 export function backup(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -42,7 +44,7 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime }: CheckContext): CheckResult {
+function check(history: History, { realtime }: CheckContext, skipped: Skipped): CheckResult {
   const operations = operationsOf(history);
   if (typeof operations === 'string') return unknownResult(NAME, operations);
   const changes = new KnownChanges(history, new Findings());
@@ -51,7 +53,8 @@ function check(history: History, { realtime }: CheckContext): CheckResult {
   const { states, restores } = operations;
   for (const state of states) checkState(state, changes);
   if (realtime !== false) checkRealTime(operations, changes);
-  checkRestores(history, operations, changes);
+  // A restore cannot be compared with a malformed backup.
+  if (!skipped.hasFunction('backup')) checkRestores(history, operations, changes);
   return conclusion(changes, { changes: changes.size, backups: states.length, restores: restores.length });
 }
 

@@ -7,9 +7,11 @@
  * Writes are blind inserts of unique values; a read returns the list of all values. Linear in the total size
  * of the reads; see `KeyWrites.reversalOf`.
  */
+
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { ReadChecker } from './read-checker.ts';
@@ -17,7 +19,7 @@ import { ReadChecker } from './read-checker.ts';
 const NAME = 'causal-reverse';
 
 export function causalReverse(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -78,4 +80,8 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const summary = `${scope}: none shows a write without those before it`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f === 'read' && !Array.isArray(value);
 }

@@ -1,5 +1,7 @@
 /** Parses the ledger entries that an operation returned. */
+
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 import { type EffectId, isEffectId } from './ledgers.ts';
 
 /** One effect, or several identical ones. */
@@ -44,4 +46,8 @@ function entryOf(item: unknown): Entry | undefined {
   const isToken = token === undefined || (typeof token === 'number' && Number.isFinite(token));
   const isResource = resource === undefined || isEffectId(resource);
   return isEffectId(id) && isCount && isToken && isResource ? { id, count, token, resource } : undefined;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'effects' && (!Array.isArray(value) || value.some((item) => entryOf(item) === undefined));
 }

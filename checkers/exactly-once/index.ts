@@ -13,19 +13,22 @@
  * Every ledger read is checked against the submissions made by then. Only the last read detects losses: it
  * must contain everything acknowledged before it.
  */
+
 import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
+import { isMalformed } from './entries.ts';
 import { LedgerChecker } from './ledger-checker.ts';
 import { type Ledger, ledgersOf } from './ledgers.ts';
 
 const NAME = 'exactly-once';
 
 export function exactlyOnce(): Checker {
-  return { name: NAME, curableByWaiting: ['lost-effect'], check };
+  return { name: NAME, curableByWaiting: ['lost-effect'], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -50,7 +53,7 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime = true }: CheckContext): CheckResult {
+function check(history: History, { realtime = true }: CheckContext, skipped: Skipped): CheckResult {
   const ledgers = ledgersOf(history);
   if (typeof ledgers === 'string') return unknownResult(NAME, ledgers);
   const findings = new Findings();
@@ -64,6 +67,9 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
     tally.acknowledged += checker.acknowledged;
     tally.effects += checker.effects;
     tally.recovered += checker.recovered;
+    const last = ledger.reads.at(-1);
+    // The final read was malformed, and may have shown the effects that this one lacks.
+    if (last !== undefined && skipped.follows(last)) continue;
     const unknownReason = unknownReasonOf(ledger, checker.checkLosses(), realtime);
     if (unknownReason !== undefined) unknownReasons.push(unknownReason);
   }

@@ -8,6 +8,7 @@
  * The `shares` operation returns a list of `Share`s (`samples.ts`). Jain's index of the weighted shares, over
  * one-second windows, is 1 if all tenants with demand have equal shares.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -20,9 +21,10 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { type Sample, type Share, samplesOf } from './samples.ts';
+import { isMalformed, type Sample, type Share, samplesOf } from './samples.ts';
 
 const NAME = 'fair-share';
 const BOUND_MS = 5000;
@@ -45,7 +47,7 @@ export function fairShare(options: FairShareOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['unfair-share'],
     ...configurable(fairShare, options),
-    check: (history, context) => check(history, context, boundMs),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, boundMs)),
   };
 }
 

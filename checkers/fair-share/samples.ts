@@ -1,7 +1,9 @@
 /** Periodic samples of each tenant's share of a cluster. */
+
 import type { History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 
 /** A tenant at one moment. */
 export interface Share {
@@ -43,4 +45,8 @@ function isShare(value: unknown): value is Share {
   const { name, weight, share, next } = (value ?? {}) as Partial<Share>;
   const areNumbers = [weight, share, next].every((each) => Number.isFinite(each) && Number(each) >= 0);
   return typeof name === 'string' && areNumbers && Number(weight) > 0;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'shares' && !(Array.isArray(value) && value.every(isShare));
 }

@@ -7,6 +7,7 @@
  * number. `ledger` returns the state of all jobs and leases (`ledger.ts`); the last ledger is checked.
  * Workers log `acts`; see `runners.ts`.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -19,16 +20,19 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { checkLeases } from './leases.ts';
 import { OutcomeChecker } from './outcomes.ts';
-import { type Requests, requestsOf } from './requests.ts';
+import { isMalformed, type Requests, requestsOf } from './requests.ts';
 import { checkRunners, dated } from './runners.ts';
 
 const NAME = 'jobs';
 const BOUND_MS = 10_000;
 const NS_PER_MS = 1e6;
+/** A later ledger may refute these anomalies. */
+const CURABLE = ['lost-job', 'unfinished-job'];
 
 /** Options of `jobs`. */
 export interface JobsOptions {
@@ -40,10 +44,12 @@ export function jobs(options: JobsOptions = {}): Checker {
   const { boundMs = BOUND_MS } = options;
   return {
     name: NAME,
-    curableByWaiting: ['lost-job', 'unfinished-job'],
+    curableByWaiting: CURABLE,
     ...configurable(jobs, options),
     readsLogs: true,
-    check: (history, context) => check(history, context, boundMs),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, boundMs, skipped),
+    ),
   };
 }
 
@@ -120,12 +126,17 @@ function checkDrains(history: History, { drains, submissions, last }: Requests, 
   }
 }
 
-function check(history: History, { faults, logs = [] }: CheckContext, boundMs: number): CheckResult {
+function check(
+  history: History,
+  { faults, logs = [] }: CheckContext,
+  boundMs: number,
+  skipped: Skipped,
+): CheckResult {
   const requests = requestsOf(history);
   if (typeof requests === 'string') return unknownResult(NAME, requests);
   const { last: read } = requests;
   if (read === null) return unknownResult(NAME, 'no read of the ledger succeeded');
-  const findings = new Findings();
+  const findings = new Findings(skipped.follows(read.op) ? CURABLE : []);
   const endedByNs = stillSinceNs(history, requests, healingOf(history, faults).healedNs, boundMs * NS_PER_MS);
   const outcomes = new OutcomeChecker({ history, requests, read, findings, endedByNs });
   outcomes.check();

@@ -1,7 +1,9 @@
 /** Client requests to a scheduler, by job, tenant and worker. */
+
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 import { areNumbers, areTexts, hasFields, type Ledger, latestOf, ledgerOf } from './ledger.ts';
 
 /** A job as it was submitted. */
@@ -129,4 +131,8 @@ function isJobSpec(value: unknown): value is JobSpec {
 
 function isQuota(value: unknown): value is Quota {
   return hasFields(value) && areTexts(value, ['name']) && areNumbers(value, ['cpu', 'memory', 'slots']);
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'ledger' && ledgerOf(value) === undefined;
 }

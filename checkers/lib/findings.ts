@@ -13,6 +13,12 @@ export class Findings {
   readonly #anomalies: Anomaly[] = [];
   /** Types whose count is only a lower bound. */
   readonly #lowerBounds = new Set<string>();
+  readonly #undecidable: readonly string[];
+
+  /** Anomalies of the `undecidable` types are dropped, because a skipped response may refute them. */
+  constructor(undecidable: readonly string[] = []) {
+    this.#undecidable = undecidable;
+  }
 
   /** Counts an anomaly; `explain` is called only if it will be shown. */
   add(type: string, explain: () => Omit<Anomaly, 'type'>): void {
@@ -26,6 +32,7 @@ export class Findings {
   }
 
   #add(type: string, count: number, explain: () => Omit<Anomaly, 'type'>): void {
+    if (this.#undecidable.includes(type)) return;
     const before = this.#counts.get(type) ?? 0;
     this.#counts.set(type, before + count);
     if (before < EXPLAINED_MAX) this.#anomalies.push({ type, ...explain() });

@@ -10,6 +10,7 @@
  * No list in the history is trusted. A read that contradicts the version order is an anomaly in itself, and a
  * key to which two transactions appended the same element is excluded and reported as such.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -19,6 +20,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';
@@ -35,7 +37,7 @@ import { type Lists, listsOf } from './lists.ts';
 import { findLostUpdates } from './lost-updates.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findIncompatible, findIntermediate, type Search } from './read-anomalies.ts';
-import { looksLikeLists, shapeProblem } from './shape.ts';
+import { isMalformed, looksLikeLists, shapeProblem } from './shape.ts';
 import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 
 const NAME = 'list-append';
@@ -52,7 +54,7 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(listAppend, options),
-    check: (history, context) => check(history, context, models),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, models)),
   };
 }
 

@@ -1,5 +1,8 @@
 /** Validates list-append histories: each micro-operation must append one element or read a list. */
+
 import { type History, LENGTH_INT, NONE, TYPE } from '../../src/index.ts';
+import type { IsMalformed } from '../lib/malformed-responses.ts';
+import { malformedTxn } from '../lib/transactions/malformed-txn.ts';
 import { READ } from '../lib/transactions/txn-shape.ts';
 import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { rowOf } from '../lib/transactions/txn-table.ts';
@@ -16,6 +19,8 @@ export interface Codes {
 export function codesOf(table: TxnTable): Codes {
   return { append: table.fs.indexOf(APPEND), read: table.fs.indexOf(READ) };
 }
+
+export const isMalformed: IsMalformed = malformedTxn(READ, (value) => value === null || Array.isArray(value));
 
 /** A message describing the first problem; undefined if there is none. */
 export function shapeProblem(table: TxnTable): string | undefined {

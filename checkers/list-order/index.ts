@@ -7,9 +7,11 @@
  * `read` returns a list, or {value, replica, seen} as for `crdt`; other operations are ignored. An element
  * has one position in the list, so no read may contain it twice.
  */
+
 import type { Checker, CheckerPlugin, CheckResult, History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { parseReplicaRead } from '../lib/replica-read.ts';
 import { counted } from '../lib/wording.ts';
@@ -19,7 +21,7 @@ import { Precedence } from './precedence.ts';
 const NAME = 'list-order';
 
 export function listOrder(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -73,4 +75,8 @@ function check(history: History): CheckResult {
     anomalies: [],
     stats,
   };
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f === 'read' && !Array.isArray(parseReplicaRead(value).value);
 }

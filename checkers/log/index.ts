@@ -13,6 +13,7 @@
  * indeterminate poll can explain them (see `losses.ts`). G0 is not checked, because these systems interleave
  * the writes of transactions; cycles use read dependencies only (see `cycles.ts`).
  */
+
 import {
   BadInputError,
   type CheckContext,
@@ -23,6 +24,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { formatValue, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, namesOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { checkCycles } from './cycles.ts';
@@ -33,7 +35,7 @@ import { checkLosses } from './losses.ts';
 import { checkOffsets } from './offsets.ts';
 import { checkPollOrder } from './poll-order.ts';
 import { Positions } from './positions.ts';
-import { readLog } from './read-log.ts';
+import { isMalformed, readLog } from './read-log.ts';
 import { checkReads } from './reads.ts';
 import { checkSendOrder } from './send-order.ts';
 import type { Subject } from './subject.ts';
@@ -86,7 +88,9 @@ export function log(options: LogOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['lost-write', 'unseen'],
     ...configurable(log, options),
-    check: (history, context) => check(history, context, options),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, options, skipped),
+    ),
   };
 }
 
@@ -115,6 +119,7 @@ function check(
   history: History,
   context: CheckContext,
   { allow, pollsCommit = false, allowUnpolled = false }: LogOptions,
+  skipped: Skipped,
 ): CheckResult {
   const table = readLog(history);
   if (typeof table === 'string') return unknownResult(NAME, table);
@@ -133,9 +138,10 @@ function check(
   };
   checkOffsets(subject);
   checkReads(subject);
-  checkPollOrder(subject, { subscribersMayJump: allow === undefined, pollsCommit });
+  checkPollOrder(subject, { subscribersMayJump: allow === undefined, pollsCommit, skipped });
   checkSendOrder(subject);
-  const unsure = checkLosses(subject);
+  // A malformed poll may have returned any message.
+  const unsure = skipped.hasFunction('poll') || skipped.hasFunction('txn') ? 0 : checkLosses(subject);
   checkCycles(subject, context);
   return conclusion(subject, unsure, allowUnpolled);
 }

@@ -44,6 +44,11 @@ export class LargeOffsets {
   }
 }
 
+/** Accepts large offsets without ranking them. */
+export const ANY_LARGE_OFFSET: Pick<LargeOffsets, 'codeOf'> = {
+  codeOf: (offset) => (digitsOf(offset) === undefined ? undefined : FIRST_CODE),
+};
+
 function digitsOf(value: unknown): string | undefined {
   const digits = (value as { $integer?: unknown } | null | undefined)?.$integer;
   return typeof digits === 'string' && /^[1-9]\d+$/.test(digits) && Number(digits) >= FIRST_CODE

@@ -14,7 +14,7 @@ import type { LargeOffsets } from './large-offsets.ts';
 export interface MicroOpVisitor {
   /** `offset` is `NONE` if unknown. */
   sent(key: Key, value: unknown, offset: number): void;
-  readonly largeOffsets?: LargeOffsets;
+  readonly largeOffsets?: Pick<LargeOffsets, 'codeOf'>;
   pollBegins(): void;
   polled(key: Key, value: unknown, offset: number): void;
   rebalanced(keys: readonly Key[]): void;

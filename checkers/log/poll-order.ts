@@ -7,7 +7,9 @@
  * A skip requires a committed message between the two polled positions. A subscribed consumer may silently
  * lose and regain its keys between any two operations.
  */
+
 import { NONE } from '../../src/index.ts';
+import type { Skipped } from '../lib/malformed-responses.ts';
 import { explainPair } from './explain-pair.ts';
 import type { Assignment, Rebalance } from './log-table.ts';
 import type { Subject } from './subject.ts';
@@ -24,14 +26,18 @@ export interface PollOrderOptions {
   readonly subscribersMayJump: boolean;
   /** Rewinds are violations even so. */
   readonly pollsCommit: boolean;
+  /** A consumer's position is unknown after a malformed response. */
+  readonly skipped: Skipped;
 }
 
 export function checkPollOrder(subject: Subject, options: PollOrderOptions): void {
   const { table, history } = subject;
   const consumers = new Map<number, Consumer>();
   for (let op = 0; op < table.count; op++) {
+    const index = table.index.at(op);
+    const process = history.processAt(index) as number;
+    if (options.skipped.has(index)) consumers.get(process)?.lastRow.clear();
     if (table.outcome(op) !== 'ok') continue;
-    const process = history.processAt(table.index.at(op)) as number;
     const consumer = consumers.get(process) ?? { isSubscribed: false, lastRow: new Map() };
     consumers.set(process, consumer);
     const assignment = table.assignments.get(op);

@@ -1,8 +1,10 @@
 /** Builds the table from a history, ignoring operations that are not log operations. */
+
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
-import { LargeOffsets } from './large-offsets.ts';
+import type { Response } from '../lib/malformed-responses.ts';
+import { ANY_LARGE_OFFSET, LargeOffsets } from './large-offsets.ts';
 import { LogTable, type Outcome } from './log-table.ts';
 import { eachMicroOp, isKeyList } from './micro-ops.ts';
 
@@ -71,4 +73,11 @@ function readOp({ history, table, index, outcome }: Reading): string | undefined
 /** A poll that completes as `["poll"]` may have received anything; an empty one is `["poll", {}]`. */
 function lacksResult(value: unknown): boolean {
   return Array.isArray(value) && value.length === 1 && Array.isArray(value[0]) && value[0].length === 1;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  if (!DATA_FS.has(f)) return false;
+  const ignore = (): void => {};
+  const visitor = { sent: ignore, pollBegins: ignore, polled: ignore, rebalanced: ignore };
+  return eachMicroOp(value, { ...visitor, largeOffsets: ANY_LARGE_OFFSET }) !== undefined;
 }

@@ -6,6 +6,7 @@
  *
  * Sorted by the number of writes seen, a group's reads must form a chain, so comparing neighbours suffices.
  */
+
 import {
   type Anomaly,
   type AnomalyEdge,
@@ -19,9 +20,10 @@ import {
 } from '../../src/index.ts';
 import { onNode } from '../lib/describe-op.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { type Group, type GroupRead, type Parsed, parse, type Unwritten } from './reads.ts';
+import { type Group, type GroupRead, isMalformed, type Parsed, parse, type Unwritten } from './reads.ts';
 import { isOfLongFork } from './suggestion.ts';
 
 export { isOfLongFork } from './suggestion.ts';
@@ -29,7 +31,7 @@ export { isOfLongFork } from './suggestion.ts';
 const NAME = 'long-fork';
 
 export function longFork(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {

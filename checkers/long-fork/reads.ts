@@ -2,9 +2,12 @@
  * Parses a history of single writes and group reads: the write of each key, and which keys of its group each
  * read saw. A group is the set of keys that a read requests.
  */
+
 import type { History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { IsMalformed } from '../lib/malformed-responses.ts';
+import { malformedTxn } from '../lib/transactions/malformed-txn.ts';
 
 type Micro = readonly [f: string, key: Key, value: unknown];
 
@@ -58,6 +61,11 @@ export function parse(history: History, order: { readonly realtime: boolean }): 
   });
   return inputError ?? parser.parsed();
 }
+
+export const isMalformed: IsMalformed = malformedTxn(
+  'r',
+  (value) => value === null || typeof value !== 'object',
+);
 
 class Parser {
   readonly #history: History;

@@ -14,6 +14,7 @@
  *   `monotonic` test for CockroachDB. A timestamp is a number or, if it needs more precision, a string of
  *   digits with an optional fraction.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -22,11 +23,12 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult, withSkippedResponses } from '../lib/findings.ts';
+import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { choiceOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { Observations, type OrderScope } from './observations.ts';
-import { scan } from './scan.ts';
+import { isMalformed, scan } from './scan.ts';
 import { Snapshots } from './snapshots.ts';
 import { suggestedOrder } from './suggestion.ts';
 import { Tables } from './tables.ts';
@@ -46,7 +48,9 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['lost-row'],
     ...configurable(monotonic, options),
-    check: (history, context) => check(history, context, order),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, order, skipped),
+    ),
   };
 }
 
@@ -72,7 +76,12 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime = true }: CheckContext, order: OrderScope): CheckResult {
+function check(
+  history: History,
+  { realtime = true }: CheckContext,
+  order: OrderScope,
+  skipped: Skipped,
+): CheckResult {
   if (order === 'realtime' && !realtime) {
     return unknownResult(NAME, 'the history has no order across processes, which the option order requires');
   }
@@ -80,15 +89,11 @@ function check(history: History, { realtime = true }: CheckContext, order: Order
   const observations = new Observations({ history, findings, order });
   const tables = new Tables({ history, findings, realtime });
   const snapshots = new Snapshots({ history, findings, order });
-  let malformedRead: string | undefined;
-  const onMalformedRead = (problem: string): void => {
-    malformedRead ??= problem;
-  };
-  const inputError = scan(history, { observations, tables, snapshots, onMalformedRead });
+  const inputError = scan(history, { observations, tables, snapshots });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  tables.check();
+  tables.check(skipped);
   snapshots.check();
-  return withSkippedResponses(conclusion(findings, observations, tables, snapshots), malformedRead);
+  return conclusion(findings, observations, tables, snapshots);
 }
 
 function conclusion(

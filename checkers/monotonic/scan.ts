@@ -1,24 +1,21 @@
 /** Scans a history event by event and dispatches its observations: counter values and rows. */
+
 import { type History, TYPE } from '../../src/index.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
 import { isIncrement } from '../lib/increments.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 import type { Observations } from './observations.ts';
 import { isCounts, type Snapshots } from './snapshots.ts';
-import type { Tables } from './tables.ts';
+import { isRow, type Tables } from './tables.ts';
 
 interface Collectors {
   readonly observations: Observations;
   readonly tables: Tables;
   readonly snapshots: Snapshots;
-  /** Called for a read that is skipped. */
-  onMalformedRead(inputError: string): void;
 }
 
 /** Returns an error message if the history cannot be checked. */
-export function scan(
-  history: History,
-  { observations, tables, snapshots, onMalformedRead }: Collectors,
-): string | undefined {
+export function scan(history: History, { observations, tables, snapshots }: Collectors): string | undefined {
   const takesKeys = returnsMaps(history);
   const { type } = history.columns();
   for (let i = 0; i < history.length; i++) {
@@ -26,7 +23,7 @@ export function scan(
     const inputError =
       type[i] === TYPE.invoke
         ? begin(history, i, observations, takesKeys)
-        : end({ history, completion: i, observations, tables, snapshots, onMalformedRead });
+        : end({ history, completion: i, observations, tables, snapshots });
     if (inputError !== undefined) return inputError;
   }
   return undefined;
@@ -72,14 +69,7 @@ interface End extends Collectors {
   readonly completion: number;
 }
 
-function end({
-  history,
-  completion,
-  observations,
-  tables,
-  snapshots,
-  onMalformedRead,
-}: End): string | undefined {
+function end({ history, completion, observations, tables, snapshots }: End): string | undefined {
   const index = history.pairOf(completion);
   const f = history.fAt(index);
   const isOk = history.typeAt(completion) === 'ok';
@@ -105,9 +95,15 @@ function end({
   }
   if (typeof value !== 'number' || !Number.isFinite(value)) {
     const problem = `returned ${formatValue(value)}, which is neither a number nor a list of rows`;
-    onMalformedRead(malformed({ index, f }, problem));
-    return undefined;
+    return malformed({ index, f }, problem);
   }
   observations.end({ index, completion, number: value, isOwn: false });
   return undefined;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  if (value === null) return false;
+  if (f === 'add') return !isRow(value);
+  if (f !== 'read' || isCounts(value)) return false;
+  return Array.isArray(value) ? !value.every(isRow) : !Number.isFinite(value);
 }

@@ -1,7 +1,9 @@
 /** Checks rows with values and timestamps: each read on its own, and the last read against all adds. */
+
 import type { Anomaly, History, Key } from '../../src/index.ts';
 import { onNode } from '../lib/describe-op.ts';
 import { type Findings, formatValue, malformed } from '../lib/findings.ts';
+import type { Skipped } from '../lib/malformed-responses.ts';
 
 interface Row {
   readonly value: number;
@@ -70,9 +72,9 @@ export class Tables {
   }
 
   /** Final check, for lost rows. */
-  check(): void {
+  check(skipped: Skipped): void {
     for (const { adds, last } of this.#tables.values()) {
-      if (last === undefined) continue;
+      if (last === undefined || skipped.follows(last.index)) continue;
       this.rows += last.rows.length;
       const there = new Set(last.rows.map((row) => row.value));
       for (const [value, add] of adds) {
@@ -162,6 +164,10 @@ export class Tables {
 }
 
 /** `{value, timestamp}` or `[value, timestamp]`. */
+export function isRow(item: unknown): boolean {
+  return rowOf(item) !== undefined;
+}
+
 function rowOf(item: unknown): Row | undefined {
   if (typeof item !== 'object' || item === null) return undefined;
   const { value, timestamp } = Array.isArray(item)

@@ -12,6 +12,7 @@
  * Other operations are ignored. This checker cannot detect a lost release or a lock that can never be
  * acquired; use the linearizability checker with a mutex model, and the availability checker, for those.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -22,11 +23,12 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { explainOverlap } from './explain.ts';
 import { Holds, overlaps } from './holds.ts';
-import { givesTokens, scan } from './scan.ts';
+import { givesTokens, isMalformed, scan } from './scan.ts';
 import { Tokens } from './tokens.ts';
 
 const NAME = 'mutual-exclusion';
@@ -46,7 +48,9 @@ export function mutualExclusion(options: MutualExclusionOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(mutualExclusion, options),
-    check: (history, context) => check(history, context, options),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, options, skipped),
+    ),
   };
 }
 
@@ -82,12 +86,16 @@ function check(
   history: History,
   { realtime = true }: CheckContext,
   options: MutualExclusionOptions,
+  skipped: Skipped,
 ): CheckResult {
   const { permits = 1, reentrant = false, leaseMs } = options;
   const findings = new Findings();
   const holds = new Holds(history, { reentrant, leaseMs });
   const tokens = new Tokens({ history, findings, realtime });
-  const acquires = scan({ history, holds, tokens });
+  const acquires = scan(
+    { history, holds, tokens },
+    (index) => reentrant && skipped.hasKey(history.keyAt(index)),
+  );
   if (typeof acquires === 'string') return unknownResult(NAME, acquires);
   const byKey = holds.all();
   let holdCount = 0;

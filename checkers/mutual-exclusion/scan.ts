@@ -1,7 +1,9 @@
 /** Scans a history event by event, updating the hold and token trackers. */
+
 import { type History, TYPE } from '../../src/index.ts';
 import { sameValue } from '../lib/canonical.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 import type { Holds } from './holds.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -14,7 +16,11 @@ interface Scan {
 }
 
 /** Returns the number of successful acquires, or an error message if the history cannot be checked. */
-export function scan({ history, holds, tokens }: Scan): number | string {
+/** `mayRepeatToken` marks the acquires that may be reentrant although no hold is known. */
+export function scan(
+  { history, holds, tokens }: Scan,
+  mayRepeatToken: (index: number) => boolean,
+): number | string {
   const { type, pair } = history.columns();
   let acquires = 0;
   for (let i = 0; i < history.length; i++) {
@@ -30,7 +36,7 @@ export function scan({ history, holds, tokens }: Scan): number | string {
     if (typeof token === 'string') return token;
     acquires++;
     const isAgain = holds.acquired(index, token);
-    if (token !== null && !isAgain) tokens.endAcquire({ index, token });
+    if (token !== null && !isAgain && !mayRepeatToken(index)) tokens.endAcquire({ index, token });
   }
   return acquires;
 }
@@ -88,4 +94,8 @@ function acquiredToken(history: History, acquire: number): number | null | strin
 /** The token that a release or an effect names, or null. */
 function namedToken(value: unknown): number | null {
   return numberOf(isRecord(value) ? value.token : value);
+}
+
+export function isMalformed({ history, index, f }: Response): boolean {
+  return f === 'acquire' && typeof acquiredToken(history, index) === 'string';
 }

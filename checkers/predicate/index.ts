@@ -20,6 +20,7 @@
  * The cost is near linear in the history. Anti-dependencies on missing rows, of which there are reads × rows,
  * are encoded as paths through relay nodes (`lines.ts`).
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -29,6 +30,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { conclude, Findings } from '../lib/transactions/findings.ts';
@@ -39,7 +41,7 @@ import { findCyclesOf } from './cycles-of-layers.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findPairs, type Pairs } from './pairs.ts';
 import { type Predicates, predicatesOf } from './predicates.ts';
-import { looksLikePredicates, shapeProblem } from './shape.ts';
+import { isMalformed, looksLikePredicates, shapeProblem } from './shape.ts';
 import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 
 /** A one-line description of each cycle type that involves a predicate, like `CYCLE_DOCS`. */
@@ -69,7 +71,7 @@ export function predicate(options: PredicateOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(predicate, options),
-    check: (history, context) => check(history, context, models),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, models)),
   };
 }
 

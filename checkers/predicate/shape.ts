@@ -2,7 +2,10 @@
  * Validates predicate histories: each micro-operation must insert a row, delete a row, or read a list of
  * rows.
  */
+
 import { type History, LENGTH_INT, TYPE } from '../../src/index.ts';
+import type { IsMalformed } from '../lib/malformed-responses.ts';
+import { malformedTxn } from '../lib/transactions/malformed-txn.ts';
 import { PREDICATE_READ } from '../lib/transactions/txn-shape.ts';
 import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
@@ -20,6 +23,8 @@ export interface Codes {
 export function codesOf({ fs }: TxnTable): Codes {
   return { insert: fs.indexOf(INSERT), remove: fs.indexOf(DELETE), read: fs.indexOf(PREDICATE_READ) };
 }
+
+export const isMalformed: IsMalformed = malformedTxn(PREDICATE_READ, Array.isArray);
 
 /** A message describing the first problem; undefined if there is none. */
 export function shapeProblem(table: TxnTable): string | undefined {

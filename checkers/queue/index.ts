@@ -7,6 +7,7 @@
  * With `order: fifo`, reorderings that real-time order proves are also rejected; see `overtakings`. Linear,
  * or O(n log n) with the order check.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -16,9 +17,10 @@ import {
   type History,
 } from '../../src/index.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
-import { hasWorked, queuesOf } from '../lib/queues/queue-part.ts';
+import { hasWorked, isMalformed, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
 import { counted } from '../lib/wording.ts';
 import { explainOvertaking } from './explain.ts';
@@ -42,7 +44,9 @@ export function queue(options: QueueOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(queue, options),
-    check: (history, context) => check(history, context, { order, duplicates }),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, { order, duplicates }, skipped),
+    ),
   };
 }
 
@@ -76,6 +80,7 @@ function check(
   history: History,
   { realtime = true }: CheckContext,
   { order, duplicates }: Required<QueueOptions>,
+  skipped: Skipped,
 ): CheckResult {
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
@@ -92,7 +97,8 @@ function check(
     findWrongTakes({ history, part, realtime }, (type) =>
       type === 'duplicated' && duplicates ? allowed : findings,
     );
-    if (order !== 'fifo') continue;
+    // A malformed drain may have been the first delivery of a value that seems overtaken.
+    if (order !== 'fifo' || (duplicates && skipped.hasKey(part.key))) continue;
     for (const overtaking of overtakings({ history, part, realtime })) {
       findings.add('overtaken', () => explainOvertaking(history, overtaking));
     }

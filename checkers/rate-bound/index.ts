@@ -10,6 +10,7 @@
  * concurrent requests, so that its own denial is checked. Sources: Turner, "New directions in communications"
  * (1986), for the bucket; the sliding log algorithm for the window.
  */
+
 import {
   BadInputError,
   type CheckContext,
@@ -22,13 +23,14 @@ import {
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { BOUND_FIELDS, type Bound, boundOf, type Limiter } from './bound.ts';
 import { explainDenial, explainExcessGrant, explainOverGrant } from './explain.ts';
 import { overGrants } from './over-grants.ts';
 import { plotOf } from './plot.ts';
-import { type Requests, requestsOf } from './requests.ts';
+import { isMalformed, type Requests, requestsOf } from './requests.ts';
 import { wrongDenials } from './wrong-denials.ts';
 
 const NAME = 'rate-bound';
@@ -50,7 +52,7 @@ export function rateBound(options: RateBoundOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(rateBound, options),
-    check: (history, context) => check(history, context, options),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, options)),
   };
 }
 

@@ -2,9 +2,11 @@
  * Columnar table of rate limiter requests, by key. The number of permits granted is the completion's value,
  * zero for a failed request, and anywhere from zero to all for an indeterminate one.
  */
+
 import { type History, type Key, NONE } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 import { type Bound, boundOf, boundText, sameBound } from './bound.ts';
 
 /** The requests to one limiter, in order of invocation. */
@@ -165,4 +167,8 @@ function grantedOf(value: unknown, permits: number): number | undefined {
 
 function isCount(value: unknown): value is number {
   return typeof value === 'number' && Number.isFinite(value) && value >= 0;
+}
+
+export function isMalformed(response: Response): boolean {
+  return typeof readRequest(response.history, response) === 'string';
 }

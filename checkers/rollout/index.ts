@@ -4,6 +4,7 @@
  * state, with no leftover resources (`observe`). Meanwhile the operator must not remove anything that the
  * cluster depends on (`trail`).
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -17,6 +18,7 @@ import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp } from '../lib/describe-op.ts';
 import { Findings, malformed, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
+import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted, msOf } from '../lib/wording.ts';
 import { ActionChecker, isActionLog, type Step } from './actions.ts';
@@ -40,7 +42,9 @@ export function rollout(options: RolloutOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['not-settled', 'untrue-status'],
     ...configurable(rollout, options),
-    check: (history, context) => check(history, context, convergenceMs),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, convergenceMs, skipped),
+    ),
   };
 }
 
@@ -119,7 +123,12 @@ function scan(history: History): Scanned | string {
   return inputError ?? { seen, declaredNs, rebuiltNs, declarations, trail, hadTwoMembers };
 }
 
-function check(history: History, context: CheckContext, convergenceMs: number): CheckResult {
+function check(
+  history: History,
+  context: CheckContext,
+  convergenceMs: number,
+  skipped: Skipped,
+): CheckResult {
   const scanned = scan(history);
   if (typeof scanned === 'string') return unknownResult(NAME, scanned);
   const { seen, declarations, trail } = scanned;
@@ -136,7 +145,7 @@ function check(history: History, context: CheckContext, convergenceMs: number): 
   const isUnreachable =
     String(last.observation.wanted.version).endsWith(BROKEN) &&
     !seen.some(({ observation }) => claimsDone(observation));
-  if (gap !== undefined && isLate && !isUnreachable)
+  if (gap !== undefined && isLate && !isUnreachable && !skipped.follows(last.index))
     findings.add('not-settled', () => ({
       message: `${gap}, ${waitedMs / 1000} s after the last fault and the last spec change`,
       ops: [last.index],
@@ -189,4 +198,9 @@ function checkActions(history: History, { trail, hadTwoMembers, seen }: Scanned,
   for (const { type, message, step } of checker.violations)
     findings.add(type, () => ({ message, ops: [trail], detail: step }));
   return steps.length;
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  if (value === null) return false;
+  return f === 'observe' ? observationOf(value) === undefined : f === 'trail' && !isActionLog(value);
 }

@@ -13,6 +13,7 @@
  * The cost is near linear in the history: real time orders versions by two timestamps each (`real-time.ts`),
  * and many-to-many edges go through relay nodes (`spans.ts`).
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -22,6 +23,7 @@ import {
   type History,
 } from '../../src/index.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { conclude, Findings } from '../lib/transactions/findings.ts';
@@ -34,7 +36,7 @@ import { findLostUpdates } from './lost-updates.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findBadReads } from './read-anomalies.ts';
 import { type Registers, registersOf } from './registers.ts';
-import { looksLikeRegisters, shapeProblem } from './shape.ts';
+import { isMalformed, looksLikeRegisters, shapeProblem } from './shape.ts';
 import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
 import type { OrderOptions } from './version-orders.ts';
 
@@ -91,7 +93,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(rwRegister, options),
-    check: (history, context) => check(history, context, settings),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, settings)),
   };
 }
 

@@ -1,5 +1,8 @@
 /** Validates register histories: each micro-operation must write or read one value. */
+
 import { type History, LENGTH_INT, LENGTH_NULL, TYPE } from '../../src/index.ts';
+import type { IsMalformed } from '../lib/malformed-responses.ts';
+import { malformedTxn } from '../lib/transactions/malformed-txn.ts';
 import { READ } from '../lib/transactions/txn-shape.ts';
 import type { TxnTable } from '../lib/transactions/txn-table.ts';
 import { keyText, microValueText } from '../lib/transactions/txn-text.ts';
@@ -16,6 +19,8 @@ export interface Codes {
 export function codesOf(table: TxnTable): Codes {
   return { write: table.fs.indexOf(WRITE), read: table.fs.indexOf(READ) };
 }
+
+export const isMalformed: IsMalformed = malformedTxn(READ, (value) => !Array.isArray(value));
 
 /** A message describing the first problem; undefined if there is none. */
 export function shapeProblem(table: TxnTable): string | undefined {

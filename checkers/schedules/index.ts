@@ -7,6 +7,7 @@
  * missing (`plans.ts`). The client's clock is correct, so its first response anchors wall-clock time for the
  * whole history.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -19,9 +20,10 @@ import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
+import { isMalformed, type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
 
 const NAME = 'schedules';
 const BOUND_S = 10;
@@ -41,7 +43,7 @@ export function schedules(options: SchedulesOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['skipped-run', 'late-run'],
     ...configurable(schedules, options),
-    check: (history, context) => check(history, context, nodeCount),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, nodeCount)),
   };
 }
 

@@ -1,7 +1,9 @@
 /** Parses the planned schedules and the runs that the scheduler reports. */
+
 import { type History, NONE } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 
 /** The argument of `plan`. With `everyS: null` the schedule runs only once. */
 export interface Plan {
@@ -77,4 +79,8 @@ function isRuns(value: unknown): value is Runs {
 function hasNumbers(value: unknown, names: readonly string[]): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return names.every((name) => Number.isInteger((value as Readonly<Record<string, unknown>>)[name]));
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'plan' ? !hasNumbers(value, ['atS', 'firstS']) : f === 'runs' && !isRuns(value);
 }

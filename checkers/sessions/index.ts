@@ -17,6 +17,7 @@
  * amount to causal consistency with an agreed order per key (Brzezinski, Sobaniec and Wawrzyniak, "From
  * Session Causality to Causal Consistency", PDP 2004). Real-time order across processes is ignored.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -26,10 +27,12 @@ import {
   type History,
 } from '../../src/index.ts';
 import { unknownResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { Analysis, CAUSALITY_CYCLE_DOC, uncheckedReason } from '../lib/weak-isolation/analysis.ts';
 import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
 import { type Recorded, recordedOf } from '../lib/weak-isolation/recorded.ts';
+import { isMalformed } from '../lib/weak-isolation/transactions.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { ExplicitVersions } from './explicit-versions.ts';
 import { findBroken } from './find-broken.ts';
@@ -49,7 +52,7 @@ export function sessions(options: SessionsOptions = {}): Checker {
     name: NAME,
     curableByWaiting: [],
     ...configurable(sessions, options),
-    check: (history, context) => check(history, context, new Set(guarantees)),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, new Set(guarantees))),
   };
 }
 

@@ -8,6 +8,7 @@
  * Jepsen: latencies end at the event, not one nanosecond after it; and an element that some read contained,
  * and that only reads concurrent with its proof missed, is stable here but "never read" there.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -17,9 +18,10 @@ import {
   type History,
 } from '../../src/index.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { quantilesMs } from '../lib/quantiles.ts';
-import { setsOf } from '../lib/sets/set-part.ts';
+import { isMalformed, setsOf } from '../lib/sets/set-part.ts';
 import { isOfSets } from '../lib/sets/suggestion.ts';
 import { duplicatedElement, unexpectedElement } from '../lib/sets/wrong-elements.ts';
 import { counted } from '../lib/wording.ts';
@@ -40,7 +42,9 @@ export function setFull(options: SetFullOptions = {}): Checker {
     name: NAME,
     curableByWaiting: linearizable ? [] : ['lost'],
     ...configurable(setFull, options),
-    check: (history, context) => check({ history, context, linearizable }),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check({ history, context, linearizable, skipped }),
+    ),
   };
 }
 
@@ -66,9 +70,10 @@ interface CheckInput {
   readonly history: History;
   readonly context: CheckContext;
   readonly linearizable: boolean;
+  readonly skipped: Skipped;
 }
 
-function check({ history, context, linearizable }: CheckInput): CheckResult {
+function check({ history, context, linearizable, skipped }: CheckInput): CheckResult {
   const parts = setsOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   if (context.realtime === false) {
@@ -80,7 +85,10 @@ function check({ history, context, linearizable }: CheckInput): CheckResult {
   const timelines = parts.map((part) => new Timelines(history, part));
   const elementResults = timelines.flatMap((timeline) => timeline.elementResults);
   const stale = elementResults.filter(isStale).sort((a, b) => latencyNs(history, b) - latencyNs(history, a));
-  const lost = elementResults.filter(({ kind }) => kind === 'lost');
+  // A malformed later read may have shown the element, which would then be merely stale.
+  const lost = elementResults.filter(
+    ({ kind, absent }) => kind === 'lost' && (linearizable || !skipped.follows(absent)),
+  );
   const findings = new Findings();
   for (const elementResult of lost) findings.add('lost', () => lostElement(history, elementResult));
   for (const { unexpected, duplicated } of timelines) {

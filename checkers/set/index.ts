@@ -5,6 +5,7 @@
  * such an element as lost, does not check for duplicates, and counts a failed add as an attempt, whereas here
  * a failed add definitely did not happen.
  */
+
 import {
   type Anomaly,
   type CheckContext,
@@ -16,8 +17,9 @@ import {
 } from '../../src/index.ts';
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { Findings, formatValue, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
-import { type SetPart, setsOf } from '../lib/sets/set-part.ts';
+import { isMalformed, type SetPart, setsOf } from '../lib/sets/set-part.ts';
 import { isOfSets } from '../lib/sets/suggestion.ts';
 import { duplicatedElement, unexpectedElement } from '../lib/sets/wrong-elements.ts';
 import { counted } from '../lib/wording.ts';
@@ -25,7 +27,7 @@ import { counted } from '../lib/wording.ts';
 const NAME = 'set';
 
 export function set(): Checker {
-  return { name: NAME, curableByWaiting: ['lost'], check };
+  return { name: NAME, curableByWaiting: ['lost'], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -45,7 +47,7 @@ const plugin: CheckerPlugin = {
 };
 export default plugin;
 
-function check(history: History, { realtime = true }: CheckContext): CheckResult {
+function check(history: History, { realtime = true }: CheckContext, skipped: Skipped): CheckResult {
   const parts = setsOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   if (!realtime) return unknownResult(NAME, 'without a real-time order there is no final read');
@@ -53,7 +55,7 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
   if (nonEmpty.length === 0)
     return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
   const checker = new FinalReads(history);
-  for (const part of nonEmpty) checker.check(part);
+  for (const part of nonEmpty) checker.check(part, skipped);
   return checker.result(nonEmpty.length);
 }
 
@@ -74,7 +76,7 @@ class FinalReads {
     this.#history = history;
   }
 
-  check(part: SetPart): void {
+  check(part: SetPart, skipped: Skipped): void {
     this.#tally.attempted += part.attempted();
     this.#tally.acknowledged += part.acknowledged();
     const read = part.reads.at(-1);
@@ -83,6 +85,8 @@ class FinalReads {
       return;
     }
     const times = this.#occurrences(part, read);
+    // The final read was malformed, and may have shown what this one lacks.
+    if (skipped.follows(read)) return;
     const late = this.#checkLosses(part, { read, times });
     if (late === 0) this.#tally.judgedSets++;
     else {

@@ -8,6 +8,7 @@
  * A cache that retains nothing is never wrong, but is not a cache; see `Repeats`. The checker also measures
  * how many reads needed no load of their own.
  */
+
 import {
   type Checker,
   type CheckerPlugin,
@@ -17,6 +18,7 @@ import {
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 
@@ -39,7 +41,7 @@ export function sharedLoads(options: SharedLoadsOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['nothing-kept'],
     ...configurable(sharedLoads, options),
-    check: (history) => check(history, loadsMax),
+    check: skippingMalformed(isMalformed, (history, _context, skipped) => check(history, loadsMax, skipped)),
   };
 }
 
@@ -72,7 +74,7 @@ interface Read {
   readonly load: number;
 }
 
-function check(history: History, loadsMax: number): CheckResult {
+function check(history: History, loadsMax: number, skipped: Skipped): CheckResult {
   const findings = new Findings();
   /** By key, value and node: reads that may still be in flight. */
   const open = new Map<string, Read[]>();
@@ -104,7 +106,8 @@ function check(history: History, loadsMax: number): CheckResult {
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
-  repeats.check(findings);
+  // A malformed read may have been a cache hit.
+  if (!skipped.hasFunction('read')) repeats.check(findings);
   const sharedRatio = Math.round((1 - loads.size / reads) * 1000) / 1000;
   const stats = { reads, loads: loads.size, sharedRatio };
   const scope = `${counted(reads, 'read')} from ${counted(loads.size, 'load')}`;
@@ -161,4 +164,8 @@ function explained(reads: readonly Read[], { node, value }: ResponseValue, loads
     steps: reads.map(({ index, load }) => `Operation ${index} got it from load ${load}.`),
     ops,
   };
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f === 'read' && responseOf(value) === undefined;
 }

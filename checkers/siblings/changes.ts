@@ -2,10 +2,12 @@
  * The writes and removes of one key, as a graph. Each names the values that its client had read and therefore
  * supersedes. The relation is transitive.
  */
+
 import { type History, type Key, NONE, type ProcessId } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../lib/client-ops.ts';
 import { ElementCodes } from '../lib/element-codes.ts';
 import { formatValue, malformed } from '../lib/findings.ts';
+import type { Response } from '../lib/malformed-responses.ts';
 
 /** A write or a remove. A failed one did not take effect and supersedes nothing. */
 export interface Change {
@@ -27,6 +29,8 @@ export interface KeyChanges {
   /** By value code: its write. */
   readonly writers: ReadonlyMap<number, Change>;
   readonly codes: ElementCodes;
+  /** Some change does not say what it replaces, and so replaces what its process read last. */
+  readonly dependsOnReads: boolean;
 }
 
 interface RequestArgs {
@@ -55,6 +59,7 @@ class Draft implements KeyChanges {
   readonly changes = new Map<number, Change>();
   readonly writers = new Map<number, Change>();
   readonly codes = new ElementCodes();
+  dependsOnReads = false;
   /** Each process's last read result. */
   readonly #read = new Map<ProcessId, readonly unknown[]>();
 
@@ -76,6 +81,7 @@ class Draft implements KeyChanges {
     if (requested === undefined)
       return `takes ${formatValue(history.valueAt(index))}, which does not say what it replaces`;
     const hasFailed = outcome === 'fail';
+    this.dependsOnReads ||= (requested.over ?? null) === null;
     const replaced = requested.over ?? this.#read.get(history.processAt(index)) ?? [];
     const over = replaced.flatMap((value) => this.writers.get(this.codes.code(value)) ?? []);
     const change = { index, value: requested.value, hasFailed, over, replacedBy: [] };
@@ -95,4 +101,8 @@ function parseRequest(value: unknown, f: string): RequestArgs | undefined {
   if (!Array.isArray(requested.over ?? []) || (f === 'write') !== (requested.value !== undefined))
     return undefined;
   return requested;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'read' && !Array.isArray(value);
 }

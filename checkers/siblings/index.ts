@@ -12,6 +12,7 @@
  * after both it and the last fault. With the `fresh` option it must be visible immediately, as when read and
  * write quorums overlap.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -24,9 +25,10 @@ import {
 import type { Settling } from '../lib/facts.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { changesOf } from './changes.ts';
+import { changesOf, isMalformed } from './changes.ts';
 import { Explainer } from './explain.ts';
 import { type Read, ReadChecker } from './read-checker.ts';
 
@@ -49,7 +51,9 @@ export function siblings(options: SiblingsOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['lost-update', 'resurrected'],
     ...configurable(siblings, options),
-    check: (history, context) => check(history, context, options),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, options, skipped),
+    ),
   };
 }
 
@@ -86,7 +90,12 @@ function settlingOf(history: History, { faults }: CheckContext, options: Sibling
   return { healedNs: healingOf(history, faults).healedNs, convergenceNs: NS_PER_MS * convergenceMs };
 }
 
-function check(history: History, context: CheckContext, options: SiblingsOptions): CheckResult {
+function check(
+  history: History,
+  context: CheckContext,
+  options: SiblingsOptions,
+  skipped: Skipped,
+): CheckResult {
   if (context.realtime === false) {
     return unknownResult(
       NAME,
@@ -98,9 +107,9 @@ function check(history: History, context: CheckContext, options: SiblingsOptions
   const findings = new Findings();
   const report = { findings, explainer: new Explainer(history) };
   const settling = settlingOf(history, context, options);
-  const checkers = new Map(
-    [...keys].map(([key, changes]) => [key, new ReadChecker(changes, settling, report)]),
-  );
+  // After a malformed read, the values that such a change replaces are unknown.
+  const known = [...keys].filter(([key, { dependsOnReads }]) => !(dependsOnReads && skipped.hasKey(key)));
+  const checkers = new Map(known.map(([key, changes]) => [key, new ReadChecker(changes, settling, report)]));
   const counts = sweep(history, checkers);
   return conclusion(findings, { ...counts, keys: keys.size, settledReads: sum(checkers.values()) });
 }

@@ -11,6 +11,7 @@
  *
  * Linear, apart from sorting latencies.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -21,9 +22,10 @@ import {
 } from '../../src/index.ts';
 import { withExcused } from '../lib/excused.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
+import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
-import { hasWorked, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
+import { hasWorked, isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
 import { counted } from '../lib/wording.ts';
 import { explainLoss, explainLosses } from './explain.ts';
@@ -52,7 +54,9 @@ export function totalQueue(options: TotalQueueOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['lost'],
     ...configurable(totalQueue, options),
-    check: (history, context) => check(history, context, rules),
+    check: skippingMalformed(isMalformed, (history, context, skipped) =>
+      check(history, context, rules, skipped),
+    ),
   };
 }
 
@@ -85,6 +89,7 @@ function check(
   history: History,
   { realtime = true }: CheckContext,
   { duplicates, unknownDequeues }: Required<TotalQueueOptions>,
+  skipped: Skipped,
 ): CheckResult {
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
@@ -100,6 +105,8 @@ function check(
     findWrongTakes({ history, part, realtime }, (type) =>
       type === 'duplicated' && duplicates ? allowed : findings,
     );
+    // A malformed drain may have returned any missing value.
+    if (skipped.hasKey(part.key)) continue;
     const losses = lossesOf({ history, part, realtime, mayTake: unknownDequeues === 'may-take' });
     lost += findLosses(history, { part, losses }, findings);
     tolerated += Math.min(losses.missing.length, losses.takers.length);

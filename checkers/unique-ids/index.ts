@@ -4,6 +4,7 @@
  *
  * Ids are interned as they arrive (see `ElementCodes`), so one pass suffices.
  */
+
 import {
   type Anomaly,
   type Checker,
@@ -17,13 +18,14 @@ import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { ElementCodes } from '../lib/element-codes.ts';
 import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
 
 const NAME = 'unique-ids';
 
 export function uniqueIds(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
 }
 
 const plugin: CheckerPlugin = {
@@ -170,4 +172,8 @@ function rangeOf(lists: readonly (readonly unknown[])[]): IdRange | null {
     }
   }
   return low === undefined || high === undefined ? null : { low, high };
+}
+
+function isMalformed({ f, value }: Response): boolean {
+  return f === 'generate' && (value ?? null) === null;
 }

@@ -7,6 +7,7 @@
  * `checkers/lib/revisions/operations.ts` defines the operations. A watch may lag, but must make progress
  * within `convergenceMs` after a change and the last fault. A read must not be stale.
  */
+
 import {
   type CheckContext,
   type Checker,
@@ -18,9 +19,10 @@ import {
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { KnownChanges } from '../lib/revisions/known-changes.ts';
-import { type Operations, operationsOf } from '../lib/revisions/operations.ts';
+import { isMalformed, type Operations, operationsOf } from '../lib/revisions/operations.ts';
 import { checkRealTime } from '../lib/revisions/real-time.ts';
 import { checkState } from '../lib/revisions/states.ts';
 import { counted } from '../lib/wording.ts';
@@ -43,7 +45,7 @@ export function watch(options: WatchOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['stalled-watch'],
     ...configurable(watch, options),
-    check: (history, context) => check(history, context, options),
+    check: skippingMalformed(isMalformed, (history, context) => check(history, context, options)),
   };
 }
 

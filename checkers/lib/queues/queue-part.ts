@@ -4,9 +4,11 @@
  * with `empty`, means the queue was empty). `drain` returns a list of all remaining values, and so also
  * observes an empty queue.
  */
+
 import { type History, type Key, NEMESIS_PROCESS, NONE, TYPE } from '../../../src/index.ts';
 import { ElementCodes } from '../element-codes.ts';
 import { formatValue, malformed } from '../findings.ts';
+import type { Response } from '../malformed-responses.ts';
 
 /** One queue. Operations are identified by their invocation index. */
 export class QueuePart {
@@ -155,4 +157,8 @@ export function hasWorked(history: History, { enqueues, takes }: QueuePart): boo
 export function endOf(history: History, index: number): number {
   const completion = history.pairOf(index);
   return completion === NONE ? Number.POSITIVE_INFINITY : completion;
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'drain' && (!Array.isArray(value) || value.some((each) => (each ?? null) === null));
 }

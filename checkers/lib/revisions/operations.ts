@@ -10,9 +10,11 @@
  * - `restore` returns the state after a backup has replaced all data. The first restore starts a separate
  *   history, of which only the restores are parsed here.
  */
+
 import { type History, type Key, NONE } from '../../../src/index.ts';
 import { type ClientOp, eachClientOp } from '../client-ops.ts';
 import { formatValue, malformed } from '../findings.ts';
+import type { Response } from '../malformed-responses.ts';
 
 export type Change = readonly [revision: number, key: Key, value: unknown];
 
@@ -173,4 +175,8 @@ function isChange(value: unknown): value is Change {
 /** A change that leaves the key present. */
 function isItem(value: unknown): value is Change {
   return isChange(value) && value[2] != null;
+}
+
+export function isMalformed(response: Response): boolean {
+  return new OperationReader(response.history, response).addTo(new Operations()) !== undefined;
 }

@@ -2,10 +2,12 @@
  * Parses a set history, per key: the elements added, the outcomes of the adds, and the successful reads. An
  * add inserts an element if it is absent; elements are never removed.
  */
+
 import { assert, type History, type Key, NONE } from '../../../src/index.ts';
 import { eachClientOp } from '../client-ops.ts';
 import { ElementCodes } from '../element-codes.ts';
 import { formatValue, malformed } from '../findings.ts';
+import type { Response } from '../malformed-responses.ts';
 
 /** One set. All numeric lists are indexed by element code and hold history indices or `NONE`. */
 export class SetPart {
@@ -108,4 +110,8 @@ function inputErrorOf(history: History, op: SetOp): string | undefined {
   return Array.isArray(value)
     ? undefined
     : malformed({ index, f }, `returned ${formatValue(value)}, which is not a list`);
+}
+
+export function isMalformed({ f, value }: Response): boolean {
+  return f === 'read' && !Array.isArray(value ?? []);
 }

@@ -3,8 +3,10 @@
  * requires, then the level's commit-order constraints. A history with no anomalies is valid only if something
  * was checked and every read could be traced.
  */
+
 import { type Anomaly, type CheckContext, type CheckResult, type History, NONE } from '../../../src/index.ts';
 import { Findings, unknownResult } from '../findings.ts';
+import { skippingMalformed } from '../malformed-responses.ts';
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { findCycles } from '../transactions/cycles.ts';
 import { counted } from '../wording.ts';
@@ -14,6 +16,7 @@ import { cycleAnomaly, initialReadAnomaly, type Step, type VisibilityOf } from '
 import { type Chosen, dependenciesOf, STEP_TYPE } from './dependencies.ts';
 import { readFaultAnomaly } from './read-faults.ts';
 import { type Recorded, recordedOf } from './recorded.ts';
+import { isMalformed } from './transactions.ts';
 
 export const CAUSALITY_CYCLE_DOC = 'Session order and write-read dependencies form a cycle.';
 
@@ -164,7 +167,12 @@ export interface AnalysisInput {
   readonly check: (analysis: Analysis, causal: CausalOrder) => void;
 }
 
-export function analyze({ checker, promise, history, context, check }: AnalysisInput): CheckResult {
+export function analyze(input: AnalysisInput): CheckResult {
+  const check = skippingMalformed(isMalformed, (history) => analyzeWellFormed({ ...input, history }));
+  return check(input.history, input.context);
+}
+
+function analyzeWellFormed({ checker, promise, history, context, check }: AnalysisInput): CheckResult {
   const recorded = recordedOf(history);
   if ('rejection' in recorded) return unknownResult(checker, recorded.rejection);
   const analysis = new Analysis(history, recorded, context);

@@ -4,6 +4,7 @@
  * value]` and `["w", key, value]`; a keyed `read` or `write` is a transaction with one micro-operation. The
  * reads of a failed or indeterminate transaction are unknown, so only its writes count.
  */
+
 import {
   type History,
   LENGTH_INT,
@@ -13,6 +14,8 @@ import {
   type PackedTxns,
   TYPE,
 } from '../../../src/index.ts';
+import type { IsMalformed } from '../malformed-responses.ts';
+import { malformedTxn } from '../transactions/malformed-txn.ts';
 import { comparerButReads } from '../transactions/txn-shape.ts';
 import { Ints } from './ints.ts';
 import { matchesInvocation, type Unwrapping } from './matches-invocation.ts';
@@ -188,3 +191,6 @@ export function txnsOf(history: History, unwrapping?: Unwrapping): Txns | Reject
     versions: reader.versions,
   };
 }
+
+/** A register may hold any value. */
+export const isMalformed: IsMalformed = malformedTxn('r', () => true);
