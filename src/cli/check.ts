@@ -1,5 +1,6 @@
 /** `faultline check`: checks a stored run again, or a history written by any tool. */
-import { statSync } from 'node:fs';
+
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
@@ -14,6 +15,7 @@ import { tuneForSmallTasks } from '../engine/pool/v8-flags.ts';
 import { areDistinct, type Clients } from '../formats/processes.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import { checkOutput } from '../store/output-file.ts';
+import { FILES } from '../store/run-directory.ts';
 import { displayPath, duration, labelled, plural } from '../text/format.ts';
 import { previewLines, previewOf } from '../text/preview.ts';
 import { type Case, caseOf } from '../text/results/case.ts';
@@ -191,14 +193,36 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
     // Only files with times can be merged.
     clients: readings[0]!.durations === 'absent' ? undefined : readings[0]!.clients,
   });
+  const next = valid === false ? nextCommand(subject, reproduce, { names, options }) : undefined;
+  if (next !== undefined) terminal.print(['', labelled('next', next)]);
   if (options.flag('no-report')) return outcomeWith(null);
   notifyParent?.({ type: 'outcome', outcome: outcomeWith(null) });
   const report = await writeCheckReport(
     { subject, found, elapsedMs, reproduce, ...destination },
     context.catalog,
   );
-  if (report !== null) terminal.print([labelled('report', quoted(displayPath(report)))]);
+  const shown = report ?? (valid === false ? reportOfFailedRun(subject) : null);
+  if (shown !== null) terminal.print([labelled('report', quoted(displayPath(shown)))]);
   return outcomeWith(report);
+}
+
+/** What to run after an invalid verdict. Only a run that failed by itself can be explained by reruns. */
+function nextCommand(
+  { run }: LoadedHistory,
+  reproduce: string,
+  { names, options }: { readonly names: readonly string[]; readonly options: Options },
+): string | undefined {
+  if (run?.result?.valid === false)
+    return `npx --no-install faultline explain ${quoted(displayPath(run.dir))}`;
+  if (run !== undefined) return options.has('out') ? undefined : `${reproduce} --out report.html`;
+  // A misread field is the most likely cause of a false alarm. Standard input cannot be read again.
+  return options.has('preview') || names.includes('-') ? undefined : `${reproduce} --preview 10`;
+}
+
+function reportOfFailedRun({ run }: LoadedHistory): string | null {
+  if (run?.result?.valid !== false) return null;
+  const file = path.join(run.dir, FILES.report);
+  return existsSync(file) ? file : null;
 }
 
 function operationCount({ history }: LoadedHistory): number {

@@ -305,6 +305,15 @@ describe('without options', () => {
   });
 });
 
+it('an invalid history ends with one next command and its report', async () => {
+  const history = 'process,f,value,start,end\n0,write,1,0,1\n1,read,2,2,3\n';
+  const { stdout } = await new InProcessUser({ history }).run('check history');
+  expect(stdout.trimEnd().split('\n').slice(-2)).toEqual([
+    expect.stringMatching(/^next +npx --no-install faultline check history --preview 10$/),
+    expect.stringMatching(/^report +\S+history\.report\.html$/),
+  ]);
+});
+
 it('an option decides without --checker', async () => {
   expect(await verdictOf(STALE_SET, '-o linearizable=false')).toBe(true);
   expect(await verdictOf(STALE_SET, '-o linearizable=true')).toBe(false);
