@@ -89,7 +89,7 @@ describe('causal', () => {
       expect(anomalies[0]).toMatchObject({
         type: 'causal-violation',
         message:
-          'process 0 began T2 after T1; but T3 read x = 1 from T1 although it comes after T2, and T2 wrote x too',
+          'process 2 read the old value x = 1 after it had read y = 1, which depends on the newer x = 2',
         steps: [
           'T1 is operation 0 of process 0 (w x = 1).',
           'T2 is operation 2 of process 0 (w x = 2).',
@@ -120,7 +120,8 @@ describe('causal', () => {
       expect(check(lines, level).anomalies).toMatchObject([
         {
           type: 'causal-violation',
-          message: 'T2 read x = null, the initial state, although it comes after T1, and T1 wrote x',
+          message:
+            'process 1 read the old value x = null after it had read y = 1, which depends on the newer x = 1',
           ops: [0, 2, 4, 6],
         },
       ]);
@@ -132,8 +133,8 @@ describe('causal', () => {
       {
         type: 'conflict-cycle',
         message:
-          'T3 read x = 2 from T2 although it follows T1 in its session, and T1 wrote x too; but T4 read x = 1 from ' +
-          'T1 although it follows T2 in its session, and T2 wrote x too',
+          'no order of the writes explains these reads: process 0 read x = 2 after it had written x = 1 itself; ' +
+          'and process 1 read x = 1 after it had written x = 2 itself',
         ops: [0, 1, 4, 5],
         rulesOut: ['sequential', 'strong-session-snapshot-isolation'],
       },
@@ -145,8 +146,8 @@ describe('causal', () => {
       {
         type: 'happens-before-cycle',
         message:
-          'T3 read x = 2 from T2 although it comes after T1, and T1 wrote x too; but T4 read x = 1 from T1 although ' +
-          'it follows T2 in its session, and T2 wrote x too',
+          'no order of the writes explains these reads: process 1 read x = 2 after it had read x = 1; ' +
+          'and process 1 read x = 1 after it had written x = 2 itself',
         rulesOut: ['sequential'],
       },
     ]);
@@ -154,7 +155,8 @@ describe('causal', () => {
     expect(anomalies).toMatchObject([
       {
         type: 'happens-before-cycle',
-        message: 'T2 read z = null, the initial state, although it comes after T1, and T1 wrote z',
+        message:
+          'process 1 read the old value z = null, although its other reads imply that the newer z = 1 had been written',
       },
     ]);
     expect(anomalies[0]!.steps).toEqual([

@@ -103,7 +103,7 @@ describe('counter', () => {
     const low = checkLines(specs('read 6')).anomalies[0]!;
     expect(low).toMatchObject({ type: 'read-too-low', ops: [0, 2, 4], detail: { low: 7, high: 12 } });
     expect(low.steps).toEqual([
-      'When operation 4 began, at 0.01 s, acknowledged adds totaled 10: operation 0 (10).',
+      'When operation 4 began, at 0.01 s, acknowledged adds of positive amounts totaled 10: operation 0 (10).',
       'By the completion of operation 4, at 0.02 s, adds of negative amounts had begun and not failed, totaling -3: operation 2 (-3).',
       'So it must return at least 7, but it returned 6.',
     ]);
@@ -119,8 +119,24 @@ describe('counter', () => {
     ]);
     expect(taken.anomalies[0]).toMatchObject({ type: 'read-too-high', ops: [0, 2, 4] });
     expect(taken.anomalies[0]!.steps![1]).toBe(
-      'When operation 4 began, at 0.01 s, acknowledged adds totaled -1: operation 2 (-1).',
+      'When operation 4 began, at 0.01 s, acknowledged adds of negative amounts totaled -1: operation 2 (-1).',
     );
+  });
+
+  it('shows the negative adds even if the read would be too high without them', () => {
+    const [anomaly] = checkLines([
+      [0, 'add 4', 0, 5],
+      [0, 'add -1', 6, 8],
+      [3, 'read 9', 15, 20],
+    ]).anomalies;
+    expect(anomaly).toMatchObject({
+      ops: [0, 2, 4],
+      steps: [
+        expect.stringContaining('adds of positive amounts had begun and not failed, totaling 4'),
+        expect.stringContaining('adds of negative amounts totaled -1: operation 2 (-1)'),
+        'So it can return at most 3, but it returned 9.',
+      ],
+    });
   });
 
   it('can check only the final reads', () => {

@@ -36,14 +36,16 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const { certain, possible } = addsAround(wrong);
   const over = read - sumOf(possible);
   const needed = asFewAsNeeded(certain, isLow ? over : -over);
+  // The upper limit cannot be derived without the negative adds, even if the read is too high anyway.
+  const further = isLow ? [] : certain.slice(needed.length);
   const limit = isLow ? bounds.low : bounds.high;
-  const deciding = [...needed, ...possible];
+  const deciding = [...needed, ...possible, ...further];
   return {
     message:
       `${keyPrefix(key)}${describeOp(history, index)} returned ${resultOf(history, index)}, ` +
       `but the adds until then put the counter at ${limit} or ${isLow ? 'more' : 'less'}`,
     steps: [
-      ...stepsOf(wrong, { certain, needed, possible }),
+      ...stepsOf(wrong, { certain, needed: isLow && needed.length > 0 ? needed : certain, possible }),
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${limit}, but it returned ${resultOf(history, index)}.`,
     ],
     ops: inOrder([index, ...deciding.slice(0, LISTED_MAX).map((add) => add.index)]),
@@ -145,7 +147,9 @@ function stepsOf({ history, index, isLow }: WrongRead, { certain, needed, possib
   const completion = history.pairOf(index);
   const at = timesOf(history, [index, completion]);
   const begun = `By the completion of operation ${index}, at ${at(completion)},`;
-  const away = isLow ? ' of negative amounts' : '';
+  const negative = ' of negative amounts';
+  const positive = (isLow ? possible : certain).length > 0 ? ' of positive amounts' : '';
+  const away = isLow ? negative : positive;
   const possibleStep =
     possible.length === 0
       ? `${begun} no adds${away} had begun, except failed ones.`
@@ -153,7 +157,7 @@ function stepsOf({ history, index, isLow }: WrongRead, { certain, needed, possib
   if (needed.length === 0) return [possibleStep];
   const which = needed.length < certain.length ? ', among them ' : ': ';
   const began = `When operation ${index} began, at ${at(index)},`;
-  const certainStep = `${began} acknowledged adds totaled ${sumOf(certain)}${which}${named(needed)}.`;
+  const certainStep = `${began} acknowledged adds${isLow ? positive : negative} totaled ${sumOf(certain)}${which}${named(needed)}.`;
   return isLow ? [certainStep, possibleStep] : [possibleStep, certainStep];
 }
 

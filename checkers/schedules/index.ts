@@ -77,6 +77,7 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
   const known = new Set<string>();
   const clock = clockOf(history, parsed);
   if (clock === null) return unknownResult(NAME, 'no schedule was created');
+  const at: TimeText = (unixS) => `${Math.round(unixS - clock(0))} s into the test`;
   const wrong = wrongClocks(faults, nodeCount);
   const settledNs = healingOf(history, faults).healedNs + BOUND_S * NS_PER_S;
   let count = 0;
@@ -99,11 +100,14 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
       }));
     };
     count = Math.max(count, read.output.runs.length);
-    checkRuns(plan, read, add);
+    checkRuns(plan, read, { add, at });
     const endNs = history.timeNsAt(history.pairOf(read.op));
     const early = read.output.runs.find((atS) => atS > clock(endNs) + EARLY_S);
     if (early !== undefined && endNs < wrong.fromNs)
-      add('early-run', `ran about ${Math.round(early - clock(endNs))} s before its time, or earlier`);
+      add(
+        'early-run',
+        `ran about ${Math.round(early - clock(endNs))} s too early: a read already shows the run due ${at(early)}`,
+      );
     const beginNs = history.timeNsAt(read.op);
     if (beginNs < settledNs) continue;
     lateReads++;
@@ -111,7 +115,7 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
     if (lateS > BOUND_S)
       add(
         'late-run',
-        `is ${Math.round(lateS)} s behind: its runs are complete only up to ${read.output.untilS}`,
+        `is ${Math.round(lateS)} s behind with no fault active: its runs are complete only until ${at(read.output.untilS)}`,
       );
   }
   const scope = `${counted(parsed.reads.length, 'read')} of ${counted(parsed.plans.size, 'schedule')}`;
@@ -136,20 +140,27 @@ function clockOf(history: History, { plans }: Parsed): ((timeNs: number) => numb
 /** `dueS`: the scheduled time of the run, in Unix seconds. */
 type Add = (type: string, message: string, dueS?: number) => void;
 
-function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): void {
+/** Formats Unix seconds as a time of the history, as the faults and charts have it. */
+type TimeText = (unixS: number) => string;
+
+function checkRuns(
+  { plan, planned }: PlanOp,
+  { output }: RunsOp,
+  { add, at }: { readonly add: Add; readonly at: TimeText },
+): void {
   const runs = [...output.runs].sort((a, b) => a - b);
   const { everyS } = plan;
   const firstS = planned?.firstS ?? runs[0];
   if (firstS === undefined) return;
+  const due = everyS === null ? `once, ${at(firstS)}` : `every ${everyS} s, starting ${at(firstS)}`;
+  // The responses have Unix times.
+  const run = (unixS: number): string => `${at(unixS)} (at ${unixS} in Unix time)`;
   for (const [i, atS] of runs.entries()) {
     const isAgain = i > 0 && (everyS === null || atS === runs[i - 1]);
-    if (isAgain) add('doubled-run', `ran again at ${atS}, after ${runs[i - 1]}`, atS);
+    if (isAgain && atS === runs[i - 1]) add('doubled-run', `repeated the run due ${run(atS)}`, atS);
+    else if (isAgain) add('doubled-run', `should run only once, but ran again ${run(atS)}`, atS);
     else if (atS < firstS || (everyS !== null && (atS - firstS) % everyS !== 0))
-      add(
-        'unplanned-run',
-        `ran at ${atS}, but is due ${everyS === null ? 'at' : `every ${everyS} s from`} ${firstS}`,
-        atS,
-      );
+      add('unplanned-run', `ran ${run(atS)}, but should run ${due}`, atS);
   }
   const known = new Set(runs);
   const stepS = everyS ?? Infinity;
@@ -157,7 +168,7 @@ function checkRuns({ plan, planned }: PlanOp, { output }: RunsOp, add: Add): voi
     if (known.has(atS)) continue;
     add(
       'skipped-run',
-      `did not run at ${atS}, although all runs are reported complete up to ${output.untilS}`,
+      `skipped the run due ${run(atS)}, yet reports all runs complete until ${at(output.untilS)}`,
       atS,
     );
     return;

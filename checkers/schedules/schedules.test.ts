@@ -62,6 +62,17 @@ describe('schedules', () => {
     expect(typesOf([plan(2), read(9, [5, 7, 9], 30)])).toEqual(['late-run']);
   });
 
+  it.each([
+    [2, read(9, [5, 7, 7, 9], 12), 'repeated the run due 7 s into the test (at 1000007 in Unix time)'],
+    [null, read(12, [5, 9], 12), 'should run only once, but ran again 9 s into the test'],
+    [2, read(9, [5, 7, 8, 9], 12), 'but should run every 2 s, starting 5 s into the test'],
+    [2, read(9, [5, 9], 12), 'skipped the run due 7 s into the test'],
+    [2, read(9, [5, 7, 9], 4), 'ran about 3 s too early: a read already shows the run due 7 s into'],
+    [2, read(9, [5, 7, 9], 30), 'is 21 s behind with no fault active'],
+  ])('gives times from the start of the test (%#)', (everyS, runs, text) => {
+    expect(check([plan(everyS), runs]).anomalies[0]!.message).toContain(text);
+  });
+
   it('is unknown without a schedule or a late read', () => {
     expect(check([read(9, [5], 12)]).valid).toBe('unknown');
     const early = [plan(2), read(6, [5], 7)];

@@ -2,8 +2,10 @@
  * Explains a cycle of session order, reads-from and commit order. A commit-order edge depends on what is
  * visible to its reader, so each such edge is justified before it is used.
  */
+
 import type { Anomaly, AnomalyEdge, History } from '../../../src/index.ts';
 import { cycleMessage } from '../wording.ts';
+import { CAUSAL_TYPES, causalMessage, type StaleRead } from './causal-message.ts';
 import type { CommitEdge } from './commit-order.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
@@ -43,6 +45,7 @@ class CycleExplainer {
   readonly #visibilityOf: VisibilityOf;
   /** The commit-order edges described, in machine-readable form. */
   readonly commitOrder: object[] = [];
+  readonly staleReads = new Map<CommitEdge, StaleRead>();
 
   constructor({
     history,
@@ -67,6 +70,7 @@ class CycleExplainer {
     const [readerName, beforeName] = [builder.name(reader), builder.name(before)];
     const { clause, steps } = this.#visibilityOf(edge, builder);
     for (const step of steps) this.say(step);
+    this.staleReads.set(edge, { edge, path: steps });
     this.commitOrder.push({
       before: builder.op(before),
       after: after === INITIAL ? null : builder.op(after),
@@ -106,9 +110,11 @@ export function cycleAnomaly(input: CycleInput): Omit<Anomaly, 'type'> {
     return { from: builder.op(step.from), to: builder.op(step.to), type: step.type, why, ...key };
   });
   builder.say('So each transaction precedes itself: a contradiction.');
+  const reads = steps.flatMap(({ edge }) => (edge === undefined ? [] : explainer.staleReads.get(edge)!));
+  const isCausal = CAUSAL_TYPES.includes(input.type) && reads.length > 0;
   return builder.anomaly({
     type: input.type,
-    message: cycleMessage(clauses),
+    message: isCausal ? causalMessage(builder, reads) : cycleMessage(clauses),
     rulesOut: modelsRuledOutBy(input.type, builder.usesSessions),
     edges,
     ...(explainer.commitOrder.length === 0 ? {} : { detail: { commitOrder: explainer.commitOrder } }),
@@ -129,7 +135,9 @@ export function initialReadAnomaly(
   );
   return builder.anomaly({
     type,
-    message,
+    message: CAUSAL_TYPES.includes(type)
+      ? causalMessage(builder, [explainer.staleReads.get(edge)!])
+      : message,
     rulesOut: modelsRuledOutBy(type, builder.usesSessions),
     key: builder.keyOfRead(edge.read),
     detail: { commitOrder: explainer.commitOrder },

@@ -55,6 +55,18 @@ export class ExplanationBuilder {
     return this.recorded.txns.versions.text(this.recorded.seen.reads[read]!);
   }
 
+  /** Formats the last write by `txn` of the key that this read has. */
+  writeText(txn: number, read: number): string {
+    const { at, micros, versions } = this.recorded.txns;
+    const key = versions.keyOf(this.recorded.seen.reads[read]!);
+    const own = Array.from(micros.subarray(at[txn]!, at[txn + 1]!));
+    return versions.text(~own.findLast((micro) => micro < 0 && versions.keyOf(~micro) === key)!);
+  }
+
+  process(txn: number): string {
+    return String(this.#history.processAt(this.op(txn)));
+  }
+
   keyOfRead(read: number): Key {
     const { versions } = this.recorded.txns;
     return versions.keyName(versions.keyOf(this.recorded.seen.reads[read]!));
