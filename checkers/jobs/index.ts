@@ -32,7 +32,7 @@ const NAME = 'jobs';
 const BOUND_MS = 10_000;
 const NS_PER_MS = 1e6;
 /** A later ledger may refute these anomalies. */
-const CURABLE = ['lost-job', 'unfinished-job'];
+const CURABLE: readonly string[] = ['lost-job', 'unfinished-job'];
 
 /** Options of `jobs`. */
 export interface JobsOptions {
