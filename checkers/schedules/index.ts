@@ -154,7 +154,7 @@ function checkRuns(
   if (firstS === undefined) return;
   const due = everyS === null ? `once, ${at(firstS)}` : `every ${everyS} s, starting ${at(firstS)}`;
   // The responses have Unix times.
-  const run = (unixS: number): string => `${at(unixS)} (at ${unixS} in Unix time)`;
+  const run = (unixS: number): string => `${at(unixS)} (in Unix time, at ${unixS})`;
   for (const [i, atS] of runs.entries()) {
     const isAgain = i > 0 && (everyS === null || atS === runs[i - 1]);
     if (isAgain && atS === runs[i - 1]) add('doubled-run', `repeated the run due ${run(atS)}`, atS);

@@ -63,7 +63,7 @@ describe('schedules', () => {
   });
 
   it.each([
-    [2, read(9, [5, 7, 7, 9], 12), 'repeated the run due 7 s into the test (at 1000007 in Unix time)'],
+    [2, read(9, [5, 7, 7, 9], 12), 'repeated the run due 7 s into the test (in Unix time, at 1000007)'],
     [null, read(12, [5, 9], 12), 'should run only once, but ran again 9 s into the test'],
     [2, read(9, [5, 7, 8, 9], 12), 'but should run every 2 s, starting 5 s into the test'],
     [2, read(9, [5, 9], 12), 'skipped the run due 7 s into the test'],
