@@ -9,7 +9,7 @@ import { latencyPanels } from './charts/latency.ts';
 import { openPad } from './charts/pad.ts';
 import { plotsOf } from './charts/plot.ts';
 import { rateChart } from './charts/rate.ts';
-import { bandsOf, colourOf, endOf, nemesesOf } from './views/bands.ts';
+import { bandsOf, coloursOf, endOf } from './views/bands.ts';
 import { latenciesOf, OUTCOMES } from './views/latency.ts';
 import { ratesOf } from './views/rate.ts';
 import { lastOpMs } from './views/timeline.ts';
@@ -92,9 +92,9 @@ async function drawingsOf({ result, history }: ReportInput): Promise<Drawing[]> 
 
 function legendOf(result: RunResult, own?: readonly Key[]) {
   const outcomes = OUTCOMES.map((name) => ({ name, colour: plain(`var(--${name})`) }));
-  const faults = nemesesOf(result).map((name) => ({
+  const faults = [...coloursOf(result)].map(([name, colour]) => ({
     name,
-    colour: plain(`var(--fault-${colourOf(name, result)})`),
+    colour: plain(`var(--fault-${colour})`),
   }));
   const keys = [...(own ?? outcomes), ...faults];
   const widthOf = (some: readonly Key[]) =>

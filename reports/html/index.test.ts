@@ -306,6 +306,20 @@ describe('the first screen', () => {
     expect(misnested(page.text)).toBeNull();
   });
 
+  it.each([
+    ['abc', 'The shrunk run'],
+    [null, 'A failing rerun'],
+  ])('with the trace hash %s, calls the explained run "%s"', async (traceHash, heading) => {
+    const page = await openPage({
+      ...smaller,
+      result: { ...smaller.result, traceHash },
+      cause: { ...cause, conclusion: ['n2 was cut off.'] },
+      explained: { ...smaller, ...smaller.result },
+    });
+    expect(page.textOf('.side .next h2')).toBe(heading);
+    expect(page.textOf('.side')).not.toContain('smaller');
+  });
+
   it('with the explanation of an earlier release, describes its own run', async () => {
     const page = await openPage({ ...original, cause });
     expect(page.textOf('.hero .conclusion')).toBe('From the history.');

@@ -20,7 +20,7 @@ import { loadViews } from './explained.ts';
 import { countText, plural } from './format.ts';
 import { pageOf } from './page.ts';
 import { assertionsOf } from './views/assertions.ts';
-import { bandsOf, colourOf, endOf, nemesesOf } from './views/bands.ts';
+import { bandsOf, coloursOf, endOf } from './views/bands.ts';
 import { causeOf } from './views/cause.ts';
 import { checksOf } from './views/checks.ts';
 import { provenanceFacts, scenarioFacts, sourceFacts } from './views/facts.ts';
@@ -83,7 +83,7 @@ async function render(input: ReportInput): Promise<string> {
     opensSections: result.valid !== false || witness === null,
     hints: hintsOf(result),
     timeline: timelineNotes(timeline),
-    nemeses: nemesesOf(result).map((name) => ({ name, colour: colourOf(name, result) })),
+    nemeses: [...coloursOf(result)].map(([name, colour]) => ({ name, colour })),
     charts: await chartsOf(input, rates, { endMs, bands }),
     plots: await plotsOf(result.results, { endMs, bands }),
     cause: input.cause === undefined ? null : causeOf(input.cause),

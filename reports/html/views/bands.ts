@@ -24,26 +24,27 @@ const ROWS_MAX = 8;
 const NODES_SHOWN_MAX = 8;
 
 /** The nemeses that injected a fault, in the order of the scenario. */
-export function nemesesOf({ scenario, faults }: RunResult): string[] {
+function nemesesOf({ scenario, faults }: RunResult): string[] {
   return [...new Set([...scenario.nemeses, ...faults.map((fault) => fault.nemesis)])].filter((name) =>
     faults.some((fault) => fault.nemesis === name),
   );
 }
 
 /** Common nemeses have the same colour in every report; the others take the colours that are free. */
-export function colourOf(nemesis: string, result: RunResult): number {
-  if (COLOUR_OWNERS.includes(nemesis)) return COLOUR_OWNERS.indexOf(nemesis);
+export function coloursOf(result: RunResult): Map<string, number> {
   const nemeses = nemesesOf(result);
   const free = Array.from({ length: COLOURS }, (_, i) => COLOURS - 1 - i).filter(
     (colour) => !nemeses.some((name) => name === COLOUR_OWNERS[colour]),
   );
-  const position = nemeses.filter((name) => !COLOUR_OWNERS.includes(name)).indexOf(nemesis);
-  return free[Math.max(0, position) % free.length]!;
+  const others = nemeses.filter((name) => !COLOUR_OWNERS.includes(name));
+  const colourOf = (name: string): number =>
+    COLOUR_OWNERS.includes(name) ? COLOUR_OWNERS.indexOf(name) : free[others.indexOf(name) % free.length]!;
+  return new Map(nemeses.map((name) => [name, colourOf(name)]));
 }
 
 /** Bands of the faults until the end of the run, in order of time. */
 export function bandsOf(result: RunResult, endMs: number): Band[] {
-  const colours = new Map(nemesesOf(result).map((name) => [name, colourOf(name, result)]));
+  const colours = coloursOf(result);
   const bands = result.faults.map((fault) => {
     const until = fault.untilMs === null ? ', active at the end' : ` to ${momentText(fault.untilMs)}`;
     const label = `${fault.nemesis} ${nodesText(fault.nodes)}`;

@@ -1,7 +1,7 @@
 /** The table of faults: what, where, when, and the evidence. */
 import type { FaultRecord, History, RunResult } from '../../../src/index.ts';
 import { durationText, fieldsText, momentText, NS_PER_MS } from '../format.ts';
-import { colourOf, nodesText } from './bands.ts';
+import { coloursOf, nodesText } from './bands.ts';
 
 const ROWS_MAX = 500;
 /** Fields of a fault's operation that have a column of their own. */
@@ -10,9 +10,10 @@ const LIST_LENGTH_MAX = 4;
 
 export function faultTableOf(result: RunResult, history: History) {
   const details = detailsOf(history);
+  const colours = coloursOf(result);
   const rows = result.faults.slice(0, ROWS_MAX).map((fault) => ({
     nemesis: fault.nemesis,
-    colour: colourOf(fault.nemesis, result),
+    colour: colours.get(fault.nemesis)!,
     what: [fault.f, details.get(keyOf(fault))].filter(Boolean).join(': '),
     nodes: nodesText(fault.nodes),
     from: momentText(fault.atMs),

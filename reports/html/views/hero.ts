@@ -23,7 +23,7 @@ import {
 } from '../../../src/index.ts';
 import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
 import { typeHeadline } from '../headlines.ts';
-import { colourOf, nemesesOf } from './bands.ts';
+import { coloursOf } from './bands.ts';
 import type { Lead } from './lead.ts';
 import type { Witness } from './witness.ts';
 
@@ -67,6 +67,7 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     headline,
     conclusion: sentences,
     isOfAnotherRun,
+    isRerun: result.traceHash === null,
     shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
     warnings: (result.warnings ?? []).map((warning) => capitalised(clip(warning, SENTENCE_CHARS_MAX))),
@@ -159,7 +160,7 @@ function checkLine(check: CheckResult) {
 /** What each nemesis did, all its faults taken together. */
 function injectedOf(result: RunResult) {
   const all = withStartsCredited(result.faults);
-  return nemesesOf(result).map((nemesis) => {
+  return [...coloursOf(result)].map(([nemesis, colour]) => {
     const faults = all.filter((fault) => fault.nemesis === nemesis);
     const effective = faults.filter((fault) => fault.effectCount > 0);
     const lastedMs = faults.reduce(
@@ -168,7 +169,7 @@ function injectedOf(result: RunResult) {
     );
     return {
       nemesis,
-      colour: colourOf(nemesis, result),
+      colour,
       times: plural(faults.length, 'time'),
       effective: effective.length === 0 ? null : plural(effective.length, 'time'),
       lasted: durationText(Math.max(0, lastedMs)),
