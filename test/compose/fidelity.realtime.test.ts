@@ -63,7 +63,13 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
       'test "$(cat /run/secrets/token) $(ulimit -Hc) $(wc -l < /state/starts)" = "word 0 2"',
     ];
     writeCommand(user, 'finally_check', checks.join('\n'));
-    await expectValid(user, `target.mjs --schedule kill.yaml ${DRIVER_TIME_LIMIT}`);
+    const { faults, outages } = await expectValid(
+      user,
+      `target.mjs --schedule kill.yaml ${DRIVER_TIME_LIMIT}`,
+    );
+    expect(outages).toEqual([{ node: 'db', fromMs: expect.any(Number), untilMs: expect.any(Number) }]);
+    expect(outages[0].fromMs).toBeGreaterThanOrEqual(faults[0].atMs);
+    expect(outages[0].untilMs).toBeGreaterThan(outages[0].fromMs);
     const ops = historyText(user)
       .trim()
       .split('\n')
