@@ -3,11 +3,12 @@ import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 
 const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
-const { mechanismOf } = load('./rca/conclusion/mechanisms/mechanism.js');
+const { conclusionOf } = load('./rca/conclusion/conclusion.js');
 const { runStepLines } = load('./text/explain/steps.js');
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -42,7 +43,10 @@ it.runIf(canRun)(name, { timeout: 600_000 }, async () => {
     [],
   );
   expect(text).not.toMatch(/db-1 +(read|log:) /);
-  expect(mechanismOf({ ...replay, nodes: ['db-1', 'api-1'] }).join(' ')).toMatch(
+  const input = { ...replay, logs: replay.lines, nodes: ['db-1', 'api-1'] };
+  const conclusion = conclusionOf(input);
+  expectTrueConclusion(conclusion, input);
+  expect(conclusion.join(' ')).toMatch(
     /both got \d+ from `SELECT balance .*server\.mjs:29.*`UPDATE accounts .*server\.mjs:31\) overwrote/,
   );
 

@@ -8,6 +8,7 @@ import type { ConclusionInput } from '../../../src/rca/conclusion/conclusion.ts'
 import { isTime, type PlainOp, PlainOps } from '../plain-ops.ts';
 import { expectGrammatical } from '../sentence-oracle.ts';
 import { DURATION, describesFault, isDuration } from './fault-oracle.ts';
+import { expectTrueMechanism } from './mechanism/true-mechanism.ts';
 
 interface Run extends ConclusionInput {
   readonly witness: readonly PlainOp[];
@@ -18,7 +19,10 @@ type Rule = readonly [pattern: RegExp, timesOf: (groups: string[], run: Run) => 
 
 const OP = String.raw`("[^"]*"(?: \(op \d+\))?(?: on key \S+)?(?: at (?![\d.]+ s|that )\S+)?)`;
 const WHEN = new RegExp(`\\b(?:at|by|between) (\\d+\\.\\d{3}) s|(${DURATION}) later|at that moment`);
-const CAVEAT = / \((?:among ([^)]*), )?not confirmed as the cause\)/;
+const CAVEAT = / \((?:(?:among ([^)]*), )?not confirmed as the cause|also unconfirmed)\)/;
+/** Only a mechanism cites a statement or a source line, or names an operation without quotes. */
+const MECHANISM = /`|:\d+\)|acknowledged (?!"|the retried)/;
+const NECESSARY = ' (one of these faults)';
 
 /** The operations of the witness that `"write 3" on key 0 at n1` may stand for. */
 function opsLike(text: string, { witness }: Run): PlainOp[] {
@@ -211,6 +215,27 @@ function timeOf(clause: string, previousMs: number, run: Run): number | undefine
     .find((ms) => when === undefined || (at ? isTime(at, ms / 1000) : isDuration(gap, ms - previousMs)));
 }
 
+/** A clause about a fault has a caveat, unless an experiment has confirmed that fault. */
+function hasTrueNote(noted: string, clause: string, clauseMs: number, run: Run): boolean {
+  if (noted.endsWith(NECESSARY)) return run.isMinimal === true;
+  const isAboutFault =
+    RULES.find(([each]) => each.test(clause)) === RULES.at(-1) && !clause.includes('(violating ');
+  const faults = earlierFaults(run).filter(
+    (fault) =>
+      isAboutFault &&
+      describesFault(clause, fault, run) &&
+      (fault.evidence.crashed || fault.atMs === clauseMs),
+  );
+  const isConfirmed = (fault: Run['faults'][number]): boolean | undefined =>
+    run.isMinimal ||
+    run.confirmed?.includes(fault) ||
+    run.explanation?.counterfactuals.some(
+      ({ fault: { timeNs }, withIt, without }) =>
+        timeNs / 1e6 === fault.atMs && withIt.failing > without.failing,
+    );
+  return CAVEAT.test(noted) ? !run.isMinimal : faults.length === 0 || faults.some(isConfirmed);
+}
+
 /** Throws at the first clause that is false, or that is out of time order. */
 export function expectTrueConclusion(sentences: readonly string[], input: ConclusionInput): void {
   const witness = new PlainOps(input.history).all.filter(({ index }) => input.anomaly.ops.includes(index));
@@ -225,21 +250,38 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
   );
   const outcome = texts.pop()!;
   if (!isTrueOutcome(outcome, run)) fail(outcome);
+  // The sentences about a service's mechanism have their own rules.
+  if (
+    input.actions?.some(({ kind }) => kind === 'connect') &&
+    MECHANISM.test(sentences.slice(0, -1).join())
+  ) {
+    expectTrueMechanism(sentences.slice(0, -1), { ...input, actions: input.actions });
+    return;
+  }
   // A quoted message may contain the separators of clauses.
   const messages = input.results.flatMap(({ anomalies }) => anomalies.map(({ message }) => message));
-  const clauses = texts.flatMap((text) =>
+  const noted = texts.flatMap((text) =>
     text
-      .replace(CAVEAT, '')
       .replace(/(?:; |, and )(?=(.{0,12}))/g, (separator, next) =>
         messages.some((each) => each.includes(separator + next)) ? separator : '\n',
       )
       .split('\n'),
   );
+  const clauses = noted.map((clause) => clause.replace(CAVEAT, '').replace(NECESSARY, ''));
   // The message of a violation is the target's own text, and may show a value such as `undefined`.
   for (const text of [...clauses, outcome]) if (!text.includes('(violating ')) expectGrammatical(text);
-  clauses.reduce((previousMs, clause) => timeOf(clause, previousMs, run) ?? fail(clause), 0);
+  clauses.reduce((previousMs, clause, i) => {
+    const atMs = timeOf(clause, previousMs, run) ?? fail(clause);
+    return hasTrueNote(noted[i]!, clause, atMs, run) ? atMs : fail(noted[i]!);
+  }, 0);
   // No earlier fault is passed over in silence, except on the strength of experiments.
-  if (input.nodes.length === 0 || input.explanation || /\(whether|, to fail/.test(texts.join())) return;
+  if (
+    input.nodes.length === 0 ||
+    input.explanation ||
+    input.confirmed ||
+    /\(whether|, to fail/.test(texts.join())
+  )
+    return;
   const faults = earlierFaults(run);
   const named = clauses.filter((clause) => faults.some((fault) => describesFault(clause, fault, run)));
   expect(totalOf(CAVEAT.exec(texts.join())?.[1] ?? `${named.length}`), sentences.join(' ')).toBe(

@@ -47,7 +47,7 @@ function staleRead(faults, more = {}) {
   return { history, faults, anomaly, nodes, logs: [], results: [], ...more };
 }
 
-function told(input) {
+function conclusionText(input) {
   const sentences = conclusionOf(input);
   expectTrueConclusion(sentences, input);
   return sentences.join(' ');
@@ -59,8 +59,8 @@ describe('a deposed leader that serves a read', () => {
   const blocked = { from: 'n2', to: 'n1', sentNs: 5995e6, arrivesNs: null };
   const input = staleRead([cut], { logs, messages: [blocked], isMinimal: true });
 
-  it('is told in time order', () => {
-    told(input);
+  it('is described in time order', () => {
+    conclusionText(input);
     expect(conclusionOf(input)).toEqual([
       'A partition cut the leader n2 off from the other nodes at 0.500 s.',
       'n1 was elected leader at 0.900 s while n2 stayed leader too, ' +
@@ -71,12 +71,12 @@ describe('a deposed leader that serves a read', () => {
 
   it('is said to answer alone only if the messages prove it', () => {
     for (const messages of [undefined, [{ ...blocked, arrivesNs: 5996e6 }]])
-      expect(told({ ...input, messages })).not.toContain('without contacting');
+      expect(conclusionText({ ...input, messages })).not.toContain('without contacting');
   });
 
   it('points to its partition among many faults', () => {
     const faults = [cut, ...[4000, 4500, 5500].map((atMs) => kill(atMs, ['n3']))];
-    expect(told(staleRead(faults, { logs }))).toContain(
+    expect(conclusionText(staleRead(faults, { logs }))).toContain(
       'nodes at 0.500 s (among 1 partition and 3 kills, not confirmed as the cause)',
     );
   });
@@ -137,7 +137,7 @@ describe('the words for a fault', () => {
   ];
 
   it.each(cases)('are "%s"', (words, record) => {
-    expect(told(staleRead([record], { isMinimal: true }))).toContain(words);
+    expect(conclusionText(staleRead([record], { isMinimal: true }))).toContain(words);
   });
 
   it('exist for every bundled nemesis', () => {
@@ -149,8 +149,10 @@ describe('the words for a fault', () => {
   it('are true for every set of links between three nodes', () => {
     for (let mask = 1; mask < 64; mask++) {
       const text = ['12', '21', '13', '31', '23', '32'].filter((_, i) => mask & (1 << i)).join(' ');
-      expect(told(staleRead([partition(text)]))).toContain('partition');
-      expect(told(staleRead([fault('drop', 'start-drop', { links: links(text) })]))).toContain('dropped');
+      expect(conclusionText(staleRead([partition(text)]))).toContain('partition');
+      expect(conclusionText(staleRead([fault('drop', 'start-drop', { links: links(text) })]))).toContain(
+        'dropped',
+      );
     }
   });
 });
@@ -159,17 +161,30 @@ describe('of many faults', () => {
   const many = [5200, 5400, 5600, 5800].map((atMs) => kill(atMs));
 
   it('none is singled out without a clue', () => {
-    expect(told(staleRead(many))).toContain('4 kills were injected between 5.200 s and 5.800 s (whether');
-    expect(told(staleRead(many, { isMinimal: true }))).toContain('This run needs 4 kills');
+    expect(conclusionText(staleRead(many))).toContain(
+      '4 kills were injected between 5.200 s and 5.800 s (whether',
+    );
+  });
+
+  it.each([
+    ['a clue points to', [kill(100), kill(200), kill(5400), kill(5600, ['n3'])], ['5.400']],
+    ['hit the witness last', many, ['5.600', '5.800']],
+    ['came last, if none hit the witness', [100, 200, 300, 400].map((atMs) => kill(atMs)), ['0.400']],
+  ])('that are all necessary, those are named that %s', (_, faults, times) => {
+    const text = conclusionText(staleRead(faults, { isMinimal: true }));
+    expect(text).toMatch(/this run needs 4 kills/i);
+    expect(text.match(/(?<=killed at )\S+(?= s[^(]*\(one of these faults\))/g)).toEqual(times);
   });
 
   it('those on other nodes, at other times or without effect are not named', () => {
     const faults = [kill(100), kill(5200, ['n3']), kill(5400), { ...kill(5600), effectCount: 0 }, kill(7000)];
-    expect(told(staleRead(faults)).match(/killed at \S+/g)).toEqual(['killed at 5.400']);
+    expect(conclusionText(staleRead(faults)).match(/killed at \S+/g)).toEqual(['killed at 5.400']);
   });
 
   it('a crash just after the acknowledgement is named', () => {
-    expect(told(staleRead([kill(5000, ['n1']), ...many]))).toContain('n1 was killed at that moment (among 5');
+    expect(conclusionText(staleRead([kill(5000, ['n1']), ...many]))).toContain(
+      'n1 was killed at that moment (among 5',
+    );
   });
 
   it('the one that reruns confirm is named', () => {
@@ -178,7 +193,7 @@ describe('of many faults', () => {
       withIt: { failing: 25, futures: 30 },
       without: { failing: atMs === 5400 ? 0 : 24, futures: 30 },
     }));
-    expect(told(staleRead(many, { explanation: { counterfactuals } }))).toContain(
+    expect(conclusionText(staleRead(many, { explanation: { counterfactuals } }))).toContain(
       '. n2 was killed at 5.400 s.',
     );
   });
@@ -189,16 +204,55 @@ describe('of many faults', () => {
       message: 'durable violated at 1.000 s on n2: entry 4 is gone',
       atNs: 1e9,
     };
-    const text = told(
+    const text = conclusionText(
       staleRead([kill(100), ...many], { results: [{ checker: 'invariants', anomalies: [violation] }] }),
     );
     expect(text).toMatch(/^n2 was killed at 0.100 s .* entry 4 is gone \(violating durable on n2\)/);
   });
 });
 
+describe('a fault that no experiment has confirmed', () => {
+  const faults = [kill(5400), kill(5600, ['n3'])];
+  const notesOf = (input) => conclusionText(input).match(/\([^()]*confirmed[^()]*\)/g);
+
+  it('is marked, however few faults the run has', () => {
+    expect(notesOf(staleRead([faults[0]]))).toEqual(['(not confirmed as the cause)']);
+    expect(notesOf(staleRead(faults))).toEqual(['(not confirmed as the cause)', '(also unconfirmed)']);
+    expect(notesOf(staleRead(faults, { isMinimal: true }))).toBeNull();
+  });
+
+  it('is marked beside one that reruns confirm', () => {
+    expect(conclusionText(staleRead(faults, { confirmed: [faults[0]] }))).toMatch(
+      /n2 was killed at 5.400 s[^(]* n3 was killed at 5.600 s \(not confirmed as the cause\)/,
+    );
+  });
+
+  it.each([' (not confirmed as the cause)', ' (also unconfirmed)'])(
+    'fails the oracle without "%s"',
+    (note) => {
+      const input = staleRead(faults);
+      const sentences = conclusionOf(input).map((each) => each.replace(note, ''));
+      expect(() => expectTrueConclusion(sentences, input)).toThrow('is false');
+    },
+  );
+});
+
+it('takes an equal operation for a retry, unless it is on a key', () => {
+  const textFor = (key) => {
+    const events = ['invoke', 'info', 'invoke', 'ok', 'invoke', 'ok'].map((type, i) => ({
+      ...{ type, key, process: i >> 1, timeNs: i * 1e9 },
+      ...(i < 4 ? { f: 'write', value: 3 } : { f: 'read', value: null }),
+    }));
+    const anomaly = { type: 'own', message: 'it broke', ops: [0, 2, 4] };
+    return conclusionText(staleRead([], { history: History.of(events), anomaly }));
+  };
+  expect(textFor(undefined)).toContain('was sent again');
+  expect(textFor(0)).not.toContain('was sent again');
+});
+
 it('says that no fault is needed', () => {
-  expect(told(staleRead([]))).toContain('The failure needs no fault.');
-  expect(told(staleRead([kill(7000)]))).toContain('The failure came before the first fault.');
+  expect(conclusionText(staleRead([]))).toContain('The failure needs no fault.');
+  expect(conclusionText(staleRead([kill(7000)]))).toContain('The failure came before the first fault.');
 });
 
 it('quotes a rare log line, but none of a kind that preceded the fault', () => {
@@ -207,7 +261,9 @@ it('quotes a rare log line, but none of a kind that preceded the fault', () => {
     line('n1', 600, 'ping failed'),
     line('n2', 800, 'truncated {"to":5}'),
   ];
-  expect(told(staleRead([kill(500)], { logs }))).toContain('n2 logged "truncated: to 5" at 0.800 s');
+  expect(conclusionText(staleRead([kill(500)], { logs }))).toContain(
+    'n2 logged "truncated: to 5" at 0.800 s',
+  );
 });
 
 it('finds a retry and a late message in the steps', () => {
@@ -221,7 +277,7 @@ it('finds a retry and a late message in the steps', () => {
   });
   const requests = [4900, 4990].map((atMs) => step(atMs, ['process 0', 'n1'], 'put', atMs));
   const textFor = (receivedMs) =>
-    told(
+    conclusionText(
       staleRead([], {
         steps: { omitted: 0, steps: [...requests, step(4995, ['n1', 'n2'], 'evict', receivedMs)] },
       }),
@@ -233,7 +289,7 @@ it('finds a retry and a late message in the steps', () => {
 });
 
 it("gives a history file only the checker's message", () => {
-  expect(told(staleRead([], { nodes: [] }))).toBe('A read was stale.');
+  expect(conclusionText(staleRead([], { nodes: [] }))).toBe('A read was stale.');
 });
 
 it('reads a run with missing fields, and with a witness outside its history', () => {
@@ -258,7 +314,7 @@ it('reads a run with missing fields, and with a witness outside its history', ()
 
 it('keeps the faults between the time that a checker gives and the end of the witness', () => {
   const input = staleRead([kill(5500)]);
-  expect(told({ ...input, anomaly: { ...input.anomaly, detail: { atMs: 5000 } } })).toContain(
+  expect(conclusionText({ ...input, anomaly: { ...input.anomaly, detail: { atMs: 5000 } } })).toContain(
     'n2 was killed',
   );
 });
@@ -266,9 +322,9 @@ it('keeps the faults between the time that a checker gives and the end of the wi
 it('quotes a harmless log line only for a lone operation of a minimal run', () => {
   const input = staleRead([kill(500)], { logs: [line('n2', 800, 'breaker open')], isMinimal: true });
   const anomaly = { type: 'shed', message: 'a read was shed', ops: input.anomaly.ops.slice(1) };
-  expect(told({ ...input, anomaly })).toContain('n2 logged "breaker open"');
-  expect(told({ ...input, anomaly, isMinimal: false })).not.toContain('logged');
-  expect(told(input)).not.toContain('logged');
+  expect(conclusionText({ ...input, anomaly })).toContain('n2 logged "breaker open"');
+  expect(conclusionText({ ...input, anomaly, isMinimal: false })).not.toContain('logged');
+  expect(conclusionText(input)).not.toContain('logged');
 });
 
 it('names a fault that interrupted the only operation of the witness', () => {
@@ -276,5 +332,5 @@ it('names a fault that interrupted the only operation of the witness', () => {
     ['invoke', 'info'].map((type, i) => ({ type, process: 0, f: 'read', value: null, timeNs: i * 1e9 })),
   );
   const anomaly = { type: 'interrupted', message: 'a read got no response', ops: [0] };
-  expect(told(staleRead([kill(500)], { history, anomaly }))).toContain('n2 was killed at 0.500 s');
+  expect(conclusionText(staleRead([kill(500)], { history, anomaly }))).toContain('n2 was killed at 0.500 s');
 });

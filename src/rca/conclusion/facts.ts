@@ -28,6 +28,8 @@ export interface ConclusionInput {
   /** Shrinking has confirmed that every fault is necessary. */
   readonly isMinimal?: boolean | undefined;
   readonly explanation?: Pick<Explanation, 'counterfactuals'> | undefined;
+  /** Those of `faults` without which significantly fewer reruns on a real deployment fail. */
+  readonly confirmed?: readonly FaultRecord[] | undefined;
 }
 
 export type Fields = Readonly<Record<string, unknown>>;
@@ -43,11 +45,13 @@ export interface FaultFact extends Dated<'fault'> {
   readonly value: Fields;
   /** The nodes that it affected. A node that is already down cannot be killed, for example. */
   readonly victims: readonly string[];
+  /** An experiment has shown that the failure depends on the fault. */
+  readonly isConfirmed: boolean;
   /** The node that alone was leader at that time. */
   readonly leader?: string | undefined;
   /** How long it lasted, if it was healed before the failure. */
   readonly lastedMs?: number | undefined;
-  /** It happened at an unknown time up to `atMs`. */
+  /** The fault happened at an unknown time up to `atMs`. */
   readonly isTimeBound?: boolean;
 }
 
@@ -58,7 +62,7 @@ export interface FaultSummary extends Dated<'faults'> {
 }
 
 export interface NoFault extends Dated<'no-fault'> {
-  /** The whole run has none, as opposed to none before the failure. */
+  /** The whole run has no fault. If this is false, its faults all came after the failure. */
   readonly isWholeRun: boolean;
 }
 
@@ -75,7 +79,7 @@ export interface OperationFact extends Dated<'operation'> {
   readonly retry?: number | undefined;
   /** The steps show that its client sent the request more than once. */
   readonly isRetried?: boolean;
-  /** A message that it caused, and that the node of the last response had not received by then. */
+  /** A message that the operation caused, and that the node of the last response had not received by then. */
   readonly missed?: Step | undefined;
 }
 
@@ -85,7 +89,7 @@ export interface Overlap extends Dated<'overlap'> {
 
 export interface ViolationFact extends Dated<'violation'> {
   readonly violation: Violation;
-  /** It preceded all faults, and those are not known to be necessary. */
+  /** The violation preceded all faults, and those are not known to be necessary. */
   readonly isBeforeFaults: boolean;
 }
 
@@ -115,7 +119,7 @@ export interface LastResponse {
 export interface Story {
   /** The faults, and then the other facts from the most important down. */
   readonly facts: readonly Fact[];
-  /** The faults from which those among the facts were chosen without an experiment; otherwise empty. */
+  /** If a clue has chosen the named faults, these are all the faults that it chose from; otherwise empty. */
   readonly candidates: readonly FaultRecord[];
   readonly response: LastResponse | undefined;
 }

@@ -7,18 +7,17 @@ import {
   type ConclusionInput,
   type Election,
   type FaultFact,
-  type Fields,
-  fieldsOf,
   namesIn,
   type Story,
   type ViolationFact,
 } from './facts.ts';
+import { injectedValue } from './injected-value.ts';
 import type { Leadership } from './leadership.ts';
 import { endMsOf, IN_FLIGHT_MS, type Scope, scopeOf } from './scope.ts';
 
 /** More faults than this are counted by kind. */
 const NAMED_MAX = 3;
-/** The same limit for faults that are only near the witness. */
+/** A clue that points to more faults than this singles out none. */
 const NEAR_MAX = 2;
 /** A system may still be recovering this long after a heal. */
 const AFTERMATH_MS = 1000;
@@ -38,7 +37,7 @@ const VICTIM_FIELDS = [
 ];
 
 /** What is known about the failure besides its witness. */
-export interface Clues {
+interface Clues {
   readonly leadership: Leadership;
   readonly election: Election | undefined;
   readonly violation: ViolationFact | undefined;
@@ -57,22 +56,27 @@ export function faultFacts(
   const records = injected.filter((each) => isMinimal || each.effectCount > 0 || each.untilMs === null);
   if (records.length === 0) return { facts: [], candidates: [] };
   const all = records.map((record) => factOf(record, input, scope));
-  const confirmed = isMinimal ? all : all.filter((fault) => isConfirmed(fault, input));
-  const certain = faults.length <= NAMED_MAX ? all : confirmed.length <= NAMED_MAX ? confirmed : [];
-  const named = certain.length > 0 || isMinimal ? certain : outstanding(all, input, scope, clues);
-  if (named.length === 0)
+  const withLeaders = (named: readonly FaultFact[]): FaultFact[] =>
+    named.map((fact) => ({ ...fact, leader: clues.leadership.soleLeaderAt(fact.atMs) }));
+  if (faults.length <= NAMED_MAX) return { facts: withLeaders(all), candidates: [] };
+  const confirmed = all.filter(({ isConfirmed }) => isConfirmed);
+  if (confirmed.length > 0 && confirmed.length <= NAMED_MAX)
+    return { facts: withLeaders(confirmed), candidates: [] };
+  const summary = { kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal } as const;
+  const named = outstanding(all, input, scope, clues);
+  // Every fault of a minimal run is necessary, so naming the last ones blames no innocent fault.
+  if (isMinimal)
     return {
-      facts: [{ kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal }],
+      facts: [summary, ...withLeaders(named.length > 0 ? named : lastHits(all, scope))],
       candidates: [],
     };
-  return {
-    facts: named.map((fact) => ({ ...fact, leader: clues.leadership.soleLeaderAt(fact.atMs) })),
-    candidates: named === certain ? [] : records,
-  };
+  if (named.length === 0) return { facts: [summary], candidates: [] };
+  return { facts: withLeaders(named), candidates: records };
 }
 
-/** Significantly fewer reruns fail without it. */
-function isConfirmed({ record }: FaultFact, { explanation }: ConclusionInput): boolean {
+/** Whether the run passes without the fault, or significantly fewer reruns fail. */
+function isConfirmed(record: FaultRecord, { isMinimal, confirmed, explanation }: ConclusionInput): boolean {
+  if (isMinimal || confirmed?.some(({ f, atMs }) => f === record.f && atMs === record.atMs)) return true;
   return (explanation?.counterfactuals ?? []).some(
     ({ fault, withIt, without }) =>
       fault.f === record.f &&
@@ -80,6 +84,12 @@ function isConfirmed({ record }: FaultFact, { explanation }: ConclusionInput): b
       nodesOf(fault).join() === record.nodes.join() &&
       isHigher(withIt, without),
   );
+}
+
+/** The last faults that touched the witness. If none did, this is the last fault before the failure. */
+function lastHits(all: readonly FaultFact[], scope: Scope): FaultFact[] {
+  const hits = near(all, scope);
+  return hits.length > 0 ? hits.slice(-NEAR_MAX) : all.slice(-1);
 }
 
 /** The faults that the first decisive clue points to; none if every clue points to many. */
@@ -117,7 +127,7 @@ function touches({ victims, value }: FaultFact, node: string): boolean {
   return victims.includes(node) || [value.links].flat(2).includes(node);
 }
 
-/** It hindered the old leader's communication while the new leader was elected. */
+/** Whether the fault hindered the old leader's communication while the new leader was elected. */
 function isolatesRival(fault: FaultFact, { rival, atMs }: Election): boolean {
   const { record, value } = fault;
   const isActive = record.atMs <= atMs && atMs <= (record.untilMs ?? Infinity);
@@ -129,7 +139,7 @@ function isolatesRival(fault: FaultFact, { rival, atMs }: Election): boolean {
   );
 }
 
-/** It crashed a node just after that node had acknowledged the first operation of the witness. */
+/** Whether the fault crashed a node just after that node had acknowledged the first operation of the witness. */
 function followsResponse(
   { atMs, record: { evidence } }: FaultFact,
   history: History,
@@ -144,7 +154,15 @@ function followsResponse(
 function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): FaultFact {
   const { atMs, untilMs } = record;
   const victims = victimsOf(record);
-  const fact = { kind: 'fault', atMs, record, victims, value: injectedValue(input.history, record) } as const;
+  const value = injectedValue(input.history, record);
+  const fact = {
+    kind: 'fault',
+    atMs,
+    record,
+    victims,
+    value,
+    isConfirmed: isConfirmed(record, input),
+  } as const;
   if (record.evidence.crashed === undefined || untilMs === null)
     return { ...fact, lastedMs: untilMs !== null && untilMs < scope.untilMs ? untilMs - atMs : undefined };
   // The record of a crash point has the time at which it was armed, not that of the crash.
@@ -164,20 +182,4 @@ function endsMsOf(nodes: readonly string[], { events, outages = [] }: Conclusion
 function victimsOf({ evidence, nodes }: FaultRecord): readonly string[] {
   const lists = VICTIM_FIELDS.map((field) => namesIn(evidence[field]).filter((node) => nodes.includes(node)));
   return lists.find((list) => list.length > 0) ?? nodes;
-}
-
-/** Finds the invocation by binary search, since a run's history is in time order. */
-function injectedValue(history: History, { atMs, f, nodes }: FaultRecord): Fields {
-  let [low, high] = [0, history.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (history.timeNsAt(middle) / 1e6 < atMs) low = middle + 1;
-    else high = middle;
-  }
-  for (let i = low; i < history.length && history.timeNsAt(i) / 1e6 === atMs; i++) {
-    if (history.isClient(i) || history.typeAt(i) !== 'invoke' || history.fAt(i) !== f) continue;
-    const value = fieldsOf(history.valueAt(i));
-    if (namesIn(value.nodes).join() === nodes.join()) return value;
-  }
-  return {};
 }

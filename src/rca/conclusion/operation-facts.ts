@@ -27,7 +27,9 @@ export function decisiveUpdate(
   const updates = scope.ops.filter(
     (op) => isUpdate(history, op) && history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
   );
-  for (const op of updates.filter((each) => history.outcomeOf(each) === 'info')) {
+  // Clients write the same value to a key by chance, so an equal operation on a key need not be a retry.
+  const unknown = updates.filter((op) => history.outcomeOf(op) === 'info' && history.keyAt(op) === undefined);
+  for (const op of unknown) {
     const request = requestOf(history, op);
     const retry = scope.ops.find((each) => each > history.pairOf(op) && requestOf(history, each) === request);
     if (retry !== undefined) return { kind: 'operation', atMs: endMsOf(history, op), op, retry };

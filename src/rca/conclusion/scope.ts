@@ -5,7 +5,7 @@ import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
 export interface Scope {
   /** The client operations of the witness, in order of completion. */
   readonly ops: readonly number[];
-  /** Empty if they are unknown. */
+  /** The nodes that served the operations, or that the anomaly names. Empty if they are unknown. */
   readonly nodes: readonly string[];
   readonly fromMs: number;
   /** The time of the failure. Nothing that happened later can be its cause. */
@@ -19,7 +19,7 @@ export function startMsOf(history: History, op: number): number {
   return history.timeNsAt(op) / 1e6;
 }
 
-/** The time of its completion, or of its invocation if it never completed. */
+/** When the operation completed, or when it was invoked if it never completed. */
 export function endMsOf(history: History, op: number): number {
   return history.timeNsAt(Math.max(op, history.pairOf(op))) / 1e6;
 }

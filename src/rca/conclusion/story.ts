@@ -6,7 +6,7 @@ import { decisiveUpdate, lastResponse, overlapIn, withMessages } from './operati
 import { scopeOf } from './scope.ts';
 import { earlierViolation, rareLogLine } from './symptoms.ts';
 
-/** Two sentences hold no more. */
+/** More facts do not fit into two sentences. */
 const FACTS_MAX = 4;
 
 export function storyOf(input: ConclusionInput): Story {
@@ -17,7 +17,7 @@ export function storyOf(input: ConclusionInput): Story {
   const election = leadership.lastElection(scope);
   const response = lastResponse(input, scope);
   const { facts: faults, candidates } = faultFacts(input, scope, { leadership, election, violation });
-  const [first] = faults;
+  const first = faults.find(({ kind }) => kind === 'fault') ?? faults[0];
   const sinceMs = first?.kind === 'fault' ? first.atMs : scope.fromMs;
   const hasRival = election?.rival !== undefined;
   const followsFault =
@@ -25,8 +25,8 @@ export function storyOf(input: ConclusionInput): Story {
   const update = decisiveUpdate(input, scope);
   const traced = update && withMessages(update, hasRival ? undefined : response, input);
   const overlap = first?.kind === 'no-fault' && !traced?.missed ? overlapIn(input, scope) : undefined;
-  // Otherwise the acknowledgement would only repeat the last sentence.
-  const isUpdateTelling =
+  // In all other cases, a clause about the update would only repeat the checker's message.
+  const isUpdateRelevant =
     first?.kind === 'fault' ||
     input.anomaly.type === 'nonlinearizable' ||
     traced?.missed ||
@@ -36,7 +36,7 @@ export function storyOf(input: ConclusionInput): Story {
     ...faults,
     violation,
     hasRival ? election : undefined,
-    overlap ?? (isUpdateTelling ? traced : undefined),
+    overlap ?? (isUpdateRelevant ? traced : undefined),
     followsFault && !hasRival ? election : undefined,
     violation === undefined && first?.kind !== 'faults' ? rareLogLine(input, sinceMs, scope) : undefined,
   ];

@@ -8,7 +8,7 @@ import type { Scope } from './scope.ts';
 /** A kind of line that a run has more often is routine. */
 const RARE_MAX = 3;
 const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncated|discard|lost|expired)/i;
-/** Elections and restarts are told from other evidence. */
+/** A conclusion takes elections and restarts from other evidence, and does not quote their lines. */
 const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
@@ -27,8 +27,9 @@ export function earlierViolation(
 }
 
 /**
- * A rare line of a kind that first appears between `sinceMs` and the failure: the first that reports a
- * problem. If a minimal run's witness is too small to tell a story, the last one of its node will do too.
+ * Considers the rare kinds of line that first appear between `sinceMs` and the failure, and returns the first
+ * line that reports a problem. A witness of one operation explains little, so in a minimal run without such
+ * a line, this returns the last rare line of the witness's node.
  */
 export function rareLogLine(input: ConclusionInput, sinceMs: number, scope: Scope): LogFact | undefined {
   const isAnyKind = input.isMinimal && input.faults.length > 0 && scope.ops.length <= 1;

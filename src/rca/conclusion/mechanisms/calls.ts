@@ -4,7 +4,7 @@ import type { Message } from '../../steps/messages.ts';
 import { payloadText } from '../../steps/payload.ts';
 import { type Statement, statementOf } from './statements.ts';
 
-/** Every moment in this directory is the index of an action. This one is later than all others. */
+/** The mechanisms give a moment as the index of an action in the recording. This one is after all actions. */
 export const NEVER = Number.POSITIVE_INFINITY;
 
 export interface Call extends Statement {

@@ -38,6 +38,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     )
       return null;
     const rename = after.find(({ call, paths }) => call === 'rename' && paths[1] === resource);
+    if ((rename?.at ?? sent) > request.responded) return null;
     const step = rename
       ? `rename of ${rename.paths[0]} to ${resource}${lineOf(rename.stack)}`
       : `write to the new file ${resource}${siteOf(run, call)}`;

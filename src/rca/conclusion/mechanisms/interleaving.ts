@@ -67,7 +67,8 @@ function raceText(run: Recording, first: Update, second: Update): Sentences {
   const fs = [...new Set([first.request.f, second.request.f])].join(' and ');
   const nodes = [...new Set([first.read.node, read.node])].join(' and ');
   const result = replyOf({ ...read, reply: resultOf(second) });
-  const reads = `Two concurrent ${fs} requests on ${nodes} both got ${result} from ${cited(run, read)}`;
+  const queries = `${first.read.text === read.text ? '' : `${quoted(first.read)} and `}${cited(run, read)}`;
+  const reads = `Two concurrent ${fs} requests on ${nodes} both got ${result} from ${queries}`;
   const writes =
     write.change === 'replaces'
       ? `the second one's ${cited(run, write)} overwrote the first one's update`

@@ -1,5 +1,6 @@
 /** Each pattern, and the similar runs in which it must not be claimed. */
 import { describe, expect, it } from 'vitest';
+import { expectTrueMechanism } from '../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const SELECT = 'SELECT n FROM t WHERE id = 1';
@@ -568,6 +569,71 @@ it('calls a fault necessary only after shrinking, and explains no outage with a 
   );
   expect(run.explain('read-too-low')).not.toContain('needs');
   expect(run.explain('unavailable')).toBe('');
+});
+
+it('names a partition only if it cut the link of the call', () => {
+  const cutOff = (peer) =>
+    explained('read-too-low', (run) => {
+      run.partition([['api', peer]]);
+      run.request('add', 7).end().send('db', INCREMENT);
+    });
+  expect(cutOff('db')).toMatch(/never reached db during a partition\.$/);
+  expect(cutOff('redis')).toMatch(/never reached db\.$/);
+});
+
+describe('the oracle', () => {
+  const SCRIPTS = {
+    retry(run) {
+      run
+        .request('add', 7)
+        .loseReply('db', INCREMENT, 'UPDATE 1', 3)
+        .call('db', INCREMENT, 'UPDATE 1', 3)
+        .end();
+      fromDb(run);
+      return run.explain('read-too-high');
+    },
+    unsynced(run) {
+      run.request('add', 7).write('log', '7', 21).end();
+      run.cutPower('api', { path: 'log', before: '7', after: '' });
+      fromMemory(run);
+      return run.explain('read-too-low');
+    },
+    cache(run) {
+      const read = run.request('read').call('db', SELECT, '0');
+      run.request('add', 7).call('db', INCREMENT, 'UPDATE 1').call('redis', 'DEL c', '1', 4).end();
+      read.call('redis', 'SET c 0', 'OK', 11).end();
+      fromCache(run);
+      return run.explain('read-too-low');
+    },
+    replica(run) {
+      run.request('add', 7).call('db', INCREMENT, 'UPDATE 1').end();
+      run.request('read').call('replica', SELECT, '0', 9).end();
+      return run.explain('read-too-low');
+    },
+  };
+
+  it.each([
+    ['retry', 'add 7', 'add 8'],
+    ['retry', "api's", "api2's"],
+    ['retry', 'n + 7', 'n + 8'],
+    ['retry', 'app.js:3', 'app.js:4'],
+    ['retry', 'got no reply', 'never reached db'],
+    ['retry', '1 ms', '2 ms'],
+    ['retry', 'db executed', 'redis executed'],
+    ['retry', 'executed', 'ignored'],
+    ['unsynced', 'to log', 'to snapshot'],
+    ['unsynced', 'lost power', 'was killed'],
+    ['unsynced', '3 ms', '5 ms'],
+    ['cache', 'got 0', 'got 7'],
+    ['cache', /(`DEL c` \S+\))(.*)(`SET c 0` \S+\))/s, '$3$2$1'],
+    ['replica', '0.002', '0.001'],
+    ['replica', 'from replica', 'from db'],
+    ['replica', 'asking db', 'asking replica'],
+  ])('rejects the sentences about the %s run if "%s" becomes "%s"', (name, right, wrong) => {
+    const run = new ScriptedRun();
+    const sentences = SCRIPTS[name](run).replace(right, wrong).split('\n');
+    expect(() => expectTrueMechanism(sentences, run.record())).toThrow('is false');
+  });
 });
 
 describe('without a pattern', () => {

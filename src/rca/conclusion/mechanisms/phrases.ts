@@ -1,5 +1,6 @@
 /** The parts of which the sentences about mechanisms are made. */
 import type { CallStack } from '../../../core/program-action.ts';
+import { moment } from '../wording/phrases.ts';
 import { type Call, decidingCall, isSameStatement, NEVER } from './calls.ts';
 import type { Crash, Recording, Request } from './recording.ts';
 
@@ -80,8 +81,8 @@ export function replyOf({ reply, protocol }: Call): string {
   return clipped(reply.replace(/^\(([^(),]*)\)$/, '$1'), /^(ERROR|FATAL) /.test(reply) ? 60 : undefined);
 }
 
-export function timeOf(run: Recording, moment: number): string {
-  return `${(run.msAt(moment) / 1000).toFixed(3)} s`;
+export function timeOf(run: Recording, at: number): string {
+  return moment(run.msAt(at));
 }
 
 function duration(ms: number): string {
@@ -102,15 +103,19 @@ export function during(run: Recording, { node, peer, sent }: Call, until: number
   const faults = run.faultsOn([node, peer], from, until);
   const pause = faults.find(({ nemesis }) => nemesis === 'pause');
   if (pause !== undefined) return ` during a pause of ${pause.nodes.includes(node) ? node : peer}`;
-  const name = faults.map(({ nemesis }) => NETWORK_FAULTS.get(nemesis)).find(Boolean);
+  const name = faults
+    .filter((fault) => run.mayAffectLink(fault, node, peer))
+    .map(({ nemesis }) => NETWORK_FAULTS.get(nemesis))
+    .find(Boolean);
   return name === undefined ? '' : ` during ${name}`;
 }
 
-/** Why the node had no confirmation of a call at the moment `until`. It follows the call as its subject. */
+/** Says why a call was not confirmed at the moment `until`, as the predicate of a sentence about the call. */
 export function failureOf(run: Recording, write: Call, until: number): string {
   const call = write.confirmed < until ? decidingCall(write) : write;
   const { peer, sent, closing } = call;
   if (call.kind === 'rollback' || call.reply === 'ROLLBACK') return 'was rolled back';
+  if (write.isVoid && write.confirmed < until) return 'had no effect';
   if (call.confirmed < until)
     return call.isRejected ? `failed with ${replyOf(call)}` : 'was left in an open transaction';
   const isUnsent = call.received === NEVER;
@@ -123,7 +128,7 @@ export function failureOf(run: Recording, write: Call, until: number): string {
   return `${what}${isUnsent ? '' : ' in time'}${during(run, call, end)}`;
 }
 
-/** Names the fault because of which a call did not reach its peer, after a space. */
+/** Names the crash of a peer that refused the call, or else a fault that was active, after a space. */
 export function outage(run: Recording, call: Call): string {
   const crash = run.crashes.findLast(({ node, at }) => node === call.peer && at < call.sent);
   const isDown = call.closing?.error === 'ECONNREFUSED' && crash !== undefined;

@@ -5,6 +5,7 @@ import type { CallStack, ProgramAction } from '../../../core/program-action.ts';
 import { type FileWrite, fileSteps } from '../../steps/file-steps.ts';
 import { type Message, messagesOf } from '../../steps/messages.ts';
 import { nativeNodesOf, withoutNativeReads } from '../../steps/native.ts';
+import { injectedValue } from '../injected-value.ts';
 import { type Call, fileCalls, NEVER, networkCalls } from './calls.ts';
 
 export interface RecordedRun {
@@ -50,11 +51,13 @@ export class Recording {
   readonly crashes: readonly Crash[];
   /** Includes the writes of native programs, which are not among the calls. */
   readonly fileWrites: readonly FileWrite[];
+  readonly #history: History;
   readonly #requestsByIndex: ReadonlyMap<number | undefined, Request>;
 
   constructor({ history, faults, nodes, actions }: RecordedRun) {
     this.actions = withoutNativeReads(actions);
     this.faults = faults;
+    this.#history = history;
     this.native = nativeNodesOf(actions);
     const messages = messagesOf(this.actions);
     const isInternal = ({ from, to }: Message) => nodes.includes(from) && nodes.includes(to);
@@ -88,6 +91,14 @@ export class Recording {
   /** The calls that a node sent between two moments. */
   callsOf(node: string, from: number, until: number): Call[] {
     return this.calls.filter((call) => call.node === node && call.sent > from && call.sent < until);
+  }
+
+  /** False if the fault lists its links, and none of them connects these two nodes. */
+  mayAffectLink(fault: FaultRecord, one: string, other: string): boolean {
+    const { links } = injectedValue(this.#history, fault);
+    return (
+      !Array.isArray(links) || links.some((link) => [one, other].every((end) => [link].flat().includes(end)))
+    );
   }
 
   /** The effective faults on any of these nodes between two moments. */

@@ -20,7 +20,8 @@ export function wrongTransaction(suspect: Suspect): Sentences {
         `For ${nameOf(request)}, ${node} sent ${cited(run, own)} on one connection to ${write.peer}.`,
         `It sent ${cited(run, write)} on another connection, outside that transaction.`,
       ];
-    if (isMissed && begin !== undefined && begin.operation !== index) {
+    const wasPending = write.sent < request.responded && appliedAt(write) > request.responded;
+    if (isMissed && wasPending && begin !== undefined && begin.operation !== index) {
       const fate = mayHaveApplied(write) ? 'committed only later' : 'never committed';
       return [
         `${node} acknowledged ${nameOf(request)} after ${cited(run, write)}.`,

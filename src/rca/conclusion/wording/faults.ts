@@ -15,7 +15,7 @@ interface Parts {
   readonly was: string;
   /** `at 0.546 s` or `2 ms later` */
   readonly when: string;
-  /** The same with the duration, if the fault ended before the failure. */
+  /** Like `when`, followed by the duration if the fault ended before the failure. */
   readonly during: string;
   /** `n1's clock`, `the clocks of n1 and n2` */
   their(thing: string): string;

@@ -4,7 +4,7 @@ import { clauseOf } from './clauses.ts';
 import { faultCounts } from './faults.ts';
 import { sentence } from './phrases.ts';
 
-/** Minor facts are left out as long as a sentence is longer. */
+/** While a sentence is longer than this, minor facts are left out. */
 const SENTENCE_CHARS_MAX = 175;
 
 export function leadingSentences(story: Story, input: ConclusionInput): string[] {
@@ -29,13 +29,8 @@ function arranged({ facts, candidates }: Story, input: ConclusionInput): string[
   const ordered = facts.toSorted(
     (a, b) => a.atMs - b.atMs || Number(a.kind === 'fault') - Number(b.kind === 'fault'),
   );
-  const lastFault = candidates.length === 0 ? undefined : ordered.findLast(({ kind }) => kind === 'fault');
-  const caveat =
-    candidates.length === 1
-      ? ' (not confirmed as the cause)'
-      : ` (among ${faultCounts(candidates)}, not confirmed as the cause)`;
   const clauses = ordered.map(
-    (fact, i) => clauseOf(fact, ordered[i - 1], input) + (fact === lastFault ? caveat : ''),
+    (fact, i) => clauseOf(fact, ordered[i - 1], input) + evidenceNote(fact, ordered, candidates),
   );
   const splits = clauses.map((_, i) =>
     [clauses.slice(0, i + 1), clauses.slice(i + 1)]
@@ -43,6 +38,15 @@ function arranged({ facts, candidates }: Story, input: ConclusionInput): string[
       .map((part) => sentence(joined(part), input.nodes)),
   );
   return splits.sort((a, b) => longest(a) - longest(b))[0] ?? [];
+}
+
+/** Marks each fault that no experiment has confirmed, and each that an earlier clause has already counted. */
+function evidenceNote(fact: Fact, facts: readonly Fact[], candidates: Story['candidates']): string {
+  if (fact.kind !== 'fault') return '';
+  if (fact.isConfirmed) return facts.some(({ kind }) => kind === 'faults') ? ' (one of these faults)' : '';
+  if (fact !== facts.find((each) => each.kind === 'fault' && !each.isConfirmed)) return ' (also unconfirmed)';
+  const among = candidates.length > 1 ? `among ${faultCounts(candidates)}, ` : '';
+  return ` (${among}not confirmed as the cause)`;
 }
 
 function joined(clauses: readonly string[]): string {

@@ -1,4 +1,5 @@
 /** Writes the actions of a run by hand, with the real bytes of each protocol. Each step takes 1 ms. */
+import { expectTrueMechanism } from '../../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
 import { History } from '../../../../core/history/history.ts';
 import { mechanismOf } from '../mechanism.ts';
 
@@ -159,14 +160,22 @@ export class ScriptedRun {
     this.faults.push({ nemesis: 'pause', f: 'pause', nodes: [node], atMs, untilMs: null, effectCount: 1 });
   }
 
-  /** The sentences for an anomaly whose witness has every operation. */
+  partition(links) {
+    const [f, nodes, atMs] = ['start-partition', [...new Set(links.flat())], this.timeNs / 1e6];
+    for (const type of ['invoke', 'info'])
+      this.#history.append({ process: 'nemesis', type, f, value: { nodes, links }, timeNs: this.timeNs });
+    this.faults.push({ nemesis: 'partition', f, nodes, atMs, untilMs: null, effectCount: 1 });
+  }
+
+  record(isMinimal = false) {
+    return { history: this.#history, faults: this.faults, nodes: NODES, actions: this.actions, isMinimal };
+  }
+
+  /** The sentences for an anomaly whose witness has every operation. The oracle checks them as well. */
   explain(type, detail, isMinimal = false) {
-    const { actions, faults } = this;
     const anomaly = { type, message: '', ops: this.#ops, detail };
-    return (
-      mechanismOf({ history: this.#history, faults, nodes: NODES, actions, anomaly, isMinimal })?.join(
-        '\n',
-      ) ?? ''
-    );
+    const sentences = mechanismOf({ ...this.record(isMinimal), anomaly }) ?? [];
+    expectTrueMechanism(sentences, this.record(isMinimal));
+    return sentences.join('\n');
   }
 }
