@@ -8,7 +8,7 @@ import { canSimulate, type Search, searchSimulator } from '../engine/explain/sim
 import { storeCause } from '../engine/explain/stored-cause.ts';
 import { type ExplainRequest, explain as explainRun } from '../engine/explain.ts';
 import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../engine/shrink.ts';
-import { cutoffOf, TimeBudget } from '../engine/time-budget.ts';
+import { cutoffOf, reportReserveMs, TimeBudget } from '../engine/time-budget.ts';
 import { readRun } from '../store/stored-run.ts';
 import {
   commandLine,
@@ -28,7 +28,7 @@ import type { Explained } from '../views/explained.ts';
 import type { Command, CommandOutcome, Session } from './command.ts';
 import { contextOf } from './context.ts';
 import { runsDirOf, shrinkRequestOf } from './inputs.ts';
-import { resumeLine, SHRINK_NOTICE } from './shrink.ts';
+import { resumeLine, SHRINK_NOTICE, withStartupSpent } from './shrink.ts';
 
 /** Of the budget of a real run, for finding its failure in the simulator. */
 const SEARCH_SHARE = 0.2;
@@ -36,7 +36,7 @@ const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures
 
 export const explain: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
-  const request = shrinkRequestOf(options, 'explain', session.terminal);
+  const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
   if (!(await isDeterministic(request.stored, contextOf(session))))
     return explainReal(request, runsDirOf(options), session);
   const explained = await explainSimulated(request, session);
@@ -94,13 +94,16 @@ async function explainReal(
 ): Promise<CommandOutcome> {
   const { terminal } = session;
   const context = contextOf(session);
-  const budget = new TimeBudget(request.budgetMs, context);
+  const { budgetMs } = request;
+  const startMs = context.clock.nowMs();
+  const whole = new TimeBudget(budgetMs - startMs, context);
   const { stored, jobs } = request;
   const { scenario, dir } = stored;
   const failure = failureOf(stored, request.anomaly);
   const cause = causeOfStored(stored, failure);
-  const report = await storeCause(dir, cause, context);
+  const report = await storeCause(stored, cause, context);
   terminal.print([...conclusionLines(cause), ...readyLines(report)]);
+  const budget = whole.less(reportReserveMs(budgetMs, context.clock.nowMs() - startMs));
 
   let search = NO_SEARCH;
   if (!budget.isOver && (await canSimulate(scenario, context))) {
@@ -118,13 +121,14 @@ async function explainReal(
   });
   if (search.found !== null) {
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
-    await storeCause(dir, { ...cause, simulatedRun }, context);
+    await storeCause(stored, { ...cause, simulatedRun }, context);
     const simulated = { ...request, stored: readRun(search.found) };
-    const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs }, session);
+    // The explanation of the simulated run reserves the time for its own report.
+    const explained = await explainSimulated({ ...simulated, budgetMs: whole.leftMs, spentMs: 0 }, session);
     terminal.print(closingLines({ ...explained, report }, simulated));
     return outcomeOf(jsonOf(explained, simulated));
   }
-  const rest = { ...request, budgetMs: budget.leftMs };
+  const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0 };
   const rerun = await explainRealRun(rest, runsDir, context).catch(nullIfOutOfTime);
   if (rerun === null) {
     const explained = { cause, report, cutoff: cutoffOf(context) };

@@ -40,7 +40,7 @@ const NEXT_BUDGET = { factor: 4, runs: 20 };
 
 export const shrink: Command = async (options, session) => {
   session.interrupt.notice = SHRINK_NOTICE;
-  const request = shrinkRequestOf(options, 'shrink', session.terminal);
+  const request = withStartupSpent(shrinkRequestOf(options, 'shrink', session.terminal), session);
   const recording = recordingOf(options);
   const shrinkRun = (await isDeterministic(request.stored, contextOf(session)))
     ? shrinkSimulated
@@ -50,6 +50,11 @@ export const shrink: Command = async (options, session) => {
     (await describeOriginal(request, recording, session));
   return { ...outcome, json: { ...outcome.json, shrunkFrom: path.resolve(request.stored.dir) } };
 };
+
+/** Loading faultline and a large run takes seconds, which count towards the budget. */
+export function withStartupSpent(request: ShrinkRequest, session: Session): ShrinkRequest {
+  return { ...request, spentMs: contextOf(session).clock.nowMs() };
+}
 
 function shrinkSimulated(
   request: ShrinkRequest,

@@ -22,10 +22,10 @@ import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
 import { nullIfOutOfTime, type ShrinkRequest, withShrunk } from './shrink.ts';
-import { cutoffOf, type TimeBudget } from './time-budget.ts';
+import { cutoffOf, reportReserveMs, type TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
-const SHARES = { shrinking: 0.75, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
+const SHARES = { shrinking: 0.75, recording: 0.7, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
 
 interface ExplainedShrunk extends Explained {
   readonly shrinking: Shrinking;
@@ -44,7 +44,8 @@ export interface ExplainRequest extends ShrinkRequest {
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
     session.tracker.phase('recording the shrunk run');
-    const signal = session.budget.signalWithGrace();
+    // The steps and the report are made from the recording, and that cannot be cut short.
+    const signal = session.budget.part(SHARES.recording).signalWithGrace();
     const replay = await observe(shrinking.smallest, context.catalog, { hasActions: true, signal });
     return signal.aborted ? null : new Investigation(request, session, replay, context);
   };
@@ -82,15 +83,15 @@ class Investigation {
     const session = this.#session;
     const leftMs = session.budget.leftMs;
     const first = await this.conclude(shrunk, NOT_MEASURED);
-    // The last report must be rendered within the budget too, and takes about as long as the first.
-    const budget = session.budget.less(leftMs - session.budget.leftMs);
+    const reportMs = leftMs - session.budget.leftMs;
+    const budget = session.budget.less(reportReserveMs(this.#request.budgetMs, reportMs));
     this.#request.onConclusion?.(first, !budget.isOver);
     if (budget.isOver) return { ...first, cutoff: cutoffOf(this.#context) };
 
     const shrinking = await withStrictDisk(shrunk, { ...session, budget: budget.part(SHARES.strictDisk) });
     const variants = await storeBaseline(shrunk, { ...session, budget: budget.part(SHARES.baseline) });
     const explanation = await this.#counterfactuals(shrinking, budget.part(SHARES.counterfactuals));
-    const refined = await this.conclude(shrinking, explanation);
+    const refined = await this.conclude(shrinking, explanation, budget.signal());
     this.#request.onCounterfactuals?.(refined);
     if (budget.isOver) return { ...refined, cutoff: cutoffOf(this.#context) };
 
@@ -112,23 +113,31 @@ class Investigation {
     const { pool, tracker } = this.#session;
     const replay = this.#replay;
     tracker.phase('trying counterfactuals');
-    pool.continueUntil(budget.signal());
+    const signal = budget.signal();
+    pool.continueUntil(signal);
     return explanationOf({
       reproduction: smallest,
       pairs,
       trials: pool,
       replay,
       messages: isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages,
-      record: (reproduction) => observe(reproduction, this.#context.catalog),
+      record: (reproduction) => observe(reproduction, this.#context.catalog, { signal }),
     });
   }
 
-  /** Describes the shrunk run with what has been measured so far, and stores that. */
-  async conclude(shrinking: Shrinking, explanation: Explanation): Promise<ExplainedShrunk> {
+  /**
+   * Describes the shrunk run with what has been measured so far, and stores that. The signal ends the replay
+   * of the nearest passing run.
+   */
+  async conclude(
+    shrinking: Shrinking,
+    explanation: Explanation,
+    signal?: AbortSignal,
+  ): Promise<ExplainedShrunk> {
     const replay = this.#replay;
     const isMeasured = explanation !== NOT_MEASURED;
     const cause = {
-      ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog)),
+      ...(await causeOfReplay(shrinking, replay, explanation, this.#context.catalog, signal)),
       summary: summaryLine(shrinking),
       reproduce: `npx --no-install faultline test ${quoted(displayPath(shrinking.file))}`,
       findings: isMeasured ? findingsOf(explanation, cutoffOf(this.#context)) : [],
@@ -144,7 +153,7 @@ class Investigation {
   #store(cause: Cause): Promise<string> {
     const { history, lines: logs, faults, results, outages = [] } = this.#replay;
     this.#session.tracker.phase('rendering the report');
-    return storeCause(this.#request.stored.dir, cause, this.#context, {
+    return storeCause(this.#request.stored, cause, this.#context, {
       history,
       logs,
       faults,

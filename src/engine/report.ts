@@ -62,7 +62,9 @@ export interface RenderedReport {
 export async function renderReport(input: ReportInput, catalog: Catalog): Promise<RenderedReport> {
   const { plugin } = await catalog.find('report', REPORT);
   const messages = input.dir === undefined ? null : recordedMessages(input.dir, input.result, input.history);
-  const explained = input.dir === undefined || input.cause === undefined ? null : readExplainedRun(input.dir);
+  const explained =
+    input.explained ??
+    (input.dir === undefined || input.cause === undefined ? null : readExplainedRun(input.dir));
   const isFailedRun = input.result.valid === false && input.source === undefined;
   // A relative path keeps the suggested commands valid when the project moves.
   const dir = input.dir === undefined ? {} : { dir: displayPath(input.dir) };

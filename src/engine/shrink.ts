@@ -41,6 +41,8 @@ export interface ShrinkRequest {
   /** The type of the anomaly to preserve. By default the most severe, or else see `firstViolation`. */
   readonly anomaly?: string | undefined;
   readonly budgetMs: number;
+  /** How much of the budget the command has used before this step, such as for reading the run. */
+  readonly spentMs?: number;
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
@@ -71,12 +73,12 @@ export function nullIfOutOfTime(thrown: unknown): null {
 
 /** Shrinks, then calls `next` while the workers are still warm. */
 export async function withShrunk<T>(
-  { stored, anomaly, budgetMs, jobs, share = 1, onInterim }: ShrinkRequest,
+  { stored, anomaly, budgetMs, spentMs = 0, jobs, share = 1, onInterim }: ShrinkRequest,
   context: Context,
   next: (shrunk: Shrinking, session: ShrinkSession) => Promise<T>,
 ): Promise<T> {
   const { catalog, observer, launcher } = context;
-  const budget = new TimeBudget(budgetMs, context);
+  const budget = new TimeBudget(budgetMs - spentMs, context);
   const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);

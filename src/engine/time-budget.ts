@@ -6,8 +6,15 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** How long after an interrupt a command may take to record what it has found. */
 const GRACE_MS = 5000;
 
+/**
+ * What a command reserves for its last report: this share of its budget, and this multiple of the time that
+ * an earlier report took. The last report has more content, and workers may compete with it for the CPU.
+ */
+const REPORT_RESERVE = { share: 0.05, factor: 2 };
+
 /** The clock on which budgets are spent. Tests replace it, to be independent of the machine's speed. */
 export interface BudgetClock {
+  /** The time since the process started. */
   nowMs(): number;
   /** Returns a signal that is aborted after `delayMs`. The timer does not keep the process alive. */
   timeout(delayMs: number): AbortSignal;
@@ -74,6 +81,11 @@ export class TimeBudget {
     else signal.addEventListener('abort', startGrace, { once: true });
     return AbortSignal.any([graceIsOver.signal, clock.timeout(this.leftMs)]);
   }
+}
+
+/** The time to reserve of a budget for the last report, given that an earlier one took `reportMs`. */
+export function reportReserveMs(budgetMs: number, reportMs: number): number {
+  return REPORT_RESERVE.share * budgetMs + REPORT_RESERVE.factor * reportMs;
 }
 
 /** Why a step has ended early, given that it has. */

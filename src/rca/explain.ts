@@ -81,7 +81,7 @@ export interface ExplainInput {
   readonly replay: RecordedReplay;
   /** The messages to drop, delay or deliver. Default: all of the replay's. */
   readonly messages?: readonly SentMessage[];
-  /** Replays another run and records its events. */
+  /** Replays another run and records its events. It may end early if the trials are over. */
   readonly record: (run: Reproduction) => Promise<RecordedReplay>;
 }
 
@@ -144,6 +144,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
     for (const { plain, other } of await compared(change, atNs))
       remedies.push({ change, withIt: other, without: plain });
   }
+  const nearestPassing = await nearestAmong(input, [...changeResults, ...lost]);
   const rise = steepest(curve);
   return {
     baseline,
@@ -154,7 +155,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
     changeResults,
     remedies,
     isComplete: !trials.isOver,
-    nearestPassing: await nearestAmong(input, [...changeResults, ...lost]),
+    nearestPassing,
     curve,
     decided: rise !== null && rise.toNs > STARTUP_NS && isHigher(rise.after, rise.before) ? rise : null,
   };
@@ -180,7 +181,9 @@ async function nearestAmong(
   const candidates = [];
   for (const change of latest) {
     if (input.trials.isOver) break;
-    candidates.push({ change, replay: await record(changed(reproduction, change, pairs)) });
+    const recorded = await record(changed(reproduction, change, pairs));
+    // A replay that the budget has cut short passes only because it is incomplete.
+    if (!input.trials.isOver) candidates.push({ change, replay: recorded });
   }
   return nearestPassingRun(replay, candidates, reproduction.scenario.concurrency);
 }

@@ -3,8 +3,8 @@ import path from 'node:path';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import type { Failure } from '../core/reproduction.ts';
 import type { Schedule } from '../rca/schedule/schedule.ts';
-import type { ShrunkSchedule } from '../rca/schedule/shrink-schedule.ts';
-import { pValue, SIGNIFICANCE, type Tally } from '../rca/tally.ts';
+import { isSignificant, type ShrunkSchedule } from '../rca/schedule/shrink-schedule.ts';
+import type { Tally } from '../rca/tally.ts';
 import type { Cutoff } from '../views/shrinking.ts';
 import { duration, plural } from './format.ts';
 
@@ -67,7 +67,7 @@ export function rateLines({ schedule, rate, without, inconclusive }: ScheduleShr
 }
 
 function conclusion(rate: Tally, control: Tally): string {
-  if (pValue(rate, control) <= SIGNIFICANCE + Number.EPSILON)
+  if (isSignificant(rate, control))
     return control.failing === 0 ? 'the fault is necessary' : 'the fault makes the failure more likely';
   return control.failing === 0
     ? 'too few failures to show that it is necessary'

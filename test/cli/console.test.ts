@@ -1,11 +1,22 @@
 /** The console as a user sees it: wrapped, with one next step, and with notes on what would surprise. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
+import { withoutSuspects } from './without-suspects.ts';
 
 beforeEach(() => void vi.stubEnv('FAULTLINE_NO_WRAP', ''));
 afterEach(() => void vi.unstubAllEnvs());
 
+/** Violates an invariant with a message that is wider than any line. */
+const WORDY = FORGETFUL.replace(
+  'nodeCount: 1,',
+  `nodeCount: 1,
+  invariants: (cluster) => ({
+    onCompletion: () => cluster.fail({ invariant: 'brevity', message: 'word '.repeat(60), nodes: ['n1'] }),
+  }),`,
+);
 const SMALL = '-t 1s -r 20 --nodes 3 --recovery 1s -s 1 --no-report';
 
 it.each(['test -s 1', 'soak --nemesis none'])('%s ends a failure with the next command', async (command) => {
@@ -30,6 +41,28 @@ it('wraps a long message, but neither JSON nor an exported history', async () =>
   expect(stderr).toMatch(/^.{150,200}(\n {11}.{1,189})+$/);
   expect(stderr.replace(/\n +/g, ' ')).toBe(`faultline: ${JSON.parse(stdout).error.message}`);
   expect((await user.run('export h.jsonl')).stdout).toContain(value);
+});
+
+it('wraps the failures of test and explain, and leaves their commands whole', async () => {
+  withoutSuspects();
+  const directory = 'directory'.repeat(22);
+  const user = new InProcessUser({ 'wordy.ts': WORDY });
+  const outputs = [
+    await user.runHere(`test ./wordy.ts ${SMALL} --runs ${directory}`),
+    await user.runHere(
+      `explain latest --runs ${directory} --module ./wordy.ts --anomaly brevity --budget 10`,
+      { jobMs: 1000 },
+    ),
+  ];
+  for (const { stdout, stderr, exitCode } of outputs) {
+    expect(exitCode).toBe(1);
+    const long = `${stdout}\n${stderr}`.split('\n').filter(({ length }) => length > 200);
+    expect(long.filter((line) => !/^(next|run|report) /.test(line))).toEqual([]);
+    expect(stdout).toMatch(/word\n +word/);
+    const [, file] = /^next +npx --no-install faultline \w+ (\S+)( --.*)?\n(run|report) /m.exec(stdout)!;
+    expect(file).toContain(directory);
+    expect(existsSync(path.resolve(user.dir, file))).toBe(true);
+  }
 });
 
 it('says that a run was extended, and only then', async () => {

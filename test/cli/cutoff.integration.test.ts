@@ -108,6 +108,17 @@ it("the search for suspects ends when the budget's clock says so", async () => {
   expect([reason, onRun.mock.calls.length]).toEqual(['no-time', 1]);
 });
 
+it.each(['sim', 'local'])(
+  'explain of a run on %s counts its startup, and leaves time for its last report',
+  async (on) => {
+    withoutSuspects();
+    await user.runHere(`explain ${await failingRun(on)} --budget 100`, { startupMs: 20_000 });
+    // No job takes any time, so the last step gets all that is left, without the reserve of 5%.
+    const [, budget] = vi.mocked(BlamePool.prototype.blame).mock.lastCall!;
+    expect(budget.leftMs).toBe(on === 'sim' ? 75_000 : 76_000);
+  },
+);
+
 it('a slow search states a conclusion before it has ended', async () => {
   withoutSuspects();
   const { stdout } = await user.runHere(`explain ${await failingRun()} --budget 600`, { jobMs: 30_000 });

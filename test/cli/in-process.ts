@@ -33,11 +33,11 @@ export class InProcessUser extends User {
 
   /**
    * In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. The user
-   * interrupts the command when that clock reaches `interruptMs`.
+   * interrupts the command when that clock reaches `interruptMs`. The process has taken `startupMs` to start.
    */
-  runHere(words: string, { jobMs = 0, interruptMs = Infinity } = {}): Promise<CliResult> {
+  runHere(words: string, { jobMs = 0, interruptMs = Infinity, startupMs = 0 } = {}): Promise<CliResult> {
     const args = words.split(' ').filter((word) => word !== '');
-    const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs));
+    const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs, startupMs));
     queue = answer.catch(() => {});
     return answer;
   }
@@ -48,6 +48,7 @@ async function runIn(
   args: readonly string[],
   jobMs: number,
   interruptMs: number,
+  startupMs: number,
 ): Promise<CliResult> {
   const [stdout, stderr] = [capture(), capture()];
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
@@ -55,6 +56,7 @@ async function runIn(
   const { clock, launcher } = inlineWorkers({ jobMs });
   const interrupt = new Interrupt();
   clock.timeout(interruptMs).addEventListener('abort', () => interrupt.abort());
+  clock.advance(startupMs);
   const previous = process.cwd();
   process.chdir(directory);
   try {

@@ -1,12 +1,13 @@
 /** The steps that `explain` shows of Node programs: what they say, and to which lines they point. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { load, resolveScenario } from '../contract/compiled.ts';
 import { catalog, lostWrite, observe, timelinesOf } from './gateway-store.ts';
 
 const { pluginsOf } = load('./engine/shrink.js');
 const { dataPackets } = load('./rca/steps/diagram.js');
-const { mechanismOf } = load('./rca/conclusion/mechanisms/mechanism.js');
+const { conclusionOf } = load('./rca/conclusion/conclusion.js');
 const { runStepLines } = load('./text/explain/steps.js');
 
 const { reproduction, replay, run } = await lostWrite();
@@ -88,6 +89,10 @@ it('name the packets of counterfactuals, and are the rows of both runs of the di
   const results = ({ rows }) => rows.filter(({ kind }) => kind === 'result').map(({ text }) => text);
   expect(results(story)).toEqual(['write key 0 7: ok', 'read key 0: ok null']);
   expect(results(twin)).toEqual(['read key 0: ok 7']);
+
+  const shrunk = { smallest: reproduction, pairs: [] };
+  const outOfTime = await timelinesOf(shrunk, replay, explanation, catalog, AbortSignal.abort());
+  expect(outOfTime).toEqual({ story, steps: expect.anything() });
 });
 
 it('are of all nodes: a target with roles is not shrunk to fewer', async () => {
@@ -101,7 +106,9 @@ it('tell a heal from its fault', () => {
 });
 
 it('lead to the rename whose directory was not synced', () => {
-  const [step, loss] = mechanismOf({ ...replay, nodes: ['gateway-1', 'store-1'] });
+  const input = { ...replay, logs: replay.lines, nodes: ['gateway-1', 'store-1'] };
+  const [step, loss, outcome] = conclusionOf(input);
+  expectTrueConclusion([step, loss, outcome], input);
   expect(step).toMatch(
     /store-1's rename of values.tmp to values.json \(.+:\d+\), but the directory was not synced/,
   );

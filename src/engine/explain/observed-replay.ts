@@ -24,17 +24,20 @@ import type { RunSteps } from '../../views/steps.ts';
 import { sourceLocator } from './source-frames.ts';
 
 export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'results' | 'trace' | 'outages'> {
-  /** Empty unless they were asked for. */
+  /** Empty unless `observe` was given `hasActions`. */
   readonly actions: readonly ProgramAction[];
-  /** That of the reproduction's failure; undefined if the run passes. */
+  /** The anomaly that matches the reproduction's failure; undefined if the run passes. */
   readonly anomaly: Anomaly | undefined;
 }
 
-/** Replays it, and records its messages, logs and node events. */
+/** Replays a run, and records its messages, logs and node events. */
 export async function observe(
   { scenario, plan, failure }: Reproduction,
   catalog: Catalog,
-  { hasActions = false, signal }: { readonly hasActions?: boolean; readonly signal?: AbortSignal } = {},
+  {
+    hasActions = false,
+    signal,
+  }: { readonly hasActions?: boolean; readonly signal?: AbortSignal | undefined } = {},
 ): Promise<ObservedReplay> {
   // A replay blocks this process; between two, the progress line and signals get their turn.
   await setImmediate();
@@ -108,11 +111,13 @@ function endNsOf({ history, witness, anomaly, results }: ObservedReplay): number
   return indices.reduce((ns, i) => (i === NONE ? ns : Math.max(ns, history.timeNsAt(i))), anomaly.atNs ?? 0);
 }
 
+/** The nearest passing run needs another replay, and is omitted if the signal ends that. */
 export async function timelinesOf(
   { smallest, pairs }: Pick<Shrinking, 'smallest' | 'pairs'>,
   replay: ObservedReplay,
   explanation: Explanation,
   catalog: Catalog,
+  signal?: AbortSignal,
 ): Promise<Pick<Cause, 'story' | 'twin' | 'steps'>> {
   const nodes = nodesOfScenario(smallest.scenario);
   const change = explanation.nearestPassing?.change;
@@ -122,7 +127,9 @@ export async function timelinesOf(
   if (explanation.nearestPassing === null) return { story, twin: null, steps };
   const passing = await observe(changed(smallest, explanation.nearestPassing.change, pairs), catalog, {
     hasActions: true,
+    signal,
   });
+  if (signal?.aborted) return { story, steps };
   const lastMs = steps.steps.findLast(({ isRoutine }) => !isRoutine)?.atMs ?? 0;
   const shown = stepsOfReplay(passing, nodes, changedMessages).steps.filter(
     ({ atMs, kind }) => atMs <= lastMs || kind === 'result',

@@ -1,4 +1,5 @@
 /** What a stored run's own history, faults and logs say about its failure, without any replay or rerun. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
@@ -15,11 +16,15 @@ import { failureOf, type ShrinkRequest } from '../shrink.ts';
 import { cutoffOf } from '../time-budget.ts';
 import { storeCause } from './stored-cause.ts';
 
-/** `others` are the logs of reruns, which help to select the log lines of the timeline. */
+/**
+ * `others` are the logs of reruns, which help to select the log lines of the timeline. `confirmed` are the
+ * run's faults on which those reruns show the failure to depend.
+ */
 export function causeOfStored(
   { scenario, history, logs, result }: StoredRun,
   failure: Failure,
   others: ComparedLogs = { failing: [], passing: [] },
+  confirmed: readonly FaultRecord[] = [],
 ): Explained['cause'] {
   const { faults, outages, results } = result!;
   const anomaly = anomaliesLike(failure, results)[0]!;
@@ -33,6 +38,7 @@ export function causeOfStored(
       outages,
       results,
       anomaly,
+      confirmed,
       nodes: nodesOfScenario(scenario),
     }),
     summary: "The conclusion comes from the original run's history, faults and logs, without experiments.",
@@ -56,7 +62,7 @@ export async function explainUnshrunk(
   const cause = causeOfStored(stored, failureOf(stored, anomaly));
   const cutoff = cutoffOf(context);
   if (stored.cause === undefined || anomaly !== undefined)
-    return { cause, cutoff, report: await storeCause(stored.dir, cause, context) };
+    return { cause, cutoff, report: await storeCause(stored, cause, context) };
   const report = await writeReport({ ...stored, result: stored.result! }, context.catalog);
   const { conclusion } = stored.cause;
   return { cause: conclusion === undefined ? cause : { ...stored.cause, conclusion }, cutoff, report };

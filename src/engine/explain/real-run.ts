@@ -2,6 +2,7 @@
  * Explains a run on a real deployment: shrinks its schedule by reruns, and compares a failing rerun's logs
  * with those of the passing ones.
  */
+import { confirmedFaults } from '../../rca/schedule/shrink-schedule.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { plural } from '../../text/format.ts';
 import { rateLines, scheduleSummary } from '../../text/shrink-schedule.ts';
@@ -25,18 +26,19 @@ export async function explainRealRun(
   const shrinking = await shrinkRealRun(request, runsDir, context);
   const { run, logs, failure, cutoff } = shrinking;
   const described = run === null ? request.stored : readRun(run.dir);
+  const confirmed = run === null ? [] : confirmedFaults(shrinking, run.result.faults);
   const source = run === null ? 'the original run' : 'a failing rerun';
   const selection =
     logs.passing.length === 0
       ? 'its rare log lines near the witness'
       : `log lines that none of ${plural(logs.passing.length, 'passing rerun')} has`;
   const cause = {
-    ...causeOfStored(described, failure, logs),
+    ...causeOfStored(described, failure, logs, confirmed),
     summary: scheduleSummary(shrinking),
     findings: [...rateLines(shrinking), `The timeline shows ${source}, with ${selection}.`],
     reproduce: shrinking.reproduce,
   };
   const shown =
     run === null ? undefined : { ...run.result, history: described.history, logs: described.logs };
-  return { shrinking, cause, cutoff, report: await storeCause(request.stored.dir, cause, context, shown) };
+  return { shrinking, cause, cutoff, report: await storeCause(request.stored, cause, context, shown) };
 }

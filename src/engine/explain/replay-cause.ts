@@ -13,12 +13,13 @@ export async function causeOfReplay(
   replay: ObservedReplay,
   explanation: Explanation,
   catalog: Catalog,
+  signal?: AbortSignal,
 ): Promise<Omit<Explained['cause'], 'summary' | 'findings' | 'curve'>> {
-  const { history, lines: logs, faults, results, anomaly, messages, events, actions } = replay;
+  const { history, lines: logs, faults, outages, results, anomaly, messages, events, actions } = replay;
   const { smallest, isMinimal } = shrunk;
-  const timelines = await timelinesOf(shrunk, replay, explanation, catalog);
+  const timelines = await timelinesOf(shrunk, replay, explanation, catalog, signal);
   const nodes = nodesOfScenario(smallest.scenario);
-  const facts = { history, logs, faults, results, nodes, messages, events, actions, isMinimal };
+  const facts = { history, logs, faults, outages, results, nodes, messages, events, actions, isMinimal };
   const evidence = {
     ...(timelines.steps && { steps: timelines.steps }),
     ...(explanation !== NOT_MEASURED && { explanation }),

@@ -33,14 +33,14 @@ export interface RealShrinking extends ScheduleShrinking {
 }
 
 export async function shrinkRealRun(
-  { stored, anomaly, budgetMs }: ShrinkRequest,
+  { stored, anomaly, budgetMs, spentMs = 0 }: ShrinkRequest,
   runsDir: string,
   context: Context,
 ): Promise<RealShrinking> {
   const { scenario, history, dir } = stored;
   const failure = failureOf(stored, anomaly);
   const { faults, results, wallMs } = stored.result!;
-  if (wallMs > budgetMs) {
+  if (wallMs > budgetMs - spentMs) {
     const message = `one rerun of ${displayPath(dir)} takes about ${duration(wallMs)}; give it more with --budget`;
     throw new BadInputError('no-time', message);
   }
@@ -48,7 +48,7 @@ export async function shrinkRealRun(
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
   const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
   const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
-  const measure = new TimeBudget(budgetMs, context);
+  const measure = new TimeBudget(budgetMs - spentMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
   const scheduleFile = displayPath(path.join(dir, FILES.schedule));
   const reruns = new Rerunner({ stored, failure, runsDir, scheduleFile, budgets }, context);

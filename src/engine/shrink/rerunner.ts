@@ -56,9 +56,12 @@ export class Rerunner implements Reruns {
 
   async run(schedule: Schedule, phase: 'search' | 'measure'): Promise<RerunOutcome | null> {
     const { stored, runsDir, budgets } = this.#request;
-    const signal = budgets.measure.signal();
+    // A rerun that is cut off must still stop its cluster, which is a part of the overhead.
+    const limit = budgets.measure.less(this.#overheadMs);
+    const signal = limit.signal();
     const loadMs = 1000 * (schedule.timeLimitS + (schedule.faults.length === 0 ? 0 : schedule.recoveryS));
-    if (signal.aborted || loadMs + this.#overheadMs > budgets[phase].leftMs) return null;
+    if (signal.aborted || loadMs + this.#overheadMs > Math.min(budgets[phase].leftMs, limit.leftMs))
+      return null;
     const scenario = await this.scenarioOf(schedule).catch((thrown) => {
       // The target may reject a number of nodes.
       if (thrown instanceof BadInputError && schedule.nodes !== stored.scenario.nodes) return null;

@@ -40,7 +40,7 @@ export async function descriptionOf(
     const { result } = stored;
     if (!result || anomaliesLike(failure, result.results).length === 0) return {};
     const cause = (shrunk && (await replayedCause(shrunk, context))) ?? lesserCause(stored, failure);
-    if (cause !== undefined) await storeCause(dir, cause, context);
+    if (cause !== undefined) await storeCause(stored, cause, context);
     const input = { ...stored, result, ...(cause && { cause }) };
     const headline = await reportHeadline(input, context.catalog);
     return { ...(headline && { headline }), conclusion: cause?.conclusion ?? conclusionOfRun(input) };

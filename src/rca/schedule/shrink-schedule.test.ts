@@ -6,7 +6,7 @@ import { faultsOf } from '../../core/faults/faults.ts';
 import { History } from '../../core/history/history.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { type Schedule, scheduleOfRun } from './schedule.ts';
-import { type RerunOutcome, type ScheduleInput, shrinkSchedule } from './shrink-schedule.ts';
+import { confirmedFaults, type RerunOutcome, type ScheduleInput, shrinkSchedule } from './shrink-schedule.ts';
 
 function fault(name: string, node: string, atS: number, forS: number): ScheduledFault {
   return { fault: name, on: [node], atS, forS, settings: {}, line: 0 };
@@ -132,4 +132,16 @@ describe('shrinking a schedule', () => {
       inconclusive: 2,
     });
   });
+});
+
+it('a fault of a rerun is confirmed only if significantly fewer reruns fail without it', () => {
+  const shrunk = {
+    schedule: { faults: [fault('kill', 'n1', 1, 1), fault('pause', 'n2', 3, 1)] },
+    rate: { failing: 5, runs: 5 },
+    without: [4, 0].map((failing) => ({ failing, runs: 5 })),
+  };
+  const injected = [{ f: 'kill' }, { f: 'pause' }];
+  expect(confirmedFaults(shrunk, injected)).toEqual([{ f: 'pause' }]);
+  expect(confirmedFaults(shrunk, injected.slice(1))).toEqual([]);
+  expect(confirmedFaults({ ...shrunk, without: [] }, injected)).toEqual([]);
 });

@@ -3,9 +3,11 @@
  * sample, so the search tries the likeliest small schedules first. Its reruns were selected for failing; the
  * rates that are reported come from fresh ones.
  */
+
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { ScheduledFault } from '../../core/faults/fault-schedule.ts';
 import { minimize } from '../delta-debugging.ts';
-import { NO_RUNS, type Tally, withOutcome } from '../tally.ts';
+import { NO_RUNS, pValue, SIGNIFICANCE, type Tally, withOutcome } from '../tally.ts';
 import {
   compacted,
   halved,
@@ -62,6 +64,21 @@ export async function shrinkSchedule(input: ScheduleInput): Promise<ShrunkSchedu
   await search.run();
   const { best: schedule, isComplete } = search;
   return { schedule, isComplete, ...(await measure(schedule, input)) };
+}
+
+/** Whether significantly more reruns fail with a fault than in its control, which lacks the fault. */
+export function isSignificant(rate: Tally, control: Tally): boolean {
+  return pValue(rate, control) <= SIGNIFICANCE + Number.EPSILON;
+}
+
+/** The faults of a rerun of the schedule that the controls have confirmed. */
+export function confirmedFaults(
+  { schedule, rate, without }: Pick<ShrunkSchedule, 'schedule' | 'rate' | 'without'>,
+  injected: readonly FaultRecord[],
+): FaultRecord[] {
+  // Both lists are in time order, so they correspond unless the rerun has skipped a fault.
+  if (injected.length !== schedule.faults.length) return [];
+  return injected.filter((_, i) => i < without.length && isSignificant(rate, without[i]!));
 }
 
 class Search {
