@@ -139,7 +139,7 @@ function isolatesRival(fault: FaultFact, { rival, atMs }: Election): boolean {
   );
 }
 
-/** Whether the fault crashed a node just after that node had acknowledged the first operation of the witness. */
+/** Whether the fault crashed a node just after that node had acknowledged the witness's first operation. */
 function followsResponse(
   { atMs, record: { evidence } }: FaultFact,
   history: History,

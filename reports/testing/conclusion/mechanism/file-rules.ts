@@ -100,7 +100,8 @@ export const FILE_RULES: readonly Rule[] = [
     return state === 'written' ? writes.length === 0 : writes.some((each) => !isSynced(each, at, run));
   }),
   rule(
-    '<node> confirmed (?:the commit of )?<call> before (?:syncing (its WAL|\\S*[^\\s,.])|writing it to disk)(, with synchronous_commit off)?',
+    '<node> confirmed (?:the commit of )?<call> ' +
+      'before (?:syncing (its WAL|\\S*[^\\s,.])|writing it to disk)(, with synchronous_commit off)?',
     ([peer, text, name, isOff], reading, run) =>
       withCall(run.cited(text!), reading, run).filter(({ call }) => {
         const at = run.executedAt(call!);

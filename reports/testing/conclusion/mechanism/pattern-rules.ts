@@ -1,4 +1,4 @@
-/** The phrases that relate several calls: races, repetitions, transactions, unfinished work and stale reads. */
+/** The phrases that relate several calls, such as those of a race, a retry or a stale read. */
 import { hasReply, hasSite, isSameRequest, type PlainCall, type PlainRun } from './plain-run.ts';
 import { isAt, isGap, type Reading, type Rule, rule, withCall } from './reading.ts';
 
