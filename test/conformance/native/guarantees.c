@@ -1,5 +1,6 @@
 // The guests of guarantees.integration.test.ts. They run only in the simulator.
 #include "check.h"
+#include "aio.h"
 #include <dlfcn.h>
 
 #define PAGE 4096
@@ -125,6 +126,32 @@ CASE(map) {
 
 CASE(sync_file) {
   fsync(file_with("a", "new")), stay();
+}
+
+static void write_with_aio(int flags, int syncs) {
+  int fd = file_with("a", "");
+  sync(), syscall(SYS_io_setup, 1, &context);
+  perform(REQUEST(PWRITE, fd, DATA("new", 3, 0), .aio_rw_flags = flags));
+  if (syncs) perform(REQUEST(FDSYNC, fd));
+  stay();
+}
+
+CASE(aio_write) {
+  write_with_aio(0, 0);
+}
+
+CASE(aio_dsync) {
+  write_with_aio(RWF_DSYNC, 0);
+}
+
+CASE(aio_fdsync) {
+  write_with_aio(0, 1);
+}
+
+CASE(transfer) {
+  int ends[2];
+  pipe(ends), writev(ends[1], (struct iovec[]){{"fre", 3}, {"sh", 2}}, 2);
+  read(ends[0], strcpy(buffer, "stale text"), 100), access("some/path", F_OK);
 }
 
 CASE(sync_both) {

@@ -103,6 +103,15 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     expect(snapshot()).toEqual(before);
   });
 
+  it('has the data that its calls transfer in the call log', () => {
+    const log = path.join(scratch.directory, 'calls.log');
+    vi.stubEnv('FAULTLINE_SYSCALL_LOG', log);
+    simulate([program, 'transfer']);
+    expect(fs.readFileSync(log, 'utf8')).toMatch(
+      /writev\(4, "fresh", 2, .*\n.*writev = 5\n.*read\(3, 0x\w+, 100, .*\n.*read = 5 "fresh"\n.*access\("some\/path", /,
+    );
+  });
+
   it('cannot connect to a real listener', async () => {
     const server = net.createServer().listen(0, '127.0.0.1');
     onTestFinished(() => server.close());
@@ -191,6 +200,9 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
 
   it.each([
     ['sync_file', { ext4: 'new', posix: undefined }],
+    ['aio_write', { ext4: '', posix: '' }],
+    ['aio_dsync', { ext4: 'new', posix: 'new' }],
+    ['aio_fdsync', { ext4: 'new', posix: 'new' }],
     ['sync_both', { ext4: 'new', posix: 'new' }],
     ['sync_directory', { ext4: '', posix: '' }],
     ['rewrite', { ext4: 'new', posix: 'old' }],

@@ -56,7 +56,18 @@ export const CLONE = {
   NAMESPACES: 0x7e02_0000,
 } as const;
 
-export const SIG = { ABRT: 6, KILL: 9, SEGV: 11, PIPE: 13, ALRM: 14, CHLD: 17, IO: 29, MAX: 64 } as const;
+export const SIG = {
+  ABRT: 6,
+  KILL: 9,
+  SEGV: 11,
+  PIPE: 13,
+  ALRM: 14,
+  CHLD: 17,
+  VTALRM: 26,
+  PROF: 27,
+  IO: 29,
+  MAX: 64,
+} as const;
 /** The values of `si_code`. */
 export const SENT_BY = { USER: 0, KERNEL: 0x80, QUEUE: -1, TIMER: -2, TKILL: -6 } as const;
 export const SIGSET_BYTES = 8;

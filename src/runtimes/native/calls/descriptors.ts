@@ -8,7 +8,7 @@ import { OPEN } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
 import { EventFd } from '../descriptions/events.ts';
-import { Conduit, PIPE_BYTES, PipeReader, PipeWriter } from '../descriptions/pipe.ts';
+import { type Conduit, Pipe, PipeEnd } from '../descriptions/pipe.ts';
 import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
 import { InputSignal } from '../guest/input-signal.ts';
@@ -54,14 +54,13 @@ function pipe({ process: { descriptors }, memory }: Thread, result: number, flag
   if ((checkFlags(flags, OPEN.O_NONBLOCK | OPEN.O_CLOEXEC | O_DIRECT) & O_DIRECT) !== 0)
     unsupported('it creates a pipe in packet mode');
   descriptors.requireFree(2);
-  const conduit = new Conduit(PIPE_BYTES);
-  const ends = [new PipeReader(conduit, flags), new PipeWriter(conduit, flags)];
+  const conduit = new Pipe();
+  const ends = [OPEN.O_RDONLY, OPEN.O_WRONLY].map((mode) => new PipeEnd(conduit, flags | mode));
   memory.write(result, ints(...ends.map((end) => descriptors.install(end, flags))));
 }
 
 function conduitOf(description: Description): Conduit {
-  const isPipe = description instanceof PipeReader || description instanceof PipeWriter;
-  return isPipe ? description.conduit : fail('EBADF');
+  return description instanceof PipeEnd ? description.conduit : fail('EBADF');
 }
 
 function duplicateTo(

@@ -10,6 +10,7 @@ import { OPEN } from '../abi/constants.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, longs, padded } from '../abi/words.ts';
 import { LinkHandle } from '../descriptions/link-handle.ts';
+import { PipeEnd } from '../descriptions/pipe.ts';
 import type { Stream } from '../descriptions/stream.ts';
 import type { Handlers, Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
@@ -18,6 +19,7 @@ const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
 const FALLOC_FL_KEEP_SIZE = 1;
 const DIRENT = { headBytes: 19, alignment: 8 } as const;
 const DIRENT_TYPES: Readonly<Record<EntryType, number>> = {
+  fifo: 1,
   device: 2,
   directory: 4,
   file: 8,
@@ -30,6 +32,7 @@ const STREAM_INODES = new WeakMap<Description, Inode>();
 
 export function statOfDescription({ process }: Thread, description: Description): Stat {
   if (description instanceof OpenFile) return process.files.stat(description);
+  if (description instanceof PipeEnd && description.fifo) return process.files.stat(description.fifo);
   if (description instanceof LinkHandle) return description.stat;
   const stat = anonymousStat(false);
   const inode = STREAM_INODES.get(description) ?? new Inode();

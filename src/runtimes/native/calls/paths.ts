@@ -11,6 +11,7 @@ import { cString, readLong } from '../abi/words.ts';
 import { orFail } from '../guest/guest-files.ts';
 import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
+import { finishOpen } from './fifos.ts';
 import { statOfDescription } from './files.ts';
 
 const CWD = AT.FDCWD;
@@ -23,7 +24,8 @@ function pathAt({ process, memory }: Thread, directory: number, name: number): s
 }
 
 function open(thread: Thread, directory: number, name: number, flags: number, mode: number): Outcome {
-  return thread.process.files.open(pathAt(thread, directory, name), flags | 0, mode | 0);
+  const fd = thread.process.files.open(pathAt(thread, directory, name), flags | 0, mode | 0);
+  return finishOpen(thread, fd, flags | 0);
 }
 
 function stat(thread: Thread, directory: number, name: number, result: number, flags: number): void {

@@ -4,7 +4,8 @@ import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG } from '../abi/constants.ts';
 import { ints, longs, padded } from '../abi/words.ts';
 import { TimerFd } from '../descriptions/events.ts';
 import { type Deadline, EPOCH_S, isWallClock, timeBytes } from '../guest/clock.ts';
-import { always, Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
+import type { CpuClock } from '../guest/cpu-clock.ts';
+import { always, Blocked, type Handlers, type Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { Timer } from '../guest/timer.ts';
 
@@ -12,8 +13,9 @@ export const RUSAGE_BYTES = 144;
 const TMS_BYTES = 32;
 const TICK_NS = 10_000_000;
 const TIMER_ABSTIME = 1;
-const ITIMER_REAL = 0;
-const RUSAGE_CHILDREN = -1;
+const RUSAGE = { CHILDREN: -1, THREAD: 1 } as const;
+/** The fields of the negative id of a CPU clock. */
+const CPU_CLOCK_ID = { isOfThread: 4, ownerShift: 3 } as const;
 const SIGEV = { SIGNAL: 0, NONE: 1, THREAD_ID: 4, BYTES: 20 } as const;
 
 /** The clocks of other processes and threads have negative ids. */
@@ -21,10 +23,44 @@ function isCpuClock(id: number): boolean {
   return id < 0 || id === CLOCK.PROCESS || id === CLOCK.THREAD;
 }
 
-/** Returns whether a timer on this clock follows the wall clock. */
+/** `id` is that of a CPU clock. In a negative one, 0 stands for the caller. */
+function cpuClockOf(thread: Thread, id: number): CpuClock {
+  const { process } = thread;
+  if (id >= 0) return id === CLOCK.THREAD ? thread.cpu : process.cpu;
+  const owner = ~(id >> CPU_CLOCK_ID.ownerShift);
+  const found =
+    (id & CPU_CLOCK_ID.isOfThread) === 0
+      ? process.machine.processes.get(owner || process.pid)
+      : process.threads.find((each) => each.id === (owner || thread.id));
+  return found?.cpu ?? fail('EINVAL');
+}
+
+/** Returns whether a timer on this clock, which must not be a CPU clock, follows the wall clock. */
 function checkTimerClock(id: number): boolean {
-  if (isCpuClock(id | 0)) unsupported('it sets a timer on CPU time');
-  return (id | 0) > CLOCK.TAI ? fail('EINVAL') : isWallClock(id | 0);
+  return isCpuClock(id | 0) || (id | 0) > CLOCK.TAI ? fail('EINVAL') : isWallClock(id | 0);
+}
+
+function sleepOnCpuClock(
+  thread: Thread,
+  id: number,
+  flags: number,
+  time: number,
+  remainder: number,
+): Outcome {
+  const { memory } = thread;
+  const clock = cpuClockOf(thread, id);
+  if (clock === thread.cpu) return new Errno(id === CLOCK.THREAD ? 'ENOTSUP' : 'EINVAL');
+  const isAbsolute = (flags & TIMER_ABSTIME) !== 0;
+  const deadline = clock.after(memory.timeNs(time) - (isAbsolute ? clock.nowNs() : 0));
+  if (clock.remainingNs(deadline) === 0) return 0;
+  const wakeup = clock.wakeAt(deadline, thread.wake);
+  return new Blocked({
+    attempt: () => (clock.remainingNs(deadline) === 0 ? 0 : undefined),
+    onSignal: 'fail',
+    onInterrupt: () =>
+      void memory.writeOptional(isAbsolute ? 0 : remainder, timeBytes(clock.remainingNs(deadline))),
+    onEnd: () => wakeup.cancel(),
+  });
 }
 
 function sleep({ memory, process }: Thread, deadline: Deadline, remainder: number): Blocked {
@@ -40,7 +76,8 @@ function sleepFor(thread: Thread, duration: number, remainder: number): Outcome 
     : sleep(thread, thread.process.machine.clock.timeout(ns), remainder);
 }
 
-function createTimer({ process, memory }: Thread, clock: number, event: number, result: number): void {
+function createTimer(creator: Thread, clock: number, event: number, result: number): void {
+  const { process, memory } = creator;
   const { timers, signals, threads, machine } = process;
   let id = 0;
   while (timers.has(id)) id++;
@@ -56,7 +93,8 @@ function createTimer({ process, memory }: Thread, clock: number, event: number, 
     timer.overruns = info.overruns;
   };
   const info = { signal, code: SENT_BY.TIMER, pid: id, value: fields.subarray(0, 8), overruns: 0, onTaken };
-  const timer = new Timer(machine.clock, checkTimerClock(clock), (count) => {
+  const cpu = isCpuClock(clock | 0) ? cpuClockOf(creator, clock | 0) : undefined;
+  const timer = new Timer(cpu ?? machine.clock, cpu === undefined && checkTimerClock(clock), (count) => {
     const isPending = signals.isPending(info);
     info.overruns = isPending ? info.overruns + count : count - 1;
     if (isPending) return;
@@ -77,7 +115,7 @@ function timerFdOf({ process }: Thread, fd: number): TimerFd {
 }
 
 function alarmOf({ process }: Thread, which: number): Timer {
-  return (which | 0) === ITIMER_REAL ? process.alarm : unsupported('it sets a timer on CPU time');
+  return process.alarms[which | 0] ?? fail('EINVAL');
 }
 
 export const TIME_CALLS: Handlers = {
@@ -86,13 +124,15 @@ export const TIME_CALLS: Handlers = {
     const { process, memory } = thread;
     const id = given | 0;
     if (id > CLOCK.TAI) return new Errno('EINVAL');
-    if (isCpuClock(id)) return memory.write(result, timeBytes(process.cpuNs));
+    if (isCpuClock(id)) return memory.write(result, timeBytes(cpuClockOf(thread, id).nowNs()));
     const isWall = isWallClock(id);
     memory.write(result, timeBytes(process.machine.clock.nowNs(isWall), 1, isWall ? EPOCH_S : 0));
     return thread.afterIdleCall(0);
   },
-  clock_getres: ({ memory }, id, result) =>
-    (id | 0) > CLOCK.TAI ? new Errno('EINVAL') : memory.writeOptional(result, timeBytes(1)),
+  clock_getres(thread, id, result) {
+    if (isCpuClock(id | 0)) cpuClockOf(thread, id | 0);
+    return (id | 0) > CLOCK.TAI ? new Errno('EINVAL') : thread.memory.writeOptional(result, timeBytes(1));
+  },
   gettimeofday({ process, memory }, result, zone) {
     memory.writeOptional(result, timeBytes(process.machine.clock.nowNs(true), NS_PER_US, EPOCH_S));
     memory.writeOptional(zone, ints(0, 0));
@@ -103,17 +143,19 @@ export const TIME_CALLS: Handlers = {
     return seconds;
   },
   times({ process, memory }, result) {
-    memory.writeOptional(result, padded(TMS_BYTES, longs(Math.floor(process.cpuNs / TICK_NS))));
+    memory.writeOptional(result, padded(TMS_BYTES, longs(Math.floor(process.cpu.nowNs() / TICK_NS))));
     return Math.floor(process.machine.clock.monotonicNs / TICK_NS);
   },
-  getrusage({ process, memory }, who, result) {
-    const cpuNs = (who | 0) === RUSAGE_CHILDREN ? 0 : process.cpuNs;
+  getrusage({ process, memory, cpu }, who, result) {
+    const cpuNs =
+      (who | 0) === RUSAGE.CHILDREN ? 0 : ((who | 0) === RUSAGE.THREAD ? cpu : process.cpu).nowNs();
     memory.write(result, padded(RUSAGE_BYTES, timeBytes(cpuNs, NS_PER_US)));
   },
   ...always(new Errno('EPERM'), 'clock_settime settimeofday adjtimex clock_adjtime'),
 
   nanosleep: sleepFor,
   clock_nanosleep(thread, clock, flags, time, remainder) {
+    if (isCpuClock(clock | 0)) return sleepOnCpuClock(thread, clock | 0, flags, time, remainder);
     const isWall = checkTimerClock(clock);
     if ((flags & TIMER_ABSTIME) === 0) return sleepFor(thread, time, remainder);
     return sleep(thread, { ns: thread.memory.timeNs(time, 1, isWall ? EPOCH_S : 0), isWall }, 0);
@@ -123,7 +165,8 @@ export const TIME_CALLS: Handlers = {
     return thread.afterIdleCall(0);
   },
 
-  alarm({ process: { alarm, machine } }, seconds) {
+  alarm({ process: { alarms, machine } }, seconds) {
+    const [alarm] = alarms;
     const remainingS = alarm.remainingNs === 0 ? 0 : Math.max(1, Math.round(alarm.remainingNs / NS_PER_S));
     const ns = (seconds >>> 0) * NS_PER_S;
     alarm.set({ due: ns === 0 ? null : machine.clock.after(ns), intervalNs: 0 });

@@ -138,7 +138,7 @@ interface Placement {
 const IN_PLACE: Placement = { position: null, flags: 0 };
 
 /** For `preadv2` and `pwritev2`. */
-function placementOf(position: number, flags: number): Placement {
+export function placementOf(position: number, flags: number): Placement {
   if ((flags & ~RWF_ALL) !== 0) fail('ENOTSUP');
   return { position: position === -1 ? null : position, flags };
 }
@@ -148,7 +148,12 @@ function waitingOf(flags: number): number {
   return (flags & RWF.NOWAIT) === 0 ? 0 : MSG.DONTWAIT;
 }
 
-function read(thread: Thread, fd: number, spans: readonly Span[], placement: Placement): Result | Blocked {
+export function read(
+  thread: Thread,
+  fd: number,
+  spans: readonly Span[],
+  placement: Placement,
+): Result | Blocked {
   const { position, flags } = placement;
   const stream = streamOf(thread, fd, position);
   if (stream !== undefined) return receive(thread, stream, spans, { flags: waitingOf(flags) });
@@ -157,7 +162,12 @@ function read(thread: Thread, fd: number, spans: readonly Span[], placement: Pla
   return bytes.length;
 }
 
-function write(thread: Thread, fd: number, spans: readonly Span[], placement: Placement): Result | Blocked {
+export function write(
+  thread: Thread,
+  fd: number,
+  spans: readonly Span[],
+  placement: Placement,
+): Result | Blocked {
   const { files } = thread.process;
   const { flags } = placement;
   let { position } = placement;

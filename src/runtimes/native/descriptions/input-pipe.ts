@@ -1,15 +1,17 @@
 /** The pipe behind a command's standard input. What does not fit waits here, as it would in a real parent. */
 import { ByteQueue } from '../../../sim/kernel/net/byte-queue.ts';
 import type { CommandInput } from '../../program-runtime.ts';
-import { Conduit, PIPE_BYTES, PipeReader } from './pipe.ts';
+import { OPEN } from '../abi/constants.ts';
+import { Pipe, PipeEnd } from './pipe.ts';
 
 export class InputPipe implements CommandInput {
-  readonly #conduit = new Conduit(PIPE_BYTES);
-  readonly reader: PipeReader = new PipeReader(this.#conduit, 0);
+  readonly #conduit = new Pipe();
+  readonly reader: PipeEnd = new PipeEnd(this.#conduit, OPEN.O_RDONLY);
   readonly #backlog = new ByteQueue();
   #isEnding = false;
 
   constructor() {
+    this.#conduit.open('hasWriter');
     this.#conduit.departures.watch(() => this.#flush());
   }
 

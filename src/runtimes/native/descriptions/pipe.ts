@@ -1,6 +1,7 @@
-/** Pipes, and the one-way channels of which a pair of sockets has two. */
+/** Pipes and FIFOs, and the one-way channels of which a pair of sockets has two. */
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno } from '../../../sim/kernel/errno.ts';
+import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { ByteQueue } from '../../../sim/kernel/net/byte-queue.ts';
 import { FILE_TYPE, OPEN, POLL } from '../abi/constants.ts';
 import { Notifier } from '../guest/outcome.ts';
@@ -11,6 +12,10 @@ export const PIPE_BYTES = 65_536;
 const ATOMIC_BYTES = 4096;
 /** The default of `fs.pipe-max-size`. */
 const PIPE_BYTES_MAX = 1 << 20;
+
+type Side = 'hasReader' | 'hasWriter';
+/** By access mode. */
+const SIDES: readonly (readonly Side[])[] = [['hasReader'], ['hasWriter'], ['hasReader', 'hasWriter']];
 
 /** The descriptions that travel with a range of all bytes ever written, or of all messages. */
 interface Attachment {
@@ -110,7 +115,7 @@ export class Conduit {
     return accepted.length;
   }
 
-  close(end: 'hasReader' | 'hasWriter'): void {
+  close(end: Side): void {
     this[end] = false;
     if (end === 'hasReader') this.#dropAttachments(Infinity);
     this.arrivals.notify();
@@ -118,21 +123,86 @@ export class Conduit {
   }
 }
 
-export class PipeReader extends Stream {
-  readonly conduit: Conduit;
+/** The conduit of a pipe or a FIFO, which can have several ends on each side. */
+export class Pipe extends Conduit {
+  /** Notified when an end is opened. */
+  readonly openings = new Notifier();
+  /** The ends that have ever been opened. */
+  readonly openedCounts = { hasReader: 0, hasWriter: 0 };
+  readonly #openCounts = { hasReader: 0, hasWriter: 0 };
 
-  constructor(conduit: Conduit, flags: number) {
+  constructor() {
+    super(PIPE_BYTES);
+    this.hasReader = false;
+    this.hasWriter = false;
+  }
+
+  get isOpen(): boolean {
+    return this.hasReader || this.hasWriter;
+  }
+
+  open(side: Side): void {
+    this[side] = true;
+    this.#openCounts[side]++;
+    this.openedCounts[side]++;
+    this.openings.notify();
+  }
+
+  override close(side: Side): void {
+    if (--this.#openCounts[side] === 0) super.close(side);
+  }
+}
+
+export class PipeEnd extends Stream {
+  readonly conduit: Pipe;
+  /** Undefined for an anonymous pipe. */
+  readonly fifo: OpenFile | undefined;
+  readonly #accessMode: number;
+  readonly #sides: readonly Side[];
+  readonly #unwatch: readonly (() => void)[];
+  /** The ends on the other side that had come and gone when this one was opened; -1 if one was open. */
+  readonly #formerPeerCount: number;
+
+  /** `flags` include the access mode. */
+  constructor(conduit: Pipe, flags: number, fifo?: OpenFile) {
     super(flags);
     this.conduit = conduit;
-    conduit.arrivals.watch(() => this.notify());
+    this.fifo = fifo;
+    this.#accessMode = flags & OPEN.O_ACCMODE;
+    this.#sides = SIDES[this.#accessMode]!;
+    this.#unwatch = this.#sides.map((side) =>
+      conduit[side === 'hasReader' ? 'arrivals' : 'departures'].watch(() => this.notify()),
+    );
+    for (const side of this.#sides) conduit.open(side);
+    this.#formerPeerCount = conduit[this.#otherSide] ? -1 : conduit.openedCounts[this.#otherSide];
+  }
+
+  get #reads(): boolean {
+    return this.#accessMode !== OPEN.O_WRONLY;
+  }
+
+  get #writes(): boolean {
+    return this.#accessMode !== OPEN.O_RDONLY;
+  }
+
+  get #otherSide(): Side {
+    return this.#reads ? 'hasWriter' : 'hasReader';
+  }
+
+  /** Whether the other side has been open at any time since this end was. */
+  get hasMetPeer(): boolean {
+    return this.conduit.openedCounts[this.#otherSide] > this.#formerPeerCount;
   }
 
   events(): number {
-    return (this.conduit.length > 0 ? POLL.IN : 0) | (this.conduit.hasWriter ? 0 : POLL.HUP);
+    const { length, hasRoom, hasReader, hasWriter } = this.conduit;
+    const input = (length > 0 ? POLL.IN : 0) | (hasWriter || !this.hasMetPeer ? 0 : POLL.HUP);
+    const output = (hasRoom ? POLL.OUT : 0) | (hasReader ? 0 : POLL.ERR);
+    return (this.#reads ? input : 0) | (this.#writes ? output : 0);
   }
 
   override get accessMode(): number {
-    return OPEN.O_RDONLY;
+    return this.#accessMode;
   }
 
   override get fileType(): number {
@@ -143,49 +213,17 @@ export class PipeReader extends Stream {
     return this.conduit.length;
   }
 
-  override receive(bytesMax: number): Uint8Array | Errno {
-    return this.conduit.read(bytesMax, false);
-  }
-
-  override send(): Errno {
-    return new Errno('EBADF');
-  }
-
-  protected override onLastClose(): void {
-    this.conduit.close('hasReader');
-  }
-}
-
-export class PipeWriter extends Stream {
-  readonly conduit: Conduit;
-
-  constructor(conduit: Conduit, flags: number) {
-    super(flags);
-    this.conduit = conduit;
-    conduit.departures.watch(() => this.notify());
-  }
-
-  events(): number {
-    return (this.conduit.hasRoom ? POLL.OUT : 0) | (this.conduit.hasReader ? 0 : POLL.ERR);
-  }
-
-  override get accessMode(): number {
-    return OPEN.O_WRONLY;
-  }
-
-  override get fileType(): number {
-    return FILE_TYPE.FIFO;
-  }
-
-  override receive(): Errno {
-    return new Errno('EBADF');
+  override receive(bytesMax: number, isPeek = false): Uint8Array | Errno {
+    return this.#reads ? this.conduit.read(bytesMax, isPeek) : new Errno('EBADF');
   }
 
   override send(bytes: Uint8Array): number | Errno {
+    if (!this.#writes) return new Errno('EBADF');
     return bytes.length === 0 ? 0 : this.conduit.write(bytes);
   }
 
   protected override onLastClose(): void {
-    this.conduit.close('hasWriter');
+    for (const stop of this.#unwatch) stop();
+    for (const side of this.#sides) this.conduit.close(side);
   }
 }

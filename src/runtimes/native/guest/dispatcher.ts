@@ -133,7 +133,8 @@ export class Dispatcher {
     const { registers, host } = thread.tracee;
     const result = wait.onInterrupt?.() ?? INTERRUPTED;
     this.#finish(thread, result);
-    if (result === INTERRUPTED && wait.onSignal === 'restart' && thread.process.signals.restarts(signal)) {
+    const restarts = wait.onSignal === 'restart' && thread.process.signals.restarts(signal);
+    if (result === INTERRUPTED && (restarts || wait.onSignal === 'repeat')) {
       registers.set(REGISTER.rax, thread.call);
       registers.set(REGISTER.rip, registers.get(REGISTER.rip) - SYSCALL_BYTES);
     }

@@ -2,6 +2,8 @@
 import type { Thread } from './thread.ts';
 
 export const ALL_BITS = -1;
+/** The word of a lock that is robust, or has priority inheritance. */
+export const LOCK_WORD = { WAITERS: 1 << 31, OWNER_DIED: 1 << 30, OWNER: 2 ** 30 - 1 } as const;
 
 export interface FutexWaiter {
   readonly thread: Thread;

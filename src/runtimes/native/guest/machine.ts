@@ -10,6 +10,7 @@ import { FileMirrors } from './mirrors.ts';
 import type { CallTable } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
 import { Scheduler } from './scheduler.ts';
+import type { SemaphoreSet } from './semaphores.ts';
 
 export class GuestMachine {
   readonly kernel: Kernel;
@@ -25,6 +26,8 @@ export class GuestMachine {
   readonly mirrors: FileMirrors;
   /** System V shared memory, by id. */
   readonly segments = new Map<number, Segment>();
+  /** System V semaphores, by id. They live as long as segments do. */
+  readonly semaphores = new Map<number, SemaphoreSet>();
   /** Where its `/dev/shm` is in the file tree, once that has been used. */
   sharedMemoryPath: string | undefined;
   /** Collects the real files that are executed, or mapped as code. */
@@ -50,5 +53,7 @@ export class GuestMachine {
     if ([...this.processes.values()].some(({ task }) => task.isAlive)) return;
     for (const segment of this.segments.values()) segment.memory.release();
     this.segments.clear();
+    for (const id of this.semaphores.keys()) this.kernel.releaseId(id);
+    this.semaphores.clear();
   }
 }

@@ -55,8 +55,8 @@ export interface Wait {
   readonly deadline?: Deadline | undefined;
   /** The result at the deadline; by default 0. */
   readonly onTimeout?: () => Result;
-  /** A signal's handler makes the call fail with `EINTR`, restarts it under `SA_RESTART`, or must wait. */
-  readonly onSignal: 'fail' | 'restart' | 'defer';
+  /** A handler makes the call fail with `EINTR`, restarts it under `SA_RESTART` or always, or must wait. */
+  readonly onSignal: 'fail' | 'restart' | 'repeat' | 'defer';
   /** A result in place of `EINTR`, such as that of a partial write. */
   readonly onInterrupt?: () => Result | undefined;
   /** Replaces the thread's signal mask while it waits. */

@@ -11,6 +11,7 @@ import { ints } from '../abi/words.ts';
 import type { Tracee } from '../tracer/tracee.ts';
 import { AbsentCalls } from './absent-calls.ts';
 import { AddressSpace } from './address-space.ts';
+import { CpuClock } from './cpu-clock.ts';
 import { Descriptors } from './descriptors.ts';
 import { GuestFiles } from './guest-files.ts';
 import type { GuestMachine } from './machine.ts';
@@ -18,7 +19,7 @@ import { Notifier } from './outcome.ts';
 import { abandonMutexes } from './robust-mutexes.ts';
 import { type SignalInfo, Signals } from './signals.ts';
 import { Thread } from './thread.ts';
-import { Timer } from './timer.ts';
+import { Timer, type TimerClock } from './timer.ts';
 
 const CHILD = { EXITED: 1, KILLED: 2 } as const;
 const DEFAULT_LIMITS: Readonly<Record<number, number>> = {
@@ -52,7 +53,9 @@ export class GuestProcess implements TaskProgram {
   readonly files: GuestFiles;
   readonly signals: Signals;
   readonly limits: Limit[];
-  readonly alarm: Timer;
+  readonly cpu = new CpuClock();
+  /** Of `setitimer`: on real time, and two on CPU time. */
+  readonly alarms: readonly [Timer, Timer, Timer];
   readonly absentCalls = new AbsentCalls();
   /** Of `timer_create`, by id. */
   readonly timers = new Map<number, Timer>();
@@ -63,7 +66,6 @@ export class GuestProcess implements TaskProgram {
   sessionId: number;
   /** What it gets when its parent ends; 0 for none. */
   orphanSignal = 0;
-  cpuNs = 0;
   ending: Ending | null = null;
   readonly #options: CommandOptions;
   readonly #isCommand: boolean;
@@ -86,9 +88,11 @@ export class GuestProcess implements TaskProgram {
     this.descriptors = new Descriptors(this, parent?.descriptors);
     this.files = new GuestFiles(this, parent?.files);
     this.signals = new Signals(this, parent?.signals);
-    this.alarm = new Timer(machine.clock, false, () =>
-      this.signals.send({ signal: SIG.ALRM, code: SENT_BY.KERNEL }),
-    );
+    const alarm = (clock: TimerClock, signal: number): Timer =>
+      new Timer(clock, false, () =>
+        machine.scheduler.guarded(this, () => this.signals.send({ signal, code: SENT_BY.KERNEL })),
+      );
+    this.alarms = [alarm(machine.clock, SIG.ALRM), alarm(this.cpu, SIG.VTALRM), alarm(this.cpu, SIG.PROF)];
     if ('parent' in origin) {
       this.space = origin.sharesMemory ? origin.parent.space.share() : origin.parent.space.copy();
       this.parent = origin.parent;
@@ -160,7 +164,7 @@ export class GuestProcess implements TaskProgram {
     }
     leader.reap();
     machine.host.removeGuest();
-    this.alarm.stop();
+    for (const alarm of this.alarms) alarm.stop();
     this.stopTimers();
     this.space.leave();
     for (const fd of this.descriptors.all) this.descriptors.close(fd);

@@ -90,7 +90,8 @@ export class Scheduler {
       this.#onError(thread.process, error);
     }
     if (thread.isRunnable) this.#runnable.push(thread);
-    thread.process.cpuNs += clock.monotonicNs - startNs;
+    thread.cpu.advance(clock.monotonicNs - startNs);
+    thread.process.cpu.advance(clock.monotonicNs - startNs);
     kernel.world.trace.add(kernel.world.nowNs, KIND.log, incarnation.machine.index, this.#digest);
     this.#isScheduled = false;
     this.#schedule();

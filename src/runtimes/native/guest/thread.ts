@@ -5,6 +5,7 @@ import type { GuestMemory } from '../tracer/guest-memory.ts';
 import type { Registers } from '../tracer/registers.ts';
 import type { Argument } from '../tracer/shared-area.ts';
 import type { Tracee } from '../tracer/tracee.ts';
+import { CpuClock } from './cpu-clock.ts';
 import { Blocked, type Result, type Wait } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
 import type { PendingSignals } from './signals.ts';
@@ -19,6 +20,7 @@ export class Thread {
   readonly tracee: Tracee;
   readonly memory: GuestMemory;
   readonly pending: PendingSignals = new Map();
+  readonly cpu = new CpuClock();
   /** The number of its latest system call. */
   call = 0;
   /** Set until that call has a result. */

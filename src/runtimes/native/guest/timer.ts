@@ -1,7 +1,6 @@
 /** An interval timer, as behind `setitimer`, `timer_create` and `timerfd_create`. */
-import type { SimEvent } from '../../../sim/event-queue.ts';
 import type { GuestMemory } from '../tracer/guest-memory.ts';
-import { type Deadline, EPOCH_S, type GuestClock, timeBytes } from './clock.ts';
+import { type Deadline, EPOCH_S, timeBytes } from './clock.ts';
 
 export interface TimerSetting {
   /** Null disarms it. */
@@ -9,16 +8,28 @@ export interface TimerSetting {
   readonly intervalNs: number;
 }
 
+export interface Wakeup {
+  cancel(): void;
+}
+
+/** The clocks of a machine, or a CPU clock. */
+export interface TimerClock {
+  nowNs(isWall: boolean): number;
+  after(ns: number): Deadline;
+  remainingNs(deadline: Deadline): number;
+  wakeAt(deadline: Deadline, fn: () => void): Wakeup;
+}
+
 export class Timer {
   readonly isWall: boolean;
   /** Of `timer_getoverrun`. */
   overruns = 0;
-  readonly #clock: GuestClock;
+  readonly #clock: TimerClock;
   readonly #onExpiry: (count: number) => void;
   #setting: TimerSetting = { due: null, intervalNs: 0 };
-  #event: SimEvent | null = null;
+  #event: Wakeup | null = null;
 
-  constructor(clock: GuestClock, isWall: boolean, onExpiry: (count: number) => void) {
+  constructor(clock: TimerClock, isWall: boolean, onExpiry: (count: number) => void) {
     this.#clock = clock;
     this.isWall = isWall;
     this.#onExpiry = onExpiry;

@@ -5,7 +5,7 @@ import type { EntryType, Stat } from '../../../sim/kernel/fs/stat.ts';
 const TIMES = ['atime', 'mtime', 'ctime', 'birthtime'] as const;
 
 /** libuv's types of directory entries. */
-const DIRENT_TYPES = { file: 1, directory: 2, symlink: 3, socket: 5, device: 6 } as const;
+const DIRENT_TYPES = { file: 1, directory: 2, symlink: 3, fifo: 4, socket: 5, device: 6 } as const;
 
 export function statsOf(stat: Stat): Stats {
   const fields: Record<string, unknown> = { ...stat };

@@ -7,17 +7,17 @@ import type { FileTree } from './file-tree.ts';
 /** The names of one file share one object. */
 export type DiskImage =
   | { readonly mode: number; readonly entries: ReadonlyMap<string, DiskImage> }
-  | { readonly mode: number; readonly content: Uint8Array }
+  | { readonly mode: number; readonly content: Uint8Array; readonly isFifo?: boolean }
   | { readonly mode: number; readonly target: string };
 
 export function imageOf(tree: FileTree, entry: Entry, seen = new Map<Entry, DiskImage>()): DiskImage {
-  const { mode } = tree.attributes(entry);
+  const { mode, device } = tree.attributes(entry);
   if (entry instanceof Symlink) return { mode, target: entry.target };
   if (entry instanceof Directory) {
     const entries = [...entry.entries].map(([name, each]) => [name, imageOf(tree, each, seen)] as const);
     return { mode, entries: new Map(entries) };
   }
-  if (!seen.has(entry)) seen.set(entry, { mode, content: entry.content() });
+  if (!seen.has(entry)) seen.set(entry, { mode, content: entry.content(), isFifo: device === 'fifo' });
   return seen.get(entry)!;
 }
 
@@ -26,6 +26,7 @@ export function restoreImage(tree: FileTree, storage: Storage, image: DiskImage)
   const restored = new Map<DiskImage, Entry>();
   const fill = (entry: Entry, from: DiskImage): Entry => {
     tree.attributes(entry).mode = from.mode;
+    if ('content' in from && from.isFifo === true) tree.attributes(entry).device = 'fifo';
     if ('content' in from) (entry as Inode).write(0, from.content);
     for (const [name, each] of 'entries' in from ? from.entries : []) {
       if (!restored.has(each)) restored.set(each, fill(emptyEntry(each), each));

@@ -18,7 +18,8 @@ const DATA_ROOT = '/data';
 const MASKED = [TMP_DIRECTORY, DATA_ROOT, '/dev', '/proc', '/sys', '/run'] as const;
 const DEVICES = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'] as const;
 
-export type Device = (typeof DEVICES)[number];
+/** A FIFO is like a device in that it has no content on the disk. */
+export type Device = (typeof DEVICES)[number] | 'fifo';
 
 export function dataDirectory(node: NodeId): string {
   return `${DATA_ROOT}/${node}`;

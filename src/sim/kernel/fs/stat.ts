@@ -13,6 +13,7 @@ const TYPE_BITS = {
   symlink: 0o120000,
   socket: 0o140000,
   device: 0o020000,
+  fifo: 0o010000,
 } as const;
 
 export type EntryType = keyof typeof TYPE_BITS;
@@ -29,6 +30,7 @@ export function typeOf(tree: FileTree, entry: Entry): EntryType {
   if (!(entry instanceof Inode)) return entry instanceof Directory ? 'directory' : 'symlink';
   const { device, socketOf } = tree.attributes(entry);
   if (socketOf !== null) return 'socket';
+  if (device === 'fifo') return device;
   return device === null ? 'file' : 'device';
 }
 

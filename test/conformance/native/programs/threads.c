@@ -114,3 +114,67 @@ CASE(ends_of_threads) {
   SHOW(pthread_cancel(thread));
   SHOW(join(thread) == (long)PTHREAD_CANCELED);
 }
+
+CASE(wake_with_operation) {
+  pthread_t thread = start(wait_on_word, (void *)-1);
+  int add_if_zero = FUTEX_OP(FUTEX_OP_ADD, 3, FUTEX_OP_CMP_EQ, 0), keep = FUTEX_OP(FUTEX_OP_OR, 0, FUTEX_OP_CMP_EQ, 0);
+  SHOW(futex(&total, FUTEX_WAKE_OP_PRIVATE, 1, (void *)1, &other_word, add_if_zero)), SHOW(other_word);
+  while (futex(&total, FUTEX_WAKE_OP_PRIVATE, 1, (void *)1, &word, keep) == 0) usleep(100);
+  SHOW(join(thread));
+}
+
+static void inherit_priority(pthread_mutex_t *mutex, int robustness) {
+  pthread_mutexattr_t attributes;
+  pthread_mutexattr_init(&attributes), pthread_mutexattr_setprotocol(&attributes, PTHREAD_PRIO_INHERIT);
+  pthread_mutexattr_setrobust(&attributes, robustness), pthread_mutexattr_setpshared(&attributes, PTHREAD_PROCESS_SHARED);
+  SHOW(pthread_mutex_init(mutex, &attributes));
+}
+
+CASE(priority_inheritance) {
+  inherit_priority(&mutex, PTHREAD_MUTEX_STALLED);
+  // A handler without SA_RESTART must not end the wait for a lock.
+  handle(SIGALRM, count_signal, 0), setitimer(ITIMER_REAL, &(struct itimerval){{0, 200}, {0, 200}}, 0);
+  pthread_t threads[] = {start(add, 0), start(add, 0), start(add, 0)};
+  add(0);
+  for (int i = 0; i < 3; i++) join(threads[i]);
+  tick(0), SHOW(total);
+}
+
+static void await_waiter(volatile int *word) {
+  while (!(*word & FUTEX_WAITERS)) usleep(100);
+}
+
+static void *contend(void *unused) {
+  SHOW(futex(&word, FUTEX_UNLOCK_PI, 0, 0, 0, 0)), SHOW(futex(&word, FUTEX_TRYLOCK_PI, 0, 0, 0, 0));
+  SHOW(futex(&word, FUTEX_LOCK_PI, 0, MS(1), 0, 0));
+  return 0;
+}
+
+static void *take_over(void *unused) {
+  futex(&word, FUTEX_LOCK_PI, 0, 0, 0, 0);
+  return (void *)(long)((word & FUTEX_TID_MASK) == gettid());
+}
+
+CASE(priority_inheritance_protocol) {
+  SHOW(futex(&word, FUTEX_UNLOCK_PI, 0, 0, 0, 0));
+  SHOW(futex(&word, FUTEX_TRYLOCK_PI, 0, 0, 0, 0)), SHOW(word == gettid());
+  SHOW(futex(&word, FUTEX_LOCK_PI, 0, 0, 0, 0)), join(start(contend, 0));
+  SHOW(futex(&word, FUTEX_UNLOCK_PI, 0, 0, 0, 0)), SHOW(word);
+  word = gettid();
+  pthread_t thread = start(take_over, 0);
+  await_waiter(&word), SHOW(futex(&word, FUTEX_UNLOCK_PI, 0, 0, 0, 0)), SHOW(join(thread));
+  word = 1 << 23, SHOW(futex(&word, FUTEX_LOCK_PI, 0, 0, 0, 0));
+  word = FUTEX_OWNER_DIED, SHOW(futex(&word, FUTEX_LOCK_PI, 0, 0, 0, 0)), SHOW(word - gettid());
+}
+
+CASE(robust_priority_inheritance) {
+  pthread_mutex_t *shared = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  int ends[2];
+  for (int i = 0; i < 3; i++) inherit_priority(shared + i, PTHREAD_MUTEX_ROBUST);
+  SHOW(join(start(lock_and_end, shared))), SHOW(pthread_mutex_lock(shared)), pipe(ends);
+  SPAWN(lock_and_end(shared + 1), lock_and_end(shared + 2), write(ends[1], "x", 1), await_waiter((int *)(shared + 1)), abort());
+  read(ends[0], buffer, 1);
+  for (int i = 1; i < 3; i++)
+    SHOW(pthread_mutex_lock(shared + i)), SHOW(pthread_mutex_consistent(shared + i)), SHOW(pthread_mutex_unlock(shared + i));
+  SHOW(pthread_mutex_trylock(shared + 1));
+}

@@ -68,3 +68,51 @@ CASE(timerfd) {
   SHOW(timerfd_settime(fd, 0, EVERY(1000000, 0), &left)), SHOW(left.it_interval.tv_nsec);
   SHOW(events(fd)), SHOW(timerfd_gettime(fd, &left)), SHOW(left.it_value.tv_sec > 900);
 }
+
+// Only system calls take CPU time in the simulator.
+static void work_until(int count) {
+  while (handled < count) getppid();
+}
+
+CASE(cpu_time_alarms) {
+  struct itimerval left;
+  SHOW(setitimer(3, &(struct itimerval){0}, 0));
+  handle(SIGPROF, count_signal, 0), handle(SIGVTALRM, count_signal, 0);
+  SHOW(setitimer(ITIMER_PROF, &(struct itimerval){{0}, {0, 30000}}, 0)), usleep(50000), SHOW(handled);
+  SHOW(getitimer(ITIMER_PROF, &left)), SHOW(left.it_value.tv_usec > 0);
+  IN_CHILD(getitimer(ITIMER_PROF, &left), SHOW(left.it_value.tv_usec));
+  setitimer(ITIMER_PROF, &(struct itimerval){{0, 200}, {0, 200}}, 0), work_until(2);
+  SHOW(setitimer(ITIMER_PROF, &(struct itimerval){0}, &left)), SHOW(left.it_interval.tv_usec);
+  SHOW(last.si_signo), SHOW(last.si_code);
+  handled = 0, setitimer(ITIMER_VIRTUAL, &(struct itimerval){{0}, {0, 200}}, 0), work_until(1);
+  SHOW(last.si_signo), getitimer(ITIMER_VIRTUAL, &left), SHOW(left.it_value.tv_usec);
+}
+
+static void *work(void *unused) {
+  return work_until(1), unused;
+}
+
+static void *sleep_forever(void *unused) {
+  for (;;) pause();
+}
+
+CASE(cpu_time_timers) {
+  timer_t idle, busy;
+  pthread_t sleeper, worker;
+  clockid_t clock;
+  struct itimerspec left;
+  struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGUSR1, .sigev_value = {1}};
+  handle(SIGUSR1, count_signal, 0), pthread_create(&sleeper, 0, sleep_forever, 0), usleep(1000);
+  pthread_getcpuclockid(sleeper, &clock), SHOW(timer_create(clock, &event, &idle));
+  SHOW(timer_settime(idle, 0, EVERY(20, 0), 0));
+  for (clock = CLOCK_PROCESS_CPUTIME_ID; clock <= CLOCK_THREAD_CPUTIME_ID; clock++) {
+    event.sigev_value.sival_int = clock, SHOW(timer_create(clock, &event, &busy));
+    long due = now_ms(clock) + 1;
+    handled = 0, SHOW(timer_settime(busy, TIMER_ABSTIME, EVERY(due, 0), 0)), work_until(1);
+    SHOW(last.si_int), SHOW(now_ms(clock) >= due), SHOW(timerfd_create(clock, 0));
+  }
+  SHOW(timer_gettime(idle, &left)), SHOW(left.it_value.tv_nsec > 0);
+  handled = 0, pthread_create(&worker, 0, work, 0);
+  SHOW(clock_nanosleep(CLOCK_PROCESS_CPUTIME_ID, 0, MS(1), 0)), handled = 1;
+  SHOW(clock_getcpuclockid(1 << 23, &clock)), SHOW(clock_nanosleep(CLOCK_THREAD_CPUTIME_ID, 0, MS(1), 0));
+}
