@@ -27,6 +27,7 @@ import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
 import { hasWorked, isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
+import { NS_PER_MS } from '../lib/requests.ts';
 import { counted } from '../lib/wording.ts';
 import { explainLoss, explainLosses } from './explain.ts';
 import { type Losses, lossesOf } from './losses.ts';
@@ -36,6 +37,9 @@ const NAME = 'total-queue';
 const ADVICE =
   'if such a dequeue never removes a value, --checker-option unknownDequeues=take-nothing reports missing values as lost; ' +
   'otherwise, a run with a large --backlog dequeues only after the faults';
+
+const DEFERRED_DEQUEUES =
+  '; this run dequeued only after the faults, so also try other seeds or a small --backlog';
 
 export type UnknownDequeues = 'may-take' | 'take-nothing';
 
@@ -87,7 +91,7 @@ export default plugin;
 
 function check(
   history: History,
-  { realtime = true }: CheckContext,
+  { realtime = true, faults }: CheckContext,
   { duplicates, unknownDequeues }: Required<TotalQueueOptions>,
   skipped: Skipped,
 ): CheckResult {
@@ -119,7 +123,8 @@ function check(
   if (unknownReason !== undefined) return { ...unknownResult(NAME, unknownReason), stats };
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
   const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken`;
-  const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}`;
+  const gap = dequeuesOnlyAfter(history, faults) ? DEFERRED_DEQUEUES : '';
+  const summary = `${scope}: all were dequeued${again}${tolerated === 0 ? '' : unseen}${gap}`;
   const reason =
     `dequeues of unknown outcome may have taken ${tolerated} of ` +
     `${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
@@ -127,6 +132,16 @@ function check(
     { checker: NAME, valid: true, summary, anomalies: [], stats },
     { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE, isEachSuspect: true },
   );
+}
+
+/** Such a run cannot find a bug that a fault triggers during a delivery. */
+function dequeuesOnlyAfter(history: History, faults: CheckContext['faults']): boolean {
+  const last = faults.findLast(({ effectCount }) => effectCount > 0);
+  if (last === undefined) return false;
+  for (const { type, f, timeNs } of history)
+    if (type === 'invoke' && (f === 'dequeue' || f === 'drain'))
+      return timeNs > (last.untilMs ?? last.atMs) * NS_PER_MS;
+  return false;
 }
 
 /** Returns a lower bound on the number of lost values. */

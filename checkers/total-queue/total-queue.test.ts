@@ -46,6 +46,28 @@ describe('total-queue', () => {
     expect(check([...specs, dequeue(2, [40, 50])]).valid).toBe(true);
   });
 
+  it('says so if no dequeue ran before the last fault was healed', () => {
+    const specs = [enqueue(1, [0, 10]), dequeue(1, [100, 110]), empty([120, 130])];
+    const summaryWith = (untilMs, effectCount = 1) => {
+      const kill = {
+        nemesis: 'kill',
+        f: 'kill',
+        nodes: ['n1'],
+        atMs: 20,
+        untilMs,
+        effectCount,
+        evidence: {},
+      };
+      return check(specs, {}, { faults: [kill] }).summary;
+    };
+    const passed = '1 value enqueued: all were dequeued';
+    expect(summaryWith(50)).toBe(
+      `${passed}; this run dequeued only after the faults, so also try other seeds or a small --backlog`,
+    );
+    expect(summaryWith(105)).toBe(passed);
+    expect(summaryWith(50, 0)).toBe(passed);
+  });
+
   it('counts recovered values of indeterminate enqueues', () => {
     const specs = [enqueue(1, [0, 10], { outcome: 'info' }), enqueue(2, [0, 10], { outcome: 'info' })];
     const result = check([...specs, enqueue(3, [0, 10]), drain([1, 3], [20, 30])]);
