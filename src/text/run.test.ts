@@ -58,3 +58,9 @@ it('credits a start to the fault that stopped the node', () => {
     'killed 1, started 1',
   ]);
 });
+
+it('names a violated invariant once', () => {
+  const anomalies = [{ type: 'limit', message: 'limit violated at 0.010 s on n1: 4 requests' }];
+  const [, line] = checkLines([{ checker: 'invariants', valid: false, anomalies }], paint);
+  expect(line.trim()).toBe('limit: violated at 0.010 s on n1: 4 requests');
+});

@@ -77,7 +77,7 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
   const anomalies = [...new Set([...firsts, ...ranked])];
   const shownCount = Math.min(anomalies.length, Math.max(ANOMALIES_MAX, firsts.length));
   const lines = anomalies.slice(0, shownCount).flatMap((anomaly, i) => {
-    const line = `      ${paint.in(anomaly.type, 'red')}: ${anomaly.message}`;
+    const line = `      ${paint.in(anomaly.type, 'red')}: ${withoutRepeatedType(anomaly)}`;
     return i === 0 ? [line, ...stepLines(anomaly), ...servedLines(anomaly)] : [line];
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
@@ -87,6 +87,12 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
     : counts.reduce((sum, { count }) => sum + count, 0);
   const left = total - shownCount;
   return left > 0 ? [...lines, `      … and ${grouped(left)} more`] : lines;
+}
+
+/** The message of a violated invariant starts with the invariant's name, which is also the anomaly's type. */
+function withoutRepeatedType({ type, message }: Anomaly): string {
+  const text = String(message);
+  return text.startsWith(`${type} violated at `) ? text.slice(type.length + 1) : text;
 }
 
 /** One line for each node, with the operations of the witness that it served. */

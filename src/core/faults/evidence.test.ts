@@ -15,3 +15,8 @@ test('counts are summed, times take the maximum, and other values are omitted', 
     { what: 'stall up to', value: 12, unit: 'ms' },
   ]);
 });
+
+test("a clock's skews at the injection and at the heal give one maximum", () => {
+  const evidence = { skewsMs: { n1: 0 }, 'reset.lastSkewsMs': { n1: -9748 } };
+  expect(evidenceTotals([{ evidence }])).toEqual([{ what: 'skews up to', value: 9748, unit: 'ms' }]);
+});

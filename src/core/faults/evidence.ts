@@ -66,7 +66,9 @@ export function withStartsCredited(faults: readonly FaultRecord[]): FaultRecord[
 /** A number, a list by its length, or times by node. */
 function totalOf(name: string, value: unknown): Total | undefined {
   // `start.started`, a field of the heal, becomes `started`.
-  const words = nameInWords(name.slice(name.lastIndexOf('.') + 1));
+  const field = name.slice(name.lastIndexOf('.') + 1);
+  // A clock's skew at the heal is the same quantity as its skew at the injection.
+  const words = nameInWords(field === 'lastSkewsMs' ? 'skewsMs' : field);
   if (name.endsWith('Ms')) {
     const times = typeof value === 'object' && value !== null ? Object.values(value) : [value];
     const sizes = times.filter((each) => typeof each === 'number').map(Math.abs);
