@@ -94,6 +94,7 @@ export const COMMON_FIELDS = {
   readClock: v.optional(fn),
   invariants: v.optional(fn),
   survivesLostDisks: v.optional(flag),
+  privateRoot: v.optional(flag),
   clients: v.record(
     v.string(),
     v.union([fn, v.object({ command: argv, runtime })], 'a function or { command }'),

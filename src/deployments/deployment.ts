@@ -95,6 +95,8 @@ export interface Deployment {
   readonly serverCapabilities?: readonly Capability[];
   /** Those of `serverCapabilities` that `all`, groups and soaks leave out: not every server allows them. */
   readonly optInCapabilities?: readonly Capability[];
+  /** It can give each node a root file system of its own. */
+  readonly hasPrivateRoots?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<'server' | 'compose'>): string | undefined;
   /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */

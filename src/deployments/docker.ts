@@ -44,6 +44,7 @@ const docker: Deployment = {
     ...AGENT_CAPABILITIES,
     ...LIMIT_CAPABILITIES,
   ],
+  hasPrivateRoots: true,
   serverCapabilities: [...SERVER_CAPABILITIES, 'net.dns', ...LIMIT_CAPABILITIES],
   optInCapabilities: OPT_IN_CAPABILITIES,
   defaultRate: local.defaultRate,

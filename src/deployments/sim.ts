@@ -39,6 +39,7 @@ const sim: Deployment = {
   summary: 'deterministic simulator in this process: virtual time, every failure replays',
   capabilities: CAPABILITIES,
   serverCapabilities: [...CAPABILITIES, ...OF_CONNECTIONS, 'disk.loss', 'process.upgrade', 'disk.file-calls'],
+  hasPrivateRoots: true,
   whyNotServer: whyNotSimulated,
   isOptInFor: mayRunNatively,
   deterministic: true,

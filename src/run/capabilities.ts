@@ -61,10 +61,16 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
       `"${target.name}" is a Compose project, which the deployment "${deployment.name}" cannot run; omit --on`,
     );
   if (!isServer(target)) return;
+  if (target.privateRoot === true && deployment.hasPrivateRoots !== true)
+    throw new BadInputError(
+      'no-capability',
+      `"${target.name}" needs a root file system for each node (privateRoot), but the deployment "${deployment.name}" ` +
+        'would let its nodes write to that of a real machine; use --on sim or --on docker',
+    );
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
   const why = reason === undefined ? '' : ` (${reason})`;
-  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on local`;
+  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on ${target.privateRoot ? 'docker' : 'local'}`;
   throw new BadInputError('no-capability', message);
 }
 

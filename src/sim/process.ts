@@ -64,6 +64,8 @@ export interface Machine {
   process: Process | null;
   /** How often a fault has wiped its disk. */
   diskLosses: number;
+  /** How often it has lost power, and with it all that was in its memory. */
+  powerFailures: number;
   /** `failing` only while a power failure ends its process. */
   power: 'on' | 'failing' | 'off';
   /** Called when it has lost power. */

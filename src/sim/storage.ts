@@ -38,8 +38,17 @@ interface NameChange {
   readonly isBarrier: boolean;
 }
 
+/** The entries outside its root that a disk holds too: what its node has changed elsewhere in the file tree. */
+export interface Annex {
+  /** By absolute path. */
+  entries(): [path: string, entry: Entry][];
+  /** Durably removes them. */
+  wipe(): void;
+}
+
 export class Storage {
   readonly root = new Directory();
+  annex: Annex | null = null;
   /** Not yet durable, oldest first. */
   readonly #changes = new Set<NameChange>();
   /** The same changes by the directories that they edit, so that a sync does not visit the others. */
@@ -89,7 +98,8 @@ export class Storage {
   }
 
   get isUnsynced(): boolean {
-    return (this.isStrict && this.#changes.size > 0) || hasUnsyncedFile(this.root);
+    if ((this.isStrict && this.#changes.size > 0) || hasUnsyncedFile(this.root)) return true;
+    return this.annex?.entries().some(([, each]) => each instanceof Inode && each.pendingCount > 0) ?? false;
   }
 
   // ---- faults -----------------------------------------------------------------------------------
@@ -193,6 +203,8 @@ export class Storage {
   /** Durably removes everything. Returns the number of files. */
   wipe(): number {
     const count = this.#files().length;
+    this.namesSynced(this.#changes.size);
+    this.annex?.wipe();
     this.root.entries.clear();
     this.root.durable.clear();
     this.#dropChanges();
@@ -363,7 +375,7 @@ export class Storage {
     this.namesSynced(kept);
     for (const directory of this.#changesOf.keys()) revert(directory);
     this.#dropChanges();
-    const entries = entriesBelow(this.root);
+    const entries = entriesBelow(this.root, '', this.annex?.entries());
     for (const [, entry] of entries) entry.links = 0;
     for (const [, entry] of entries) entry.links++;
     const survivors = new Map(this.#files());
@@ -389,7 +401,7 @@ export class Storage {
 
   /** Sorted by path. */
   #files(): [string, Inode][] {
-    return entriesBelow(this.root)
+    return entriesBelow(this.root, '', this.annex?.entries())
       .filter((each): each is [string, Inode] => each[1] instanceof Inode)
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }

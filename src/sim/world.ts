@@ -170,6 +170,7 @@ export class SimWorld {
       links: [],
       process: null,
       diskLosses: 0,
+      powerFailures: 0,
       power: 'on',
       onPowerOff: null,
     };
@@ -229,6 +230,7 @@ export class SimWorld {
     machine.power = 'failing';
     this.kill(machine, { how: 'power' });
     machine.power = 'off';
+    machine.powerFailures++;
     machine.onPowerOff?.();
     if (this.#whatIf.isDurable(machine.id)) machine.storage?.keepAll();
     const recordLosses = this.actions?.watchDisk(machine);

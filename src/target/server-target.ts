@@ -148,6 +148,11 @@ export interface ServerTarget extends NodeDefinition {
    */
   readonly survivesLostDisks?: boolean;
   /**
+   * Each node needs a root file system of its own, because all use the same paths, such as `/var/lib/app`.
+   * The simulator and containers provide one. Deployments that run nodes in a machine's root reject the target.
+   */
+  readonly privateRoot?: boolean;
+  /**
    * Invariants over the states of all nodes, checked when Node programs run in the simulator. Annotate the
    * parameter as `ObservedCluster<typeof import('./server.ts')>`.
    */

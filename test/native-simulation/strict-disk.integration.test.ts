@@ -62,10 +62,16 @@ describe(title, options, () => {
     return (await user.run('shrink runs/latest --jobs 1 --no-report')).stdout;
   }
 
-  it('leaves the verdict unknown if the server keeps its data where no fault reaches', async () => {
-    const options = '--on sim --nemesis power --nemesis-interval 0.2 -t 2 --recovery 1 --rate 20 --seed 1';
-    const { stdout, exitCode } = await user.run(`test ./elsewhere.mjs ${options} --no-report`);
-    expect(stdout).toContain('node n1 writes /tmp/set, which no disk fault reaches');
+  const POWER = '--on sim --nemesis power --nemesis-interval 0.2 -t 2 --recovery 1 --rate 20 --seed 1';
+
+  it('is found outside the data directory too', async () => {
+    const { stdout } = await user.run(`test ./elsewhere.mjs ${POWER} --no-report`);
+    expect(stdout).toMatch(/^INVALID[\s\S]*lost/m);
+  });
+
+  it('leaves the verdict unknown if the nodes share their data, so that no fault reaches it', async () => {
+    const { stdout, exitCode } = await user.run(`test ./elsewhere.mjs ${POWER} --nodes 2 --no-report`);
+    expect(stdout).toMatch(/node n\d shares \/tmp\/set with another node, so no disk fault reaches it/);
     expect(exitCode, stdout).toBe(2);
   });
 

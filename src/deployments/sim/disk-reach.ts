@@ -1,6 +1,6 @@
 /**
- * Disk faults hit a node's data directory. A server that keeps its data elsewhere survives all of them, and
- * the run would be valid without having tested its storage.
+ * No disk fault reaches a file that several nodes use. Nodes that keep their data in such files survive all
+ * faults, and the run would be valid without having tested their storage.
  */
 import type { NodeId } from '../../core/node.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -19,18 +19,18 @@ export interface NodeUse extends MachineUse {
  * manual says, so for them the result is a remark.
  */
 export function diskReachResult(nodes: readonly NodeUse[]): CheckResult | undefined {
-  const total = (volume: 'own' | 'shared') => nodes.reduce((sum, use) => sum + use[volume].writes, 0);
-  // Where another node uses its disk, writes without a sync are more likely a log.
-  const areDisksIdle = total('own') < CALLS_MIN && total('own') < total('shared');
-  const astray = nodes.filter(
-    ({ own, shared }) =>
-      (shared.syncs >= CALLS_MIN && shared.syncs > own.syncs) || (areDisksIdle && shared.writes >= CALLS_MIN),
-  );
+  const astray = nodes.filter(keepsSharedData);
   if (astray.length === 0) return undefined;
   const native = astray.find(({ isNative }) => isNative);
   const { node, sharedPath } = native ?? astray[0]!;
   const summary =
-    `node ${node} writes ${sharedPath}, which no disk fault reaches; ` +
-    'to test its storage, give it a path in its working directory';
+    `node ${node} shares ${sharedPath} with another node, so no disk fault reaches it; ` +
+    'to test its storage, give each node its own path, or the target privateRoot: true';
   return { checker: 'disk-reach', valid: native === undefined || 'unknown', summary, anomalies: [] };
+}
+
+/** A file that is never read or synced is a log. A node that syncs its own disk has its data there. */
+function keepsSharedData({ own, shared }: MachineUse): boolean {
+  if (shared.syncs >= CALLS_MIN && shared.syncs > own.syncs) return true;
+  return shared.writes >= CALLS_MIN && shared.reads > 0 && own.syncs < CALLS_MIN;
 }

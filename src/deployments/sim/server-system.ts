@@ -101,6 +101,8 @@ export class ServerSystem implements SimSystem {
     this.#world = world;
     this.#spec = spec;
     this.#kernel = new Kernel(world, REAL_DISK);
+    if (target.privateRoot === true)
+      for (const node of spec.nodes) this.#kernel.files.addPrivateRoot(world.machine(node));
     const launcher = new Launchers(this.#kernel, runtimes);
     this.#runtime = launcher.of(NODE_RUNTIME);
     this.guard = this.#runtime.turns;

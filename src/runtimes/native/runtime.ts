@@ -10,6 +10,7 @@ import { exec } from './guest/exec.ts';
 import { GuestMachine } from './guest/machine.ts';
 import { unsupported } from './guest/outcome.ts';
 import { GuestProcess } from './guest/process.ts';
+import { SharedState } from './guest/shared-state.ts';
 import { programFile, SYSTEM_DIRECTORIES } from './program-file.ts';
 import { spawnTracee } from './tracer/bootstrap.ts';
 
@@ -19,12 +20,17 @@ const ENVIRONMENT = { OPENSSL_ia32cap: '~0x4000000000000000:~0x40000' } as const
 const GO_SETTING = 'cpu.all=off';
 
 export class NativeRuntime implements Launcher {
-  readonly nativeFiles: Set<string> = new Set();
   readonly #kernel: Kernel;
+  readonly #shared: SharedState;
   readonly #machines = new WeakMap<Process, GuestMachine>();
 
   constructor(kernel: Kernel) {
     this.#kernel = kernel;
+    this.#shared = new SharedState(kernel);
+  }
+
+  get nativeFiles(): ReadonlySet<string> {
+    return this.#shared.codeFiles;
   }
 
   run(incarnation: Process, words: readonly string[], options: CommandOptions): RunningCommand {
@@ -43,7 +49,7 @@ export class NativeRuntime implements Launcher {
 
   #start(incarnation: Process, argv: readonly string[], options: CommandOptions): GuestProcess {
     const machine =
-      this.#machines.get(incarnation) ?? new GuestMachine(this.#kernel, incarnation, CALLS, this.nativeFiles);
+      this.#machines.get(incarnation) ?? new GuestMachine(this.#kernel, incarnation, CALLS, this.#shared);
     this.#machines.set(incarnation, machine);
     machine.clock.catchUp();
     const [program = ''] = argv;

@@ -30,6 +30,7 @@ export class Kernel {
   readonly #tasks = new Map<number, Task>();
   readonly #ids = new Set<number>();
   readonly #machines = new Map<Machine, MachineState>();
+  readonly #closeListeners: (() => void)[] = [];
 
   constructor(world: SimWorld, lower: LowerLayer) {
     this.world = world;
@@ -85,8 +86,14 @@ export class Kernel {
     return new Vfs(this.files, task);
   }
 
+  /** `fn` runs when the kernel is closed, after all tasks have ended. */
+  onClose(fn: () => void): void {
+    this.#closeListeners.push(fn);
+  }
+
   /** Ends all tasks, so that nothing outside the world refers to their programs. */
   close(): void {
     for (const task of [...this.#tasks.values()]) task.end('kill');
+    for (const listener of this.#closeListeners.splice(0)) listener();
   }
 }

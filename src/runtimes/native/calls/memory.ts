@@ -69,7 +69,7 @@ function mapRealFile(thread: Thread, mapping: Mapping, path: string): Result {
 }
 
 function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
-  const { kernel, mirrors } = thread.process.machine;
+  const { kernel, mirrors, host, pageOrder } = thread.process.machine;
   const { device, unread } = kernel.files.attributes(file.entry);
   if (device === 'zero') return mapAnonymous(thread, mapping);
   if (device !== null || !(file.entry instanceof Inode)) return new Errno('ENODEV');
@@ -77,7 +77,7 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   const isChanging = (mapping.flags & MAP.SHARED) !== 0 && (mapping.access & PROT.WRITE) !== 0;
   if (mode === OPEN.O_WRONLY || (isChanging && mode !== OPEN.O_RDWR)) return new Errno('EACCES');
   if (unread !== null) return mapRealFile(thread, mapping, unread.path);
-  const mirror = mirrors.of(file);
+  const mirror = mirrors.of(file, host, pageOrder);
   mirror.isWritable ||= isChanging;
   const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;
   memory.retain();
@@ -98,12 +98,12 @@ function mirrorsWithin({ process: { space, machine } }: Thread, address: number,
 }
 
 function segmentOf({ process }: Thread, id: number): Segment {
-  return process.machine.segments.get(id | 0) ?? fail('EINVAL');
+  return process.machine.ipc.segments.get(id | 0) ?? fail('EINVAL');
 }
 
 function getSegment({ process: { machine } }: Thread, given: number, bytes: number, flags: number): Outcome {
   const key = given | 0;
-  const [id] = [...machine.segments].find(([, each]) => key !== IPC.PRIVATE && each.key === key) ?? [];
+  const [id] = [...machine.ipc.segments].find(([, each]) => key !== IPC.PRIVATE && each.key === key) ?? [];
   const mayCreate = key === IPC.PRIVATE || (flags & IPC.CREAT) !== 0;
   if (id !== undefined) return mayCreate && (flags & IPC.EXCL) !== 0 ? new Errno('EEXIST') : id;
   if (!mayCreate) return new Errno('ENOENT');
@@ -114,11 +114,11 @@ function getSegment({ process: { machine } }: Thread, given: number, bytes: numb
   const created = machine.kernel.newId(machine.incarnation.machine);
   const memory = new SharedMemory(() => {
     closeSync(fd);
-    machine.segments.delete(created);
+    machine.ipc.segments.delete(created);
     machine.kernel.releaseId(created);
   });
   memory.retain();
-  machine.segments.set(created, { key, bytes, fd, memory });
+  machine.ipc.segments.set(created, { key, bytes, fd, memory });
   return created;
 }
 
@@ -175,7 +175,7 @@ export const MEMORY_CALLS: Handlers = {
   memfd_create({ process: { descriptors, machine }, memory }, name, flags) {
     const file = new OpenFile(
       new Inode(),
-      machine.kernel.files.shared,
+      machine.kernel.files.memory,
       `/memfd:${memory.string(name)}`,
       OPEN.O_RDWR,
     );

@@ -27,11 +27,12 @@ const OPERATION_BYTES = 6;
 const IPC_PERM = { mode: 20, bytes: 48 } as const;
 
 function setOf({ process }: Thread, id: number): SemaphoreSet {
-  return process.machine.semaphores.get(id | 0) ?? fail('EINVAL');
+  return process.machine.ipc.semaphores.get(id | 0) ?? fail('EINVAL');
 }
 
 function getSet({ process }: Thread, key: number, count: number, flags: number): Outcome {
-  const { semaphores, kernel, incarnation } = process.machine;
+  const { ipc, kernel, incarnation } = process.machine;
+  const { semaphores } = ipc;
   if (count < 0 || count > LIMIT.semaphores) return new Errno('EINVAL');
   const mayCreate = key === IPC.PRIVATE || (flags & IPC.CREAT) !== 0;
   const [id, set] = [...semaphores].find(([, each]) => key !== IPC.PRIVATE && each.key === key) ?? [];
@@ -120,7 +121,7 @@ function control(thread: Thread, id: number, index: number, given: number, argum
   const { values } = set;
   switch (command) {
     case COMMAND.RMID:
-      process.machine.semaphores.delete(id | 0);
+      process.machine.ipc.semaphores.delete(id | 0);
       process.machine.kernel.releaseId(id | 0);
       return set.remove();
     case COMMAND.SET:

@@ -4,18 +4,18 @@ import { attempt, fail } from '../../../sim/kernel/errno.ts';
 import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import type { Located } from './guest-files.ts';
 
-/** A path holds until a name on its volume changes. */
+/** A path holds until a name changes. */
 const CHECKED = new WeakMap<Located, { readonly path: string; readonly nameMark: number }>();
 
 /** Fails with `ENOENT` once the directory has been removed. */
 export function presentPath(vfs: Vfs, directory: Located): string {
-  const { nameMark } = directory.volume.storage;
+  const nameMark = vfs.tree.nameChangeCount;
   const checked = CHECKED.get(directory);
   if (checked?.nameMark === nameMark) return checked.path;
   const former = (checked ?? directory).path;
   const hasMoved = attempt(() => vfs.locate(former, false).entry) !== directory.entry;
   const path = hasMoved
-    ? (pathBelow(vfs.tree.shared.storage.root, directory.entry) ?? fail('ENOENT'))
+    ? (pathBelow(vfs.tree.rootOf(vfs.task.process.machine), directory.entry) ?? fail('ENOENT'))
     : former;
   CHECKED.set(directory, { path, nameMark });
   return path;

@@ -1,5 +1,5 @@
 /**
- * The file tree as a guest process sees it: the kernel's, with generated files and a `/dev/shm` of its own.
+ * The file tree as a guest process sees it: the kernel's, with generated files.
  * A real file is read where it is, because a program's libraries are too large to copy for every run.
  */
 
@@ -12,6 +12,7 @@ import { attempt, Errno, fail } from '../../../sim/kernel/errno.ts';
 import { DescriptorCalls, OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { FileTree, Volume } from '../../../sim/kernel/fs/file-tree.ts';
 import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
+import type { Found } from '../../../sim/kernel/fs/resolve.ts';
 import { type Stat, statOf } from '../../../sim/kernel/fs/stat.ts';
 import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, OPEN } from '../abi/constants.ts';
@@ -21,7 +22,6 @@ import { GENERATED } from './generated.ts';
 import { Blocked, type Result, unsupported } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
 
-const SHARED_MEMORY = /^\/dev\/shm(?=\/|$)/;
 const OWN_DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/;
 const STANDARD_STREAMS: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 const CHANGING = OPEN.O_ACCMODE | OPEN.O_CREAT | OPEN.O_TRUNC | OPEN.O_DIRECTORY;
@@ -81,21 +81,12 @@ export class GuestFiles {
     const { descriptors, pid } = this.#process;
     if (name === '') fail('ENOENT');
     if (name.startsWith('/proc/')) return name.replace(`/proc/${pid}/`, '/proc/self/');
-    if (name.startsWith('/')) return name.replace(SHARED_MEMORY, () => this.#sharedMemoryPath());
+    if (name.startsWith('/')) return name;
     if ((directory | 0) === AT.FDCWD) return `${this.cwd}/${name}`;
     const file = descriptors.get(directory);
     return file instanceof OpenFile && file.entry instanceof Directory
       ? `${presentPath(this.vfs, file)}/${name}`
       : fail('ENOTDIR');
-  }
-
-  #sharedMemoryPath(): string {
-    const { machine, pid } = this.#process;
-    if (machine.sharedMemoryPath === undefined) {
-      machine.sharedMemoryPath = `/dev/shm.${pid}`;
-      this.paths.mkdir(machine.sharedMemoryPath, 0o777);
-    }
-    return machine.sharedMemoryPath;
   }
 
   /** What a path such as `/dev/stdout` or `/proc/self/fd/3` stands for. */
@@ -106,7 +97,7 @@ export class GuestFiles {
     return fd === undefined ? undefined : (this.#process.descriptors.find(Number(fd)) ?? fail('ENOENT'));
   }
 
-  find(path: string, follow: boolean): Located {
+  find(path: string, follow: boolean): Located | Found {
     if (path === '/proc/self/exe') {
       const { file } = this.#process.image;
       return follow
@@ -133,10 +124,12 @@ export class GuestFiles {
       const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
       if (found.entry instanceof Symlink && (flags & OPEN.O_PATH) !== 0)
         return descriptors.install(new LinkHandle(this.stat(found)), flags);
-      if (found.entry instanceof Inode)
+      if (found.entry instanceof Inode) {
+        const volume = 'directory' in found ? this.vfs.opened(found, found.entry, false) : found.volume;
         return this.#unlessSocket(
-          descriptors.install(new OpenFile(found.entry, found.volume, found.path, flags), flags),
+          descriptors.install(new OpenFile(found.entry, volume, found.path, flags), flags),
         );
+      }
     }
     const isRewrite =
       (flags & OPEN.O_TRUNC) !== 0 && !(attempt(() => this.find(path, true)) instanceof Errno);

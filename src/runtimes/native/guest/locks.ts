@@ -1,4 +1,4 @@
-/** The advisory file locks of a machine: those of `fcntl`, and those of `flock`. */
+/** The advisory file locks of a world: those of `fcntl`, and those of `flock`. */
 
 import type { Entry } from '../../../sim/directory.ts';
 import { Description } from '../../../sim/kernel/descriptors.ts';

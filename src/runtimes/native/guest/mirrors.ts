@@ -71,14 +71,7 @@ export class FileMirror {
 }
 
 export class FileMirrors {
-  readonly #host: TracerHost;
-  readonly #random: Random;
   readonly #mirrors = new Map<Entry, FileMirror>();
-
-  constructor(host: TracerHost, random: Random) {
-    this.#host = host;
-    this.#random = random;
-  }
 
   find(entry: Entry): FileMirror | undefined {
     return this.#mirrors.get(entry);
@@ -93,11 +86,11 @@ export class FileMirrors {
   }
 
   /** The caller retains its memory. */
-  of(file: OpenFile): FileMirror {
+  of(file: OpenFile, host: TracerHost, random: Random): FileMirror {
     const { entry } = file;
     const forget = () => void this.#mirrors.delete(entry);
     if (!this.#mirrors.has(entry))
-      this.#mirrors.set(entry, new FileMirror(file, this.#host.memoryFile(), this.#random, forget));
+      this.#mirrors.set(entry, new FileMirror(file, host.memoryFile(), random, forget));
     return this.#mirrors.get(entry)!;
   }
 }

@@ -168,7 +168,6 @@ export class GuestProcess implements TaskProgram {
     this.stopTimers();
     this.space.leave();
     for (const fd of this.descriptors.all) this.descriptors.close(fd);
-    machine.releaseIfIdle();
     if (cause === 'exit') this.#tellRelatives();
   }
 

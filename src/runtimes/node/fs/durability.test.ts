@@ -141,12 +141,6 @@ describe('a power failure', () => {
       expect(listing(restart())).toBe('d/ d/f=x');
     }
   });
-
-  it('does not affect the shared volume', () => {
-    const { fs, restart } = start();
-    fs.writeFileSync('/tmp/f', 'x');
-    expect(restart().readFileSync('/tmp/f', 'utf8')).toBe('x');
-  });
 });
 
 describe('an asynchronous sync', () => {

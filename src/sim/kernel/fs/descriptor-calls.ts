@@ -76,7 +76,8 @@ export class DescriptorCalls {
       if (isExclusive && location.entry !== undefined) fail('EEXIST');
       const entry = location.entry ?? this.#create(location, flags, mode);
       if (entry instanceof Symlink) fail('ELOOP');
-      const file = new OpenFile(entry, location.volume, location.path, flags);
+      const volume = vfs.opened(location, entry, (flags & (O_WRONLY | O_RDWR | O_TRUNC)) !== 0);
+      const file = new OpenFile(entry, volume, location.path, flags);
       if (entry instanceof Directory) {
         if ((flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) !== 0) fail('EISDIR');
       } else {
@@ -128,6 +129,7 @@ export class DescriptorCalls {
       const { device } = this.#vfs.tree.attributes(file.entry);
       if (device !== null) return this.#readDevice(device, target);
       const count = file.entry.read(position ?? file.position, target);
+      this.#vfs.tree.use.add(this.#vfs.task.process.machine, 'reads', file);
       // Not the program's code and configuration, which are on the shared volume.
       if (this.#vfs.isLogged && file.volume.machine !== null && (count > 0 || file.entry.size === 0))
         this.#vfs.log('read', [file.path], file.entry, { data: new Uint8Array(target.subarray(0, count)) });

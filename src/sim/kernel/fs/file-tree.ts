@@ -1,7 +1,7 @@
 /**
- * The file tree that all programs of one simulated world see. Each node's disk is mounted at
- * `/data/NODE`. Everything else is one shared volume, into which real files are copied when they are first
- * looked up, so that programs can read and even change them without touching the real disk.
+ * The file tree of one simulated world. Each node's data directory is mounted at `/data/NODE`. Real files are
+ * copied into the tree when they are first looked up, so that programs can read and even change them without
+ * touching the real disk. All machines have the same root, except those that are given a private one.
  */
 import type { NodeId } from '../../../core/node.ts';
 import { Directory, type Entry, Symlink } from '../../directory.ts';
@@ -10,12 +10,14 @@ import { Clock, type Machine } from '../../process.ts';
 import { type Slot, Storage } from '../../storage.ts';
 import type { SimWorld } from '../../world.ts';
 import { fail } from '../errno.ts';
+import { FileOwners } from './file-owners.ts';
 import { FileUse } from './file-use.ts';
 
 export const TMP_DIRECTORY = '/tmp';
 const DATA_ROOT = '/data';
 /** Directories in which the real disk's entries are hidden, except for those that contain a program. */
 const MASKED = [TMP_DIRECTORY, DATA_ROOT, '/dev', '/proc', '/sys', '/run'] as const;
+const IN_MEMORY = ['/dev', '/proc', '/sys'] as const;
 const DEVICES = ['null', 'zero', 'random', 'urandom', 'stdin', 'stdout', 'stderr'] as const;
 
 /** A FIFO is like a device in that it has no content on the disk. */
@@ -27,7 +29,7 @@ export function dataDirectory(node: NodeId): string {
 
 export interface Volume {
   readonly storage: Storage;
-  /** Null for the shared volume, which no fault affects. */
+  /** Null for the shared volume and for files in memory, which no disk fault affects. */
   readonly machine: Machine | null;
   readonly deviceNumber: number;
 }
@@ -52,7 +54,7 @@ export interface Attributes {
   unread: { readonly path: string; readonly size: number } | null;
 }
 
-/** The real directory behind a directory of the shared volume. */
+/** The real directory behind a directory of the tree. */
 interface Backing {
   readonly path: string;
   /** Names that are never looked up on the real disk again, so that a removed file stays removed. */
@@ -82,9 +84,18 @@ export interface LowerLayer {
 
 export class FileTree {
   readonly shared: Volume = { storage: new Storage(), machine: null, deviceNumber: 1 };
+  /** What no disk holds, such as `/dev`. */
+  readonly memory: Volume = { ...this.shared, deviceNumber: 0 };
+  readonly owners = new FileOwners(this.shared);
   readonly devices = new Map<Device, Inode>();
   readonly use = new FileUse();
+  /** Grows with every change of a name. */
+  nameChangeCount = 0;
   readonly #lower: LowerLayer;
+  readonly #privateRoots = new Map<Machine, Directory>();
+  /** It stands for `/dev/shm`, of which each machine has its own. */
+  readonly #sharedMemoryMount = new Directory();
+  readonly #sharedMemory = new Map<Machine, { readonly top: Directory; readonly powerFailures: number }>();
   readonly #mounts = new Map<Entry, Volume>();
   readonly #backings = new Map<Directory, Backing>();
   readonly #visible = new Map<string, Set<string>>();
@@ -94,29 +105,62 @@ export class FileTree {
 
   constructor(world: SimWorld, lower: LowerLayer) {
     this.#lower = lower;
-    const { root } = this.shared.storage;
-    this.#back(root, '/');
-    for (const path of MASKED) {
-      this.#visible.set(path, new Set());
-      this.#back(this.#place(root, path.slice(1), new Directory()), path);
-    }
-    const top = (path: string) => root.entries.get(path.slice(1)) as Directory;
-    this.attributes(top(TMP_DIRECTORY)).mode = 0o1777;
-    for (const device of DEVICES) {
-      const inode = this.#place(top('/dev'), device, new Inode());
-      Object.assign(this.attributes(inode), { device, mode: 0o666 });
-      this.devices.set(device, inode);
-    }
-    for (const [i, node] of world.nodes.entries()) {
-      const machine = world.machine(node);
+    for (const path of MASKED) this.#visible.set(path, new Set());
+    for (const device of DEVICES) this.devices.set(device, new Inode());
+    const machines = world.nodes.map((node) => world.machine(node));
+    for (const [i, machine] of machines.entries()) {
       const storage = machine.storage!;
       storage.isStrict = true;
-      this.#mounts.set(this.#place(top(DATA_ROOT), node, storage.root), {
-        storage,
-        machine,
-        deviceNumber: 2 + i,
-      });
+      // A wipe uncovers the real file that the node had changed.
+      const uncover = ({ directory, name }: Slot) => void this.#backings.get(directory)?.seen.delete(name);
+      storage.annex = this.owners.annexOf(machine, () => this.rootOf(machine), uncover);
+      this.#mounts.set(storage.root, { storage, machine, deviceNumber: 2 + i });
     }
+    this.#fillRoot(this.shared.storage.root, machines);
+  }
+
+  /** Call before the node runs a program. It then sees no changes of other machines, and they none of its. */
+  addPrivateRoot(machine: Machine): void {
+    const root = new Directory();
+    root.links = 1;
+    this.#fillRoot(root, [machine]);
+    this.#privateRoots.set(machine, root);
+  }
+
+  rootOf(machine: Machine): Directory {
+    return this.#privateRoots.get(machine) ?? this.shared.storage.root;
+  }
+
+  #fillRoot(root: Directory, nodes: readonly Machine[]): void {
+    this.#back(root, '/');
+    for (const path of MASKED) this.#back(this.#place(root, path.slice(1), new Directory()), path);
+    const top = (path: string) => root.entries.get(path.slice(1)) as Directory;
+    this.attributes(top(TMP_DIRECTORY)).mode = 0o1777;
+    for (const path of IN_MEMORY) this.#mounts.set(top(path), this.memory);
+    for (const [device, inode] of this.devices)
+      Object.assign(this.attributes(this.#place(top('/dev'), device, inode)), { device, mode: 0o666 });
+    this.#place(top('/dev'), 'shm', this.#sharedMemoryMount);
+    for (const { id, storage } of nodes) this.#place(top(DATA_ROOT), id, storage!.root);
+  }
+
+  /** What a name leads to on this machine. */
+  enter(machine: Machine, directory: Directory, name: string): Entry | undefined {
+    const entry = this.lookUp(directory, name);
+    if (machine.storage !== null) this.owners.onLookUp(machine, directory, name, entry);
+    return entry === this.#sharedMemoryMount ? this.#sharedMemoryOf(machine) : entry;
+  }
+
+  /** It outlives the machine's processes, but not a power failure. */
+  #sharedMemoryOf(machine: Machine): Directory {
+    const { powerFailures } = machine;
+    const known = this.#sharedMemory.get(machine);
+    if (known?.powerFailures === powerFailures) return known.top;
+    const top = new Directory();
+    top.links = 1;
+    this.attributes(top).mode = 0o1777;
+    this.#mounts.set(top, this.memory);
+    this.#sharedMemory.set(machine, { top, powerFailures });
+    return top;
   }
 
   /** The volume whose root this entry is. */

@@ -1,8 +1,10 @@
-/** Counts where each machine's programs write and sync: on its own disk, or on the shared volume. */
+/** Counts how each node uses its own disk, and the files that it shares with other nodes. */
 import type { Machine } from '../../process.ts';
+import { Claim } from './file-owners.ts';
 import type { Volume } from './file-tree.ts';
 
 export interface Counts {
+  reads: number;
   writes: number;
   syncs: number;
 }
@@ -10,25 +12,24 @@ export interface Counts {
 export interface MachineUse {
   readonly own: Counts;
   readonly shared: Counts;
-  /** The file of the shared volume that it has changed or synced last. */
+  /** The shared file that it has read or synced last. */
   sharedPath: string | undefined;
 }
-
-/** These are in memory on a real machine too. */
-const VOLATILE = /^\/(dev|proc|(var\/)?run)\//;
 
 export class FileUse {
   readonly machines = new Map<Machine, MachineUse>();
 
   add(machine: Machine, call: keyof Counts, file: { readonly volume: Volume; readonly path: string }): void {
     const isShared = file.volume.machine === null;
-    if (isShared && VOLATILE.test(file.path)) return;
+    // Without a claim, it is a real file that no node has changed, or a file in memory.
+    if (isShared && !(file.volume instanceof Claim)) return;
     let use = this.machines.get(machine);
     if (use === undefined) {
-      use = { own: { writes: 0, syncs: 0 }, shared: { writes: 0, syncs: 0 }, sharedPath: undefined };
+      const none = (): Counts => ({ reads: 0, writes: 0, syncs: 0 });
+      use = { own: none(), shared: none(), sharedPath: undefined };
       this.machines.set(machine, use);
     }
     (isShared ? use.shared : use.own)[call]++;
-    if (isShared) use.sharedPath = file.path;
+    if (isShared && call !== 'writes') use.sharedPath = file.path;
   }
 }

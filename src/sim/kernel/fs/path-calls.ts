@@ -112,10 +112,10 @@ export class PathCalls {
     return vfs.change(() => {
       const from = vfs.find(existing, false);
       const to = this.#vacant(path);
-      if (from.volume !== to.volume) fail('EXDEV');
+      if (from.volume.deviceNumber !== to.volume.deviceNumber) fail('EXDEV');
       if (from.entry instanceof Directory) fail('EPERM');
       vfs.crashPoint('create', to);
-      to.volume.storage.link(to, from.entry);
+      vfs.storageFor(from.entry, to).link(to, from.entry);
       vfs.nameChanged(to);
       vfs.record('link', from.path, to.path);
     });
@@ -152,7 +152,7 @@ export class PathCalls {
 
   #remove(syscall: string, location: Location): void {
     this.#vfs.crashPoint('remove', location);
-    location.volume.storage.unlink(location);
+    this.#vfs.storageFor(location.entry!, location).unlink(location);
     this.#vfs.unlinked(location.entry!);
     this.#vfs.nameChanged(location);
     this.#vfs.record(syscall, location.path);
@@ -164,7 +164,7 @@ export class PathCalls {
       const from = vfs.locateName(oldPath);
       const to = vfs.locateName(newPath);
       for (const each of [from, to]) if (each.isUnnamed || vfs.tree.mountedAt(each.entry)) fail('EBUSY');
-      if (from.volume !== to.volume) fail('EXDEV');
+      if (from.volume.deviceNumber !== to.volume.deviceNumber) fail('EXDEV');
       if (from.entry === undefined) fail('ENOENT');
       const isDirectory = from.entry instanceof Directory;
       if (!isDirectory && (from.hasTrailingSlash || to.hasTrailingSlash)) fail('ENOTDIR');
@@ -176,7 +176,7 @@ export class PathCalls {
         if (vfs.tree.names(to.entry).length > 0) fail('ENOTEMPTY');
       } else if (isDirectory && to.entry !== undefined) fail('ENOTDIR');
       vfs.crashPoint('rename', to);
-      to.volume.storage.move(from, to);
+      vfs.storageFor(from.entry, from, to).move(from, to);
       vfs.nameChanged(from);
       vfs.nameChanged(to);
       vfs.tree.notify(from.entry, 'rename', null);

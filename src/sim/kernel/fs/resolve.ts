@@ -1,5 +1,6 @@
 /** Path resolution as Linux does it: one component at a time, through symbolic links and mounts. */
 import { Directory, type Entry, Symlink } from '../../directory.ts';
+import type { Machine } from '../../process.ts';
 import type { Slot } from '../../storage.ts';
 import { fail } from '../errno.ts';
 import type { FileTree, Volume } from './file-tree.ts';
@@ -7,6 +8,11 @@ import type { FileTree, Volume } from './file-tree.ts';
 const SYMLINKS_MAX = 40;
 const NAME_BYTES_MAX = 255;
 const UTF8_BYTES_PER_UNIT_MAX = 3;
+/**
+ * The simulator hides a project's compiled modules, so Python writes them again in each run, without a sync.
+ * On a real machine they are long since durable, so no fault may tear them.
+ */
+const BYTECODE_DIRECTORY = '__pycache__';
 
 /** Where a path leads. Its last component may not exist. */
 export interface Location extends Slot {
@@ -32,8 +38,9 @@ interface Step {
 }
 
 /** `path` is absolute. `follow` applies to a link in its last component. */
-export function resolve(tree: FileTree, path: string, follow: boolean): Location {
-  const steps: Step[] = [{ directory: tree.shared.storage.root, path: '', volume: tree.shared }];
+export function resolve(tree: FileTree, machine: Machine, path: string, follow: boolean): Location {
+  const disk = tree.owners.diskOf(machine);
+  const steps: Step[] = [{ directory: tree.rootOf(machine), path: '', volume: disk }];
   const remaining = componentsOf(path);
   const hasTrailingSlash = path.endsWith('/');
   const ancestors = () => steps.map((step) => step.directory);
@@ -44,7 +51,7 @@ export function resolve(tree: FileTree, path: string, follow: boolean): Location
     if (name.length * UTF8_BYTES_PER_UNIT_MAX > NAME_BYTES_MAX && byteLength(name) > NAME_BYTES_MAX)
       fail('ENAMETOOLONG');
     const { directory, path: above, volume: outer } = steps.at(-1)!;
-    const entry = tree.lookUp(directory, name);
+    const entry = tree.enter(machine, directory, name);
     const isLast = remaining.length === 0;
     if (entry instanceof Symlink && (!isLast || follow || hasTrailingSlash)) {
       if (++symlinkCount > SYMLINKS_MAX) fail('ELOOP');
@@ -52,7 +59,9 @@ export function resolve(tree: FileTree, path: string, follow: boolean): Location
       remaining.push(...componentsOf(entry.target));
       continue;
     }
-    const here = { path: `${above}/${name}`, volume: tree.mountedAt(entry) ?? outer };
+    const isBytecode = name === BYTECODE_DIRECTORY && outer === disk;
+    const volume = tree.mountedAt(entry) ?? (isBytecode ? tree.memory : outer);
+    const here = { path: `${above}/${name}`, volume };
     if (entry !== undefined && !(entry instanceof Directory) && (!isLast || hasTrailingSlash))
       fail('ENOTDIR');
     if (isLast)

@@ -20,7 +20,12 @@ export class SocketFiles {
     const vfs = this.#vfs;
     const location = attempt(() => vfs.locate(path, false));
     if (location instanceof Errno) return location;
-    if (location.entry !== undefined) return this.exists(path) ? new Errno('EADDRINUSE') : undefined;
+    if (location.entry !== undefined) {
+      if (this.exists(path)) return new Errno('EADDRINUSE');
+      // The two machines now share the name.
+      vfs.opened(location, location.entry, true);
+      return undefined;
+    }
     vfs.change(() => {
       vfs.tree.attributes(vfs.create(location, new Inode(), 0o777)).socketOf = vfs.task.process.machine;
     });

@@ -7,7 +7,7 @@ import type { FileCall } from '../../../core/program-action.ts';
 import type { Random } from '../../../core/random.ts';
 import { Directory, type Entry } from '../../directory.ts';
 import { Inode } from '../../inode.ts';
-import type { Slot } from '../../storage.ts';
+import type { Slot, Storage } from '../../storage.ts';
 import { attempt, type Errno, fail } from '../errno.ts';
 import type { Task } from '../task.ts';
 import { type Attributes, dataDirectory, type FileTree, type Volume } from './file-tree.ts';
@@ -56,11 +56,25 @@ export class Vfs {
 
   locate(path: string, follow: boolean): Location {
     if (path === '') fail('ENOENT');
-    const location = resolve(this.tree, path.startsWith('/') ? path : `${this.task.cwd}/${path}`, follow);
+    const { tree, task } = this;
+    const { machine } = task.process;
+    const location = resolve(tree, machine, path.startsWith('/') ? path : `${task.cwd}/${path}`, follow);
     const { entry, directory, name, isUnnamed } = location;
     // It may have got this name from `seedDataDirectory`, or got it back in a power failure.
-    if (entry !== undefined && !isUnnamed) this.tree.attributes(entry).slot = { directory, name };
-    return location;
+    if (entry !== undefined && !isUnnamed) tree.attributes(entry).slot = { directory, name };
+    const volume = tree.owners.onArrival(machine, location);
+    return volume === location.volume ? location : { ...location, volume };
+  }
+
+  /** Call when a file is opened. Returns the volume that holds it. */
+  opened(location: Location, entry: Entry, isWriting: boolean): Volume {
+    return this.tree.owners.onOpen(this.task.process.machine, location, entry, isWriting);
+  }
+
+  /** Call just before `entry` gets or loses these names. Returns the storage that must make the change. */
+  storageFor(entry: Entry, ...locations: Location[]): Storage {
+    this.tree.nameChangeCount++;
+    return this.tree.owners.onNameChange(this.task.process.machine, locations, entry);
   }
 
   /** For calls that create, rename or remove the last component: a trailing slash does not resolve it. */
@@ -77,7 +91,7 @@ export class Vfs {
   /** Gives a new entry its name, mode and times. */
   create<T extends Entry>(location: Location, entry: T, mode: number): T {
     this.crashPoint('create', location);
-    location.volume.storage.link(location, entry);
+    this.storageFor(entry, location).link(location, entry);
     const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
     Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~this.task.umask });

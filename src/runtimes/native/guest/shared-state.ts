@@ -1,0 +1,48 @@
+/** What the native programs of a world share beyond one incarnation of a node. */
+import type { Kernel } from '../../../sim/kernel/kernel.ts';
+import type { Machine } from '../../../sim/process.ts';
+import type { Segment } from './address-space.ts';
+import { FileLocks } from './locks.ts';
+import { FileMirrors } from './mirrors.ts';
+import type { SemaphoreSet } from './semaphores.ts';
+
+/** The System V objects of a machine. They outlive its processes, but not a power failure. */
+export class IpcObjects {
+  /** Shared memory, by id. */
+  readonly segments = new Map<number, Segment>();
+  readonly semaphores = new Map<number, SemaphoreSet>();
+
+  /** Call when no process of the machine is left. */
+  release(kernel: Kernel): void {
+    for (const segment of [...this.segments.values()]) segment.memory.release();
+    for (const id of this.semaphores.keys()) kernel.releaseId(id);
+  }
+}
+
+export class SharedState {
+  /** Locks and mapped pages belong to the file, whichever node uses it. */
+  readonly locks = new FileLocks();
+  readonly mirrors = new FileMirrors();
+  /** The real files that are executed, or mapped as code. */
+  readonly codeFiles = new Set<string>();
+  readonly #kernel: Kernel;
+  readonly #ipc = new Map<Machine, { readonly objects: IpcObjects; readonly powerFailures: number }>();
+
+  constructor(kernel: Kernel) {
+    this.#kernel = kernel;
+    kernel.onClose(() => {
+      for (const { objects } of this.#ipc.values()) objects.release(kernel);
+    });
+  }
+
+  /** Call when the machine starts an incarnation. */
+  ipcOf(machine: Machine): IpcObjects {
+    const { powerFailures } = machine;
+    const known = this.#ipc.get(machine);
+    if (known?.powerFailures === powerFailures) return known.objects;
+    known?.objects.release(this.#kernel);
+    const objects = new IpcObjects();
+    this.#ipc.set(machine, { objects, powerFailures });
+    return objects;
+  }
+}
