@@ -88,11 +88,11 @@ describe('a failed fsync', () => {
   });
 });
 
-it('a failed write changes nothing, and spares other volumes', () => {
+it('a failed write changes nothing, and spares files in memory', () => {
   const { fs, failing, storage } = start();
   failing('write');
   expect(() => fs.appendFileSync('f', 'x')).toThrow('EIO: i/o error, write');
-  fs.writeFileSync('/tmp/f', 'x');
+  fs.writeFileSync('/dev/shm/f', 'x');
   expect([fs.readFileSync('f', 'utf8'), storage.failedCalls]).toEqual(['old', 1]);
 });
 
