@@ -44,7 +44,8 @@ CASE(describe_machine) {
   for (getifaddrs(&each); each; each = each->ifa_next)
     if (each->ifa_addr->sa_family == AF_INET)
       printf("%s %s\n", each->ifa_name, inet_ntoa(((struct sockaddr_in *)each->ifa_addr)->sin_addr));
-  SHOW(readlink("/etc/localtime", buffer, 100));
+  readlink("/etc/localtime", buffer, 100), puts(buffer);
+  strftime(buffer, 100, "%F %T %Z", localtime(&(time_t){86400})), puts(buffer);
 }
 
 // As `std::random_device()()`, without a C++ compiler.

@@ -76,7 +76,9 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     const { stdout } = inWorld({ nodes: ['n1', 'n2'] }, (guests) =>
       guests.run([program, 'describe_machine'], { node: 'n2' }),
     );
-    expect(stdout).toMatch(/^lo 127.0.0.1\neth0 10.0.0.2\nreadlink.*: No such file or directory\n/);
+    expect(stdout).toBe(
+      'lo 127.0.0.1\neth0 10.0.0.2\n/usr/share/zoneinfo/Etc/UTC\n1970-01-02 00:00:00 UTC\ndone\n',
+    );
   });
 
   it("gets the values of C++'s random_device from the seed", () => {

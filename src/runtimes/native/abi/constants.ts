@@ -83,6 +83,10 @@ export const CLOCK = {
 export const NS_PER_S = 1e9;
 export const NS_PER_MS = 1e6;
 export const NS_PER_US = 1e3;
+/** The unit of the times in `times` and in `/proc`. */
+export const TICK_NS = 10_000_000;
+
+export const KERNEL = { release: '6.1.0', version: '#1' } as const;
 
 export const RLIMIT = { STACK: 3, CORE: 4, NOFILE: 7, COUNT: 16 } as const;
 /** The limit of the stack decides where Linux puts mappings, so it is the same on every host. */

@@ -35,7 +35,7 @@ function setUp(thread: Thread, given: number, result: number): Outcome {
   const count = given >>> 0;
   if (memory.long(result) !== 0 || count === 0) return new Errno('EINVAL');
   if (count > EVENTS_MAX) return new Errno('EAGAIN');
-  // The id is the address of a ring of events. Libraries that find no magic number there make the system call.
+  // The id is the address of a ring of events. A library that finds no magic number there makes a call.
   const id = thread.inject('mmap', 0, PAGE_BYTES, PROT.READ, MAP.PRIVATE | MAP.ANONYMOUS, -1, 0)!;
   if (id < 0) return id;
   const context = new AioContext(count);

@@ -57,6 +57,7 @@ function list({ process: { files }, memory }: Thread, fd: number, result: number
   const { entry: directory } = file;
   const { tree } = files.vfs;
   if (!(directory instanceof Directory)) return new Errno('ENOTDIR');
+  files.proc.onRead(directory, file.position);
   if (file.position === 0 || !LISTINGS.has(file)) LISTINGS.set(file, ['.', '..', ...tree.names(directory)]);
   const names = LISTINGS.get(file)!;
   const parent = () => files.find(files.absolute('..', fd), true).entry;

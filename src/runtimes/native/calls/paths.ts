@@ -3,12 +3,13 @@
 import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import type { Stat } from '../../../sim/kernel/fs/stat.ts';
 import type { AttributeChange } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, NS_PER_MS, NS_PER_S, OPEN } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
-import { statBytes, statfsBytes } from '../abi/stat.ts';
+import { statBytes, statfsBytes, statxBytes } from '../abi/stat.ts';
 import { cString, readLong } from '../abi/words.ts';
-import { orFail } from '../guest/guest-files.ts';
+import { orFail, STANDARD_STREAMS } from '../guest/guest-files.ts';
 import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { finishOpen } from './fifos.ts';
@@ -28,23 +29,19 @@ function open(thread: Thread, directory: number, name: number, flags: number, mo
   return finishOpen(thread, fd, flags | 0);
 }
 
-function stat(thread: Thread, directory: number, name: number, result: number, flags: number): void {
-  const { process, memory } = thread;
-  const { files, descriptors } = process;
-  const given = name === 0 ? '' : memory.string(name);
+function statAt(thread: Thread, directory: number, name: number, flags: number): Stat {
+  const { files, descriptors } = thread.process;
+  const given = name === 0 && (flags & AT.EMPTY_PATH) !== 0 ? '' : thread.memory.string(name);
   const isOfDescriptor = given === '' && (flags & AT.EMPTY_PATH) !== 0;
-  const path = isOfDescriptor ? '' : files.absolute(given, directory);
-  const description =
-    isOfDescriptor && (directory | 0) !== CWD ? descriptors.get(directory) : files.descriptionAt(path);
+  if (isOfDescriptor && (directory | 0) !== CWD) return statOfDescription(thread, descriptors.get(directory));
+  const path = isOfDescriptor ? files.cwd : files.absolute(given, directory);
   const follow = (flags & AT.SYMLINK_NOFOLLOW) === 0;
-  memory.write(
-    result,
-    statBytes(
-      description
-        ? statOfDescription(thread, description)
-        : files.stat(files.find(path || files.cwd, follow)),
-    ),
-  );
+  const description = follow || STANDARD_STREAMS.includes(path) ? files.descriptionAt(path) : undefined;
+  return description ? statOfDescription(thread, description) : files.stat(files.find(path, follow));
+}
+
+function stat(thread: Thread, directory: number, name: number, result: number, flags: number): void {
+  thread.memory.write(result, statBytes(statAt(thread, directory, name, flags)));
 }
 
 /** Only execution can be denied. */
@@ -66,11 +63,8 @@ function readLink(thread: Thread, directory: number, name: number, result: numbe
   const { files } = thread.process;
   if ((room | 0) <= 0) return new Errno('EINVAL');
   const path = pathAt(thread, directory, name);
-  const description = files.descriptionAt(path);
-  if (description !== undefined && !(description instanceof OpenFile)) return new Errno('ENOENT');
-  // `realpath` walks through these to the program.
-  if (path === '/proc/self') return new Errno('EINVAL');
-  const target = description?.path ?? targetOf(files.find(path, false).entry);
+  const stream = STANDARD_STREAMS.indexOf(path);
+  const target = stream === -1 ? targetOf(files.find(path, false).entry) : `/proc/self/fd/${stream}`;
   const bytes = Buffer.from(target).subarray(0, room | 0);
   thread.memory.write(result, bytes);
   return bytes.length;
@@ -158,6 +152,8 @@ export const PATH_CALLS: Handlers = {
   newfstatat: stat,
   stat: (thread, name, result) => stat(thread, CWD, name, result, 0),
   lstat: (thread, name, result) => stat(thread, CWD, name, result, AT.SYMLINK_NOFOLLOW),
+  statx: (thread, directory, name, flags, _mask, result) =>
+    thread.memory.write(result, statxBytes(statAt(thread, directory, name, flags))),
   statfs(thread, name, result) {
     const { volume } = thread.process.files.find(pathAt(thread, CWD, name), true);
     thread.memory.write(result, statfsBytes(volume.storage.reportsFull()));
@@ -200,6 +196,7 @@ export const PATH_CALLS: Handlers = {
   fchown: ({ process }, fd) => void process.descriptors.get(fd),
   utimensat: (thread, directory, name, times, flags) => changeTimes(thread, directory, name, times, 1, flags),
   utimes: (thread, name, times) => changeTimes(thread, CWD, name, times, 1000),
+  futimesat: (thread, directory, name, times) => changeTimes(thread, directory, name, times, 1000),
   ...always(new Errno('ENOTSUP'), 'getxattr lgetxattr fgetxattr setxattr lsetxattr fsetxattr'),
   ...always(new Errno('ENOTSUP'), 'listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr'),
 

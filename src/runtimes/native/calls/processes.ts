@@ -1,21 +1,13 @@
 /** The system calls that create processes and threads, end them, and wait for them. */
 
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import { CLONE, SIG } from '../abi/constants.ts';
+import { AT, CLONE, SIG } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
-import { ints } from '../abi/words.ts';
+import { ints, longs } from '../abi/words.ts';
 import { exec } from '../guest/exec.ts';
-import {
-  Blocked,
-  type Handlers,
-  type Outcome,
-  PASS,
-  type Result,
-  unsupported,
-  until,
-} from '../guest/outcome.ts';
+import { Blocked, type Handlers, type Outcome, type Result, unsupported, until } from '../guest/outcome.ts';
 import { GuestProcess } from '../guest/process.ts';
-import { abandonMutexes, setRobustList } from '../guest/robust-mutexes.ts';
+import { abandonMutexes, robustListOf, setRobustList } from '../guest/robust-mutexes.ts';
 import { infoBytes, SIGINFO_BYTES } from '../guest/signals.ts';
 import { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
@@ -27,14 +19,7 @@ import { RUSAGE_BYTES } from './time.ts';
 const REAL_FLAGS = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SETTLS;
 const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000, OF_WAIT4: 0xe000_000b } as const;
 const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2 } as const;
-const PR = {
-  SET_PDEATHSIG: 1,
-  GET_PDEATHSIG: 2,
-  GET_DUMPABLE: 3,
-  SET_DUMPABLE: 4,
-  SET_NAME: 15,
-  GET_NAME: 16,
-} as const;
+const ROBUST_HEAD_BYTES = 24;
 
 interface CloneRequest {
   readonly flags: number;
@@ -70,6 +55,7 @@ function clone(thread: Thread, request: CloneRequest): Outcome {
   registers.setResult(0);
 
   const child = has(CLONE.THREAD) ? addThread(process, tracee) : addProcess(process, tracee, has(CLONE.VM));
+  child.name = thread.name;
   if (has(CLONE.PARENT_SETTID)) thread.memory.write(parentWord, ints(child.id));
   if (has(CLONE.CHILD_SETTID)) child.memory.write(childWord, ints(child.id));
   if (has(CLONE.CHILD_CLEARTID)) child.exitFutex = childWord;
@@ -128,7 +114,7 @@ function waitForChild(
   return until({ attempt, sources: [process.changes], onSignal: 'restart' });
 }
 
-function processOf({ process }: Thread, pid: number): GuestProcess {
+export function processOf({ process }: Thread, pid: number): GuestProcess {
   return (pid | 0) === 0 ? process : (process.machine.processes.get(pid | 0) ?? fail('ESRCH'));
 }
 
@@ -141,6 +127,13 @@ export const PROCESS_CALLS: Handlers = {
     const { memory } = thread;
     const invocation = { argv: memory.strings(argv), environment: memory.strings(environment) };
     return exec(thread, { file: memory.string(file), ...invocation });
+  },
+  execveat(thread, directory, name, argv, environment, flags) {
+    const { memory, process } = thread;
+    const given = memory.string(name);
+    const isOfDescriptor = given === '' && (flags & AT.EMPTY_PATH) !== 0;
+    const file = isOfDescriptor ? `/dev/fd/${directory | 0}` : process.files.absolute(given, directory);
+    return exec(thread, { file, argv: memory.strings(argv), environment: memory.strings(environment) });
   },
   exit: exitThread,
   exit_group: ({ process }, code) => process.end({ code: code & 0xff }),
@@ -191,22 +184,10 @@ export const PROCESS_CALLS: Handlers = {
     return thread.id;
   },
   set_robust_list: setRobustList,
-  prctl({ process, memory }, option, value) {
-    switch (option | 0) {
-      case PR.SET_PDEATHSIG:
-        process.orphanSignal = value | 0;
-        return 0;
-      case PR.GET_PDEATHSIG:
-        return memory.write(value, ints(process.orphanSignal));
-      case PR.GET_DUMPABLE:
-        return 1;
-      case PR.SET_DUMPABLE:
-        return 0;
-      case PR.SET_NAME:
-      case PR.GET_NAME:
-        return PASS;
-      default:
-        return new Errno('EINVAL');
-    }
+  get_robust_list(thread, id, head, length) {
+    const threads = [...thread.process.machine.processes.values()].flatMap((each) => each.threads);
+    const owner = threads.find((each) => each.id === (id | 0 || thread.id)) ?? fail('ESRCH');
+    thread.memory.write(head, longs(robustListOf(owner)));
+    thread.memory.write(length, longs(ROBUST_HEAD_BYTES));
   },
 };

@@ -5,7 +5,7 @@ import { SignalFd } from '../descriptions/events.ts';
 import { AGAIN } from '../descriptions/stream.ts';
 import { Blocked, type Handlers, type Outcome, PASS, until } from '../guest/outcome.ts';
 import type { GuestProcess } from '../guest/process.ts';
-import { infoBytes, SIGACTION_BYTES, setOf } from '../guest/signals.ts';
+import { infoBytes, SIGACTION_BYTES, type SignalInfo, setOf } from '../guest/signals.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const SIGSTOP = 19;
@@ -29,6 +29,15 @@ function sendToThread(sender: Thread, processes: readonly GuestProcess[], id: nu
     { signal: checked(signal), code: SENT_BY.TKILL, pid: sender.process.pid },
     thread,
   );
+}
+
+function queued({ memory, process }: Thread, signal: number, info: number): SignalInfo {
+  return {
+    signal: checked(signal),
+    code: SENT_BY.QUEUE,
+    pid: process.pid,
+    value: memory.read(info + VALUE_AT, 8),
+  };
 }
 
 function signalFd({ process, memory }: Thread, fd: number, set: number, flags: number): Outcome {
@@ -78,13 +87,12 @@ export const SIGNAL_CALLS: Handlers = {
   },
   rt_sigqueueinfo(thread, pid, signal, info) {
     const [receiver] = selected(thread, Math.max(1, pid | 0));
-    const [value, sender] = [thread.memory.read(info + VALUE_AT, 8), thread.process.pid];
-    (receiver ?? fail('ESRCH')).signals.send({
-      signal: checked(signal),
-      code: SENT_BY.QUEUE,
-      pid: sender,
-      value,
-    });
+    (receiver ?? fail('ESRCH')).signals.send(queued(thread, signal, info));
+  },
+  rt_tgsigqueueinfo(thread, pid, id, signal, info) {
+    const threads = selected(thread, Math.max(1, pid | 0)).flatMap((each) => each.threads);
+    const receiver = threads.find((each) => each.id === (id | 0)) ?? fail('ESRCH');
+    receiver.process.signals.send(queued(thread, signal, info), receiver);
   },
   tgkill: (thread, pid, id, signal) => sendToThread(thread, selected(thread, pid | 0), id | 0, signal),
   tkill: (thread, id, signal) =>

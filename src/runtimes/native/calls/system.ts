@@ -2,10 +2,11 @@
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
-import { NS_PER_S } from '../abi/constants.ts';
+import { KERNEL, NS_PER_S } from '../abi/constants.ts';
 import { ints, longs, padded, readLong } from '../abi/words.ts';
 import { always, type Handler, type Handlers } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
+import { processOf } from './processes.ts';
 
 const UTS_FIELD_BYTES = 65;
 const RANDOM_BYTES_MAX = 1 << 25;
@@ -13,6 +14,10 @@ const UNLIMITED = -1;
 /** The raw call returns 20 minus the nice value. */
 const DEFAULT_PRIORITY = 20;
 const CAPABILITY_BYTES = 24;
+const SCHED_ATTR_BYTES = 48;
+const TIME_SLICE_NS = 4_000_000;
+/** The global and the private expedited barriers, and their registrations. */
+const BARRIER_COMMANDS = 0x7f;
 
 /** Only the user's own id can be set, and -1 leaves one as it is. */
 function setIds(count: number): Handler {
@@ -25,12 +30,9 @@ const getIds: Handler = ({ memory }, real, effective, saved) => {
 };
 
 /** Only the limit of descriptors has an effect. */
-function exchangeLimit(
-  { process: { limits }, memory }: Thread,
-  resource: number,
-  next: number,
-  previous: number,
-): void {
+function exchangeLimit(thread: Thread, resource: number, next: number, previous: number, pid = 0): void {
+  const { memory } = thread;
+  const { limits } = processOf(thread, pid);
   const { soft, hard } = limits[resource | 0] ?? fail('EINVAL');
   if (next !== 0) {
     const bytes = memory.read(next, 16);
@@ -50,6 +52,11 @@ export const SYSTEM_CALLS: Handlers = {
   ...always(USER_ID, 'getuid geteuid getgid getegid setfsuid setfsgid'),
   ...always(0, 'getgroups'),
   ...always(new Errno('EPERM'), 'setgroups capset chroot mount unshare setns sethostname ptrace syslog'),
+  ...always(new Errno('EPERM'), 'umount2 pivot_root swapon swapoff reboot setdomainname acct iopl ioperm'),
+  ...always(
+    new Errno('EPERM'),
+    'vhangup init_module finit_module delete_module fanotify_init open_by_handle_at',
+  ),
   getresuid: getIds,
   getresgid: getIds,
   setuid: setIds(1),
@@ -62,13 +69,22 @@ export const SYSTEM_CALLS: Handlers = {
 
   getrlimit: (thread, resource, result) => exchangeLimit(thread, resource, 0, result),
   setrlimit: (thread, resource, next) => exchangeLimit(thread, resource, next, 0),
-  prlimit64: (thread, _pid, resource, next, previous) => exchangeLimit(thread, resource, next, previous),
+  prlimit64: (thread, pid, resource, next, previous) => exchangeLimit(thread, resource, next, previous, pid),
 
   // Priorities are accepted, and the scheduler ignores them.
   ...always(0, 'setpriority ioprio_set ioprio_get sched_setaffinity sched_setparam sched_setscheduler'),
   ...always(0, 'sched_getscheduler sched_get_priority_min sched_get_priority_max personality'),
   ...always(DEFAULT_PRIORITY, 'getpriority'),
   sched_getparam: ({ memory }, _pid, result) => memory.write(result, ints(0)),
+  ...always(0, 'sched_setattr'),
+  sched_getattr: ({ memory }, _pid, result) =>
+    memory.write(result, padded(SCHED_ATTR_BYTES, ints(SCHED_ATTR_BYTES))),
+  sched_rr_get_interval: ({ memory }, _pid, result) => memory.write(result, longs(0, TIME_SLICE_NS)),
+  // All other threads are stopped, so they have passed a barrier.
+  membarrier(_, command) {
+    if ((command | 0) === 0) return BARRIER_COMMANDS;
+    return (command & (command - 1)) === 0 && (command & BARRIER_COMMANDS) !== 0 ? 0 : new Errno('EINVAL');
+  },
   sched_getaffinity({ memory }, _pid, _size, result) {
     memory.write(result, longs(1));
     return 8;
@@ -78,7 +94,7 @@ export const SYSTEM_CALLS: Handlers = {
   },
 
   uname({ process, memory }, result) {
-    const fields = ['Linux', process.machine.name, '6.1.0', '#1', 'x86_64', '(none)'];
+    const fields = ['Linux', process.machine.name, KERNEL.release, KERNEL.version, 'x86_64', '(none)'];
     memory.write(result, Buffer.concat(fields.map((text) => padded(UTS_FIELD_BYTES, Buffer.from(text)))));
   },
   sysinfo({ process: { machine }, memory }, result) {

@@ -1,6 +1,6 @@
 /** The system calls that read clocks, sleep and set timers. */
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG } from '../abi/constants.ts';
+import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG, TICK_NS } from '../abi/constants.ts';
 import { ints, longs, padded } from '../abi/words.ts';
 import { TimerFd } from '../descriptions/events.ts';
 import { type Deadline, EPOCH_S, isWallClock, timeBytes } from '../guest/clock.ts';
@@ -11,7 +11,6 @@ import { Timer } from '../guest/timer.ts';
 
 export const RUSAGE_BYTES = 144;
 const TMS_BYTES = 32;
-const TICK_NS = 10_000_000;
 const TIMER_ABSTIME = 1;
 const RUSAGE = { CHILDREN: -1, THREAD: 1 } as const;
 /** The fields of the negative id of a CPU clock. */

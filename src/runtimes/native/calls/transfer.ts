@@ -1,14 +1,12 @@
 /** The system calls that read and write, on any kind of descriptor. */
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
-import { longs } from '../abi/words.ts';
 import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
-import { always, Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
+import { Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
 
-const SENDFILE_BYTES_MAX = 65_536;
 const RWF = { HIPRI: 1, DSYNC: 2, SYNC: 4, NOWAIT: 8, APPEND: 16 } as const;
 const RWF_ALL = Object.values(RWF).reduce((all, each) => all | each, 0);
 
@@ -86,7 +84,7 @@ export function receive(
   return onStream(thread, { stream, direction: 'receive', flags, attempt, doneBytes: () => done });
 }
 
-function signalBrokenPipe(thread: Thread, error: Errno): Errno {
+export function signalBrokenPipe(thread: Thread, error: Errno): Errno {
   const { signals, pid } = thread.process;
   if (error.code === 'EPIPE') signals.send({ signal: SIG.PIPE, code: SENT_BY.USER, pid }, thread);
   return error;
@@ -183,30 +181,6 @@ export function write(
   return files.write(fd | 0, bytes, position, (flags & (RWF.DSYNC | RWF.SYNC)) !== 0);
 }
 
-function sendFile(
-  thread: Thread,
-  to: number,
-  from: number,
-  offset: number,
-  length: number,
-): Result | Blocked {
-  const { files } = thread.process;
-  const file = files.fileOf(from);
-  const stream = streamOf(thread, to, null);
-  // Callers fall back to `read` and `write`.
-  if (stream === undefined) return new Errno('EINVAL');
-  const attempt = (): Result | undefined => {
-    if (!thread.process.task.live()) return 0;
-    const position = offset === 0 ? file.position : thread.memory.long(offset);
-    const count = stream.send(files.read(from | 0, Math.min(length, SENDFILE_BYTES_MAX), position));
-    if (count instanceof Errno) return wouldBlock(count) ? undefined : signalBrokenPipe(thread, count);
-    if (offset === 0) file.position += count;
-    else thread.memory.write(offset, longs(position + count));
-    return count;
-  };
-  return onStream(thread, { stream, direction: 'send', flags: 0, attempt });
-}
-
 export const TRANSFER_CALLS: Handlers = {
   read: (thread, fd, address, length) => read(thread, fd, [{ address, length }], IN_PLACE),
   pread64: (thread, fd, address, length, position) =>
@@ -224,7 +198,4 @@ export const TRANSFER_CALLS: Handlers = {
     write(thread, fd, thread.memory.spans(spans, count | 0), { position, flags: 0 }),
   pwritev2: (thread, fd, spans, count, position, _, flags) =>
     write(thread, fd, thread.memory.spans(spans, count | 0), placementOf(position, flags)),
-  sendfile: sendFile,
-  // Callers fall back to the calls above.
-  ...always(new Errno('EINVAL'), 'splice'),
 };

@@ -24,6 +24,8 @@ export interface Invocation {
   readonly file: string;
   readonly argv: readonly string[];
   readonly environment: readonly string[];
+  /** The script that `file` interprets. */
+  readonly script?: string;
 }
 
 /** A script is resolved here, because it may be on a simulated disk. */
@@ -38,7 +40,11 @@ export function exec(thread: Thread, invocation: Invocation, depth = 0): Result 
   if (interpreter !== undefined) {
     if (depth === INTERPRETERS_MAX) return new Errno('ELOOP');
     const words = [interpreter, ...(option.trim() === '' ? [] : [option.trim()]), file, ...argv.slice(1)];
-    return exec(thread, { file: interpreter, argv: words, environment }, depth + 1);
+    return exec(
+      thread,
+      { file: interpreter, argv: words, environment, script: invocation.script ?? file },
+      depth + 1,
+    );
   }
   if (!head.startsWith(ELF_MAGIC)) return new Errno('ENOEXEC');
   if (unread === null) unsupported(`it executes ${path}, a binary that was written in the simulator`);
@@ -59,7 +65,8 @@ function refusalOf(thread: Thread, ...args: readonly Argument[]): number | undef
   return error;
 }
 
-function replaceImage(thread: Thread, file: string, { argv, environment }: Invocation): Result {
+function replaceImage(thread: Thread, file: string, invocation: Invocation): Result {
+  const { argv, environment, script = invocation.file } = invocation;
   const { process } = thread;
   if (thread.tracee !== process.leader) unsupported('it calls execve in a thread other than the first');
   const refusal = process.threads.length > 1 ? refusalOf(thread, file, argv, environment) : undefined;
@@ -76,7 +83,8 @@ function replaceImage(thread: Thread, file: string, { argv, environment }: Invoc
   const { tracee } = thread;
   // A pending signal must not interrupt the calls that prepare the image.
   thread.withSignalsBlocked(() => prepareImage(tracee, random));
-  process.image = { file, argv };
+  process.image = { file, argv, environment };
+  thread.rename(script.slice(script.lastIndexOf('/') + 1));
   process.space.leave();
   process.space = new AddressSpace();
   thread.exitFutex = 0;

@@ -1,16 +1,19 @@
-/** The files that describe the machine. They are the same on every host. */
+/** The files that configure the machine. They are the same on every host. */
 
-import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { addressOf, LOOPBACK } from '../../../sim/kernel/net/addresses.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
+import { mountTable } from './proc-mounts.ts';
+import { lines } from './proc-nodes.ts';
 import type { GuestProcess } from './process.ts';
 
 const USER = 'faultline';
-const MEMORY_KB = MEMORY_BYTES / 1024;
-/** Every process claims this size, because the real one depends on the host. */
-const RESIDENT_PAGES = 4096;
 
-const lines = (...all: readonly string[]): string => all.map((line) => `${line}\n`).join('');
+const UTC_FILE = '/usr/share/zoneinfo/Etc/UTC';
+/** A header and a body of the TZif format: no transitions, and one type, whose abbreviation has 4 bytes. */
+const UTC_BLOCK = `TZif2${'\0'.repeat(34)}\x01\0\0\0\x04${'\0'.repeat(6)}UTC\0`;
+
+/** Programs learn the name of the time zone from the target of a link. */
+export const GENERATED_LINKS: Readonly<Record<string, string>> = { '/etc/localtime': UTC_FILE };
 
 /** Null for a file that is hidden, because its content would differ between hosts. */
 export const GENERATED: Readonly<Record<string, ((process: GuestProcess) => string) | null>> = {
@@ -24,26 +27,9 @@ export const GENERATED: Readonly<Record<string, ((process: GuestProcess) => stri
       `${LOOPBACK} localhost`,
       ...kernel.world.nodes.map((id) => `${addressOf(kernel.world.machine(id))} ${id}`),
     ),
-  '/etc/localtime': null,
-  '/etc/timezone': null,
+  [UTC_FILE]: () => `${UTC_BLOCK}${UTC_BLOCK}\nUTC0\n`,
+  '/etc/timezone': () => lines('Etc/UTC'),
   '/etc/machine-id': null,
   '/etc/ld.so.preload': null,
-  '/sys/devices/system/cpu/online': () => lines('0'),
-  '/sys/devices/system/cpu/possible': () => lines('0'),
-  '/proc/cpuinfo': () => lines('processor\t: 0', 'model name\t: simulated', 'cpu MHz\t\t: 1000.000', ''),
-  '/proc/loadavg': () => lines('0.00 0.00 0.00 1/1 1'),
-  '/proc/meminfo': () =>
-    lines(`MemTotal: ${MEMORY_KB} kB`, `MemFree: ${MEMORY_KB / 2} kB`, `MemAvailable: ${MEMORY_KB / 2} kB`),
-  '/proc/stat': () => lines('cpu  0 0 0 0 0 0 0 0 0 0', 'cpu0 0 0 0 0 0 0 0 0 0 0', 'btime 1699999000'),
-  '/proc/sys/net/core/somaxconn': () => lines('4096'),
-  '/proc/sys/vm/overcommit_memory': () => lines('1'),
-  '/proc/self/cmdline': ({ image }) => image.argv.map((word) => `${word}\0`).join(''),
-  // glibc finds the stack of the first thread here.
-  '/proc/self/maps': () => lines('7ffffffde000-7ffffffff000 rw-p 00000000 00:00 0 [stack]'),
-  '/proc/self/statm': () => lines(`${RESIDENT_PAGES} ${RESIDENT_PAGES} 0 0 0 0 0`),
-  '/proc/self/stat': ({ pid, name, parent, groupId, sessionId, threads }) => {
-    const identity = `${pid} (${name.slice(0, 15)}) R ${parent?.pid ?? 1} ${groupId} ${sessionId}`;
-    const size = `${RESIDENT_PAGES * 4096} ${RESIDENT_PAGES}`;
-    return lines(`${identity} 0 -1${' 0'.repeat(9)} 20 0 ${threads.length} 0 0 ${size}${' 0'.repeat(28)}`);
-  },
+  '/etc/mtab': mountTable,
 };

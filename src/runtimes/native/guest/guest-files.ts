@@ -4,7 +4,7 @@
  */
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { hashBytes } from '../../../core/random.ts';
+import { hashBytes, hashString } from '../../../core/random.ts';
 import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
@@ -18,12 +18,12 @@ import type { Vfs } from '../../../sim/kernel/fs/vfs.ts';
 import { AT, OPEN } from '../abi/constants.ts';
 import { LinkHandle } from '../descriptions/link-handle.ts';
 import { presentPath } from './directory-path.ts';
-import { GENERATED } from './generated.ts';
+import { GENERATED, GENERATED_LINKS } from './generated.ts';
 import { Blocked, type Result, unsupported } from './outcome.ts';
+import { isProcEntry, isProcPath, ProcTree } from './proc-tree.ts';
 import type { GuestProcess } from './process.ts';
 
-const OWN_DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/;
-const STANDARD_STREAMS: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
+export const STANDARD_STREAMS: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 const CHANGING = OPEN.O_ACCMODE | OPEN.O_CREAT | OPEN.O_TRUNC | OPEN.O_DIRECTORY;
 /** A read of a device returns at most this much. */
 const DEVICE_BYTES_MAX = 1 << 20;
@@ -53,6 +53,7 @@ export class GuestFiles {
   readonly vfs: Vfs;
   readonly paths: PathCalls;
   readonly calls: DescriptorCalls;
+  readonly proc: ProcTree;
   readonly #process: GuestProcess;
   readonly #tree: FileTree;
   /** Undefined while it is the one that the command started in. */
@@ -64,12 +65,23 @@ export class GuestFiles {
     this.vfs = process.machine.kernel.vfsOf(process.task);
     this.paths = new PathCalls(this.vfs);
     this.calls = new DescriptorCalls(this.vfs);
+    this.proc = new ProcTree(process);
     this.#tree = this.vfs.tree;
   }
 
   get cwd(): string {
     const directory = this.#workingDirectory;
-    return directory === undefined ? this.#process.task.cwd : presentPath(this.vfs, directory);
+    return directory === undefined ? this.#process.task.cwd : this.#pathOf(directory);
+  }
+
+  #pathOf(directory: Located): string {
+    return isProcEntry(directory.entry) ? directory.path : presentPath(this.vfs, directory);
+  }
+
+  /** As `/proc/PID/fd` shows it. A file keeps the name that it was opened by. */
+  nameOf(file: OpenFile): string {
+    if (file.entry.links === 0) return `${file.path} (deleted)`;
+    return file.entry instanceof Directory ? this.#pathOf(file) : file.path;
   }
 
   changeDirectory(directory: Located): void {
@@ -78,36 +90,40 @@ export class GuestFiles {
 
   /** The path in the kernel's tree. A relative one starts at the descriptor `directory`. */
   absolute(name: string, directory: number = AT.FDCWD): string {
-    const { descriptors, pid } = this.#process;
+    const path = this.#joined(name, directory);
+    return isProcPath(path) ? this.proc.shortcut(path) : path;
+  }
+
+  #joined(name: string, directory: number): string {
+    const { descriptors } = this.#process;
     if (name === '') fail('ENOENT');
-    if (name.startsWith('/proc/')) return name.replace(`/proc/${pid}/`, '/proc/self/');
     if (name.startsWith('/')) return name;
     if ((directory | 0) === AT.FDCWD) return `${this.cwd}/${name}`;
     const file = descriptors.get(directory);
     return file instanceof OpenFile && file.entry instanceof Directory
-      ? `${presentPath(this.vfs, file)}/${name}`
+      ? `${this.#pathOf(file)}/${name}`
       : fail('ENOTDIR');
   }
 
   /** What a path such as `/dev/stdout` or `/proc/self/fd/3` stands for. */
   descriptionAt(path: string): Description | undefined {
-    const fd = STANDARD_STREAMS.includes(path)
-      ? STANDARD_STREAMS.indexOf(path)
-      : OWN_DESCRIPTOR.exec(path)?.[1];
-    return fd === undefined ? undefined : (this.#process.descriptors.find(Number(fd)) ?? fail('ENOENT'));
+    if (!STANDARD_STREAMS.includes(path)) return this.proc.descriptionAt(path);
+    return this.#process.descriptors.find(STANDARD_STREAMS.indexOf(path)) ?? fail('ENOENT');
   }
 
   find(path: string, follow: boolean): Located | Found {
-    if (path === '/proc/self/exe') {
-      const { file } = this.#process.image;
+    if (isProcPath(path)) return this.proc.find(path, follow);
+    const target = GENERATED_LINKS[path];
+    if (target !== undefined)
       return follow
-        ? this.vfs.find(file, true)
-        : { entry: new Symlink(file), volume: this.#tree.shared, path };
-    }
+        ? this.find(target, true)
+        : { entry: new Symlink(target), volume: this.#tree.shared, path };
     const generate = GENERATED[path];
     if (generate === undefined) return this.vfs.find(path, follow);
     const entry = new Inode();
     entry.links = 1;
+    // glibc reads a file again when its number has changed.
+    Object.assign(this.#tree.attributes(entry), { ino: hashString(path) >>> 0 });
     entry.write(0, Buffer.from(generate?.(this.#process) ?? fail('ENOENT')));
     return { entry, volume: this.#tree.shared, path };
   }
@@ -120,6 +136,7 @@ export class GuestFiles {
     if (own instanceof OpenFile) return this.#reopen(own, flags);
     if (own !== undefined) return descriptors.install(own, flags);
     if ((flags & OPEN.O_TMPFILE) !== 0) fail('ENOTSUP');
+    if (isProcPath(path)) return this.#openInProc(path, flags);
     if ((flags & CHANGING) === 0) {
       const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
       if (found.entry instanceof Symlink && (flags & OPEN.O_PATH) !== 0)
@@ -136,6 +153,12 @@ export class GuestFiles {
     const fd = descriptors.adopt(orFail(this.calls.open(path, flags, mode)), flags);
     if (isRewrite) this.#onResize(this.fileOf(fd), 0);
     return this.#unlessSocket(fd);
+  }
+
+  #openInProc(path: string, flags: number): number {
+    const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
+    if (!isProcEntry(found.entry)) return this.open(found.path, flags, 0);
+    return this.#process.descriptors.install(this.proc.open(found, flags), flags);
   }
 
   /** The new description has a position and flags of its own. */
@@ -187,6 +210,7 @@ export class GuestFiles {
     if ((file.flags & OPEN.O_PATH) !== 0) fail('EBADF');
     const { device, unread } = this.#tree.attributes(file.entry);
     const offset = position ?? file.position;
+    this.proc.onRead(file.entry, offset);
     if (unread !== null) {
       const bytes = this.content(file.entry as Inode, offset, length);
       if (position === null) file.position += bytes.length;
@@ -206,6 +230,7 @@ export class GuestFiles {
   write(fd: number, bytes: Uint8Array, position: number | null, syncs = false): Result | Blocked {
     const { mirrors, scheduler } = this.#process.machine;
     const file = this.fileOf(fd);
+    if (isProcEntry(file.entry)) return this.proc.write(file, bytes);
     const isAppend = (file.flags & OPEN.O_APPEND) !== 0 && file.entry instanceof Inode;
     const offset = isAppend ? (file.entry as Inode).size : (position ?? file.position);
     const count = withinLimit(this.calls.write(fd, bytes, position), file, offset);

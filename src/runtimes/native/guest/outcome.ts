@@ -1,4 +1,5 @@
 /** What the handler of a system call returns, and how it waits. */
+import type { Description } from '../../../sim/kernel/descriptors.ts';
 import type { Errno } from '../../../sim/kernel/errno.ts';
 import type { Deadline } from './clock.ts';
 import type { Thread } from './thread.ts';
@@ -28,6 +29,8 @@ export type Handlers = Readonly<Record<string, Handler>>;
 export interface CallTable {
   readonly handlers: readonly (Handler | undefined)[];
   readonly returningAddresses: ReadonlySet<number>;
+  /** For `/proc/PID/fd`. Only the calls know all kinds of description. */
+  readonly nameOfDescription: (thread: Thread, description: Description) => string;
 }
 
 export interface Watchable {

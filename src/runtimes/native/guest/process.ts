@@ -46,6 +46,11 @@ export class GuestProcess implements TaskProgram {
   /** The real first thread, whose id is that of the real process. It outlasts its `Thread`. */
   readonly leader: Tracee;
   readonly threads: Thread[] = [];
+  /** It stands for the process in `/proc`, even after it has ended. */
+  readonly firstThread: Thread;
+  readonly startNs: number;
+  /** By name: the settings that a program can store and read, and that have no effect. */
+  readonly settings: Map<string, number>;
   readonly children = new Set<GuestProcess>();
   /** Notified when it has ended or replaced its image, and when a child has ended. */
   readonly changes = new Notifier();
@@ -61,11 +66,17 @@ export class GuestProcess implements TaskProgram {
   readonly timers = new Map<number, Timer>();
   parent: GuestProcess | null = null;
   space: AddressSpace;
-  image: { readonly file: string; readonly argv: readonly string[] };
+  image: {
+    readonly file: string;
+    readonly argv: readonly string[];
+    readonly environment?: readonly string[];
+  };
   groupId: number;
   sessionId: number;
   /** What it gets when its parent ends; 0 for none. */
   orphanSignal = 0;
+  /** It becomes the parent of its descendants that lose theirs. */
+  adoptsOrphans = false;
   ending: Ending | null = null;
   readonly #options: CommandOptions;
   readonly #isCommand: boolean;
@@ -98,7 +109,10 @@ export class GuestProcess implements TaskProgram {
       this.parent = origin.parent;
       origin.parent.children.add(this);
     } else this.space = new AddressSpace();
-    this.threads.push(new Thread(this, this.pid, leader));
+    this.startNs = machine.clock.monotonicNs;
+    this.settings = new Map(parent?.settings);
+    this.firstThread = new Thread(this, this.pid, leader);
+    this.threads.push(this.firstThread);
     machine.processes.set(this.pid, this);
     this.task.onEnd((cause) => this.#onEnd(cause));
   }
@@ -171,16 +185,24 @@ export class GuestProcess implements TaskProgram {
     if (cause === 'exit') this.#tellRelatives();
   }
 
-  #tellRelatives(): void {
-    const { parent, machine } = this;
-    for (const child of [...this.children]) {
-      child.parent = null;
-      if (child.task.isAlive) child.signals.send({ signal: child.orphanSignal, code: SENT_BY.USER });
-      else child.forget();
-    }
+  #tellParent(): void {
+    const { parent } = this;
     if (parent?.signals.keepsZombies !== true) this.forget();
     parent?.signals.send(this.endInfo);
     parent?.changes.notify();
+  }
+
+  #tellRelatives(): void {
+    const { parent, machine } = this;
+    let adopter = parent;
+    while (adopter !== null && !adopter.adoptsOrphans) adopter = adopter.parent;
+    for (const child of [...this.children]) {
+      child.parent = adopter;
+      adopter?.children.add(child);
+      if (child.task.isAlive) child.signals.send({ signal: child.orphanSignal, code: SENT_BY.USER });
+      else child.#tellParent();
+    }
+    this.#tellParent();
     this.changes.notify();
     if (!this.#isCommand) return;
     const ending = this.ending!;

@@ -15,6 +15,8 @@ import type { Thread } from './thread.ts';
 const CALLS_PER_TURN_MAX = 24;
 
 export class Scheduler {
+  /** The thread of the latest turn. */
+  running: Thread | undefined;
   readonly #machine: GuestMachine;
   readonly #random: Random;
   readonly #dispatcher: Dispatcher;
@@ -80,6 +82,7 @@ export class Scheduler {
     const { kernel, incarnation, clock } = this.#machine;
     const thread = this.#takeRunnable();
     kernel.world.actions?.operations.onThread(thread);
+    this.running = thread;
     const startNs = clock.monotonicNs;
     this.#callsLeft = 1 + this.#random.int(CALLS_PER_TURN_MAX);
     try {

@@ -153,6 +153,17 @@ export class Signals {
     this.arrivals.notify();
   }
 
+  get sharedPending(): number[] {
+    return [...this.#shared.keys()];
+  }
+
+  /** The signals for which the program has set this action. */
+  withAction(action: 'ignore' | 'catch'): number[] {
+    const matches = (handler: number): boolean =>
+      handler !== HANDLER.DEFAULT && (handler === HANDLER.IGNORE) === (action === 'ignore');
+    return [...this.#actions.keys()].filter((signal) => matches(this.#handler(signal)));
+  }
+
   isPending(info: SignalInfo): boolean {
     const all = [this.#shared, ...this.#process.threads.map(({ pending }) => pending)];
     return all.some((pending) => pending.get(info.signal)?.includes(info));

@@ -10,6 +10,7 @@ import { Blocked, type Result, type Wait } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
 import type { PendingSignals } from './signals.ts';
 
+const NAME_BYTES_MAX = 15;
 const ALL_SIGNALS = 0xffff_ffff_ffff_ffffn;
 /** A thread that polls waits for something else, so each further poll lets more time pass. */
 const BACKOFF = { freeCalls: 4, stepNs: NS_PER_US, maxNs: NS_PER_MS } as const;
@@ -21,6 +22,8 @@ export class Thread {
   readonly memory: GuestMemory;
   readonly pending: PendingSignals = new Map();
   readonly cpu = new CpuClock();
+  /** As `ps` shows it. */
+  name = '';
   /** The number of its latest system call. */
   call = 0;
   /** Set until that call has a result. */
@@ -50,6 +53,12 @@ export class Thread {
 
   get signalMask(): bigint {
     return this.wait?.mask ?? this.tracee.signalMask;
+  }
+
+  rename(name: string): void {
+    this.name = Buffer.from(name)
+      .toString('utf8', 0, NAME_BYTES_MAX)
+      .replace(/\ufffd+$/, '');
   }
 
   /** Makes a real call, during which no signal is delivered. See `Tracee.inject`. */

@@ -154,3 +154,26 @@ CASE(eventfd) {
   SPAWN(usleep(1000), eventfd_write(fd, 9));
   SHOW(eventfd_read(fd, &value)), SHOW(value);
 }
+
+CASE(copying_between_files) {
+  loff_t from = 2, to = 1;
+  int source = file_with("a", "0123456789"), target = file_with("b", "");
+  SHOW(sendfile(target, source, 0, 4)), SHOW(sendfile(target, source, &from, 100)), SHOW(from), SHOW(lseek(source, 0, SEEK_CUR));
+  SHOW(copy_file_range(source, 0, target, &to, 2, 0)), SHOW(to), SHOW(lseek(target, 0, SEEK_CUR)), READ(pread(target, buffer, 100, 0));
+  SHOW(copy_file_range(source, &from, target, 0, 5, 0)), SHOW(copy_file_range(source, 0, target, 0, 1, 1));
+  from = 0, SHOW(copy_file_range(source, &from, source, &to, 5, 0));
+  SHOW(sendfile(open("b", O_WRONLY | O_APPEND), source, 0, 1)), SHOW(sendfile(open("b", O_RDONLY), source, 0, 1));
+  SHOW(sendfile(open("b", O_WRONLY | O_DSYNC), source, &from, 3)), SHOW(from);
+}
+
+CASE(splicing) {
+  loff_t offset = 1;
+  int first[2], second[2], pair[2], fd = file_with("a", "0123456789");
+  pipe(first), pipe(second), socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+  SHOW(splice(fd, 0, pair[0], 0, 1, 0)), SHOW(splice(first[0], &offset, fd, 0, 1, 0)), SHOW(splice(first[0], 0, fd, 0, 1, SPLICE_F_NONBLOCK));
+  SHOW(splice(fd, &offset, first[1], 0, 5, 0)), SHOW(offset), SHOW(tee(first[0], second[1], 3, 0));
+  SHOW(splice(first[0], 0, pair[0], 0, 100, 0)), SHOW(splice(pair[1], 0, second[1], 0, 4, 0));
+  fd = file_with("b", ""), SHOW(splice(second[0], 0, fd, 0, 100, 0)), READ(pread(fd, buffer, 100, 0)), READ(read(pair[1], buffer, 100));
+  SPAWN(usleep(1000), write(first[1], "late", 4)), close(first[1]);
+  SHOW(splice(first[0], 0, second[1], 0, 100, 0)), SHOW(splice(first[0], 0, second[1], 0, 100, 0));
+}
