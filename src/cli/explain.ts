@@ -123,8 +123,9 @@ async function explainReal(
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
     await storeCause(stored, { ...cause, simulatedRun }, context);
     const simulated = { ...request, stored: readRun(search.found) };
-    // The explanation of the simulated run reserves the time for its own report.
-    const explained = await explainSimulated({ ...simulated, budgetMs: whole.leftMs, spentMs: 0 }, session);
+    const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs, spentMs: 0 }, session);
+    const { conclusion: simulatedConclusion } = explained.cause;
+    await storeCause(stored, { ...cause, simulatedRun, simulatedConclusion }, context);
     terminal.print(closingLines({ ...explained, report }, simulated));
     return outcomeOf(jsonOf(explained, simulated));
   }

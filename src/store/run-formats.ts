@@ -273,6 +273,7 @@ const runSteps = v.object({
 const explanation = v.object({
   conclusion: v.optional(strings),
   simulatedRun: v.optional(string),
+  simulatedConclusion: v.optional(strings),
   anomaly: v.optional(string),
   steps: v.optional(runSteps),
   summary: string,

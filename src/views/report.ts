@@ -35,6 +35,8 @@ export interface Cause {
   readonly conclusion?: readonly string[];
   /** For a real run: the directory of a simulated run with the same anomaly, relative to its own. */
   readonly simulatedRun?: string;
+  /** For a real run: the conclusion of that simulated run. */
+  readonly simulatedConclusion?: readonly string[];
   /** The size of the shrunk run. */
   readonly summary: string;
   /** Null if no assertion or invariant was violated, and no node crashed. */

@@ -91,6 +91,8 @@ it("a real run keeps its own conclusion, and links to the simulated run's report
   expect(stdout).not.toContain('budget');
   const [, link] = /href="([^"]+)">A simulated run/.exec(user.read(run, 'report.html'))!;
   expect(user.read(run, link)).toContain('Shrunk to');
+  const { simulatedRun, simulatedConclusion } = causeIn(run);
+  expect(simulatedConclusion).toEqual(causeIn(path.join(run, simulatedRun)).conclusion);
 });
 
 it("the search for suspects ends when the budget's clock says so", async () => {

@@ -24,3 +24,13 @@ it('shows suspects with their source, and nothing if none were searched for', as
   expect(page).toContain('isFree(): boolean {\n  return this.votes &lt; 2 &amp;&amp; true;\n}');
   expect(await html.render({ ...run, cause })).not.toContain('Suspect functions');
 });
+
+it("quotes the conclusion of a real run's simulated counterpart, as text", async () => {
+  const run = sampleRun({ valid: false });
+  const simulated = { simulatedRun: '../other', simulatedConclusion: ['The failure needs no <fault>.'] };
+  const page = await html.render({ ...run, cause: { ...cause, ...simulated } });
+  const header = page.slice(page.indexOf('<header'), page.indexOf('</header>'));
+  expect(header).toContain('<a href="./../other/report.html">a simulated run with the same anomaly</a>');
+  expect(header).toContain('The failure needs no &lt;fault&gt;.');
+  expect(await html.render({ ...run, cause })).not.toContain('a simulated run with the same anomaly');
+});

@@ -17,6 +17,7 @@ export function causeOf(cause: Cause) {
         ? null
         : clip(cause.anomaly, LENGTH_MAX),
     simulatedReport: cause.simulatedRun === undefined ? null : reportUrlOf(cause.simulatedRun),
+    simulatedConclusion: (cause.simulatedConclusion ?? []).map((each) => clip(each, LENGTH_MAX)),
     passingRun: cause.twin?.sentences ?? [],
     firstViolation: violationOf(cause),
     reproduce: cause.reproduce === undefined ? null : commandPieces(cause.reproduce),
