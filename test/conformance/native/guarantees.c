@@ -15,7 +15,7 @@ CASE(unsupported) {
 }
 
 CASE(no_fallback) {
-  if (syscall(SYS_inotify_init1, 0) < 0) perror("watch"), exit(1);
+  if (syscall(SYS_io_uring_setup, 1, buffer) < 0) perror("ring"), exit(1);
 }
 
 CASE(share_port) {

@@ -54,7 +54,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
 
   it.each([
     ['unsupported', {}, 'it uses the system call msgget'],
-    ['no_fallback', {}, 'it exits for lack of the system call inotify_init1'],
+    ['no_fallback', {}, 'it exits for lack of the system call io_uring_setup'],
     ['share_port', {}, 'it shares a port between sockets with SO_REUSEPORT'],
     ['share_udp_port', {}, 'it shares a UDP port between sockets with SO_REUSEADDR'],
     ['large_file', {}, 'it makes /tmp/large larger than 1 GiB'],

@@ -4,6 +4,7 @@ import { fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { Epoll } from '../descriptions/epoll.ts';
 import { EventFd, SignalFd, TimerFd } from '../descriptions/events.ts';
+import { Inotify } from '../descriptions/inotify.ts';
 import { PipeEnd } from '../descriptions/pipe.ts';
 import { Socket } from '../descriptions/socket.ts';
 import type { Thread } from '../guest/thread.ts';
@@ -12,6 +13,7 @@ import { statOfDescription } from './files.ts';
 const ANONYMOUS = [
   [Epoll, '[eventpoll]'],
   [EventFd, '[eventfd]'],
+  [Inotify, 'inotify'],
   [SignalFd, '[signalfd]'],
   [TimerFd, '[timerfd]'],
 ] as const;

@@ -39,8 +39,9 @@ function makeNode({ process, memory }: Thread, directory: number, name: number, 
 export function finishOpen({ process }: Thread, fd: number, flags: number): Outcome {
   const { descriptors, files } = process;
   const file = descriptors.get(fd);
-  const isFifo = file instanceof OpenFile && files.vfs.tree.attributes(file.entry).device === 'fifo';
-  if (!isFifo || (flags & OPEN.O_PATH) !== 0) return fd;
+  if (!(file instanceof OpenFile) || (flags & OPEN.O_PATH) !== 0) return fd;
+  files.vfs.announce(file.entry, 'open');
+  if (files.vfs.tree.attributes(file.entry).device !== 'fifo') return fd;
   descriptors.close(fd);
   const mode = flags & OPEN.O_ACCMODE;
   if (mode === OPEN.O_ACCMODE) return new Errno('EINVAL');

@@ -9,6 +9,7 @@ import { DESCRIPTOR_CALLS } from './descriptors.ts';
 import { FIFO_CALLS } from './fifos.ts';
 import { FILE_CALLS } from './files.ts';
 import { FUTEX_CALLS } from './futex.ts';
+import { INOTIFY_CALLS } from './inotify.ts';
 import { MEMORY_CALLS } from './memory.ts';
 import { MESSAGE_CALLS } from './messages.ts';
 import { PATH_CALLS } from './paths.ts';
@@ -27,7 +28,7 @@ const ABSENT_NAMES =
   'rseq clone3 io_uring_setup openat2 pidfd_open pidfd_send_signal pidfd_getfd process_madvise pkey_alloc ' +
   'get_mempolicy set_mempolicy mbind move_pages migrate_pages perf_event_open userfaultfd futex_waitv ' +
   'cachestat fchmodat2 bpf seccomp landlock_create_ruleset name_to_handle_at add_key request_key keyctl ' +
-  'kcmp memfd_secret quotactl quotactl_fd inotify_init inotify_init1';
+  'kcmp memfd_secret quotactl quotactl_fd';
 const ABSENT: Handlers = Object.fromEntries(ABSENT_NAMES.split(' ').map((name) => [name, absent(name)]));
 
 function absent(name: string): Handler {
@@ -42,7 +43,7 @@ function byNumber(): (Handler | undefined)[] {
   for (const group of [
     ...[ABSENT, DESCRIPTOR_CALLS, FILE_CALLS, FUTEX_CALLS, MEMORY_CALLS, MESSAGE_CALLS, PATH_CALLS],
     ...[POLL_CALLS, PROCESS_CALLS, SIGNAL_CALLS, SOCKET_CALLS, SYSTEM_CALLS, TIME_CALLS, TRANSFER_CALLS],
-    ...[AIO_CALLS, COPY_CALLS, FIFO_CALLS, SEMAPHORE_CALLS, SETTING_CALLS],
+    ...[AIO_CALLS, COPY_CALLS, FIFO_CALLS, INOTIFY_CALLS, SEMAPHORE_CALLS, SETTING_CALLS],
   ])
     for (const [name, handler] of Object.entries(group)) handlers[numberOfCall(name)] = handler;
   return Array.from(handlers);

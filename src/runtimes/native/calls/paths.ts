@@ -196,6 +196,12 @@ export const PATH_CALLS: Handlers = {
   fchown: ({ process }, fd) => void process.descriptors.get(fd),
   utimensat: (thread, directory, name, times, flags) => changeTimes(thread, directory, name, times, 1, flags),
   utimes: (thread, name, times) => changeTimes(thread, CWD, name, times, 1000),
+  utime(thread, name, times) {
+    if (times === 0) return changeTimes(thread, CWD, name, 0, 1);
+    const { memory, process } = thread;
+    const change = { atimeMs: 1000 * memory.long(times), mtimeMs: 1000 * memory.long(times + 8) };
+    return process.files.paths.setAttributes('utime', pathAt(thread, CWD, name), change);
+  },
   futimesat: (thread, directory, name, times) => changeTimes(thread, directory, name, times, 1000),
   ...always(new Errno('ENOTSUP'), 'getxattr lgetxattr fgetxattr setxattr lsetxattr fsetxattr'),
   ...always(new Errno('ENOTSUP'), 'listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr'),

@@ -155,7 +155,9 @@ export function read(
   const { position, flags } = placement;
   const stream = streamOf(thread, fd, position);
   if (stream !== undefined) return receive(thread, stream, spans, { flags: waitingOf(flags) });
-  const bytes = thread.process.files.read(fd | 0, lengthOf(spans), position);
+  const { files } = thread.process;
+  const bytes = files.read(fd | 0, lengthOf(spans), position);
+  if (bytes.length > 0) files.vfs.announce(files.fileOf(fd).entry, 'access');
   thread.memory.scatter(spans, bytes);
   return bytes.length;
 }

@@ -252,7 +252,9 @@ export class GuestFiles {
     if (size === 0) EMPTIED.add(entry);
   }
 
-  onClose({ entry, volume, isOpen }: OpenFile): void {
+  onClose({ entry, volume, isOpen, flags }: OpenFile): void {
+    if (!isOpen)
+      this.vfs.announce(entry, (flags & OPEN.O_ACCMODE) === OPEN.O_RDONLY ? 'close' : 'close-write');
     if (!isOpen && entry instanceof Inode && EMPTIED.delete(entry)) volume.storage.flushWithJournal(entry);
   }
 

@@ -63,8 +63,13 @@ interface Backing {
   readonly visible: Set<string> | null;
 }
 
-/** `name` is that of an entry in the watched directory, or null for the watched entry itself. */
-export type Watcher = (event: 'rename' | 'change', name: string | null) => void;
+export type NameEvent = 'create' | 'delete' | 'move-from' | 'move-to';
+/** It leaves the file as it is. */
+export type UseEvent = 'open' | 'access' | 'close' | 'close-write';
+export type FileEvent = NameEvent | UseEvent | 'modify' | 'attributes' | 'delete-self' | 'move-self';
+
+/** `name` is that of `subject` in the watched directory, or null if `subject` is the watched entry. */
+export type Watcher = (event: FileEvent, name: string | null, subject: Entry) => void;
 
 export type LowerEntry =
   | { readonly type: 'directory' }

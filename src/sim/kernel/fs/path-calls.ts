@@ -1,7 +1,7 @@
 /** The system calls that take paths. Each is atomic, and fails with the error that Linux gives. */
 import { Directory, Symlink } from '../../directory.ts';
 import { type Errno, fail, type Outcome } from '../errno.ts';
-import type { Watcher } from './file-tree.ts';
+import type { FileEvent } from './file-tree.ts';
 import type { Location } from './resolve.ts';
 import { type EntryType, type Stat, statOf, typeOf } from './stat.ts';
 import type { AttributeChange, Vfs } from './vfs.ts';
@@ -9,6 +9,12 @@ import type { AttributeChange, Vfs } from './vfs.ts';
 const NAME_CHARACTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789';
 export const TEMPLATE = 'XXXXXX';
 const X_OK = 1;
+
+/** How libuv reports the events that it watches for. */
+const COARSE_EVENTS: Readonly<Partial<Record<FileEvent, 'rename' | 'change'>>> = {
+  ...({ create: 'rename', delete: 'rename', 'move-from': 'rename', 'move-to': 'rename' } as const),
+  ...({ 'delete-self': 'rename', 'move-self': 'rename', modify: 'change', attributes: 'change' } as const),
+};
 
 export interface Listed {
   readonly name: string;
@@ -65,8 +71,17 @@ export class PathCalls {
   }
 
   /** Returns a function that stops watching. */
-  watch(path: string, watcher: Watcher): (() => void) | Errno {
-    return this.#vfs.query(() => this.#vfs.tree.watch(this.#vfs.find(path, true).entry, watcher));
+  watch(
+    path: string,
+    watcher: (event: 'rename' | 'change', name: string | null) => void,
+  ): (() => void) | Errno {
+    const vfs = this.#vfs;
+    return vfs.query(() =>
+      vfs.tree.watch(vfs.find(path, true).entry, (event, name) => {
+        const coarse = COARSE_EVENTS[event];
+        if (coarse !== undefined) watcher(coarse, name);
+      }),
+    );
   }
 
   mkdir(path: string, mode: number): Outcome {
@@ -116,7 +131,7 @@ export class PathCalls {
       if (from.entry instanceof Directory) fail('EPERM');
       vfs.crashPoint('create', to);
       vfs.storageFor(from.entry, to).link(to, from.entry);
-      vfs.nameChanged(to);
+      vfs.nameChanged(to, 'create', from.entry);
       vfs.record('link', from.path, to.path);
     });
   }
@@ -154,7 +169,7 @@ export class PathCalls {
     this.#vfs.crashPoint('remove', location);
     this.#vfs.storageFor(location.entry!, location).unlink(location);
     this.#vfs.unlinked(location.entry!);
-    this.#vfs.nameChanged(location);
+    this.#vfs.nameChanged(location, 'delete', location.entry!);
     this.#vfs.record(syscall, location.path);
   }
 
@@ -177,9 +192,9 @@ export class PathCalls {
       } else if (isDirectory && to.entry !== undefined) fail('ENOTDIR');
       vfs.crashPoint('rename', to);
       vfs.storageFor(from.entry, from, to).move(from, to);
-      vfs.nameChanged(from);
-      vfs.nameChanged(to);
-      vfs.tree.notify(from.entry, 'rename', null);
+      vfs.nameChanged(from, 'move-from', from.entry);
+      vfs.nameChanged(to, 'move-to', from.entry);
+      vfs.tree.notify(from.entry, 'move-self', null, from.entry);
       if (to.entry !== undefined) vfs.unlinked(to.entry);
       vfs.record('rename', from.path, to.path);
     });

@@ -10,7 +10,14 @@ import { Inode } from '../../inode.ts';
 import type { Slot, Storage } from '../../storage.ts';
 import { attempt, type Errno, fail } from '../errno.ts';
 import type { Task } from '../task.ts';
-import { type Attributes, dataDirectory, type FileTree, type Volume } from './file-tree.ts';
+import {
+  type Attributes,
+  dataDirectory,
+  type FileTree,
+  type NameEvent,
+  type UseEvent,
+  type Volume,
+} from './file-tree.ts';
 import { type Found, type Location, resolve } from './resolve.ts';
 
 /** Unwinds a synchronous call of a task that has ended. No result would be true. */
@@ -95,33 +102,40 @@ export class Vfs {
     const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
     Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~this.task.umask });
-    this.nameChanged(location);
+    this.nameChanged(location, 'create', entry);
     return entry;
   }
 
-  /** The name was created, replaced or removed. */
-  nameChanged({ directory, name }: Slot): void {
+  /** `subject` got this name, or lost it. */
+  nameChanged({ directory, name }: Slot, event: NameEvent, subject: Entry): void {
     const nowMs = this.task.program.wallMs();
     Object.assign(this.tree.attributes(directory), { mtimeMs: nowMs, ctimeMs: nowMs });
     const entry = directory.entries.get(name);
     if (entry !== undefined) this.tree.attributes(entry).slot = { directory, name };
-    this.tree.notify(directory, 'rename', name);
+    this.tree.notify(directory, event, name, subject);
   }
 
   /** The content or the attributes changed. */
   entryChanged(entry: Entry, change: AttributeChange): void {
-    const { slot } = Object.assign(this.tree.attributes(entry), change, {
+    Object.assign(this.tree.attributes(entry), change, {
       ctimeMs: this.task.program.wallMs(),
     });
+    // As on Linux, a change of only the time of modification counts as a write.
+    this.announce(entry, 'mtimeMs' in change && !('atimeMs' in change) ? 'modify' : 'attributes');
+  }
+
+  /** Tells the watchers of the entry and of its directory. */
+  announce(entry: Entry, event: UseEvent | 'modify' | 'attributes'): void {
+    const { slot } = this.tree.attributes(entry);
     if (slot?.directory.entries.get(slot.name) === entry)
-      this.tree.notify(slot.directory, 'change', slot.name);
-    this.tree.notify(entry, 'change', null);
+      this.tree.notify(slot.directory, event, slot.name, entry);
+    this.tree.notify(entry, event, null, entry);
   }
 
   /** The entry lost a name. */
   unlinked(entry: Entry): void {
-    if (!(entry instanceof Directory)) this.tree.notify(entry, 'change', null);
-    if (entry.links === 0) this.tree.notify(entry, 'rename', null);
+    if (!(entry instanceof Directory)) this.tree.notify(entry, 'attributes', null, entry);
+    if (entry.links === 0) this.tree.notify(entry, 'delete-self', null, entry);
   }
 
   /** If the node crashes here, the operation does not happen. */

@@ -1,4 +1,5 @@
 #include "check.h"
+#include <sys/inotify.h>
 #include <sys/sem.h>
 
 CASE(fifo_names) {
@@ -80,4 +81,37 @@ CASE(semaphore_undo) {
   OPERATE({1, -1}), SHOW(semctl(set, 0, GETVAL)), SHOW(OPERATE({0, -1})), show_end("holder", holder);
   IN_CHILD(OPERATE({0, 5, SEM_UNDO}, {1, 5, SEM_UNDO}), OPERATE({0, -3}), semctl(set, 1, SETVAL, 7), execl("/bin/true", "true", NULL));
   SHOW(semctl(set, 0, GETVAL)), SHOW(semctl(set, 1, GETVAL)), semctl(set, 0, IPC_RMID);
+}
+
+static void show_events(int fd) {
+  static unsigned cookie;
+  long length = read(fd, buffer, 4096);
+  for (struct inotify_event *each = (void *)buffer; (char *)each < buffer + length; each = (void *)(each->name + each->len)) {
+    printf("%d %#x %d %s%s\n", each->wd, each->mask, each->len, each->len ? each->name : "", cookie && each->cookie == cookie ? " paired" : "");
+    cookie = each->cookie;
+  }
+  puts("-");
+}
+
+CASE(inotify_directory) {
+  int count, watcher = inotify_init1(IN_NONBLOCK);
+  SHOW(inotify_add_watch(watcher, ".", IN_ALL_EVENTS)), SHOW(events(watcher)), SHOW(read(watcher, buffer, 100));
+  int fd = file_with("a", "text");
+  write(fd, "x", 1), read(fd, buffer, 1), fchmod(fd, 0600), close(dup(fd)), close(fd), close(open("a", O_RDONLY));
+  SHOW(events(watcher)), ioctl(watcher, FIONREAD, &count), SHOW(count), SHOW(read(watcher, buffer, 20)), show_events(watcher);
+  rename("a", "a-name-of-over-16-bytes"), symlink("a", "b"), unlink("b"), mkdir("d", 0777), rename("d", "e"), rmdir("e");
+  show_events(watcher), SHOW(inotify_rm_watch(watcher, 1)), SHOW(inotify_rm_watch(watcher, 1)), mkdir("d", 0777), show_events(watcher);
+}
+
+CASE(inotify_watches) {
+  int watcher = inotify_init();
+  close(file_with("a", "")), mkdir("d", 0777);
+  SHOW(inotify_add_watch(watcher, "none", IN_MODIFY)), SHOW(inotify_add_watch(watcher, "a", 0));
+  SHOW(inotify_add_watch(watcher, "a", IN_MODIFY | IN_ONLYDIR)), SHOW(inotify_add_watch(eventfd(0, 0), "a", IN_MODIFY));
+  SHOW(inotify_add_watch(watcher, "a", IN_MODIFY)), SHOW(inotify_add_watch(watcher, "a", IN_MODIFY | IN_MASK_CREATE));
+  SHOW(inotify_add_watch(watcher, "a", IN_MOVE_SELF | IN_DELETE_SELF | IN_ATTRIB | IN_MASK_ADD));
+  SHOW(inotify_add_watch(watcher, "d", IN_CREATE | IN_ONESHOT));
+  pid_t child = SPAWN(usleep(1000), write(open("a", O_WRONLY), "x", 1));
+  show_events(watcher), show_end("child", child);
+  rename("a", "b"), unlink("b"), mkdir("d/first", 0777), mkdir("d/second", 0777), show_events(watcher);
 }

@@ -141,5 +141,6 @@ CASE(extended_status) {
   SHOW(extended.stx_atime.tv_nsec), SHOW(extended.stx_mtime.tv_sec), SHOW(extended.stx_uid == plain.st_uid);
   SHOW(makedev(extended.stx_dev_major, extended.stx_dev_minor) == plain.st_dev);
   statx(AT_FDCWD, "b", AT_SYMLINK_NOFOLLOW, STATX_TYPE, &extended), SHOW(S_ISLNK(extended.stx_mode));
+  SHOW(syscall(SYS_utime, "a", (long[]){5, 6})), fstat(fd, &plain), SHOW(plain.st_atime), SHOW(plain.st_mtime);
   SHOW(syscall(SYS_statx, 0, 0L, 0, STATX_ALL, 0L));
 }
