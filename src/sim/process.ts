@@ -38,6 +38,9 @@ export class Process {
   /** Called after each event of a client that is still running. */
   afterTurn: (() => void) | null = null;
 
+  /** Called when it has been paused. No program code may run then. */
+  onPause: (() => void) | null = null;
+
   /** Called once when it has ended, for whatever reason. */
   onEnd: (() => void) | null = null;
 

@@ -269,6 +269,7 @@ export class SimWorld {
 
   pause(machine: Machine): void {
     if (machine.process !== null) machine.process.paused = true;
+    machine.process?.onPause?.();
   }
 
   resume(machine: Machine): void {

@@ -1,12 +1,15 @@
 /** The descriptor table of a process, and what its descriptors refer to. */
 import { Errno } from './errno.ts';
 
+/** What a watcher is called for: new input, room for output, or anything else. */
+export type Change = 'input' | 'output' | 'state';
+
 /**
  * An open file description: a file or a socket. Several descriptors may refer to it, and it is released with
  * the last of them. No call blocks: one that would have to returns `EAGAIN`, and the caller watches.
  */
 export class Description {
-  readonly #watchers = new Set<() => void>();
+  readonly #watchers = new Set<(change: Change) => void>();
   #referenceCount = 0;
 
   /** Whether a descriptor still refers to it. */
@@ -27,13 +30,13 @@ export class Description {
    * Calls `watcher` whenever the readiness may have changed, until the returned function is called. That
    * happens inside the kernel, even while the process is paused, so the watcher must not run program code.
    */
-  watch(watcher: () => void): () => void {
+  watch(watcher: (change: Change) => void): () => void {
     this.#watchers.add(watcher);
     return () => void this.#watchers.delete(watcher);
   }
 
-  protected notify(): void {
-    for (const watcher of this.#watchers) watcher();
+  protected notify(change: Change = 'state'): void {
+    for (const watcher of this.#watchers) watcher(change);
   }
 
   retain(): void {

@@ -160,6 +160,7 @@ function collect(thread: Thread, id: number, { least, most, result, timeout, mas
     onTimeout: take,
     onSignal: 'fail',
     onInterrupt: () => attempt(take) || undefined,
+    onStop: () => attempt(take) || new Errno('EINTR'),
     mask,
   });
 }

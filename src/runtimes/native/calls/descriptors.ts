@@ -7,13 +7,15 @@ import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { OPEN } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
+import { ConnectionSocket } from '../descriptions/connection-socket.ts';
 import { EventFd } from '../descriptions/events.ts';
 import { type Conduit, Pipe, PipeEnd } from '../descriptions/pipe.ts';
 import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
+import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { InputSignal } from '../guest/input-signal.ts';
 import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
-import { Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
+import { Blocked, type Handlers, Notifier, type Outcome, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { describeInterface } from './interfaces.ts';
 
@@ -37,6 +39,8 @@ const O_DIRECT = 0o40000;
 const SETTABLE = OPEN.O_APPEND | OPEN.O_NONBLOCK | O_DIRECT;
 const ONLY_AT_OPEN = OPEN.O_CREAT | OPEN.O_EXCL | OPEN.O_TRUNC | OPEN.O_CLOEXEC;
 const IOCTL = {
+  SIOCOUTQ: 0x5411,
+  SIOCOUTQNSD: 0x894b,
   FIONREAD: 0x541b,
   FIONBIO: 0x5421,
   FIONCLEX: 0x5450,
@@ -76,6 +80,28 @@ function duplicateTo(
   return descriptors.install(description, flags, target);
 }
 
+/** With `SO_LINGER`, the last close of a TCP socket waits until its data has been sent. */
+function close({ process }: Thread, fd: number): Outcome {
+  const socket = process.descriptors.get(fd);
+  process.descriptors.close(fd | 0);
+  if (!(socket instanceof TcpSocket) || socket.isOpen || !socket.lingerNs) return 0;
+  const drained = new Notifier();
+  let result: 0 | undefined;
+  socket.whenDrained(() => {
+    result = 0;
+    drained.notify();
+  });
+  const deadline = process.machine.clock.timeout(socket.lingerNs);
+  const early = { onSignal: 'fail', onInterrupt: () => 0, onStop: () => 0 } as const;
+  return result ?? new Blocked({ attempt: () => result, sources: [drained], deadline, ...early });
+}
+
+/** Only pipes and sockets have queues, and a listener has none. */
+function unreadBytes(stream: Stream): number {
+  if (stream instanceof ConnectionSocket && stream.isListening) fail('EINVAL');
+  return stream.fileType === 0 ? fail('ENOTTY') : stream.readableBytes;
+}
+
 function setCloseOnExec({ process: { descriptors } }: Thread, fd: number, isSet: boolean): void {
   descriptors.closeOnExec[isSet ? 'add' : 'delete'](fd | 0);
 }
@@ -83,10 +109,9 @@ function setCloseOnExec({ process: { descriptors } }: Thread, fd: number, isSet:
 function statusFlags({ process }: Thread, fd: number): number {
   const description = process.descriptors.get(fd);
   if (description instanceof Stream) {
-    const { accessMode, isNonBlocking } = description;
-    return (
-      accessMode | (isNonBlocking ? OPEN.O_NONBLOCK : 0) | (InputSignal.of(description).isOn ? O_ASYNC : 0)
-    );
+    const { accessMode, isNonBlocking, isAppending } = description;
+    const flags = (isNonBlocking ? OPEN.O_NONBLOCK : 0) | (isAppending ? OPEN.O_APPEND : 0);
+    return accessMode | flags | (InputSignal.of(description).isOn ? O_ASYNC : 0);
   }
   return (process.files.fileOf(fd).flags & ~ONLY_AT_OPEN) | OPEN.O_LARGEFILE;
 }
@@ -96,6 +121,7 @@ function setStatusFlags(thread: Thread, fd: number, flags: number): void {
   const description = process.descriptors.get(fd);
   if (description instanceof Stream) {
     description.isNonBlocking = (flags & OPEN.O_NONBLOCK) !== 0;
+    description.isAppending = (flags & OPEN.O_APPEND) !== 0;
     // Only pipes and sockets have a file type.
     if (description.fileType !== 0) InputSignal.of(description).turn(thread, (flags & O_ASYNC) !== 0);
   } else {
@@ -199,7 +225,7 @@ export const DESCRIPTOR_CALLS: Handlers = {
     (fd | 0) === (target | 0)
       ? new Errno('EINVAL')
       : duplicateTo(thread, fd | 0, target | 0, checkFlags(flags, OPEN.O_CLOEXEC)),
-  close: ({ process }, fd) => process.descriptors.close(fd | 0),
+  close,
   close_range(thread, first, last, flags) {
     const { descriptors } = thread.process;
     if (first >>> 0 > last >>> 0) fail('EINVAL');
@@ -221,8 +247,13 @@ export const DESCRIPTOR_CALLS: Handlers = {
       case IOCTL.FIOCLEX:
       case IOCTL.FIONCLEX:
         return setCloseOnExec(thread, fd, (request | 0) === IOCTL.FIOCLEX);
+      case IOCTL.SIOCOUTQ:
+      case IOCTL.SIOCOUTQNSD:
+        if (!(description instanceof Socket)) return new Errno('ENOTTY');
+        if (description instanceof TcpSocket && description.isListening) return new Errno('EINVAL');
+        return memory.write(address, ints(description.unsentBytes));
       case IOCTL.FIONREAD: {
-        if (description instanceof Stream) return memory.write(address, ints(description.readableBytes));
+        if (description instanceof Stream) return memory.write(address, ints(unreadBytes(description)));
         const file = process.files.fileOf(fd);
         return memory.write(address, ints(process.files.stat(file).size - file.position));
       }

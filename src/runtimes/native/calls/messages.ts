@@ -8,7 +8,9 @@ import { ints, longs, readLong } from '../abi/words.ts';
 import { PairedSocket } from '../descriptions/paired-socket.ts';
 import { FAMILY, LEVEL, SOCKET_TYPE } from '../descriptions/socket.ts';
 import { AGAIN } from '../descriptions/stream.ts';
+import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
+import { UnixSocket } from '../descriptions/unix-socket.ts';
 import { Blocked, type Handlers, type Result, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
@@ -87,6 +89,7 @@ function receiveMessage(
     if (!fits || attempt(() => descriptors.requireFree(1)) instanceof Errno) lost = MSG.CTRUNC;
     else fds.push(descriptors.install(description, (flags & MSG.CMSG_CLOEXEC) === 0 ? 0 : OPEN.O_CLOEXEC));
   };
+  if (socket instanceof UnixSocket) socket.latestSender = undefined;
   const report = (count: number): number => {
     const sender = socket.latestSender;
     const length = socket.latestMessageBytes ?? count;
@@ -102,7 +105,13 @@ function receiveMessage(
     return (flags & MSG.TRUNC) === 0 ? count : length;
   };
   const isStream = socket.type === SOCKET_TYPE.STREAM;
-  return receive(thread, socket, spans, { flags: isStream ? flags : flags & ~MSG.WAITALL, report, onPassed });
+  const discards = socket instanceof TcpSocket && (flags & MSG.TRUNC) !== 0;
+  return receive(thread, socket, spans, {
+    flags: isStream ? flags : flags & ~MSG.WAITALL,
+    report,
+    onPassed,
+    discards,
+  });
 }
 
 function messageAt({ memory }: Thread, at: number, flags: number): Message {
@@ -155,6 +164,7 @@ function batch(
     ...wait,
     attempt: after(wait.attempt),
     onInterrupt: after(wait.onInterrupt),
+    onStop: after(wait.onStop),
     onTimeout: () => withRest(wait.onTimeout!()),
   });
 }

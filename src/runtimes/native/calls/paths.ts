@@ -82,7 +82,14 @@ function remove(thread: Thread, directory: number, name: number, flags: number):
 function rename(thread: Thread, from: string, to: string, flags = 0): Outcome {
   const { vfs, paths } = thread.process.files;
   const exists = (path: string): boolean => vfs.locateName(path).entry !== undefined;
-  if (checkFlags(flags, RENAME_NOREPLACE) !== 0 && exists(from) && exists(to)) return new Errno('EEXIST');
+  const isNamed = (path: string): boolean => !vfs.locateName(path).isUnnamed;
+  if (
+    checkFlags(flags, RENAME_NOREPLACE) !== 0 &&
+    isNamed(from) &&
+    exists(to) &&
+    (exists(from) || !isNamed(to))
+  )
+    return new Errno('EEXIST');
   return paths.rename(from, to);
 }
 
@@ -180,6 +187,7 @@ export const PATH_CALLS: Handlers = {
   symlink: (thread, target, name) => symlink(thread, target, CWD, name),
   truncate(thread, name, size) {
     const { files, task } = thread.process;
+    if (size < 0) fail('EINVAL');
     const fd = orFail(files.calls.open(pathAt(thread, CWD, name), OPEN.O_WRONLY, 0));
     try {
       files.resize(fd, size);

@@ -7,7 +7,7 @@ import { checkFlags } from '../abi/flags.ts';
 import { EPOLL_EVENT_BYTES, Epoll } from '../descriptions/epoll.ts';
 import { eventsOf, Stream } from '../descriptions/stream.ts';
 import { timeBytes } from '../guest/clock.ts';
-import { Blocked, type Handlers, type Outcome } from '../guest/outcome.ts';
+import { Blocked, type Handlers, interrupted, type Outcome, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const POLLFD = { bytes: 8, events: 4, revents: 6 } as const;
@@ -43,6 +43,7 @@ function waitFor(
   sources: readonly Description[],
   ready: (isFinal: boolean) => number,
   { timeoutNs, mask, remainder }: PollTimeout,
+  onStop?: Wait['onStop'],
 ): Outcome {
   const { machine, signals } = thread.process;
   const count = ready(timeoutNs === 0);
@@ -62,6 +63,7 @@ function waitFor(
     deadline,
     onTimeout: () => ready(true),
     onSignal: 'fail',
+    onStop,
     mask,
     onEnd,
   });
@@ -134,7 +136,7 @@ function epollWait(thread: Thread, fd: number, result: number, count: number, ti
     thread.memory.write(result, events);
     return events.length / EPOLL_EVENT_BYTES;
   };
-  return waitFor(thread, [epoll], ready, timeout);
+  return waitFor(thread, [epoll], ready, timeout, interrupted);
 }
 
 export const POLL_CALLS: Handlers = {
@@ -160,7 +162,7 @@ export const POLL_CALLS: Handlers = {
     const isAdding = operation === EPOLL_CTL.ADD;
     if (epoll.has(fd | 0, stream) === isAdding) return new Errno(isAdding ? 'EEXIST' : 'ENOENT');
     if (operation === EPOLL_CTL.DEL) return epoll.remove(fd | 0, stream);
-    return epoll.add(fd | 0, stream, thread.memory.read(event, EPOLL_EVENT_BYTES));
+    return epoll.add(fd | 0, stream, thread.memory.read(event, EPOLL_EVENT_BYTES), thread);
   },
   epoll_wait: (thread, fd, result, count, ms) =>
     epollWait(thread, fd, result, count | 0, { timeoutNs: inMs(ms) }),

@@ -3,7 +3,7 @@ import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
 import { ints, longs, padded } from '../abi/words.ts';
 import { AGAIN } from '../descriptions/stream.ts';
-import { Blocked, type Handlers, type Outcome, unsupported } from '../guest/outcome.ts';
+import { Blocked, type Handlers, interrupted, type Outcome, unsupported } from '../guest/outcome.ts';
 import {
   type Operation,
   SEMAPHORE_VALUE_MAX,
@@ -78,6 +78,7 @@ function operate(thread: Thread, id: number, address: number, count: number, tim
       deadline,
       onTimeout: () => AGAIN,
       onSignal: 'fail',
+      onStop: interrupted,
       onEnd: () => void set.waiting.delete(request),
     })
   );

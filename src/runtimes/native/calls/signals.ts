@@ -3,7 +3,7 @@ import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { SENT_BY, SIG } from '../abi/constants.ts';
 import { SignalFd } from '../descriptions/events.ts';
 import { AGAIN } from '../descriptions/stream.ts';
-import { Blocked, type Handlers, type Outcome, PASS, until } from '../guest/outcome.ts';
+import { Blocked, type Handlers, interrupted, type Outcome, PASS, until } from '../guest/outcome.ts';
 import type { GuestProcess } from '../guest/process.ts';
 import { infoBytes, SIGACTION_BYTES, type SignalInfo, setOf } from '../guest/signals.ts';
 import type { Thread } from '../guest/thread.ts';
@@ -74,6 +74,7 @@ export const SIGNAL_CALLS: Handlers = {
       deadline: timeout === 0 ? undefined : process.machine.clock.timeout(memory.timeNs(timeout)),
       onTimeout: () => AGAIN,
       onSignal: 'fail',
+      onStop: interrupted,
     });
   },
   signalfd: (thread, fd, set) => signalFd(thread, fd, set, 0),

@@ -3,6 +3,7 @@
 import { Errno, errnoNumber, fail } from '../../../sim/kernel/errno.ts';
 import { SocketFiles } from '../../../sim/kernel/fs/socket-files.ts';
 import { type SocketAddress, UNIX_PORT } from '../../../sim/kernel/net/addresses.ts';
+import { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
 import { NS_PER_US, POLL } from '../abi/constants.ts';
 import { decodeAddress, encodeAddress } from '../abi/socket-address.ts';
@@ -11,10 +12,19 @@ import { ConnectionSocket } from '../descriptions/connection-socket.ts';
 import { NetlinkSocket } from '../descriptions/netlink-socket.ts';
 import { PairedSocket } from '../descriptions/paired-socket.ts';
 import { FAMILY, LEVEL, OPTION, optionKey, SHUT, SOCKET_TYPE, Socket } from '../descriptions/socket.ts';
+import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
+import { UnixSocket } from '../descriptions/unix-socket.ts';
 import { timeBytes } from '../guest/clock.ts';
 import { interfacesOf } from '../guest/interfaces.ts';
-import { Blocked, type Handlers, type Outcome, type Result, unsupported } from '../guest/outcome.ts';
+import {
+  Blocked,
+  type Handlers,
+  interrupted,
+  type Outcome,
+  type Result,
+  unsupported,
+} from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { onStream, wouldBlock } from './transfer.ts';
 
@@ -25,6 +35,14 @@ const TCP_STATE = { ESTABLISHED: 1, CLOSE: 7, CLOSE_WAIT: 8, LISTEN: 10 } as con
 const TCP_INFO_BYTES = 232;
 const ADDRESS_BYTES_MAX = 128;
 const POSITIVE_OPTIONS: readonly number[] = [OPTION.KEEPIDLE, OPTION.KEEPINTVL, OPTION.KEEPCNT];
+const FLAG_OPTIONS: readonly number[] = [
+  OPTION.REUSEADDR,
+  OPTION.REUSEPORT,
+  OPTION.KEEPALIVE,
+  OPTION.NODELAY,
+  OPTION.CORK,
+  OPTION.V6ONLY,
+];
 const TIMEOUTS: Readonly<Record<number, 'receive' | 'send'>> = {
   [OPTION.RCVTIMEO]: 'receive',
   [OPTION.SNDTIMEO]: 'send',
@@ -83,8 +101,10 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
   const isUdp = kind === SOCKET_TYPE.DGRAM && family !== FAMILY.UNIX;
   // Only a pair of Unix sockets can exchange messages. Others are for a system daemon, and there is none.
   if (!isUdp && kind !== SOCKET_TYPE.STREAM) return new Errno('EPROTONOSUPPORT');
-  const Kind = isUdp ? UdpSocket : ConnectionSocket;
-  return process.descriptors.install(new Kind(process.machine.stack, family, type), type);
+  const { stack } = process.machine;
+  const Kind = family === FAMILY.UNIX ? UnixSocket : TcpSocket;
+  const socket = isUdp ? new UdpSocket(stack, family, type) : new Kind(new StreamSocket(stack), family, type);
+  return process.descriptors.install(socket, type);
 }
 
 function unlessSharing(socket: Socket, error: Errno | undefined): Errno | undefined {
@@ -142,12 +162,13 @@ function connect(thread: Thread, fd: number, at: number, length: number): Outcom
     sources: [socket],
     deadline: timeoutNs > 0 ? machine.clock.timeout(timeoutNs) : undefined,
     onTimeout: () => new Errno('EINPROGRESS'),
-    onSignal: isUnix ? 'defer' : 'restart',
+    onSignal: isUnix ? 'defer' : timeoutNs > 0 ? 'fail' : 'restart',
+    onStop: isUnix || timeoutNs === 0 ? undefined : interrupted,
   });
 }
 
 function tcpState(socket: Socket): number {
-  if (!(socket instanceof ConnectionSocket) || socket.family === FAMILY.UNIX) fail('ENOTSUP');
+  if (!(socket instanceof TcpSocket)) fail('ENOTSUP');
   if (socket.remote === undefined) return socket.isListening ? TCP_STATE.LISTEN : TCP_STATE.CLOSE;
   return (socket.events() & POLL.RDHUP) === 0 ? TCP_STATE.ESTABLISHED : TCP_STATE.CLOSE_WAIT;
 }
@@ -171,6 +192,8 @@ function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
     case OPTION.RCVBUF:
       // Linux doubles what was set, for its own bookkeeping.
       return ints(socket.option(key) * (socket.options.has(key) ? 2 : 1));
+    case OPTION.RCVLOWAT:
+      return ints(socket.option(key) || 1);
     case OPTION.DOMAIN:
       return ints(socket.family);
     case OPTION.ACCEPTCONN:
@@ -183,6 +206,7 @@ function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
     case OPTION.SNDTIMEO:
       return timeBytes(socket.timeoutsNs[TIMEOUTS[key]!], NS_PER_US);
     default:
+      if (FLAG_OPTIONS.includes(key)) return ints(socket.option(key) === 0 ? 0 : 1);
       return socket.options.get(key) ?? (key === OPTION.LINGER ? ints(0, 0) : ints(socket.option(key)));
   }
 }
@@ -202,7 +226,9 @@ export const SOCKET_CALLS: Handlers = {
     const local = addressAt(thread, socket, at, length);
     if (!isNamedByFile(local)) return unlessSharing(socket, socket.bind(local));
     const name = givenAddress(thread, socket, at, length);
-    return new SocketFiles(thread.process.files.vfs).create(local.address) ?? socket.bind(local, name);
+    const files = new SocketFiles(thread.process.files.vfs);
+    if (socket.local !== undefined && !files.exists(local.address)) return new Errno('EINVAL');
+    return files.create(local.address) ?? socket.bind(local, name);
   },
   listen(thread, fd) {
     const socket = connectionOf(thread, fd);
@@ -232,7 +258,7 @@ export const SOCKET_CALLS: Handlers = {
     const direction = TIMEOUTS[key];
     if (direction !== undefined) socket.timeoutsNs[direction] = thread.memory.timeNs(value, NS_PER_US);
     socket.options.set(key, thread.memory.read(value, length | 0));
-    return socket.applyOptions();
+    return socket.applyOptions(key);
   },
   getsockopt(thread, fd, level, name, result, lengthAt) {
     const value = optionOf(thread, socketOf(thread, fd), keyOf(level, name));

@@ -1,9 +1,10 @@
 /** The system calls that read and write, on any kind of descriptor. */
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
+import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
-import { Blocked, type Handlers, type Result, type Wait } from '../guest/outcome.ts';
+import { Blocked, type Handlers, interrupted, type Result, type Wait } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
 
@@ -17,16 +18,15 @@ export interface StreamCall {
   readonly flags: number;
   /** Undefined if it would block. */
   readonly attempt: () => Result | undefined;
-  /** What has been transferred so far. */
-  readonly doneBytes?: () => number;
+  /** The result if the call ends early; undefined while nothing has been transferred. */
+  readonly partial?: () => Result | undefined;
 }
 
 /** Blocks unless the descriptor or the flags say otherwise. */
 export function onStream(thread: Thread, call: StreamCall): Result | Blocked {
-  const { stream, direction, flags, attempt, doneBytes } = call;
+  const { stream, direction, flags, attempt, partial = () => undefined } = call;
   const result = attempt();
   if (result !== undefined) return result;
-  const partial = (): number | undefined => doneBytes?.() || undefined;
   if (stream.isNonBlocking || (flags & MSG.DONTWAIT) !== 0) return partial() ?? AGAIN;
   const timeoutNs = stream.timeoutsNs[direction];
   const deadline: Deadline | undefined =
@@ -43,6 +43,7 @@ export function onStream(thread: Thread, call: StreamCall): Result | Blocked {
     onTimeout,
     onSignal,
     onInterrupt: partial,
+    onStop: deadline === undefined ? partial : () => partial() ?? interrupted(),
     onEnd,
   });
 }
@@ -60,28 +61,35 @@ interface Reception {
   /** Gets the count, and returns the result of the call. */
   readonly report?: (count: number) => Result;
   readonly onPassed?: OnPassed;
+  /** The data is not copied to the guest. */
+  readonly discards?: boolean;
 }
 
 export function receive(
   thread: Thread,
   stream: Stream,
   spans: readonly Span[],
-  { flags = 0, report = (count) => count, onPassed }: Reception = {},
+  { flags = 0, report = (count) => count, onPassed, discards = false }: Reception = {},
 ): Result | Blocked {
   const length = lengthOf(spans);
   const isPeek = (flags & MSG.PEEK) !== 0;
-  const needsAll = (flags & MSG.WAITALL) !== 0 && !isPeek;
+  const needed = (flags & MSG.WAITALL) === 0 ? Math.min(length, stream.lowWaterBytes) : length;
   let done = 0;
+  const partial = (): Result | undefined => (done === 0 ? undefined : report(done));
   const attempt = (): Result | undefined => {
+    // A peek starts at the first byte each time.
+    if (isPeek) done = 0;
     for (;;) {
+      if (done > 0 && stream.hasFailed && stream.readableBytes === 0) return report(done);
       const bytes = stream.receive(length - done, isPeek, thread, onPassed);
-      if (bytes instanceof Errno) return wouldBlock(bytes) ? undefined : done || bytes;
-      thread.memory.scatter(spans, bytes, done);
+      if (bytes instanceof Errno) return wouldBlock(bytes) ? undefined : (partial() ?? bytes);
+      if (!discards) thread.memory.scatter(spans, bytes, done);
       done += bytes.length;
-      if (!needsAll || done === length || bytes.length === 0) return report(done);
+      if (done >= needed || bytes.length === 0) return report(done);
+      if (isPeek) return stream.waitsToPeek ? undefined : report(done);
     }
   };
-  return onStream(thread, { stream, direction: 'receive', flags, attempt, doneBytes: () => done });
+  return onStream(thread, { stream, direction: 'receive', flags, attempt, partial });
 }
 
 export function signalBrokenPipe(thread: Thread, error: Errno): Errno {
@@ -104,6 +112,7 @@ export function send(
     do {
       // A pending kill may strike here.
       if (!task.live()) return 0;
+      if (done > 0 && stream.hasFailed) return done;
       const count = offer(bytes.subarray(done));
       if (wouldBlock(count)) return undefined;
       if (count instanceof Errno) {
@@ -114,13 +123,13 @@ export function send(
     } while (done < bytes.length);
     return done;
   };
-  return onStream(thread, { stream, direction: 'send', flags, attempt, doneBytes: () => done });
+  return onStream(thread, { stream, direction: 'send', flags, attempt, partial: () => done || undefined });
 }
 
 /** Undefined for a file. A null position is the description's own. */
 function streamOf({ process }: Thread, fd: number, position: number | null): Stream | undefined {
-  const description = process.descriptors.get(fd);
   if (position !== null && position < 0) fail('EINVAL');
+  const description = process.descriptors.get(fd);
   if (!(description instanceof Stream)) return undefined;
   return position === null ? description : fail('ESPIPE');
 }
@@ -154,6 +163,7 @@ export function read(
 ): Result | Blocked {
   const { position, flags } = placement;
   const stream = streamOf(thread, fd, position);
+  if (stream instanceof Socket && lengthOf(spans) === 0) return 0;
   if (stream !== undefined) return receive(thread, stream, spans, { flags: waitingOf(flags) });
   const { files } = thread.process;
   const bytes = files.read(fd | 0, lengthOf(spans), position);

@@ -1,14 +1,21 @@
 /** An epoll instance. An interest is examined only after its description has changed. */
+import type { Change } from '../../../sim/kernel/descriptors.ts';
 import { fail } from '../../../sim/kernel/errno.ts';
 import { POLL } from '../abi/constants.ts';
 import { ints } from '../abi/words.ts';
 import type { Thread } from '../guest/thread.ts';
-import { eventsOf, Stream } from './stream.ts';
+import { eventsOf, NORMAL, Stream } from './stream.ts';
 
 const EPOLLONESHOT = 1 << 30;
 const EPOLLET = 1 << 31;
 export const EPOLL_EVENT_BYTES = 12;
 const NO_EVENTS = Buffer.alloc(0);
+/** A change is an edge only for an interest in one of these events. */
+const CONCERNED: Readonly<Record<Change, number>> = {
+  input: POLL.IN | NORMAL.read,
+  output: POLL.OUT | NORMAL.write,
+  state: POLL.ERR | POLL.HUP,
+};
 
 interface Interest {
   readonly stream: Stream;
@@ -23,7 +30,15 @@ export class Epoll extends Stream {
   readonly #changed = new Set<Interest>();
 
   events(thread: Thread): number {
-    return [...this.#changed].some((interest) => readyEvents(interest, thread) !== 0) ? POLL.IN : 0;
+    for (const interest of this.#changed) {
+      if (readyEvents(interest, thread) !== 0) return POLL.IN;
+      this.#changed.delete(interest);
+    }
+    return 0;
+  }
+
+  override get hasNormalBits(): boolean {
+    return true;
   }
 
   has(fd: number, stream: Stream): boolean {
@@ -37,18 +52,19 @@ export class Epoll extends Stream {
   }
 
   /** `event` is a `struct epoll_event`. */
-  add(fd: number, stream: Stream, event: Buffer): void {
+  add(fd: number, stream: Stream, event: Buffer, thread: Thread): void {
     if (stream === this) fail('EINVAL');
     if (stream instanceof Epoll && stream.#watches(this)) fail('ELOOP');
     this.remove(fd, stream);
-    const onChange = (): void => {
+    const onChange = (change: Change): void => {
+      if ((interest.events & CONCERNED[change]) === 0) return;
       this.#changed.add(interest);
-      this.notify();
+      this.notify('input');
     };
     const events = event.readInt32LE() | POLL.ERR | POLL.HUP;
     const interest = { stream, events, data: event.subarray(4), unwatch: stream.watch(onChange) };
     this.#interests.set(fd, [...this.#interests.get(fd)!, interest]);
-    onChange();
+    if (readyEvents(interest, thread) !== 0) onChange('state');
   }
 
   remove(fd: number, stream: Stream): void {

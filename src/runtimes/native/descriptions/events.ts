@@ -35,7 +35,7 @@ export class EventFd extends Stream {
     if (this.#count === 0n) return AGAIN;
     const taken = this.#isSemaphore ? 1n : this.#count;
     this.#count -= taken;
-    this.notify();
+    this.notify('output');
     return new Uint8Array(BigUint64Array.of(taken).buffer);
   }
 
@@ -44,7 +44,7 @@ export class EventFd extends Stream {
     if (added === undefined || added > COUNTER_MAX) return new Errno('EINVAL');
     if (this.#count + added > COUNTER_MAX) return AGAIN;
     this.#count += added;
-    this.notify();
+    this.notify('input');
     return COUNTER_BYTES;
   }
 }

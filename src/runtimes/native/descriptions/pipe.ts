@@ -30,8 +30,6 @@ export class Conduit {
   readonly departures = new Notifier();
   hasReader = true;
   hasWriter = true;
-  /** The writer has closed its socket with unread data, and the reader has not been told yet. */
-  isReset = false;
   capacity: number;
   readonly #queue = new ByteQueue();
   /** The lengths of the messages in the queue, if it keeps them apart. */

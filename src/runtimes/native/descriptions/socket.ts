@@ -32,6 +32,8 @@ export const OPTION = {
   ACCEPTCONN: optionKey(LEVEL.SOCKET, 30),
   PROTOCOL: optionKey(LEVEL.SOCKET, 38),
   DOMAIN: optionKey(LEVEL.SOCKET, 39),
+  NODELAY: optionKey(LEVEL.TCP, 1),
+  CORK: optionKey(LEVEL.TCP, 3),
   MAXSEG: optionKey(LEVEL.TCP, 2),
   KEEPIDLE: optionKey(LEVEL.TCP, 4),
   KEEPINTVL: optionKey(LEVEL.TCP, 5),
@@ -61,6 +63,7 @@ export abstract class Socket extends Stream {
   latestMessageBytes: number | undefined;
   /** Of that message, if it has an address. */
   latestSender: SocketAddress | undefined;
+  protected readonly isShut = { read: false, write: false };
 
   /** `type` may have flags. */
   constructor(family: number, type: number) {
@@ -80,6 +83,20 @@ export abstract class Socket extends Stream {
 
   override get raisesSigpipe(): boolean {
     return this.type === SOCKET_TYPE.STREAM;
+  }
+
+  override get lowWaterBytes(): number {
+    return this.type === SOCKET_TYPE.STREAM ? this.option(OPTION.RCVLOWAT) >>> 0 || 1 : 1;
+  }
+
+  /** What is in its send buffer. */
+  get unsentBytes(): number {
+    return 0;
+  }
+
+  protected markShut(how: number): void {
+    this.isShut.read ||= how !== SHUT.WR;
+    this.isShut.write ||= how !== SHUT.RD;
   }
 
   get protocol(): number {
@@ -102,8 +119,8 @@ export abstract class Socket extends Stream {
     return this.family === FAMILY.INET6 && this.option(OPTION.V6ONLY) !== 0 && familyOf(address) === 'IPv4';
   }
 
-  /** Called after an option was set. */
-  applyOptions(): void {}
+  /** Called after an option was set, with its key. */
+  applyOptions(_key?: number): void {}
 
   bind(_at: SocketAddress, _name?: SocketAddress): Errno | undefined {
     return new Errno('EINVAL');

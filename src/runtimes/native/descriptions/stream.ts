@@ -7,13 +7,15 @@ import type { Thread } from '../guest/thread.ts';
 export const AGAIN: Errno = new Errno('EAGAIN');
 export const END_OF_DATA: Uint8Array = new Uint8Array(0);
 /** POLLRDNORM and POLLWRNORM say the same as POLLIN and POLLOUT. */
-const NORMAL = { read: 0x40, write: 0x100 } as const;
+export const NORMAL = { read: 0x40, write: 0x100 } as const;
 
 /** Gets each description that was sent with the data, and must retain those that it keeps. */
 export type OnPassed = (description: Description) => void;
 
 export abstract class Stream extends Description {
   isNonBlocking: boolean;
+  /** `O_APPEND`, which has no effect here. */
+  isAppending = false;
   /** Of `SO_RCVTIMEO` and `SO_SNDTIMEO`; 0 for none. */
   readonly timeoutsNs = { receive: 0, send: 0 };
 
@@ -38,6 +40,26 @@ export abstract class Stream extends Description {
     return 0;
   }
 
+  /** How much a blocking read waits for. */
+  get lowWaterBytes(): number {
+    return 1;
+  }
+
+  /** Whether a peek waits for more data than there is. */
+  get waitsToPeek(): boolean {
+    return false;
+  }
+
+  /** A call that has transferred a part then returns, and leaves the error to the next one. */
+  get hasFailed(): boolean {
+    return false;
+  }
+
+  /** Whether it reports `NORMAL` too, as pipes and sockets do. */
+  get hasNormalBits(): boolean {
+    return this.fileType !== 0;
+  }
+
   /** Whether a write that fails with `EPIPE` also raises `SIGPIPE`. */
   get raisesSigpipe(): boolean {
     return true;
@@ -57,6 +79,7 @@ export abstract class Stream extends Description {
 /** A file is always ready. */
 export function eventsOf(description: Description, thread: Thread): number {
   const events = description instanceof Stream ? description.events(thread) : POLL.IN | POLL.OUT;
+  if (description instanceof Stream && !description.hasNormalBits) return events;
   return (
     events | ((events & POLL.IN) === 0 ? 0 : NORMAL.read) | ((events & POLL.OUT) === 0 ? 0 : NORMAL.write)
   );

@@ -1,10 +1,10 @@
 /** A UDP socket of a guest. */
-import { Errno } from '../../../sim/kernel/errno.ts';
+import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
 import { destinationOf, isWildcard, type SocketAddress } from '../../../sim/kernel/net/addresses.ts';
 import { type Datagram, DatagramSocket } from '../../../sim/kernel/net/datagram-socket.ts';
 import type { NetworkStack } from '../../../sim/kernel/net/stack.ts';
 import { POLL } from '../abi/constants.ts';
-import { FAMILY, SHUT, Socket } from './socket.ts';
+import { FAMILY, Socket } from './socket.ts';
 import { END_OF_DATA } from './stream.ts';
 
 export class UdpSocket extends Socket {
@@ -13,14 +13,20 @@ export class UdpSocket extends Socket {
   #peeked: Datagram | undefined;
   /** As the program gave it. */
   #boundAddress: string | undefined;
-  readonly #isShut = { read: false, write: false };
+  /** A port that the program has not chosen is given up with the connection. */
+  #hasChosenPort = false;
+  #isRefused = false;
 
   constructor(stack: NetworkStack, family: number, type: number) {
     super(family, type);
     this.#stack = stack;
     this.#inner = new DatagramSocket(stack, family === FAMILY.INET ? 'IPv4' : 'IPv6');
     this.#inner.retain();
-    this.#inner.watch(() => this.notify());
+    this.#inner.watch((change) => this.notify(change));
+    this.#inner.onRefused = () => {
+      this.#isRefused = true;
+      this.notify();
+    };
   }
 
   /** Programs connect a UDP socket to learn their own address. */
@@ -37,9 +43,10 @@ export class UdpSocket extends Socket {
   }
 
   events(): number {
-    const { read, write } = this.#isShut;
+    const { read, write } = this.isShut;
     const ended = read ? POLL.IN | POLL.RDHUP | (write ? POLL.HUP : 0) : 0;
-    return ended | POLL.OUT | (this.#peeked !== undefined || this.#inner.isReadable ? POLL.IN : 0);
+    const error = this.#isRefused ? POLL.ERR : 0;
+    return ended | error | POLL.OUT | (this.#peeked !== undefined || this.#inner.isReadable ? POLL.IN : 0);
   }
 
   /** Of the next datagram. */
@@ -52,7 +59,19 @@ export class UdpSocket extends Socket {
     const result = this.#inner.bind(this.claimed(at));
     if (result instanceof Errno) return result;
     this.#boundAddress = at.address;
+    this.#hasChosenPort = at.port !== 0;
     return undefined;
+  }
+
+  #bindIfUnbound(): void {
+    if (this.#inner.local !== null) return;
+    this.bind({ address: this.#boundAddress ?? (this.family === FAMILY.INET ? '0.0.0.0' : '::'), port: 0 });
+  }
+
+  override takeError(): ErrnoCode | null {
+    const isRefused = this.#isRefused;
+    this.#isRefused = false;
+    return isRefused ? 'ECONNREFUSED' : null;
   }
 
   #reaches(to: SocketAddress): boolean {
@@ -62,8 +81,8 @@ export class UdpSocket extends Socket {
   /** Null disconnects it. */
   connect(to: SocketAddress | null): Errno | 0 {
     if (to !== null && !this.#reaches(to)) return new Errno('ENETUNREACH');
-    if (this.#inner.local === null)
-      this.bind({ address: this.family === FAMILY.INET ? '0.0.0.0' : '::', port: 0 });
+    if (to !== null) this.#bindIfUnbound();
+    else if (!this.#hasChosenPort) this.#inner.unbind();
     this.#inner.remote = to;
     return 0;
   }
@@ -76,24 +95,30 @@ export class UdpSocket extends Socket {
 
   /** After a shutdown, only a call that would block reports the end. */
   override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+    const error = this.takeError();
+    if (error !== null) return new Errno(error);
     const datagram = this.#next(isPeek);
     const isEmpty = datagram instanceof Errno;
     this.latestSender = isEmpty ? undefined : datagram.from;
     this.latestMessageBytes = isEmpty ? 0 : datagram.data.length;
     if (!isEmpty) return datagram.data.subarray(0, bytesMax);
-    return this.#isShut.read && !this.isNonBlocking ? END_OF_DATA : datagram;
+    return this.isShut.read && !this.isNonBlocking ? END_OF_DATA : datagram;
   }
 
   override send(bytes: Uint8Array, to = this.remote): number | Errno {
+    this.#bindIfUnbound();
     if (to === undefined) return new Errno('EDESTADDRREQ');
     if (!this.#reaches(to)) return new Errno('ENETUNREACH');
-    return this.#isShut.write ? new Errno('EPIPE') : this.#inner.send(bytes, to);
+    const error = this.takeError() ?? (this.isShut.write ? 'EPIPE' : null);
+    const count = error === null ? this.#inner.send(bytes, to) : new Errno(error);
+    // The datagram has left the send buffer.
+    if (!(count instanceof Errno)) this.notify('output');
+    return count;
   }
 
   /** It takes effect even if it fails, and programs rely on that to wake a reader. */
   shutdown(how: number): Errno | undefined {
-    this.#isShut.read ||= how !== SHUT.WR;
-    this.#isShut.write ||= how !== SHUT.RD;
+    this.markShut(how);
     this.notify();
     return this.remote === undefined ? new Errno('ENOTCONN') : undefined;
   }

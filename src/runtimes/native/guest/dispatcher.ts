@@ -108,9 +108,12 @@ export class Dispatcher {
 
   #advance(thread: Thread, wait: Wait, isRetry: boolean): void {
     const { clock } = this.#machine;
+    const { wasStopped } = thread;
+    thread.wasStopped = false;
     let result: Result | undefined;
     try {
-      if (isRetry) result = wait.attempt?.();
+      if (wasStopped) result = wait.onStop?.();
+      if (isRetry) result ??= wait.attempt?.();
       if (result === undefined && wait.deadline !== undefined && clock.remainingNs(wait.deadline) === 0)
         result = wait.onTimeout?.() ?? 0;
     } catch (error) {

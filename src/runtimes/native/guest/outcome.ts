@@ -1,6 +1,6 @@
 /** What the handler of a system call returns, and how it waits. */
 import type { Description } from '../../../sim/kernel/descriptors.ts';
-import type { Errno } from '../../../sim/kernel/errno.ts';
+import { Errno } from '../../../sim/kernel/errno.ts';
 import type { Deadline } from './clock.ts';
 import type { Thread } from './thread.ts';
 
@@ -62,12 +62,19 @@ export interface Wait {
   readonly onSignal: 'fail' | 'restart' | 'repeat' | 'defer';
   /** A result in place of `EINTR`, such as that of a partial write. */
   readonly onInterrupt?: () => Result | undefined;
+  /** The result if the process was paused meanwhile. Without one, the call continues, as most do on Linux. */
+  readonly onStop?: (() => Result | undefined) | undefined;
   /** Replaces the thread's signal mask while it waits. */
   readonly mask?: bigint | undefined;
   /** Called however the wait ends. */
   readonly onEnd?: () => void;
   /** The thread has not asked to wait. */
   readonly isBackoff?: boolean;
+}
+
+/** The `onStop` of the calls that signal(7) lists: they fail although no handler has run. */
+export function interrupted(): Errno {
+  return new Errno('EINTR');
 }
 
 export class Blocked {

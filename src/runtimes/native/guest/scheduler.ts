@@ -29,6 +29,9 @@ export class Scheduler {
     this.#machine = machine;
     this.#random = machine.kernel.world.noise(`scheduler ${machine.incarnation.machine.label}`);
     this.#dispatcher = new Dispatcher(machine);
+    machine.incarnation.onPause = () => {
+      for (const { threads } of machine.processes.values()) for (const thread of threads) thread.onPause();
+    };
   }
 
   add(thread: Thread): void {

@@ -35,6 +35,8 @@ export class Thread {
   savedRegisters: Registers | null = null;
   /** The word that is cleared when it ends, which wakes a thread that joins it. */
   exitFutex = 0;
+  /** A pause has woken it, and its call has not noticed that yet. */
+  wasStopped = false;
   #isAsleep = false;
   #unwatch: readonly (() => void)[] = [];
   #timer: SimEvent | null = null;
@@ -99,6 +101,13 @@ export class Thread {
     this.#unwatch = wait.sources?.map((source) => source.watch(this.wake)) ?? [];
     if (wait.deadline !== undefined)
       this.#timer = this.process.machine.clock.wakeAt(wait.deadline, this.wake);
+  }
+
+  /** Its process is being paused. It continues after the pause. */
+  onPause(): void {
+    if (!this.#isAsleep || this.wait?.onStop === undefined) return;
+    this.wasStopped = true;
+    this.wake();
   }
 
   /** It tries its call again in its next turn. */

@@ -175,6 +175,8 @@ function bind(server: Server, at: SocketAddress, unixName?: SocketAddress): void
   network.host.onListen?.();
   const fileError = isFile(at) ? network.socketFiles.create(at.address) : undefined;
   const socket = new StreamSocket(network.stack);
+  // libuv sets `SO_REUSEADDR` on every TCP socket that it binds.
+  socket.reuse.address = true;
   const bound = fileError ?? socket.listen(at);
   if (bound instanceof Errno) {
     // libuv reports a missing directory as `EACCES`.

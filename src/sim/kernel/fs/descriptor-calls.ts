@@ -75,7 +75,7 @@ export class DescriptorCalls {
       const location = vfs.locate(path, !isExclusive && (flags & O_NOFOLLOW) === 0);
       if (isExclusive && location.entry !== undefined) fail('EEXIST');
       const entry = location.entry ?? this.#create(location, flags, mode);
-      if (entry instanceof Symlink) fail('ELOOP');
+      if (entry instanceof Symlink) fail((flags & O_DIRECTORY) === 0 ? 'ELOOP' : 'ENOTDIR');
       const volume = vfs.opened(location, entry, (flags & (O_WRONLY | O_RDWR | O_TRUNC)) !== 0);
       const file = new OpenFile(entry, volume, location.path, flags);
       if (entry instanceof Directory) {

@@ -1,5 +1,5 @@
 /** A UDP socket. Datagrams may be lost, duplicated and reordered. */
-import { hashBytes } from '../../../core/random.ts';
+import { hashBytes, hashString } from '../../../core/random.ts';
 import { LOST } from '../../network.ts';
 import { Channel } from '../descriptors.ts';
 import { Errno } from '../errno.ts';
@@ -8,6 +8,7 @@ import type { NetworkStack } from './stack.ts';
 
 const DATAGRAM_BYTES_MAX = 65_507;
 const HEADER_BYTES = 28;
+const UNREACHABLE = 'icmp port unreachable';
 /** Linux's default. */
 const BUFFER_BYTES = 212_992;
 
@@ -22,6 +23,8 @@ export class DatagramSocket extends Channel {
   readonly bufferBytes = { receive: BUFFER_BYTES, send: BUFFER_BYTES };
   /** If set, the socket is connected, and drops the datagrams of other senders. */
   remote: SocketAddress | null = null;
+  /** If set, it is called when no socket has taken a datagram for `remote`. */
+  onRefused: (() => void) | null = null;
   #local: SocketAddress | null = null;
   readonly #stack: NetworkStack;
   readonly #family: 'IPv4' | 'IPv6';
@@ -50,15 +53,38 @@ export class DatagramSocket extends Channel {
     return bound;
   }
 
-  #enqueue(data: Uint8Array, from: SocketAddress): void {
-    const { remote } = this;
-    if (remote !== null && (destinationOf(remote.address) !== from.address || remote.port !== from.port))
-      return;
-    if (this.#queuedBytes + data.length > this.bufferBytes.receive) return;
+  unbind(): void {
+    if (this.#local !== null) this.#stack.udp.unbind(this.#local);
+    this.#local = null;
+  }
+
+  #isConnectedTo({ address, port }: SocketAddress): boolean {
+    return (
+      this.remote !== null && destinationOf(this.remote.address) === address && this.remote.port === port
+    );
+  }
+
+  #enqueue(data: Uint8Array, from: SocketAddress): boolean {
+    if (this.remote !== null && !this.#isConnectedTo(from)) return false;
+    if (this.#queuedBytes + data.length > this.bufferBytes.receive) return true;
     this.#queuedBytes += data.length;
     const isMapped = this.#family === 'IPv6' && familyOf(from.address) === 'IPv4';
     this.#queue.push({ data, from: isMapped ? { ...from, address: MAPPED_PREFIX + from.address } : from });
-    this.notify();
+    this.notify('input');
+    return true;
+  }
+
+  /** The peer's kernel responds to a datagram that no socket has taken. Only a connected socket notices. */
+  #refuse(peer: NetworkStack, from: SocketAddress, to: SocketAddress): void {
+    if (this.onRefused === null || !this.#isConnectedTo(to)) return;
+    peer.transmit(this.#stack, {
+      digest: hashString(UNREACHABLE),
+      bytes: 2 * HEADER_BYTES,
+      notBeforeNs: 0,
+      ports: [to.port, from.port],
+      describe: () => ({ kind: UNREACHABLE, port: to.port }),
+      arrive: () => this.#isConnectedTo(to) && this.onRefused?.(),
+    });
   }
 
   receive(): Datagram | Errno {
@@ -95,7 +121,7 @@ export class DatagramSocket extends Channel {
         notBeforeNs: 0,
         ports: [from.port, to.port],
         describe: () => ({ kind: 'udp', port: to.port, bytes: data.length }),
-        arrive: () => peer.udp.find(to)?.receive(data, from),
+        arrive: () => peer.udp.find(to)?.receive(data, from) || this.#refuse(peer, from, to),
       });
       const { actions } = stack.world;
       if (actions === null) return;

@@ -15,10 +15,13 @@ export class PortTable<T> {
     this.#ownAddress = ownAddress;
   }
 
+  isLocal(address: string): boolean {
+    return isWildcard(address) || isLoopback(address) || address === this.#ownAddress;
+  }
+
   /** Port 0 selects a free port. */
   bind({ address, port: wanted }: SocketAddress, socket: T): SocketAddress | Errno {
-    const isLocal = isWildcard(address) || isLoopback(address) || address === this.#ownAddress;
-    if (wanted !== UNIX_PORT && !isLocal) return new Errno('EADDRNOTAVAIL');
+    if (wanted !== UNIX_PORT && !this.isLocal(address)) return new Errno('EADDRNOTAVAIL');
     const port = wanted === 0 ? this.ephemeralPort() : wanted;
     const sockets = this.#bound.get(port) ?? new Map<string, T>();
     for (const other of sockets.keys())
@@ -38,10 +41,11 @@ export class PortTable<T> {
     return undefined;
   }
 
-  ephemeralPort(): number {
-    for (;;) {
+  /** It skips the ports for which `isAvoided` holds, unless that is all of them. */
+  ephemeralPort(isAvoided?: (port: number) => boolean): number {
+    for (let tries = 0; ; tries++) {
       const port = EPHEMERAL_FIRST + (this.#ephemeralCount++ % EPHEMERAL_COUNT);
-      if (!this.#bound.has(port)) return port;
+      if (!this.#bound.has(port) && (tries >= EPHEMERAL_COUNT || !isAvoided?.(port))) return port;
     }
   }
 }

@@ -14,6 +14,7 @@ import { Middlebox } from './middlebox.ts';
 import { PortTable } from './port-table.ts';
 import { Resolver } from './resolver.ts';
 import type { Acceptor, Endpoint } from './tcp.ts';
+import { TcpPorts } from './tcp-ports.ts';
 
 /** A packet that knows what happens when it arrives. No program code may run then. */
 export interface KernelPacket extends Packet {
@@ -21,7 +22,8 @@ export interface KernelPacket extends Packet {
 }
 
 export interface DatagramReceiver {
-  receive(data: Uint8Array, from: SocketAddress): void;
+  /** False if the socket is connected to another sender. */
+  receive(data: Uint8Array, from: SocketAddress): boolean;
 }
 
 export class NetworkStack {
@@ -31,6 +33,7 @@ export class NetworkStack {
   readonly random: Random;
   /** TCP ports and Unix socket paths. */
   readonly listeners: PortTable<Acceptor>;
+  readonly tcpPorts: TcpPorts = new TcpPorts(() => this.world.nowNs);
   readonly udp: PortTable<DatagramReceiver>;
   /** The endpoints that wait to retransmit a lost segment. */
   readonly backingOff = new Set<Endpoint>();
@@ -59,6 +62,7 @@ export class NetworkStack {
     this.#process.handler = { onMessage: (_: NodeId, packet: KernelPacket) => packet.arrive() };
     machine.onPowerOff = () => {
       for (const endpoint of this.#endpoints()) endpoint.vanish();
+      this.tcpPorts.clear();
     };
   }
 

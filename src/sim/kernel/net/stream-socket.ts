@@ -4,13 +4,20 @@ import { Errno, type ErrnoCode } from '../errno.ts';
 import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import type { NetworkStack } from './stack.ts';
 import { Endpoint, type Probing } from './tcp.ts';
+import type { PortClaim, Reuse } from './tcp-ports.ts';
 
 const END_OF_DATA = new Uint8Array(0);
 
 export class StreamSocket extends Channel {
   /** `SO_LINGER` with a time of 0. */
   resetsOnClose = false;
+  readonly reuse: Reuse = { address: false, port: false };
+  /** Of a Unix socket: its path as the program gave it. */
+  name: SocketAddress | undefined;
   readonly #stack: NetworkStack;
+  #claim: PortClaim | null = null;
+  /** Whether the stack gives it new connections. */
+  #isAccepting = false;
   #endpoint: Endpoint | null = null;
   #listening: { readonly address: SocketAddress; readonly backlog: Endpoint[] } | null = null;
 
@@ -25,6 +32,14 @@ export class StreamSocket extends Channel {
 
   get remote(): SocketAddress | undefined {
     return this.#endpoint?.remote;
+  }
+
+  get peerName(): SocketAddress | undefined {
+    return this.#endpoint?.peer?.name;
+  }
+
+  get isListening(): boolean {
+    return this.#listening !== null;
   }
 
   /** Whether the handshake has succeeded. The connection may have failed since. */
@@ -50,6 +65,19 @@ export class StreamSocket extends Channel {
     return this.#endpoint?.isPeerClosed === true;
   }
 
+  get isPeerInputShut(): boolean {
+    return this.#endpoint?.peer?.isInputShut === true;
+  }
+
+  /** Each end of a TCP connection has received the other's FIN. */
+  get isFinished(): boolean {
+    return this.#endpoint?.isFinished === true;
+  }
+
+  get unsentBytes(): number {
+    return this.#endpoint?.unsentBytes ?? 0;
+  }
+
   get hasUnreadOutput(): boolean {
     return this.#endpoint?.hasUnreadOutput === true;
   }
@@ -72,19 +100,53 @@ export class StreamSocket extends Channel {
     return endpoint.isEstablished && endpoint.roomBytes > 0;
   }
 
-  /** Binds and listens. Port 0 selects a free port. Watchers are called once for each new connection. */
-  listen(at: SocketAddress): SocketAddress | Errno {
+  /** Whether a Unix socket listens there. */
+  isTaken(at: SocketAddress): boolean {
+    return this.#stack.listeners.find(at) !== undefined;
+  }
+
+  /** Claims a TCP address. Port 0 selects a free port. */
+  bind({ address, port: wanted }: SocketAddress): SocketAddress | Errno {
+    const { listeners, tcpPorts } = this.#stack;
+    if (!listeners.isLocal(address)) return new Errno('EADDRNOTAVAIL');
+    if (this.#claim !== null || this.local !== undefined) return new Errno('EINVAL');
+    const port = wanted || listeners.ephemeralPort((each) => tcpPorts.has(each));
+    const claim = { address, port, reuse: this.reuse, isListening: false };
+    if (tcpPorts.isBlocked(claim)) return new Errno('EADDRINUSE');
+    tcpPorts.add(claim);
+    this.#claim = claim;
+    return { address, port };
+  }
+
+  /** Binds to `at`, if that is given, and listens. Watchers are called once for each new connection. */
+  listen(at?: SocketAddress): SocketAddress | Errno {
     if (this.local !== undefined) return new Errno('EINVAL');
+    const claim = at?.port === UNIX_PORT ? at : this.#claimToListen(at);
+    if (claim instanceof Errno) return claim;
     const backlog: Endpoint[] = [];
-    const address = this.#stack.listeners.bind(at, {
-      isDualStack: at.address === '::',
+    const address = this.#stack.listeners.bind(claim, {
+      isDualStack: claim.address === '::',
       accept: (endpoint) => {
+        endpoint.name = this.name;
+        endpoint.claimPort(this.reuse);
         backlog.push(endpoint);
-        this.notify();
+        this.notify('input');
       },
     });
-    if (!(address instanceof Errno)) this.#listening = { address, backlog };
+    if (address instanceof Errno) return address;
+    this.#listening = { address, backlog };
+    this.#isAccepting = true;
     return address;
+  }
+
+  /** Sockets that may share an address can all bind it, but only one can listen. */
+  #claimToListen(at: SocketAddress | undefined): SocketAddress | Errno {
+    const bound = at && this.bind(at);
+    if (bound instanceof Errno) return bound;
+    if (this.#claim === null) return new Errno('EINVAL');
+    if (this.#stack.tcpPorts.isBlocked(this.#claim)) return new Errno('EADDRINUSE');
+    this.#claim.isListening = true;
+    return this.#claim;
   }
 
   /** The caller gives the new socket a descriptor. */
@@ -93,24 +155,27 @@ export class StreamSocket extends Channel {
     const endpoint = this.#listening.backlog.shift();
     if (endpoint === undefined) return new Errno('EAGAIN');
     const socket = new StreamSocket(this.#stack);
+    socket.name = this.name;
     socket.#adopt(endpoint);
     return socket;
   }
 
   /** Starts the handshake. The socket becomes writable when that has succeeded or failed. */
-  connect(to: SocketAddress, localPort = 0): Errno | undefined {
+  connect(to: SocketAddress, localPort = this.#claim?.port ?? 0): Errno | undefined {
     if (this.local !== undefined)
       return new Errno(this.error ?? (this.#listening || this.isEstablished ? 'EISCONN' : 'EALREADY'));
     const remote = to.port === UNIX_PORT ? to : { address: destinationOf(to.address), port: to.port };
     const peer = to.port === UNIX_PORT ? this.#stack : this.#stack.route(remote.address);
     if (peer === undefined) return new Errno('EHOSTUNREACH');
     this.#adopt(Endpoint.connect(this.#stack, peer, remote, localPort));
+    if (this.#claim !== null) this.#endpoint!.claimPort(this.reuse);
     return undefined;
   }
 
   #adopt(endpoint: Endpoint): void {
     this.#endpoint = endpoint;
-    endpoint.onChange = () => this.notify();
+    endpoint.name = this.name;
+    endpoint.onChange = (change) => this.notify(change);
   }
 
   /** As `read`, but the bytes come in memory of their own. */
@@ -145,16 +210,44 @@ export class StreamSocket extends Channel {
     this.#endpoint?.shutdown();
   }
 
+  /** Ends the receiving side. A listener refuses further connections, and keeps those that it has. */
+  shutdownInput(): void {
+    this.#endpoint?.shutdownInput();
+    if (this.#isAccepting) this.#stack.listeners.unbind(this.#listening!.address);
+    this.#isAccepting = false;
+  }
+
+  setCork(isCorked: boolean): void {
+    this.#endpoint?.setCork(isCorked);
+  }
+
+  /** Calls `fn` when all data and the FIN have been sent, or the connection has failed. */
+  whenDrained(fn: () => void): void {
+    if (this.#endpoint === null) fn();
+    else this.#endpoint.whenDrained(fn);
+  }
+
   /** Probes the peer after `idleMs` without a segment from it; 0 turns that off. */
   setKeepAlive(idleMs: number, probing?: Probing): void {
     this.#endpoint?.setKeepAlive(idleMs, probing);
   }
 
-  protected override onLastClose(): void {
+  /** Closes its connection or stops listening, and keeps its address. */
+  disconnect(): void {
     if (this.resetsOnClose) this.#endpoint?.abort();
     else this.#endpoint?.close();
-    if (this.#listening === null) return;
-    this.#stack.listeners.unbind(this.#listening.address);
-    for (const endpoint of this.#listening.backlog.splice(0)) endpoint.abort();
+    this.#endpoint = null;
+    this.shutdownInput();
+    for (const endpoint of this.#listening?.backlog ?? []) endpoint.abort();
+    this.#listening = null;
+    if (this.#claim !== null) this.#claim.isListening = false;
+  }
+
+  protected override onLastClose(): void {
+    const endpoint = this.#endpoint;
+    this.disconnect();
+    // A closed socket still reports how its connection has ended.
+    this.#endpoint = endpoint;
+    if (this.#claim !== null) this.#stack.tcpPorts.remove(this.#claim);
   }
 }

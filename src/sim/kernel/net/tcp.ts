@@ -8,11 +8,13 @@ import { hashBytes, hashString } from '../../../core/random.ts';
 import type { SimEvent } from '../../event-queue.ts';
 import { LOST } from '../../network.ts';
 import type { Machine } from '../../process.ts';
+import type { Change } from '../descriptors.ts';
 import type { ErrnoCode } from '../errno.ts';
-import { MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { destinationOf, MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { nameOfData } from './segment-name.ts';
 import type { KernelPacket, NetworkStack } from './stack.ts';
+import type { PortClaim, Reuse } from './tcp-ports.ts';
 
 /** A listening socket. */
 export interface Acceptor {
@@ -28,6 +30,8 @@ export interface Probing {
 
 /** The size of the send buffer, and of the receive window. */
 const BUFFER_BYTES = 256 * 1024;
+/** A sender always has credit for this much, so a reader can wait for it. */
+export const LOW_WATER_BYTES_MAX: number = BUFFER_BYTES / 2;
 const SEGMENT_BYTES_MAX = 64 * 1024;
 /** After a loss, segments restart at this size, so that they fit through a rate-limited link. */
 const SEGMENT_BYTES_MIN = 1460;
@@ -41,6 +45,9 @@ const DATA_BACKOFF = { firstMs: 200, retries: 15 } as const;
 const BACKOFF_MS_MAX = 120_000;
 /** Shorter than the defaults of Linux, as libuv configures them. */
 const KEEP_ALIVE: Probing = { intervalMs: 1000, probes: 10 };
+
+/** The longest time for which `TCP_CORK` holds a partial segment. */
+const CORK_MS = 200;
 
 /** The time that a middlebox takes to respond with a reset. */
 const MIDDLEBOX_MS = 0.2;
@@ -103,7 +110,11 @@ export class Endpoint {
   local: SocketAddress;
   remote: SocketAddress;
   /** Called when there may be something new to read, room to write, or an error. */
-  onChange: (() => void) | null = null;
+  onChange: ((change: Change) => void) | null = null;
+  /** Of a Unix socket: its path as the program gave it. */
+  name: SocketAddress | undefined;
+  /** Its program has shut down the receiving side. */
+  isInputShut = false;
   isEstablished = false;
   /** The peer will send no more data. */
   hasFin = false;
@@ -136,6 +147,13 @@ export class Endpoint {
   #keepAlive: SimEvent | null = null;
   #probing = KEEP_ALIVE;
   #lastReceivedNs = 0;
+  #claim: PortClaim | null = null;
+  /** It has queued its FIN before that of the peer arrived, so it ends in TIME_WAIT. */
+  #closesFirst = false;
+  #isCorked = false;
+  /** Pending while the cork holds data. */
+  #corkTimeout: SimEvent | null = null;
+  #onDrained: (() => void) | null = null;
 
   static connect(
     stack: NetworkStack,
@@ -217,6 +235,52 @@ export class Endpoint {
     return this.#fin !== 'none';
   }
 
+  get unsentBytes(): number {
+    return this.#unsent.length;
+  }
+
+  /** Each end of a TCP connection has received the other's FIN. */
+  get isFinished(): boolean {
+    return this.hasFin && this.#peer!.hasFin && !this.#isUnix;
+  }
+
+  get #isUnix(): boolean {
+    return this.remote.port === UNIX_PORT;
+  }
+
+  /** Occupies its local address until the connection has ended, and during TIME_WAIT. */
+  claimPort(reuse: Reuse): void {
+    if (this.#isUnix) return;
+    const { address, port } = this.local;
+    this.#claim = { address: destinationOf(address), port, reuse: { ...reuse }, isListening: false };
+    this.#stack.tcpPorts.add(this.#claim);
+  }
+
+  /** Call when a FIN has been sent or received, and on a close before the peer's FIN. */
+  #ageClaim(): void {
+    if (this.#claim === null || this.#fin !== 'sent') return;
+    if (this.hasFin && !this.#closesFirst) this.#stack.tcpPorts.remove(this.#claim);
+    else if (this.hasFin || this.#isClosed) this.#stack.tcpPorts.startWait(this.#claim);
+  }
+
+  setCork(isCorked: boolean): void {
+    this.#isCorked = isCorked;
+    if (!isCorked) this.#releaseCorked();
+  }
+
+  #releaseCorked(): void {
+    if (this.#corkTimeout === null) return;
+    this.#corkTimeout.cancel();
+    this.#corkTimeout = null;
+    this.#flush();
+  }
+
+  /** Calls `fn` when all data and the FIN have been sent, or the connection has failed. */
+  whenDrained(fn: () => void): void {
+    if (this.#fin === 'sent' || this.error !== null) fn();
+    else this.#onDrained = fn;
+  }
+
   read(bytesMax: number): Uint8Array {
     const data = this.#received.take(Math.min(bytesMax, this.#received.length));
     const { actions } = this.#stack.world;
@@ -239,13 +303,28 @@ export class Endpoint {
       data: new Uint8Array(data.subarray(0, count)),
     });
     this.#unsent.push(count === data.length ? data : data.subarray(0, count));
+    if (this.#isCorked) this.#corkTimeout ??= this.#stack.after(CORK_MS, () => this.#releaseCorked());
     this.#flush();
     return count;
   }
 
   shutdown(): void {
-    if (this.#fin === 'none') this.#fin = 'queued';
+    if (this.#fin === 'none') {
+      this.#fin = 'queued';
+      this.#closesFirst = !this.hasFin;
+    } else this.#notifyUnixPeer();
+    this.#releaseCorked();
     this.#flush();
+  }
+
+  shutdownInput(): void {
+    this.isInputShut = true;
+    this.#notifyUnixPeer();
+  }
+
+  /** For a change that no segment reports. */
+  #notifyUnixPeer(): void {
+    if (this.#isUnix) this.#peer?.onChange?.('state');
   }
 
   /** As on Linux, closing with unread data resets the connection. */
@@ -255,6 +334,7 @@ export class Endpoint {
       this.#release();
       if (this.#control === 'SYN') this.#fail('ECONNRESET');
       else this.shutdown();
+      if (!this.hasFin) this.#ageClaim();
       this.#forgetIfDone();
     }
   }
@@ -266,6 +346,10 @@ export class Endpoint {
       return;
     }
     this.#release();
+    if (this.isFinished && this.error === null) {
+      this.#forgetIfDone();
+      return;
+    }
     if (this.error === null && this.#peer !== null) this.#transmit(this.#segment('RST'));
     this.#fail('ECONNRESET');
   }
@@ -374,7 +458,7 @@ export class Endpoint {
       return Object.assign(this.#segment('window update'), { credit: this.#creditOwed });
     if (this.#unsent.length === 0) return this.#fin === 'queued' ? this.#segment('FIN') : null;
     const size = Math.min(this.#unsent.length, this.#credit, this.#segmentBytes);
-    if (size === 0) return null;
+    if (size === 0 || (this.#corkTimeout !== null && this.#unsent.length < SEGMENT_BYTES_MIN)) return null;
     const data = this.#unsent.peek(size);
     const { random } = this.#stack;
     if (size === 1 || !random.chance(SPLIT_RATIO)) return this.#segment('data', data);
@@ -409,6 +493,8 @@ export class Endpoint {
     this.#creditOwed -= credit;
     if (type === 'FIN') {
       this.#fin = 'sent';
+      this.#ageClaim();
+      this.#onDrained?.();
       this.#forgetIfDone();
     } else if (type === 'SYN-ACK') this.#enterBacklog();
     else if (data !== null) {
@@ -416,7 +502,7 @@ export class Endpoint {
       this.#unsent.drop(data.length);
       this.#credit -= data.length;
       this.#segmentBytes = Math.min(this.#segmentBytes * 2, SEGMENT_BYTES_MAX);
-      if (wasFull) this.onChange?.();
+      if (wasFull) this.onChange?.('output');
     }
   }
 
@@ -431,7 +517,7 @@ export class Endpoint {
       this.#retransmission = null;
       if (this.#losses++ < retries) {
         this.#flush();
-        this.onChange?.();
+        this.onChange?.('output');
         return;
       }
       this.#fail('ETIMEDOUT');
@@ -468,7 +554,10 @@ export class Endpoint {
     this.#stack.middlebox.endpoints.delete(this);
     this.#retransmission = null;
     this.setKeepAlive(0);
-    this.onChange?.();
+    this.#releaseCorked();
+    if (this.#claim !== null) this.#stack.tcpPorts.remove(this.#claim);
+    this.#onDrained?.();
+    this.onChange?.('state');
   }
 
   // ---- receiving --------------------------------------------------------------------------------
@@ -504,25 +593,31 @@ export class Endpoint {
   #receive({ type, data, credit }: Segment): void {
     this.#lastReceivedNs = this.#stack.world.nowNs;
     if (type === 'RST') this.#onReset();
-    else if (this.error !== null || (this.#isClosed && data !== null)) {
+    else if (this.error !== null || (data !== null && this.#rejectsData)) {
       if (this.#control === 'RST' || this.#peer!.error !== null) return;
       this.#fail('ECONNRESET');
       this.#sendControl('RST');
     } else {
       if (data !== null) this.#received.push(data);
-      else if (type === 'FIN') this.hasFin = true;
-      else {
+      else if (type === 'FIN') {
+        this.hasFin = true;
+        this.#ageClaim();
+      } else {
         this.isEstablished = true;
         if (type === 'SYN-ACK') this.#stack.middlebox.onConnected(this);
         this.#credit += credit;
         this.#flush();
       }
-      this.onChange?.();
+      this.onChange?.(data !== null ? 'input' : type === 'window update' ? 'output' : 'state');
     }
   }
 
+  get #rejectsData(): boolean {
+    return this.#isClosed || (this.isInputShut && this.isShutDown && !this.#isUnix);
+  }
+
   #onReset(): void {
-    if (this.isEstablished) this.#fail(this.hasFin ? 'EPIPE' : 'ECONNRESET');
+    if (this.isEstablished) this.#fail(this.hasFin && !this.isShutDown ? 'EPIPE' : 'ECONNRESET');
     else this.#fail(this.remote.port === UNIX_PORT ? 'ENOENT' : 'ECONNREFUSED');
   }
 }

@@ -188,3 +188,35 @@ CASE(close_during_read) {
   } while ((long)result == -1);
   SHOW(count), SHOW(result), SHOW(read(ends[1], buffer, 1));
 }
+
+CASE(waiting_for_more) {
+  establish(), write(client, "abcd", 4), await(server, POLLIN);
+  pid_t child = SPAWN(usleep(2000), write(client, "efgh", 4));
+  READ(recv(server, buffer, 8, MSG_PEEK | MSG_WAITALL)), show_end("writer", child);
+  set(server, SOL_SOCKET, SO_RCVLOWAT, 12), SHOW(events(server));
+  child = SPAWN(usleep(2000), write(client, "ijkl", 4));
+  READ(recv(server, buffer, 20, MSG_PEEK)), show_end("writer", child), READ(read(server, buffer, 20));
+  write(client, "end", 3), shutdown(client, SHUT_WR);
+  READ(recv(server, buffer, 8, MSG_PEEK | MSG_WAITALL));
+}
+
+CASE(edge_after_own_writes) {
+  struct epoll_event event = {EPOLLIN | EPOLLET};
+  int epoll = epoll_create1(0);
+  establish(), epoll_ctl(epoll, EPOLL_CTL_ADD, server, &event), write(client, "unread", 6);
+  SHOW(epoll_wait(epoll, &event, 1, -1));
+  pid_t child = SPAWN(recv(client, buffer, sizeof buffer, MSG_WAITALL));
+  SHOW(write(server, buffer, sizeof buffer)), show_end("reader", child), SHOW(epoll_wait(epoll, &event, 1, 1));
+}
+
+// A short count means that the buffer is full, so an edge for output must follow.
+CASE(edge_after_short_sendfile) {
+  struct epoll_event event = {EPOLLOUT | EPOLLET};
+  int epoll = epoll_create1(0), file = file_with("a", "");
+  off_t offset = 0, size = 4 * sizeof buffer;
+  establish(), ftruncate(file, size), fcntl(server, F_SETFL, O_NONBLOCK);
+  epoll_ctl(epoll, EPOLL_CTL_ADD, server, &event);
+  pid_t child = SPAWN(for (int i = 0; i < 4; i++) recv(client, buffer, sizeof buffer, MSG_WAITALL));
+  while (offset < size) epoll_wait(epoll, &event, 1, -1), sendfile(server, file, &offset, size - offset);
+  show_end("reader", child);
+}
