@@ -7,13 +7,16 @@ import { checkFlags } from '../abi/flags.ts';
 import { longs } from '../abi/words.ts';
 import { PipeEnd } from '../descriptions/pipe.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
-import { Blocked, type Handlers, type Result, unsupported } from '../guest/outcome.ts';
+import { Blocked, type Handlers, interrupted, type Result, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import { signalBrokenPipe, wouldBlock } from './transfer.ts';
 
 const SPLICE_F = { NONBLOCK: 2, ALL: 0xf } as const;
-/** What one call sends from a file to a stream. */
-const STREAM_BYTES_MAX = 65_536;
+/**
+ * What one call offers to a stream. It exceeds a socket's send buffer, so that a short count means a full
+ * buffer: programs then wait for an edge.
+ */
+const STREAM_BYTES_MAX = 5 * 65_536;
 
 /** One side of a call. */
 class End {
@@ -125,6 +128,7 @@ function copy(thread: Thread, request: Copy): Result | Blocked {
     deadline: timeoutNs > 0 ? thread.process.machine.clock.timeout(timeoutNs) : undefined,
     onTimeout: () => AGAIN,
     onSignal: timeoutNs > 0 ? 'fail' : 'restart',
+    onStop: timeoutNs > 0 ? interrupted : undefined,
     onEnd() {
       for (const stream of streams) stream.release();
     },
