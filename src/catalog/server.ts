@@ -52,6 +52,7 @@ const COMMAND = pluginFields(
     refusesRoot: v.optional(flag),
     runtime,
     disk: v.optional(v.picklist(['ext4', 'posix'])),
+    tornSectors: v.optional(v.boolean()),
   } satisfies Fields<ServerCommand>,
   'a server command',
 );

@@ -16,6 +16,8 @@ export interface WhatIf {
   readonly durable?: readonly NodeId[];
   /** Native programs get the `ext4` disk, whichever their command selects. */
   readonly ext4?: boolean;
+  /** Disks follow the rules of version 0.2.0 and earlier, under which a failure was recorded. */
+  readonly formerDisk?: boolean;
   /** All clocks show the same time, and run at the same speed. */
   readonly trueClocks?: boolean;
 }

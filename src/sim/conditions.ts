@@ -16,10 +16,7 @@ export interface Conditions {
   /** Clocks run faster or slower by up to this ratio, and start apart by up to the offset. */
   readonly driftRatioMax: number;
   readonly clockOffsetMsMax: number;
-  /**
-   * The probability that a crash loses all unsynced data; otherwise a prefix survives, with its last write
-   * torn.
-   */
+  /** The probability that a crash loses all unsynced data, rather than a part of it. */
   readonly loseAllRatio: number;
 }
 

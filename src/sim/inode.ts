@@ -1,26 +1,23 @@
 /**
  * One file of a simulated disk: a buffer (what the program sees) and the list of writes not yet synced,
- * with the bytes they replaced. A power failure undoes them all and then applies those that happened to
- * reach the disk, an ordered prefix of which the last may be torn.
+ * with the bytes they replaced. A power failure leaves one of the file's `CrashStates`, or on `Env` a prefix
+ * of those writes, of which the last may be torn at any byte.
  */
 import type { DiskDamage } from '../core/cluster.ts';
 import { lostWrite, misdirectedWrite, SECTOR_BYTES, type SectorFault } from '../core/faults/sector-faults.ts';
 import type { Random } from '../core/random.ts';
+import { BLOCK_BYTES, type Range, roundedUp, WHOLE_FILE } from './block-map.ts';
+import { CrashStates, type FileChange, sectorsOf } from './crash-states.ts';
 import { UnwrittenBlocks } from './unwritten-blocks.ts';
+import type { Stamp, Writeback } from './writeback.ts';
 
 const FLIPPED_BYTES_MAX = 8;
 /** Allocating costs far more than the bytes, and most simulated files stay below this size. */
 const CAPACITY_MIN = 1024;
+const NO_STAMP: Stamp = { journalMark: 0, timeNs: 0, isInPlace: false };
 
 /** A change of one file that is not durable yet. */
-interface Pending {
-  readonly offset: number;
-  /** The overwritten bytes, up to the old end of the file. */
-  readonly before: Uint8Array;
-  readonly sizeBefore: number;
-  /** Bytes written; 0 for a change of size. */
-  readonly length: number;
-  readonly sizeAfter: number;
+interface Pending extends FileChange, Stamp {
   readonly lastWriteBefore: number;
   readonly lastWriteAfter: number;
   /** What was written: taken from the buffer as a crash undoes it, so that writing copies nothing twice. */
@@ -53,6 +50,10 @@ export class Inode {
   #unwritten: UnwrittenBlocks | null = null;
   /** The number of syncs that have failed. Each open file reports a change of it once. */
   errorCount = 0;
+  /** Set by the disk of a Node or native program. */
+  writeback: Writeback | null = null;
+  /** Writes up to this offset need no more space. */
+  reservedEnd = 0;
 
   /** `length` bytes from `offset` on, or as many as there are. */
   content(offset = 0, length = this.size): Uint8Array {
@@ -81,6 +82,12 @@ export class Inode {
     // As on a real file system, an empty write does not extend the file.
     if (bytes.length === 0) return;
     const end = offset + bytes.length;
+    const stamp = this.writeback?.write({ from: offset, to: end }, end > this.size, this.#changeCount);
+    this.#write(offset, bytes, isWhole, stamp ?? NO_STAMP);
+  }
+
+  #write(offset: number, bytes: Uint8Array, isWhole: boolean, stamp: Stamp): void {
+    const end = offset + bytes.length;
     const lastWriteAfter = isWhole ? offset : this.#lastWriteAt;
     this.#add({
       offset,
@@ -91,6 +98,9 @@ export class Inode {
       lastWriteBefore: this.#lastWriteAt,
       lastWriteAfter,
       after: NO_BYTES,
+      journalMark: stamp.journalMark,
+      timeNs: stamp.timeNs,
+      isInPlace: stamp.isInPlace,
     });
     this.#lastWriteAt = lastWriteAfter;
     this.#put(offset, bytes);
@@ -99,6 +109,9 @@ export class Inode {
   resize(size: number): void {
     // Bytes written after a truncation are not part of the sealed content.
     this.#sealedSize = Math.min(this.#sealedSize, size);
+    if (size <= this.size) this.reservedEnd = 0;
+    const isNewSize = size !== this.size && this.#pending.every(({ sizeBefore }) => sizeBefore !== size);
+    const stamp = this.writeback?.resize(size, size <= this.size, isNewSize) ?? NO_STAMP;
     this.#add({
       offset: size,
       before: size < this.size ? this.#buffer.slice(size, this.size) : NO_BYTES,
@@ -108,8 +121,25 @@ export class Inode {
       lastWriteBefore: this.#lastWriteAt,
       lastWriteAfter: this.#lastWriteAt,
       after: NO_BYTES,
+      journalMark: stamp.journalMark,
+      timeNs: stamp.timeNs,
+      isInPlace: false,
     });
     this.#setSize(size);
+  }
+
+  /** Allocates a range, as `fallocate` does after any change of the size. */
+  reserve(range: Range, keepsSize: boolean): void {
+    this.reservedEnd = Math.max(this.reservedEnd, range.to);
+    this.writeback?.reserve(range, keepsSize ? 0 : range.to, this.#changeCount);
+  }
+
+  /** Zeroes a reserved range, and returns the zeros that are within the file. */
+  zero(range: Range): Uint8Array {
+    const zeros = new Uint8Array(Math.max(0, Math.min(range.to, this.size) - range.from));
+    if (zeros.length > 0)
+      this.#write(range.from, zeros, false, this.writeback?.zero(range, this.#changeCount + 1) ?? NO_STAMP);
+    return zeros;
   }
 
   #add(change: Pending): void {
@@ -124,6 +154,33 @@ export class Inode {
     if (this.#unwritten !== null) for (const change of this.#pending.slice(0, count)) this.#persist(change);
     if (count === this.#pending.length) this.#pending = [];
     else this.#pending.splice(0, count);
+    this.writeback?.synced(this.#firstMark);
+  }
+
+  /** The mark before the first pending write. */
+  get #firstMark(): number {
+    return this.#changeCount - this.#pending.length;
+  }
+
+  /** The pages of a range are durable as of the first `count` pending writes. */
+  rangeSynced(count: number, range: Range): void {
+    if (count === 0 || range.from === range.to) return;
+    const pages = pagesOf(range);
+    for (const change of this.#unwritten === null ? [] : this.#pending.slice(0, count)) {
+      const { from, to } = overlapOf(change, pages);
+      if (from < to) this.#unwritten!.delete(from, to - from);
+    }
+    this.writeback!.flushed(pages, this.#pending[count - 1]!, this.#firstMark + count);
+    this.settle();
+  }
+
+  /** Forgets the leading writes that have become durable without a sync of the file, or before `beforeNs`. */
+  settle(beforeNs = -Infinity): void {
+    if (this.writeback === null || this.#pending.length === 0) return;
+    const recent = this.#pending.findIndex(({ timeNs }) => timeNs >= beforeNs);
+    if (recent !== 0) this.synced(recent < 0 ? this.#pending.length : recent);
+    const count = this.writeback.durableCount(this.#pending, this.#firstMark);
+    if (count > 0) this.synced(count);
   }
 
   /** Identifies the writes so far, for `syncUpTo`. Unlike a count, it stays valid when syncs overlap. */
@@ -144,25 +201,40 @@ export class Inode {
   }
 
   /** Whether the first `count` pending changes have data to write back, and not only a size. */
-  hasDirtyData(count: number): boolean {
-    return this.#pending.some(({ length }, i) => i < count && length > 0);
+  hasDirtyData(count: number, range: Range = WHOLE_FILE): boolean {
+    const pages = pagesOf(range);
+    return this.#pending.some((change, i) => {
+      const { from, to } = overlapOf(change, pages);
+      return i < count && from < to;
+    });
   }
 
   /**
-   * The writeback of the first `count` pending writes fails. The size is metadata and becomes durable, so
-   * on the disk an append leaves zeros.
+   * The writeback of the first `count` pending writes fails within the pages of `range`, and succeeds
+   * elsewhere. The size is metadata and becomes durable, so on the disk an append leaves zeros.
    */
-  failSync(count: number): void {
+  failSync(count: number, range: Range = WHOLE_FILE): void {
     const onDisk = this.#buffer.slice();
     for (const { offset, before, sizeBefore } of [...this.#pending].reverse())
       onDisk.fill(0, sizeBefore).set(before, offset);
+    const flushes = this.writeback?.flushes(this.#firstMark) ?? [];
+    const states = flushes.length === 0 ? null : this.crashStates();
     this.#unwritten ??= new UnwrittenBlocks();
-    for (const { offset, length, sizeAfter } of this.#pending.splice(0, count)) {
-      this.#unwritten.add(offset, length, onDisk);
+    for (const [i, change] of this.#pending.splice(0, count).entries()) {
+      const { offset, length, sizeAfter } = change;
+      const { from, to } = overlapOf(change, pagesOf(range));
+      for (const start of sectorsOf(offset, offset + length)) {
+        const isFlushed = flushes.some((each) => each.count > i && each.from <= start && start < each.to);
+        const isFailed = !isFlushed && start < to && start + SECTOR_BYTES > from;
+        if (isFlushed) onDisk.set(states!.oldest(start).subarray(0, onDisk.length - start), start);
+        if (isFailed) this.#unwritten.add(start, 1, onDisk);
+        else this.#unwritten.delete(start, 1);
+      }
       if (length > 0) continue;
       onDisk.fill(0, sizeAfter);
       this.#unwritten.truncate(sizeAfter);
     }
+    this.writeback?.synced(this.#firstMark);
     this.errorCount++;
   }
 
@@ -179,7 +251,7 @@ export class Inode {
   /** Makes all of the content durable, even that of failed syncs. */
   keepAll(): void {
     this.#unwritten = null;
-    this.#pending = [];
+    this.synced(this.#pending.length);
   }
 
   #persist({ offset, length, sizeAfter }: Pending): void {
@@ -187,7 +259,38 @@ export class Inode {
     else this.#unwritten?.delete(offset, length);
   }
 
-  /** A power failure. Returns the number of bytes lost. */
+  /** The states in which a power failure can leave the file, if it keeps no more of the journal. */
+  crashStates(): CrashStates<Pending> {
+    const writeback = this.writeback!;
+    return new CrashStates({
+      content: this.#buffer.subarray(0, this.size),
+      changes: [...this.#pending],
+      flushes: writeback.flushes(this.#firstMark),
+      journalMark: writeback.durableMark,
+      mayLackData: (change) => writeback.mayLackData(change),
+    });
+  }
+
+  /** A power failure under a Node or native program. Returns the number of bytes lost. */
+  crashBySectors(random: Random, loseAllRatio: number, tearsSectors: boolean): number {
+    if (this.#pending.length === 0) return this.evict();
+    const { size, sectors, lostBytes, intactCount } = this.crashStates().draw(
+      random,
+      loseAllRatio,
+      tearsSectors,
+    );
+    this.#lastWriteAt = this.#pending[intactCount]?.lastWriteBefore ?? this.#lastWriteAt;
+    this.#pending = [];
+    this.#setSize(size);
+    for (const { start, bytes, isWritten } of sectors) {
+      if (start < size) this.#buffer.set(bytes.subarray(0, size - start), start);
+      if (isWritten) this.#unwritten?.delete(start, 1);
+    }
+    this.writeback!.crashed(size);
+    return lostBytes + this.evict();
+  }
+
+  /** A power failure that keeps a prefix of the writes. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number, tearsFirstWrite = false): number {
     const pending = this.#pending;
     this.#pending = [];
@@ -312,3 +415,12 @@ export class Inode {
 }
 
 const NO_BYTES = new Uint8Array(0);
+
+/** Writeback handles whole pages. */
+function pagesOf({ from, to }: Range): Range {
+  return from === to ? { from, to } : { from: from - (from % BLOCK_BYTES), to: roundedUp(to, BLOCK_BYTES) };
+}
+
+function overlapOf({ offset, length }: FileChange, { from, to }: Range): Range {
+  return { from: Math.max(offset, from), to: Math.min(offset + length, to) };
+}

@@ -5,12 +5,19 @@
  */
 import type { CrashPoint, DiskDamage, DiskErrors, FileStep } from '../core/cluster.ts';
 import type { Random } from '../core/random.ts';
+import { type Range, WHOLE_FILE } from './block-map.ts';
 import type { Conditions } from './conditions.ts';
 import { Directory, type Entry } from './directory.ts';
 import { Inode } from './inode.ts';
+import { apply, type Edit, Journal, type Slot } from './journal.ts';
+import { Writeback } from './writeback.ts';
+
+export type { Slot };
 
 /** A file occupies whole blocks, so its last block has room even on a full disk. Small, to fill up soon. */
 const BLOCK_BYTES = 512;
+/** Linux writes back data that is 30 s old, looks for such data every 5 s, and commits within another 5 s. */
+const WRITEBACK_NS = 40e9;
 
 /** Evidence of a corruption. */
 export interface FileDamage {
@@ -19,24 +26,15 @@ export interface FileDamage {
   readonly bytes: number;
 }
 
-/** A name in a directory, which may or may not exist. */
-export interface Slot {
-  readonly directory: Directory;
-  readonly name: string;
+/** What a sync of one file covers. */
+export interface SyncScope {
+  /** As for `fdatasync`. */
+  readonly isDataOnly: boolean;
+  readonly range: Range;
 }
 
-interface Edit extends Slot {
-  /** Null removes the name. */
-  readonly entry: Entry | null;
-}
-
-/** Edits that reach the disk atomically. */
-interface NameChange {
-  readonly number: number;
-  readonly edits: readonly Edit[];
-  /** It can become durable only after all earlier changes. */
-  readonly isBarrier: boolean;
-}
+/** Ends a sync, and returns whether it had any changes to make durable. */
+export type SyncEnd = (random: Random) => boolean;
 
 /** The entries outside its root that a disk holds too: what its node has changed elsewhere in the file tree. */
 export interface Annex {
@@ -49,25 +47,22 @@ export interface Annex {
 export class Storage {
   readonly root = new Directory();
   annex: Annex | null = null;
-  /** Not yet durable, oldest first. */
-  readonly #changes = new Set<NameChange>();
-  /** The same changes by the directories that they edit, so that a sync does not visit the others. */
-  readonly #changesOf = new Map<Directory, Set<NameChange>>();
-  #changeCount = 0;
-  /** The files whose writes before a mark reach the disk with the next commit of the journal. */
-  readonly #flushing = new Map<Inode, number>();
+  readonly journal: Journal;
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
   /**
-   * Set for Node programs. A crash may then tear even the first unsynced write of a file, and a file that
-   * loses its name counts as lost. For `Env` programs either would change the traces of stored runs.
+   * Set for Node and native programs. A crash then keeps or loses whole sectors, and a file that loses its
+   * name counts as lost. `Env` has a contract of its own.
    */
   isStrict = false;
-  /**
-   * As ext4 by default: a sync commits all earlier changes of names, and a file that replaces another by a
-   * rename reaches the disk before its new name. POSIX promises neither.
-   */
+  /** The disk is ext4, which guarantees more than POSIX does. */
   isJournaled = false;
+  /** A power failure can tear a write inside a sector. */
+  tearsSectors = false;
+  /** See `WhatIf.formerDisk`. */
+  hasFormerRules = false;
+  /** The number of files' writebacks that have failed. `syncfs` reports a change of it once. */
+  errorCount = 0;
   /** Active faults: the disk has no space, or every sync may stall. */
   isFull = false;
   stallMs = 0;
@@ -94,11 +89,12 @@ export class Storage {
 
   constructor(nowNs: () => number = () => 0) {
     this.#nowNs = nowNs;
+    this.journal = new Journal(nowNs);
     this.root.links = 1;
   }
 
   get isUnsynced(): boolean {
-    if ((this.isStrict && this.#changes.size > 0) || hasUnsyncedFile(this.root)) return true;
+    if ((this.isStrict && this.journal.size > 0) || hasUnsyncedFile(this.root)) return true;
     return this.annex?.entries().some(([, each]) => each instanceof Inode && each.pendingCount > 0) ?? false;
   }
 
@@ -124,10 +120,13 @@ export class Storage {
   }
 
   /** Ends a sync of the file's first `count` pending writes, and returns whether they are durable. */
-  writeBack(inode: Inode, count: number, random: Random): boolean {
-    const isFailed = this.errors !== null && inode.hasDirtyData(count) && this.fails('fsync', random);
-    if (isFailed) inode.failSync(count);
-    else inode.synced(count);
+  writeBack(inode: Inode, count: number, random: Random, range: Range = WHOLE_FILE): boolean {
+    const isFailed = this.errors !== null && inode.hasDirtyData(count, range) && this.fails('fsync', random);
+    if (isFailed) {
+      inode.failSync(count, range);
+      this.errorCount++;
+    } else if (range === WHOLE_FILE || inode.writeback === null) inode.synced(count);
+    else inode.rangeSynced(count, range);
     return !isFailed;
   }
 
@@ -151,7 +150,8 @@ export class Storage {
   roomFor(inode: Inode, end: number): number {
     this.writtenNs = this.#nowNs();
     if (!this.isFull) return end;
-    const room = this.isCopyOnWrite ? 0 : Math.ceil(inode.size / BLOCK_BYTES) * BLOCK_BYTES;
+    const allocated = Math.max(inode.size, this.hasFormerRules ? 0 : inode.reservedEnd);
+    const room = this.isCopyOnWrite ? 0 : Math.ceil(allocated / BLOCK_BYTES) * BLOCK_BYTES;
     if (room >= end) return end;
     this.refusedWrites++;
     return room;
@@ -203,11 +203,11 @@ export class Storage {
   /** Durably removes everything. Returns the number of files. */
   wipe(): number {
     const count = this.#files().length;
-    this.namesSynced(this.#changes.size);
+    this.namesSynced(this.journal.size);
     this.annex?.wipe();
     this.root.entries.clear();
     this.root.durable.clear();
-    this.#dropChanges();
+    this.journal.drop();
     this.isInitialized = false;
     return count;
   }
@@ -268,8 +268,7 @@ export class Storage {
   /** Renames an existing entry, replacing any at `to`. */
   move(from: Slot, to: Slot): void {
     const entry = from.directory.entries.get(from.name)!;
-    if (entry instanceof Inode && this.isJournaled && to.directory.entries.has(to.name))
-      entry.synced(entry.pendingCount);
+    if (entry instanceof Inode && to.directory.entries.has(to.name)) this.allocateDelayed(entry);
     if (entry instanceof Inode) entry.seal();
     const edits = [
       { directory: from.directory, name: from.name, entry: null },
@@ -279,102 +278,102 @@ export class Storage {
     this.#change(edits, entry instanceof Directory && from.directory !== to.directory);
   }
 
+  /** The file is on this disk from now on. */
+  adopt(inode: Inode): void {
+    if (this.isStrict && !this.hasFormerRules) inode.writeback ??= new Writeback(this, inode.size);
+  }
+
   #change(edits: readonly Edit[], isBarrier = false): void {
+    this.journal.add(edits, isBarrier);
     for (const edit of edits) {
       const replaced = edit.directory.entries.get(edit.name);
       if (replaced !== undefined) replaced.links--;
       if (edit.entry !== null) edit.entry.links++;
       apply(edit, edit.directory.entries);
+      if (edit.entry instanceof Inode) this.adopt(edit.entry);
+      for (const each of [replaced, edit.entry]) if (each instanceof Inode) each.writeback?.touch();
     }
-    const change = { number: this.#changeCount++, edits, isBarrier };
-    this.#changes.add(change);
-    for (const { directory } of edits)
-      this.#changesOf.set(directory, (this.#changesOf.get(directory) ?? new Set()).add(change));
   }
 
   // ---- durability -------------------------------------------------------------------------------
 
-  /** The number of name changes that are not durable. */
+  /** The number of changes in the journal that are not durable. */
   get nameChangeCount(): number {
-    return this.#changes.size;
+    return this.journal.size;
   }
 
-  /** Makes the oldest `count` name changes durable. */
+  /** Makes the oldest `count` changes in the journal durable. */
   namesSynced(count: number): void {
-    const remaining = this.#changes.size - count;
-    for (const change of this.#changes) {
-      if (this.#changes.size <= remaining) return;
-      this.#persist(change);
-    }
+    this.journal.commitFirst(count);
   }
 
-  /** Identifies the name changes so far, for `syncDirectory`. */
-  get nameMark(): number {
-    return this.#changeCount;
+  /** As ext4 does for a file that replaces another, or is closed after a truncation to nothing. */
+  allocateDelayed(inode: Inode): void {
+    if (this.hasFormerRules && this.isJournaled) inode.synced(inode.pendingCount);
+    this.#writeBackExpired(inode);
+    inode.writeback?.allocateDelayed(inode.size, inode.mark);
   }
 
-  /**
-   * Makes the changes of one directory before `mark` durable, and returns whether there were any. A rename
-   * between directories is atomic, so it takes the earlier changes of the other directory with it.
-   */
-  syncDirectory(directory: Directory, mark: number): boolean {
-    const sizeBefore = this.#changes.size;
-    this.#persistBefore(this.#changesOf.get(directory), mark);
-    return this.#changes.size < sizeBefore;
+  /** Starts a sync of a file. It covers what has been written so far. */
+  startSync(inode: Inode, { isDataOnly, range }: SyncScope): SyncEnd {
+    this.#writeBackExpired(inode);
+    const [mark, startMark] = [inode.mark, this.journal.startSync()];
+    const neededMark = inode.writeback?.startSync(range, isDataOnly) ?? startMark;
+    return (random) => {
+      const count = inode.pendingBefore(mark);
+      this.#endSync(startMark, neededMark);
+      this.writeBack(inode, count, random, range);
+      return count > 0;
+    };
   }
 
-  /** As ext4 does when a file is closed that was truncated to nothing and written again. */
-  flushWithJournal(inode: Inode): void {
-    if (this.isJournaled) this.#flushing.set(inode, inode.mark);
+  /** Starts a sync of a directory's names. On ext4 it commits the whole journal. */
+  startDirectorySync(directory: Directory): SyncEnd {
+    const mark = this.journal.startSync();
+    return () => {
+      const hadChanges = this.journal.commitDirectory(directory, mark);
+      this.#endSync(mark, mark);
+      return hadChanges;
+    };
   }
 
-  /** Commits the journal: makes all changes of names before `mark` durable. */
-  syncNames(mark: number): void {
-    for (const [inode, written] of this.#flushing) inode.syncUpTo(written);
-    this.#flushing.clear();
-    for (const change of this.#changes) {
-      if (change.number >= mark) return;
-      this.#persist(change);
-    }
+  /** Starts a sync of all files and names. The blocks of a failed sync are clean, so it leaves them out. */
+  startDiskSync(): SyncEnd {
+    const dirty = new Set(this.#files().flatMap(([, inode]) => (inode.pendingCount > 0 ? inode : [])));
+    const ends = [...dirty].map((inode) => this.startSync(inode, { isDataOnly: false, range: WHOLE_FILE }));
+    const [mark, hasChanges] = [this.journal.startSync(), ends.length + this.journal.size > 0];
+    return (random) => {
+      for (const end of ends) end(random);
+      this.journal.commit(mark);
+      this.#endSync(mark, mark);
+      return hasChanges;
+    };
   }
 
-  #persistBefore(changes: Iterable<NameChange> | undefined, mark: number): void {
-    for (const change of changes ?? []) {
-      if (change.number >= mark) return;
-      if (change.isBarrier) this.#persistBefore(this.#changes, change.number);
-      for (const edit of change.edits)
-        this.#persistBefore(this.#changesOf.get(edit.directory), change.number);
-      this.#persist(change);
-    }
+  #endSync(startMark: number, neededMark: number): void {
+    this.journal.syncedMark = Math.max(this.journal.syncedMark, startMark);
+    if (this.isJournaled) this.journal.commit(neededMark);
   }
 
-  #persist(change: NameChange): void {
-    this.#changes.delete(change);
-    for (const edit of change.edits) {
-      apply(edit, edit.directory.durable);
-      const others = this.#changesOf.get(edit.directory);
-      if (others?.delete(change) && others.size === 0) this.#changesOf.delete(edit.directory);
-    }
-  }
-
-  #dropChanges(): void {
-    this.#changes.clear();
-    this.#changesOf.clear();
+  /** Applies the periodic commits and writeback of ext4. No program can observe them earlier. */
+  #writeBackExpired(inode?: Inode): void {
+    if (!this.isJournaled || this.hasFormerRules) return;
+    this.journal.commitExpired();
+    inode?.settle(this.#nowNs() - WRITEBACK_NS);
   }
 
   /** Makes everything durable. */
   keepAll(): void {
-    this.namesSynced(this.#changes.size);
+    this.namesSynced(this.journal.size);
     for (const [, inode] of this.#files()) inode.keepAll();
   }
 
-  /** A power failure. A prefix of the unsynced changes may survive. Returns the number of bytes lost. */
+  /** A power failure. A prefix of the journal may survive. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
     const named = this.isStrict ? this.#files() : [];
-    const kept = random.chance(loseAllRatio) ? 0 : random.int(this.#changes.size + 1);
-    this.namesSynced(kept);
-    for (const directory of this.#changesOf.keys()) revert(directory);
-    this.#dropChanges();
+    this.#writeBackExpired();
+    this.namesSynced(random.chance(loseAllRatio) ? 0 : random.int(this.journal.size + 1));
+    for (const directory of this.journal.editedDirectories) revert(directory);
     const entries = entriesBelow(this.root, '', this.annex?.entries());
     for (const [, entry] of entries) entry.links = 0;
     for (const [, entry] of entries) entry.links++;
@@ -383,9 +382,14 @@ export class Storage {
     let lost = 0;
     for (const inode of nameless) lost += inode.size;
     for (const inode of survivors.values()) {
-      const bytes = inode.crash(random, loseAllRatio, this.isStrict);
+      this.#writeBackExpired(inode);
+      const bytes =
+        inode.writeback === null
+          ? inode.crash(random, loseAllRatio, this.isStrict)
+          : inode.crashBySectors(random, loseAllRatio, this.tearsSectors);
       if (!nameless.has(inode)) lost += bytes;
     }
+    this.journal.drop();
     this.lostBytes += lost;
     return lost;
   }
@@ -405,11 +409,6 @@ export class Storage {
       .filter((each): each is [string, Inode] => each[1] instanceof Inode)
       .sort(([a], [b]) => (a < b ? -1 : 1));
   }
-}
-
-function apply({ name, entry }: Edit, names: Map<string, Entry>): void {
-  if (entry === null) names.delete(name);
-  else names.set(name, entry);
 }
 
 function revert(directory: Directory): void {

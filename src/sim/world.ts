@@ -125,7 +125,11 @@ export class SimWorld {
     this.#onSend = options.onSend;
     this.#onTurn = options.onTurn;
     this.#onNodeEvent = options.onNodeEvent;
-    for (const node of options.nodes) this.addMachine(node, node, new Storage(() => this.nowNs));
+    for (const node of options.nodes) {
+      const storage = new Storage(() => this.nowNs);
+      storage.hasFormerRules = options.whatIf?.formerDisk === true;
+      this.addMachine(node, node, storage);
+    }
   }
 
   /** The node or client whose event is being handled. */

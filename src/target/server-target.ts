@@ -57,6 +57,8 @@ export interface ServerCommand {
   readonly runtime?: 'native';
   /** What a simulated power failure keeps. Default: `ext4` for a native program, and `posix` for Node's. */
   readonly disk?: 'ext4' | 'posix';
+  /** A simulated power failure can tear a write at any byte, although disks write a sector whole. */
+  readonly tornSectors?: boolean;
 }
 
 /** How a server gets onto a node's machine. The fields can be combined. */

@@ -6,7 +6,6 @@ import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { anonymousStat, type EntryType, type Stat, typeOf } from '../../../sim/kernel/fs/stat.ts';
-import { OPEN } from '../abi/constants.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, longs, padded } from '../abi/words.ts';
 import { LinkHandle } from '../descriptions/link-handle.ts';
@@ -16,7 +15,7 @@ import type { Handlers, Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
-const FALLOC_FL_KEEP_SIZE = 1;
+const FALLOC_FL = { KEEP_SIZE: 1, ZERO_RANGE: 0x10 } as const;
 const DIRENT = { headBytes: 19, alignment: 8 } as const;
 const DIRENT_TYPES: Readonly<Record<EntryType, number>> = {
   fifo: 1,
@@ -58,7 +57,7 @@ function list({ process: { files }, memory }: Thread, fd: number, result: number
   const { tree } = files.vfs;
   if (!(directory instanceof Directory)) return new Errno('ENOTDIR');
   files.proc.onRead(directory, file.position);
-  if (file.position === 0 || !LISTINGS.has(file)) LISTINGS.set(file, ['.', '..', ...tree.names(directory)]);
+  if (file.position === 0 || !LISTINGS.has(file)) LISTINGS.set(file, ['.', '..', ...tree.listing(directory)]);
   const names = LISTINGS.get(file)!;
   const parent = () => files.find(files.absolute('..', fd), true).entry;
   const records: Buffer[] = [];
@@ -92,19 +91,11 @@ function allocate(
   offset: number,
   length: number,
 ): Outcome {
-  const { entry, volume, flags } = files.fileOf(fd, 'ESPIPE');
+  files.fileOf(fd, 'ESPIPE');
   if (offset < 0 || length <= 0) return new Errno('EINVAL');
-  if ((mode & ~FALLOC_FL_KEEP_SIZE) !== 0) return new Errno('ENOTSUP');
-  if (!(entry instanceof Inode) || (flags & OPEN.O_ACCMODE) === OPEN.O_RDONLY) return new Errno('EBADF');
-  const end = offset + length;
-  if (end <= entry.size) return 0;
-  if (volume.storage.roomFor(entry, end) < end) return new Errno('ENOSPC');
-  return (mode | 0) === FALLOC_FL_KEEP_SIZE ? 0 : files.resize(fd | 0, end);
-}
-
-function syncDisk({ process: { machine } }: Thread): void {
-  machine.mirrors.collectAll();
-  machine.incarnation.machine.storage?.keepAll();
+  if ((mode & ~(FALLOC_FL.KEEP_SIZE | FALLOC_FL.ZERO_RANGE)) !== 0) return new Errno('ENOTSUP');
+  const [keepsSize, zeroes] = [(mode & FALLOC_FL.KEEP_SIZE) !== 0, (mode & FALLOC_FL.ZERO_RANGE) !== 0];
+  return files.allocate(fd | 0, { from: offset, to: offset + length }, { keepsSize, zeroes });
 }
 
 /** It makes nothing durable. */
@@ -125,11 +116,8 @@ export const FILE_CALLS: Handlers = {
   fallocate: allocate,
   fsync: ({ process }, fd) => process.files.sync(fd | 0, 'fsync'),
   fdatasync: ({ process }, fd) => process.files.sync(fd | 0, 'fdatasync'),
-  sync: syncDisk,
-  syncfs(thread, fd) {
-    thread.process.descriptors.get(fd);
-    syncDisk(thread);
-  },
+  sync: ({ process }) => process.files.syncDisk(),
+  syncfs: ({ process }, fd) => process.files.syncDisk(fd | 0),
   fadvise64: hint,
   sync_file_range: hint,
   readahead: hint,

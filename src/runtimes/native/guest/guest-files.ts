@@ -5,11 +5,17 @@
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { hashBytes, hashString } from '../../../core/random.ts';
+import type { Range } from '../../../sim/block-map.ts';
 import { Directory, type Entry, Symlink } from '../../../sim/directory.ts';
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { attempt, Errno, fail } from '../../../sim/kernel/errno.ts';
-import { DescriptorCalls, OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import {
+  type AllocationMode,
+  DescriptorCalls,
+  OpenFile,
+  type PendingSync,
+} from '../../../sim/kernel/fs/descriptor-calls.ts';
 import type { FileTree, Volume } from '../../../sim/kernel/fs/file-tree.ts';
 import { PathCalls } from '../../../sim/kernel/fs/path-calls.ts';
 import type { Found } from '../../../sim/kernel/fs/resolve.ts';
@@ -238,13 +244,23 @@ export class GuestFiles {
     if (count > 0) mirrors.find(file.entry)?.onWrite(offset, bytes.subarray(0, count));
     const waits =
       (syncs || this.calls.isSynchronous(fd)) && this.#tree.attributes(file.entry).device === null;
-    return waits ? this.sync(fd, 'fdatasync', count) : count;
+    if (!waits || count === 0) return count;
+    mirrors.find(file.entry)?.collect(offset, offset + count);
+    return this.#waitFor(this.calls.startWriteSync(fd, 'fdatasync'), count);
   }
 
   resize(fd: number, size: number): void {
     if (size < 0) fail('EINVAL');
     withinLimit(this.calls.truncate(fd, size), this.fileOf(fd), size);
     this.#onResize(this.fileOf(fd), size);
+  }
+
+  allocate(fd: number, range: Range, mode: AllocationMode): void {
+    const file = this.fileOf(fd);
+    const zeros = withinLimit(this.calls.allocate(fd, range, mode), file, range.to);
+    const mirror = this.#process.machine.mirrors.find(file.entry);
+    mirror?.onResize();
+    mirror?.onWrite(range.from, zeros);
   }
 
   #onResize({ entry }: OpenFile, size: number): void {
@@ -255,16 +271,35 @@ export class GuestFiles {
   onClose({ entry, volume, isOpen, flags }: OpenFile): void {
     if (!isOpen)
       this.vfs.announce(entry, (flags & OPEN.O_ACCMODE) === OPEN.O_RDONLY ? 'close' : 'close-write');
-    if (!isOpen && entry instanceof Inode && EMPTIED.delete(entry)) volume.storage.flushWithJournal(entry);
+    if (!isOpen && entry instanceof Inode && EMPTIED.delete(entry)) volume.storage.allocateDelayed(entry);
   }
 
   /** The call returns `result` when the disk has the data. */
   sync(fd: number, call: string, result = 0): Blocked {
-    const { mirrors, clock } = this.#process.machine;
-    mirrors.find(this.fileOf(fd).entry)?.collect();
-    const { durationNs, complete } = orFail(this.calls.startSync(fd, call));
+    this.#rejectPathOnly(fd);
+    this.#process.machine.mirrors.find(this.fileOf(fd).entry)?.collect();
+    return this.#waitFor(this.calls.startSync(fd, call), result);
+  }
+
+  /** `syncfs`, or without a descriptor `sync`. Both sync the node's disk. */
+  syncDisk(fd?: number): Blocked {
+    if (fd !== undefined) this.#rejectPathOnly(fd);
+    const file = fd === undefined ? undefined : this.#process.descriptors.get(fd);
+    this.#process.machine.mirrors.collectAll();
+    const call = fd === undefined ? 'sync' : 'syncfs';
+    return this.#waitFor(this.calls.startDiskSync(call, file instanceof OpenFile ? file : undefined), 0);
+  }
+
+  #rejectPathOnly(fd: number): void {
+    const file = this.#process.descriptors.get(fd);
+    if (file instanceof LinkHandle || (file instanceof OpenFile && (file.flags & OPEN.O_PATH) !== 0))
+      fail('EBADF');
+  }
+
+  #waitFor(started: PendingSync | Errno, result: number): Blocked {
+    const { durationNs, complete } = orFail(started);
     return new Blocked({
-      deadline: clock.after(durationNs),
+      deadline: this.#process.machine.clock.after(durationNs),
       onTimeout: () => complete() ?? result,
       onSignal: 'defer',
     });

@@ -49,7 +49,7 @@ export class FileMirror {
     ftruncateSync(this.fd, this.#inode.size);
   }
 
-  /** The pages are written in random order, so that a power failure can keep any subset of them. */
+  /** The order in which the pages were changed is unknown, so they are written in a random one. */
   collect(from = 0, to = Infinity): void {
     if (!this.isWritable) return;
     const inode = this.#inode;

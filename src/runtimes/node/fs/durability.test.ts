@@ -36,10 +36,11 @@ function listing(fs: Fs): string {
 }
 
 /** Every state that a power failure leaves after `act`, over many seeds. */
-function outcomes(act: (fs: Fs) => void, files: Record<string, string> = {}): string[] {
+function outcomes(act: (fs: Fs) => void, files: Record<string, string> = {}, disk = {}): string[] {
   const states = new Set<string>();
-  for (let seed = 0; seed < scaled(30, 100); seed++) {
+  for (let seed = 0; seed < scaled(60, 200); seed++) {
     const { fs, machine, restart } = start({ seed });
+    Object.assign(machine.storage!, disk);
     seedDataDirectory(machine, files);
     act(fs);
     states.add(listing(restart()));
@@ -58,13 +59,36 @@ describe('a power failure', () => {
     expect(outcomes((fs) => [write(fs), sync(fs, '.')])).toEqual(['f=x']);
   });
 
-  it('may fall between the truncation and the write of writeFile, or tear the write', () => {
-    const states = outcomes((fs) => fs.writeFileSync('f', 'ab'), { f: 'old' });
-    expect(states).toEqual(['f=', 'f=a', 'f=ab', 'f=old']);
+  it('may fall between the truncation and the write of writeFile', () => {
+    expect(outcomes((fs) => fs.writeFileSync('f', 'ab'), { f: 'old' })).toEqual(['f=', 'f=ab', 'f=old']);
   });
 
-  it('may tear a single append', () => {
-    expect(outcomes((fs) => fs.appendFileSync('f', 'ab'), { f: '_' })).toEqual(['f=_', 'f=_a', 'f=_ab']);
+  it('tears an append only between two sectors of the file', () => {
+    const old = '_'.repeat(510);
+    const states = outcomes((fs) => fs.appendFileSync('f', 'abcd'), { f: old });
+    expect(states).toEqual(['', 'ab', 'abcd'].map((kept) => `f=${old}${kept}`));
+  });
+
+  it('tears a write inside a sector if that is asked for', () => {
+    const states = outcomes((fs) => fs.appendFileSync('f', 'ab'), { f: '_' }, { tearsSectors: true });
+    expect(states).toEqual(['f=_', 'f=_a', 'f=_ab']);
+  });
+
+  it('may keep an overwrite and lose an earlier one, but not within a sector', () => {
+    const overwrite = (offset: number) => (fs: Fs) => {
+      const fd = fs.openSync('f', 'r+');
+      fs.writeSync(fd, 'a', 0);
+      fs.writeSync(fd, 'b', offset);
+    };
+    const survivors = (offset: number) =>
+      outcomes(overwrite(offset), { f: '_'.repeat(600) }).map((state) => state.replaceAll('_', ''));
+    expect(survivors(512)).toEqual(['f=', 'f=b', 'f=a', 'f=ab']);
+    expect(survivors(511)).toEqual(['f=', 'f=a', 'f=ab']);
+  });
+
+  it('may keep the size of an append without its data, after a sync of another file', () => {
+    const act = (fs: Fs) => [fs.appendFileSync('f', 'x'), sync(fs, '.')];
+    expect(outcomes(act, { f: '_' })).toEqual(['f=_', 'f=_\0', 'f=_x']);
   });
 
   it('may keep a rename and lose the content, unless the file was synced first', () => {

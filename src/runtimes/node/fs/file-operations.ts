@@ -1,7 +1,11 @@
 /** The operations of `node:fs` on the content of files. Arguments are as the program passed them. */
 import { constants } from 'node:fs';
-import type { ErrnoCode } from '../../../sim/kernel/errno.ts';
-import { type DescriptorCalls, OPEN_FLAGS } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import type { Errno, ErrnoCode } from '../../../sim/kernel/errno.ts';
+import {
+  type DescriptorCalls,
+  OPEN_FLAGS,
+  type PendingSync,
+} from '../../../sim/kernel/fs/descriptor-calls.ts';
 import {
   toBytes,
   toFd,
@@ -90,7 +94,8 @@ export class FileOperations {
 
   *#write(fd: number, bytes: Uint8Array, position: number | null): Steps<number> {
     const count = yield* step(() => orThrow(this.#calls.write(fd, bytes, position), 'write'));
-    if (this.#calls.isSynchronous(fd)) yield* this.#sync(fd, 'fsync', 'write');
+    if (this.#calls.isSynchronous(fd))
+      yield* this.#sync(this.#calls.startWriteSync(fd, 'fsync'), 'fsync', 'write');
     return count;
   }
 
@@ -104,17 +109,17 @@ export class FileOperations {
   *fsync(fd: unknown): Steps<void> {
     const descriptor = toFd(fd);
     yield;
-    yield* this.#sync(descriptor, 'fsync');
+    yield* this.#sync(this.#calls.startSync(descriptor, 'fsync'), 'fsync');
   }
 
   *fdatasync(fd: unknown): Steps<void> {
     const descriptor = toFd(fd);
     yield;
-    yield* this.#sync(descriptor, 'fdatasync');
+    yield* this.#sync(this.#calls.startSync(descriptor, 'fdatasync'), 'fdatasync');
   }
 
-  *#sync(fd: number, syscall: string, reportedAs = syscall): Steps<void> {
-    const sync = orThrow(this.#calls.startSync(fd, syscall), syscall);
+  *#sync(started: PendingSync | Errno, syscall: string, reportedAs = syscall): Steps<void> {
+    const sync = orThrow(started, syscall);
     yield sync.durationNs;
     orThrow(sync.complete(), reportedAs);
   }

@@ -122,9 +122,11 @@ export class NameOperations {
   *#descendants(path: string, { recursive }: Options, syscall: string): Steps<Descendant[]> {
     const found: Descendant[] = [];
     const queue = [''];
+    // libuv sorts the result of `scandir` only.
+    const list = (directory: string) => this.#calls.list(directory, syscall === 'scandir');
     for (const relative of queue) {
       const parentPath = relative === '' ? path : posix.join(path, relative);
-      for (const listed of yield* step(() => orThrow(this.#calls.list(parentPath), syscall, parentPath))) {
+      for (const listed of yield* step(() => orThrow(list(parentPath), syscall, parentPath))) {
         const relativePath = posix.join(relative, listed.name);
         found.push({ ...listed, parentPath, relativePath });
         if (recursive === true && listed.type === 'directory') queue.push(relativePath);

@@ -1,9 +1,11 @@
 /** Open files, and the system calls that take descriptors. */
+import { type Range, WHOLE_FILE } from '../../block-map.ts';
 import { Directory, Symlink } from '../../directory.ts';
 import { Inode } from '../../inode.ts';
+import type { Storage, SyncScope } from '../../storage.ts';
 import { Channel, Description, type DescriptorTable } from '../descriptors.ts';
 import { type Errno, fail, type Outcome } from '../errno.ts';
-import type { Device, FileTree, Volume } from './file-tree.ts';
+import { type Device, dataDirectory, type FileTree, type Volume } from './file-tree.ts';
 import type { Location } from './resolve.ts';
 import { anonymousStat, type Stat, statOf } from './stat.ts';
 import type { AttributeChange, Vfs } from './vfs.ts';
@@ -26,6 +28,7 @@ const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDWR, O_SYNC, O_TR
 const FILE_BYTES_MAX = 1 << 30;
 /** A journaled disk has nothing to wait for. PostgreSQL syncs each of its files when it recovers. */
 const CLEAN_SYNC_NS = 20_000;
+const NO_RANGE: Range = { from: 0, to: 0 };
 
 export class OpenFile extends Description {
   readonly entry: Inode | Directory;
@@ -36,6 +39,10 @@ export class OpenFile extends Description {
   position = 0;
   /** The file's `errorCount` when it was opened, or when this description last reported an error. */
   errorsSeen: number;
+  /** The same for the whole disk, which `syncfs` reports. */
+  diskErrorsSeen: number;
+  /** What the latest write through this description changed. */
+  lastWrite: Range = NO_RANGE;
 
   constructor(entry: Inode | Directory, volume: Volume, path: string, flags: number) {
     super();
@@ -44,6 +51,7 @@ export class OpenFile extends Description {
     this.path = path;
     this.flags = flags;
     this.errorsSeen = entry instanceof Inode ? entry.errorCount : 0;
+    this.diskErrorsSeen = volume.storage.errorCount;
   }
 }
 
@@ -56,6 +64,11 @@ export function openStandardStreams(tree: FileTree, table: DescriptorTable): voi
 export interface PendingSync {
   readonly durationNs: number;
   complete(): Outcome;
+}
+
+export interface AllocationMode {
+  readonly keepsSize: boolean;
+  readonly zeroes: boolean;
 }
 
 export class DescriptorCalls {
@@ -167,6 +180,7 @@ export class DescriptorCalls {
       if ((flags & (O_WRONLY | O_RDWR)) === 0 || entry instanceof Directory) fail('EBADF');
       const { device } = vfs.tree.attributes(entry);
       if (device === 'stdout' || device === 'stderr') vfs.task.program.onOutput(device, bytes);
+      file.lastWrite = NO_RANGE;
       if (device !== null || bytes.length === 0) return bytes.length;
       // On Linux, O_APPEND overrides an explicit position.
       const offset = (flags & O_APPEND) !== 0 ? entry.size : (position ?? file.position);
@@ -177,6 +191,7 @@ export class DescriptorCalls {
       if (count <= 0 && vfs.isLogged) vfs.log('write', [file.path], undefined, { error: 'ENOSPC' });
       if (count <= 0) fail('ENOSPC');
       entry.write(offset, bytes.subarray(0, count), count === bytes.length);
+      file.lastWrite = { from: offset, to: offset + count };
       if (position === null) file.position = offset + count;
       this.#changed('write', file, entry);
       vfs.tree.use.add(vfs.task.process.machine, 'writes', file);
@@ -192,6 +207,24 @@ export class DescriptorCalls {
       if ((file.flags & (O_WRONLY | O_RDWR)) === 0 || file.entry instanceof Directory) fail('EINVAL');
       if (size > FILE_BYTES_MAX) fail('EFBIG');
       this.#resize(file, file.entry, size);
+    });
+  }
+
+  /** `fallocate`. Returns the zeros that it has written within the file. */
+  allocate(fd: number, range: Range, { keepsSize, zeroes }: AllocationMode): Uint8Array | Errno {
+    return this.#vfs.change(() => {
+      const file = this.#file(fd);
+      const { entry, volume, flags } = file;
+      if ((flags & (O_WRONLY | O_RDWR)) === 0 || entry instanceof Directory) fail('EBADF');
+      if (range.to > entry.size && volume.storage.roomFor(entry, range.to) < range.to) fail('ENOSPC');
+      if (range.to > FILE_BYTES_MAX && !keepsSize) fail('EFBIG');
+      if (zeroes) this.#vfs.crashPoint('write', file);
+      if (range.to > entry.size && !keepsSize) this.#resize(file, entry, range.to);
+      entry.reserve({ from: range.from, to: Math.min(range.to, FILE_BYTES_MAX) }, keepsSize);
+      if (!zeroes) return new Uint8Array(0);
+      const zeros = entry.zero({ from: range.from, to: Math.min(range.to, FILE_BYTES_MAX) });
+      this.#changed('zero', file, entry);
+      return zeros;
     });
   }
 
@@ -223,8 +256,51 @@ export class DescriptorCalls {
     return file instanceof OpenFile && (file.flags & O_SYNC) !== 0;
   }
 
-  /** Syncs a file's content or a directory's names. Only on a journaled disk does it cover other names. */
+  /** Syncs a file's content or a directory's names. Only `fsync` covers a file's other metadata. */
   startSync(fd: number, syscall: string): PendingSync | Errno {
+    return this.#startSync(fd, syscall, () => ({ isDataOnly: syscall !== 'fsync', range: WHOLE_FILE }));
+  }
+
+  /** Syncs the range of the write that has just been made, as `O_DSYNC` and `O_SYNC` do. */
+  startWriteSync(fd: number, syscall: string): PendingSync | Errno {
+    return this.#startSync(fd, syscall, ({ flags, lastWrite }) => ({
+      isDataOnly: (flags & O_SYNC) !== O_SYNC,
+      range: lastWrite,
+    }));
+  }
+
+  /** `sync`, or with a file `syncfs`, which reports the failed writebacks since that file was opened. */
+  startDiskSync(syscall: string, file?: OpenFile): PendingSync | Errno {
+    const vfs = this.#vfs;
+    const { world, process } = vfs.task;
+    const { machine } = process;
+    return vfs.change(() => {
+      const { storage } = machine;
+      if (storage === null) return { durationNs: CLEAN_SYNC_NS, complete: () => undefined };
+      const path = dataDirectory(machine.id);
+      const step = storage.crashPoint?.before === 'sync-folder' ? 'sync-folder' : 'sync-file';
+      vfs.crashPoint(step, { volume: vfs.locate(path, true).volume, path });
+      const isClean = !storage.isUnsynced;
+      const end = storage.startDiskSync();
+      const complete = () => {
+        const hadChanges = end(vfs.random);
+        if (file?.volume.storage === storage && file.diskErrorsSeen !== storage.errorCount) {
+          file.diskErrorsSeen = storage.errorCount;
+          this.#failed(syscall, file);
+        }
+        vfs.record(syscall, path);
+        if (hadChanges) world.emit(machine, { kind: 'synced', file: null });
+      };
+      return { durationNs: this.#syncNs(storage, isClean), complete: () => vfs.query(complete) };
+    });
+  }
+
+  #syncNs(storage: Storage, isClean: boolean): number {
+    const { random, task } = this.#vfs;
+    return storage.isJournaled && isClean ? CLEAN_SYNC_NS : storage.syncNs(random, task.world.conditions);
+  }
+
+  #startSync(fd: number, syscall: string, scopeOf: (file: OpenFile) => SyncScope): PendingSync | Errno {
     const vfs = this.#vfs;
     const { world } = vfs.task;
     return vfs.change(() => {
@@ -234,15 +310,12 @@ export class DescriptorCalls {
       if (vfs.tree.attributes(entry).device !== null) fail('EINVAL');
       vfs.crashPoint(entry instanceof Directory ? 'sync-folder' : 'sync-file', file);
       if (entry instanceof Inode) vfs.tree.use.add(vfs.task.process.machine, 'syncs', file);
-      const mark = entry instanceof Inode ? entry.mark : storage.nameMark;
-      const { nameMark, nameChangeCount, isJournaled } = storage;
-      const isClean = nameChangeCount === 0 && !(entry instanceof Inode && entry.pendingCount > 0);
+      const isClean = storage.nameChangeCount === 0 && !(entry instanceof Inode && entry.pendingCount > 0);
+      const end =
+        entry instanceof Inode ? storage.startSync(entry, scopeOf(file)) : storage.startDirectorySync(entry);
       const complete = () => {
-        const hadChanges =
-          entry instanceof Inode ? entry.pendingBefore(mark) > 0 : storage.syncDirectory(entry, mark);
-        if (isJournaled) storage.syncNames(nameMark);
+        const hadChanges = end(vfs.random);
         if (entry instanceof Inode) {
-          storage.writeBack(entry, entry.pendingBefore(mark), vfs.random);
           const isReported = file.errorsSeen === entry.errorCount;
           file.errorsSeen = entry.errorCount;
           if (!isReported) this.#failed(syscall, file);
@@ -252,10 +325,7 @@ export class DescriptorCalls {
         if (!hadChanges || machine === null) return;
         world.emit(machine, { kind: 'synced', file: entry instanceof Inode ? vfs.label(path) : null });
       };
-      return {
-        durationNs: isJournaled && isClean ? CLEAN_SYNC_NS : storage.syncNs(vfs.random, world.conditions),
-        complete: () => vfs.query(complete),
-      };
+      return { durationNs: this.#syncNs(storage, isClean), complete: () => vfs.query(complete) };
     });
   }
 

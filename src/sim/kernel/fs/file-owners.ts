@@ -33,7 +33,7 @@ export class Claim implements Volume {
 interface NameChange {
   readonly machine: Machine;
   readonly isOfDirectory: boolean;
-  /** The `nameMark` of the machine's disk after the change; null once it has been written back. */
+  /** The mark of the machine's journal after the change; null once it has been written back. */
   mark: number | null;
 }
 
@@ -124,9 +124,11 @@ export class FileOwners {
     if (isContested) this.#share(last, entry);
     if (!isOwn) return this.#shared.storage;
     const { storage } = last.volume;
+    // A rename does this first, and its own change must be the next in the journal.
+    if (entry instanceof Inode && locations.length > 1 && last.entry !== undefined) storage.allocateDelayed(entry);
     for (const location of locations) {
       const names = this.#namesOf(location.directory);
-      names.latest = { machine, isOfDirectory, mark: storage.nameMark + 1 };
+      names.latest = { machine, isOfDirectory, mark: storage.journal.mark + 1 };
       names.changes.set(location.name, names.latest);
       this.#claim(location, entry);
       if (location.entry !== undefined) this.#claim(location, location.entry);
@@ -178,13 +180,19 @@ export class FileOwners {
   #claim({ ancestors, volume }: Location, entry: Entry): Claim {
     for (const each of ancestors) this.#changed.add(each);
     if (!this.#claims.has(entry)) this.#claims.set(entry, new Claim(volume));
-    return this.#claims.get(entry)!;
+    const claim = this.#claims.get(entry)!;
+    if (entry instanceof Inode) claim.storage.adopt(entry);
+    return claim;
   }
 
   #share(location: Location, entry: Entry): Claim {
     this.#namesOf(location.directory).shared.add(location.name);
-    if (entry instanceof Inode) entry.keepAll();
-    return Object.assign(this.#claim(location, entry), this.#shared);
+    const claim = Object.assign(this.#claim(location, entry), this.#shared);
+    if (entry instanceof Inode) {
+      entry.keepAll();
+      entry.writeback = null;
+    }
+    return claim;
   }
 
   #namesOf(directory: Directory): Names {
@@ -204,7 +212,7 @@ function writeBack(directory: Directory, change: NameChange): void {
   const { machine, mark } = change;
   if (mark === null) return;
   const storage = machine.storage!;
-  if (storage.isJournaled) storage.syncNames(mark);
-  else storage.syncDirectory(directory, mark);
+  if (storage.isJournaled) storage.journal.commit(mark);
+  else storage.journal.commitDirectory(directory, mark);
   change.mark = null;
 }

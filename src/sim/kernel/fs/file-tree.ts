@@ -4,6 +4,7 @@
  * touching the real disk. All machines have the same root, except those that are given a private one.
  */
 import type { NodeId } from '../../../core/node.ts';
+import { hash3, hashString } from '../../../core/random.ts';
 import { Directory, type Entry, Symlink } from '../../directory.ts';
 import { Inode } from '../../inode.ts';
 import { Clock, type Machine } from '../../process.ts';
@@ -106,10 +107,14 @@ export class FileTree {
   readonly #visible = new Map<string, Set<string>>();
   readonly #attributes = new WeakMap<Entry, Attributes>();
   readonly #watchers = new WeakMap<Entry, Set<Watcher>>();
+  /** Null under the former rules of the disk, which sorted a listing. */
+  readonly #hashSeed: number | null;
   #inoCount = 0;
 
   constructor(world: SimWorld, lower: LowerLayer) {
     this.#lower = lower;
+    const isSorted = world.nodes.some((node) => world.machine(node).storage!.hasFormerRules);
+    this.#hashSeed = isSorted ? null : world.noise('directory order').int(2 ** 31);
     for (const path of MASKED) this.#visible.set(path, new Set());
     for (const device of DEVICES) this.devices.set(device, new Inode());
     const machines = world.nodes.map((node) => world.machine(node));
@@ -218,12 +223,22 @@ export class FileTree {
     return directory.entries.get(name) ?? this.#copyIn(directory, name);
   }
 
-  /** Sorted, as `readdir` returns them. */
+  /** Sorted. */
   names(directory: Directory): string[] {
     const backing = this.#backings.get(directory);
     if (backing !== undefined)
       for (const name of backing.visible ?? this.#lower.names(backing.path)) this.lookUp(directory, name);
     return [...directory.entries.keys()].sort();
+  }
+
+  /** As `getdents64` returns them: ext4 orders names by a hash with a seed of the file system. */
+  listing(directory: Directory): string[] {
+    const seed = this.#hashSeed;
+    if (seed === null) return this.names(directory);
+    return this.names(directory)
+      .map((name) => ({ name, hash: hash3(seed, hashString(name), 0) }))
+      .sort((a, b) => a.hash - b.hash)
+      .map(({ name }) => name);
   }
 
   /** Copies the content of a real file, unless that has been done. */

@@ -59,14 +59,13 @@ export class PathCalls {
     });
   }
 
-  list(path: string): Listed[] | Errno {
+  list(path: string, isSorted = true): Listed[] | Errno {
     const vfs = this.#vfs;
     return vfs.query(() => {
       const { entry } = vfs.find(path, true);
       if (!(entry instanceof Directory)) fail('ENOTDIR');
-      return vfs.tree
-        .names(entry)
-        .map((name) => ({ name, type: typeOf(vfs.tree, entry.entries.get(name)!) }));
+      const names = isSorted ? vfs.tree.names(entry) : vfs.tree.listing(entry);
+      return names.map((name) => ({ name, type: typeOf(vfs.tree, entry.entries.get(name)!) }));
     });
   }
 

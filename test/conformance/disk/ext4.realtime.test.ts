@@ -1,0 +1,98 @@
+/** The disk models allow every state that a power failure leaves on a real ext4 image. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { SECTOR_BYTES } from '../../../src/core/faults/sector-faults.ts';
+import { DiskImage } from '../../../src/deployments/linux/agent/disk-image.ts';
+import { sectorsOf } from '../../../src/sim/crash-states.ts';
+import { scaled } from '../../tiers.ts';
+import { CAN_RUN_GUESTS, inWorld, Scratch, withGuests } from '../native/guest.ts';
+import { LINUX_CALLS, programOf } from './programs.ts';
+
+const FIRST_SEED = Number(process.env.FIRST_SEED ?? 0);
+const PROGRAM_COUNT = Number(process.env.PROGRAM_COUNT ?? scaled(20, 2000));
+const scratch = new Scratch();
+/** In memory, because a mount would wait half a second for the host's disk. */
+const directory = CAN_RUN_GUESTS ? mkdtempSync('/dev/shm/faultline-ext4-') : undefined;
+afterAll(() => {
+  scratch.remove();
+  if (directory !== undefined) rmSync(directory, { recursive: true });
+});
+
+let obstacle = '';
+const image = !CAN_RUN_GUESTS
+  ? undefined
+  : await DiskImage.make('n1', directory).catch((error) => {
+      if (error.code !== 'no-disk-image') throw error;
+      obstacle = `: NOT TESTED, ${error.message}`;
+    });
+let interpreter = '';
+
+async function filesAfterPowerFailure(words) {
+  const cwd = mkdtempSync(path.join(image.mountPoint, 'program-'));
+  execFileSync(interpreter, words, { cwd });
+  await image.cutPower(async () => {});
+  return new Map(readdirSync(cwd).map((name) => [name, readFileSync(path.join(cwd, name))]));
+}
+
+function canLeave(inode, content) {
+  const states = inode.crashStates();
+  const hasSector = (state, start) => {
+    const sector = content.subarray(start, start + SECTOR_BYTES);
+    return states.contents(state, start).some((each) => sector.equals(each.subarray(0, sector.length)));
+  };
+  return [...states.sizes()].some(
+    (state) =>
+      state.size === content.length && sectorsOf(0, state.size).every((start) => hasSector(state, start)),
+  );
+}
+
+/** Tries each prefix of the journal. */
+function isAllowed(disk, words, files) {
+  return inWorld({ disk }, (guests) => {
+    expect(guests.run([interpreter, ...words])).toMatchObject({ stderr: '', exit: { code: 0 } });
+    const { storage } = guests.world.machine('n1');
+    const { durable } = storage.root;
+    const matches = () =>
+      durable.size === files.size &&
+      [...files].every(([name, content]) => durable.has(name) && canLeave(durable.get(name), content));
+    while (!matches()) {
+      if (storage.nameChangeCount === 0) return false;
+      storage.namesSynced(1);
+    }
+    return true;
+  });
+}
+
+/** As `3x100 0x20`. */
+function runsOf(content) {
+  return Array.from(
+    content.toString('latin1').matchAll(/(.)\1*/gs),
+    ([run]) => `${run.charCodeAt(0)}x${run.length}`,
+  ).join(' ');
+}
+
+function wordsOf({ setUp, calls }) {
+  return [...setUp, ['syncfs', '.'], ...calls].map((call) => call.join(' '));
+}
+
+describe.runIf(image !== undefined)(withGuests(`a power failure on ext4${obstacle}`), () => {
+  beforeAll(() => {
+    interpreter = scratch.compile('calls', readFileSync(new URL('calls.c', import.meta.url), 'utf8'));
+  });
+  afterAll(() => image.remove());
+
+  it(`leaves a state that both models allow, in ${PROGRAM_COUNT} programs`, async () => {
+    const rejected = [];
+    for (let seed = FIRST_SEED; seed < FIRST_SEED + PROGRAM_COUNT; seed++) {
+      const words = wordsOf(programOf(seed, LINUX_CALLS));
+      const files = await filesAfterPowerFailure(words);
+      const disks = ['ext4', 'posix'].filter((disk) => !isAllowed(disk, words, files));
+      const state = [...files].map(([name, content]) => `${name}: ${runsOf(content)}`);
+      if (disks.length > 0)
+        rejected.push(`seed ${seed} on ${disks}: ${words.join('; ')} => ${state.join(', ')}`);
+    }
+    expect(rejected).toEqual([]);
+  }, 1_800_000);
+});
