@@ -17,6 +17,9 @@ export function isSameFailure(a: Failure, b: Failure): boolean {
   return a.checker === b.checker && a.type === b.type;
 }
 
+/** The version of the rules in docs/reference/disk-model.md. */
+export const DISK_MODEL = 2;
+
 export interface Reproduction {
   readonly version: 1;
   readonly scenario: Scenario;
@@ -25,6 +28,8 @@ export interface Reproduction {
   readonly baseline?: Baseline;
   /** Of the host on which it failed, if it runs native programs. */
   readonly fingerprint?: Fingerprint;
+  /** The version of the simulated disk on which it failed. Missing in files of older releases. */
+  readonly diskModel?: number;
 }
 
 /** The families of variants of a failure, the cheapest first; see `rca/variants.ts`. */

@@ -17,7 +17,7 @@ import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
 import { recordedRun } from './recorded-run.ts';
 import { type Comparison, compare, hasDivergedByFingerprint } from './replay-comparison.ts';
-import { type ReplaySearch, searchAround } from './replay-search.ts';
+import { needsFormerDisk, type ReplaySearch, searchAround } from './replay-search.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { type FinishedRun, resultOf } from './run-result.ts';
 import { evidenceOf, incompleteness } from './stored-evidence.ts';
@@ -45,8 +45,11 @@ export async function replay(request: ReplayRequest, context: Context): Promise<
   const plan = planOfStored(stored);
   const exact = await replayPlan(request, plan, context);
   const { comparison } = exact;
-  if (comparison === null || context.signal.aborted || !hasDivergedByFingerprint(comparison)) return exact;
-  const found = await searchAround({ stored, plan, result: exact.run.result, runsDir }, context);
+  if (comparison?.sameTrace !== false || comparison.difference !== undefined || context.signal.aborted)
+    return exact;
+  const diverged = { stored, plan, result: exact.run.result, runsDir };
+  if (!hasDivergedByFingerprint(comparison) && !(await needsFormerDisk(diverged, context))) return exact;
+  const found = await searchAround(diverged, context);
   return { ...exact, ...found, isStored: exact.isStored || found?.run !== undefined };
 }
 

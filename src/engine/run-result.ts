@@ -1,6 +1,7 @@
 /** Builds the result of a run, as it is stored in `result.json`. */
 
-import type { Scenario } from '../core/scenario.ts';
+import { DISK_MODEL } from '../core/reproduction.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunOutcome } from '../run.ts';
@@ -39,5 +40,6 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     reproduce: reproduceCommand(scenario),
     provenance: await provenanceOf(run.startedAt),
     ...fingerprintField(outcome.nativeFiles),
+    ...(isSimulated(scenario) && { diskModel: DISK_MODEL }),
   };
 }

@@ -6,7 +6,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
-import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
+import { DISK_MODEL, type Failure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -97,7 +97,11 @@ export async function withShrunk<T>(
     if (first?.trial.fails) onSmaller(first.reproduction);
     const areReplaysSlow = trial?.nativeFiles !== undefined;
     const store = (best: Reproduction): Shrinking => {
-      const smallest = { ...withUsedNemeses(best, nemeses), ...fingerprintField(trial?.nativeFiles) };
+      const smallest = {
+        ...withUsedNemeses(best, nemeses),
+        ...fingerprintField(trial?.nativeFiles),
+        diskModel: DISK_MODEL,
+      };
       const file = writeContained(stored.dir, FILES.shrunk, reproductionText(smallest));
       const effort = { runs: pool.runs, wallMs: performance.now() - startMs };
       return { original, smallest, pairs, isMinimal: false, cutoff: null, file, ...effort };

@@ -229,6 +229,7 @@ const result = v.object({
   reproduce: string,
   provenance,
   fingerprint: v.optional(fingerprint),
+  diskModel: v.optional(number),
 });
 
 const storyRows = v.array(
@@ -352,6 +353,7 @@ export const REPRODUCTION_FORMAT: StoredFormat<Reproduction> = {
     failure: v.object({ checker: string, type: string }),
     baseline: v.optional(baseline),
     fingerprint: v.optional(fingerprint),
+    diskModel: v.optional(number),
   }),
   code: 'bad-reproduction',
   build: (content) =>

@@ -32,8 +32,11 @@ it('a synced log survives power failures and slow disks', async () => {
   expect(exitCode, stdout).toBe(0);
 });
 
-it('the crash point sync-file tears the last record of a log', async () => {
-  const { exitCode, stdout } = await soak('--nemesis crash-point --nemesis-targets sync-file --seeds 40');
+it('the crash point sync-file tears the last record of a log inside a sector, if the target asks for that', async () => {
+  const { exitCode, stdout } = await soak(
+    '--nemesis crash-point --nemesis-targets sync-file --seeds 40',
+    tutorial.target().replace('run:', 'tornSectors: true, run:'),
+  );
   expect(stdout).toMatch(/SyntaxError.*JSON/);
   expect(exitCode).toBe(1);
 });

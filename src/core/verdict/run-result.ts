@@ -58,4 +58,6 @@ export interface RunResult {
   readonly provenance: Provenance;
   /** Only for a simulated run of native programs. */
   readonly fingerprint?: Fingerprint;
+  /** The version of the simulated disk. Missing in real runs, and in runs of older releases. */
+  readonly diskModel?: number;
 }

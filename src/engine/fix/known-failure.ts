@@ -30,7 +30,8 @@ export function readKnownFailure(request: KnownFailureSource): KnownFailure {
   const scenario = authorized(stored.scenario, request);
   // The run of a shrunk file cannot be generated from its seed.
   const plan = scenario.file === undefined ? undefined : planOfStored(stored);
-  return { scenario, failure: failureOf(stored), ...(plan && { plan }) };
+  const { diskModel } = stored.result ?? {};
+  return { scenario, failure: failureOf(stored), ...(plan && { plan }), ...(diskModel && { diskModel }) };
 }
 
 /** Likewise, for a file. */

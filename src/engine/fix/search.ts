@@ -10,6 +10,7 @@ import type { RunOutcome } from '../../run.ts';
 import { grouped, plural } from '../../text/format.ts';
 import type { FixSummary } from '../../views/fix-check.ts';
 import { FAILURES_MIN, totalOf, VARIANTS } from './baseline.ts';
+import { FORMER_DISK_NOTE } from './former-disk.ts';
 import { type KnownFailure, type RunnerContext, type VariantRun, VariantRunner } from './variant-runner.ts';
 
 export interface VariantSearch extends FixSummary {
@@ -17,10 +18,14 @@ export interface VariantSearch extends FixSummary {
   readonly shown: { readonly scenario: Scenario; readonly plan?: Plan };
   /** That run's outcome. */
   readonly outcome: RunOutcome;
+  /** Nothing fails, except under the disk rules of the release that recorded the failure. */
+  readonly restsOnFormerDisk?: true;
 }
 
 /** A costly check ends before the last variant, once chance is this unlikely to explain the difference. */
 const EARLY_END = { cost: 42_000, pValue: 0.002 };
+
+const INTERRUPTED = 'the check was interrupted';
 
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
@@ -44,7 +49,21 @@ interface SearchOptions {
 export async function searchWith(
   runner: VariantRunner,
   known: Pick<KnownFailure, 'plan' | 'baseline'>,
-  { isNarrow = false, ignoresOthers = false }: SearchOptions = {},
+  options: SearchOptions = {},
+): Promise<VariantSearch> {
+  const search = await searchOnce(runner, known, options);
+  const former = search.valid === false || runner.isOver ? null : await runner.onFormerDisk();
+  if (former === null) return search;
+  const { status, isInterrupted } = await searchOnce(former, known, { isNarrow: true, ignoresOthers: true });
+  if (isInterrupted) return { ...search, ...withoutFailure(search.now, null, INTERRUPTED), isInterrupted };
+  if (status !== 'fails') return search;
+  return { ...search, ...withoutFailure(search.now, null, FORMER_DISK_NOTE), restsOnFormerDisk: true };
+}
+
+async function searchOnce(
+  runner: VariantRunner,
+  known: Pick<KnownFailure, 'plan' | 'baseline'>,
+  { isNarrow = false, ignoresOthers = false }: SearchOptions,
 ): Promise<VariantSearch> {
   const { exact } = runner;
   const before = known.baseline === undefined ? null : totalOf(known.baseline);
@@ -98,7 +117,7 @@ export async function searchWith(
   const masked = main.flatMap((run) => (run.kind === 'masked' ? [run.reason] : []));
   const untested = 2 * masked.length > main.length ? masked.at(-1)! : await whyUntested(runner, seeds);
   const isInterrupted = runner.isOver;
-  const conclusion = withoutFailure(now, before, isInterrupted ? 'the check was interrupted' : untested);
+  const conclusion = withoutFailure(now, before, isInterrupted ? INTERRUPTED : untested);
   const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
   return {
     ...ofExact,

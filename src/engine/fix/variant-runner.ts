@@ -17,6 +17,7 @@ import { variantOutcomeOf } from '../../run/variant-outcome.ts';
 import { type RunOutcome, run } from '../../run.ts';
 import { traitsOf } from '../../target/kinds.ts';
 import type { Context } from '../context.ts';
+import { hasFormerDisk, onFormerDisk } from './former-disk.ts';
 
 /** A simulated failure: a shrunk run, or without a plan the scenario that failed. */
 export type KnownFailure = Omit<Reproduction, 'version' | 'plan'> & { readonly plan?: Plan };
@@ -42,6 +43,7 @@ export class VariantRunner {
   readonly #known: KnownFailure;
   readonly #context: RunnerContext;
   readonly #workload: Workload;
+  readonly #isExternal: boolean;
   readonly #eventCost: number;
   readonly #done = new Map<string, VariantRun>();
 
@@ -72,10 +74,21 @@ export class VariantRunner {
     this.#known = known;
     this.#context = context;
     this.#workload = first.workload;
+    this.#isExternal = first.isExternal;
     this.#eventCost = first.isExternal ? 1 : ENV_EVENT_COST;
     this.readyNs = first.readyNs;
     const { scenario, plan } = known;
     this.exact = this.#assessed({ scenario, ...(plan && { plan }) }, first.outcome);
+  }
+
+  /** A runner of the same failure under the disk rules that recorded it. Null if they make no difference. */
+  async onFormerDisk(): Promise<VariantRunner | null> {
+    // The disk of a program on `Env` has not changed.
+    if (!hasFormerDisk(this.#known) || !this.#isExternal || this.#known.scenario.whatIf?.formerDisk)
+      return null;
+    const former = await VariantRunner.start(onFormerDisk(this.#known), this.#context);
+    const isSame = former.exact.outcome.trace?.hash === this.exact.outcome.trace?.hash;
+    return isSame && former.exact.kind !== 'fails' ? null : former;
   }
 
   get isOver(): boolean {

@@ -46,6 +46,7 @@ export type SeedSpec =
       /** Set for a regression, which stands for its variants too. */
       readonly failure?: Failure;
       readonly baseline?: Baseline;
+      readonly diskModel?: number;
     };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {

@@ -1,7 +1,7 @@
 /** Makes a finding of a failing run: stores the run, shrinks it, and determines what it needs. */
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
-import type { Reproduction } from '../../core/reproduction.ts';
+import { DISK_MODEL, type Reproduction } from '../../core/reproduction.ts';
 import { FILES, removeRun } from '../../store/run-directory.ts';
 import { readRun } from '../../store/stored-run.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
@@ -46,7 +46,13 @@ export function bareFinding(line: InvalidLine): Finding {
   const bare = { ...symptom, cell, place, reproduce, needs: null, shrunk: null, kinds: [] };
   const signature = signatureOf(symptom, null, cell);
   if (run === undefined)
-    return { ...bare, signature, report: null, note: null, run: { scenario, failure: { checker, type } } };
+    return {
+      ...bare,
+      signature,
+      report: null,
+      note: null,
+      run: keptRun({ scenario, failure: { checker, type } }),
+    };
   const note = 'a real run is shrunk by reruns, which a suite does not do; run "faultline explain" on it';
   return { ...bare, signature, report: `runs/${run}/${FILES.report}`, note, run: null };
 }
@@ -190,7 +196,12 @@ export function keptRun({
   plan,
   failure,
 }: StoredFailingRun): StoredFailingRun {
-  return { scenario, failure, ...(plan && JSON.stringify(plan).length <= PLAN_CHARS_MAX && { plan }) };
+  return {
+    scenario,
+    failure,
+    diskModel: DISK_MODEL,
+    ...(plan && JSON.stringify(plan).length <= PLAN_CHARS_MAX && { plan }),
+  };
 }
 
 export function reportOf({ report }: RecordedRun, store: SuiteStore): string | null {

@@ -5,6 +5,7 @@
 
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
+import { DISK_MODEL } from '../../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
@@ -141,6 +142,7 @@ async function findingOf(
     plan,
     failure: { checker, type },
     ...fingerprintField(outcome.nativeFiles),
+    diskModel: DISK_MODEL,
   };
   const name = path.posix.join(SUITE_FILES.runs, `${failure.signature}.json`);
   const file = smallest && store.write(name, reproductionText(smallest));

@@ -165,7 +165,7 @@ CASE(sync_directory) {
 
 CASE(rewrite) {
   close(file_with("a", "old")), sync();
-  close(file_with("a", "new")), fsync(file_with("b", "")), stay();
+  close(file_with("a", "new")), usleep(20000), fsync(file_with("b", "")), stay();
 }
 
 CASE(rewrite_without_sync) {
@@ -179,5 +179,77 @@ CASE(sync_other) {
 
 CASE(replace) {
   file_with("a", "old"), sync();
+  file_with("b", "new"), rename("b", "a"), usleep(20000), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(replace_and_commit_at_once) {
+  file_with("a", "old"), sync();
   file_with("b", "new"), rename("b", "a"), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(replace_with_preallocated) {
+  file_with("a", "old"), sync();
+  int fd = file_with("b", "");
+  fallocate(fd, 0, 0, 3), write(fd, "new", 3), rename("b", "a"), usleep(20000), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(replace_with_recycled) {
+  file_with("a", "old"), file_with("b", "xxx"), sync();
+  write(open("b", O_WRONLY), "new", 3), rename("b", "a"), usleep(20000), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(sync_overwrite_of_other) {
+  int log = file_with("log", "0");
+  file_with("a", "old"), sync();
+  fsync(file_with("b", "new")), rename("b", "a"), pwrite(log, "1", 1, 0), fdatasync(log), stay();
+}
+
+CASE(sync_new_block_of_other) {
+  int log = file_with("log", "0");
+  file_with("a", "old"), sync();
+  fsync(file_with("b", "new")), rename("b", "a"), pwrite(log, "1", 1, 4096), fdatasync(log), stay();
+}
+
+CASE(dsync_of_other_page) {
+  int fd = file_with("a", "old");
+  pwrite(fd, "0", 1, 4096), sync();
+  pwrite(fd, "new", 3, 0), pwrite(open("a", O_WRONLY | O_DSYNC), "1", 1, 4096), stay();
+}
+
+CASE(zero_range) {
+  int fd = file_with("a", "old");
+  fallocate(fd, FALLOC_FL_ZERO_RANGE, 1, 3), fdatasync(fd), fsync(open(".", O_RDONLY)), stay();
+}
+
+CASE(never_sync) {
+  file_with("a", "new"), sleep(41), stay();
+}
+
+/* Prints the errors of syncs while the disk fails them, and syncs again once it works. */
+CASE(sync_disk_after_error) {
+  int fd = file_with("a", "old"), directory = open(".", O_RDONLY);
+  sync(), sleep(1), pwrite(fd, "new", 3, 0);
+  int failed = fsync(fd);
+  sleep(1);
+  int first = syncfs(directory), second = syncfs(directory);
+  sync(), fprintf(stderr, "%d %d %d", failed, first, second), stay();
+}
+
+CASE(write_reserved) {
+  int fd = file_with("a", "");
+  fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, 8192), sleep(1);
+  int within = pwrite(fd, "x", 1, 8191), beyond = pwrite(fd, "x", 1, 8192);
+  fprintf(stderr, "%d %d", within, beyond), stay();
+}
+
+CASE(sync_path_only) {
+  int fd = open(".", O_PATH);
+  printf("%d %d", fsync(fd) < 0 && errno == EBADF, syncfs(fd) < 0 && errno == EBADF);
+}
+
+CASE(list) {
+  for (char name[] = "a"; name[0] <= 'j'; name[0]++) close(file_with(name, ""));
+  DIR *directory = opendir(".");
+  for (struct dirent *entry; (entry = readdir(directory));)
+    if (entry->d_name[0] != '.') printf("%s", entry->d_name);
 }

@@ -211,8 +211,66 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     ['rewrite_without_sync', { ext4: 'old', posix: 'old' }],
     ['sync_other', { ext4: '', posix: undefined }],
     ['replace', { ext4: 'new', posix: '' }],
+    ['replace_and_commit_at_once', { ext4: '\0\0\0', posix: '' }],
+    ['replace_with_preallocated', { ext4: '\0\0\0', posix: '' }],
+    ['replace_with_recycled', { ext4: 'xxx', posix: 'xxx' }],
+    ['sync_overwrite_of_other', { ext4: 'old', posix: 'old' }],
+    ['sync_new_block_of_other', { ext4: 'new', posix: 'old' }],
+    ['zero_range', { ext4: 'o\0\0\0', posix: 'o\0\0\0' }],
+    ['never_sync', { ext4: 'new', posix: undefined }],
   ])('has, after %s and a power failure, the content %j', (name, expected) => {
     const [ext4, posix] = ['ext4', 'posix'].map((disk) => contentAfter('crash', 'a', [name], { disk }));
     expect({ ext4, posix }).toEqual(expected);
+  });
+
+  it('syncs only the pages of a write with O_DSYNC', () => {
+    expect(contentAfter('crash', 'a', ['dsync_of_other_page']).replaceAll('\0', '')).toBe('old1');
+  });
+
+  it('gets a failed writeback from syncfs once, and cannot repair it with sync', () => {
+    inWorld({}, (guests) => {
+      const { world } = guests;
+      const machine = world.machine('n1');
+      const result = guests.start([program, 'sync_disk_after_error']);
+      guests.runUntil(() => world.nowNs > 1e9);
+      machine.storage.errors = { call: 'fsync', errorRatio: 1 };
+      guests.runUntil(() => machine.storage.failedCalls > 0);
+      machine.storage.errors = null;
+      guests.runUntil(() => result.stdout === 'ready\n');
+      world.crash(machine);
+      const content = Buffer.from(machine.storage.file('a').content()).toString();
+      expect([result.stderr, content]).toEqual(['-1 -1 0', 'old']);
+    });
+  });
+
+  it.each(['sync-file', 'sync-folder'])('reaches the crash point %s in sync', (before) => {
+    inWorld({}, (guests) => {
+      const machine = guests.world.machine('n1');
+      machine.storage.crashPoint = { before, occurrence: 1 };
+      guests.start([program, 'rewrite_without_sync']);
+      guests.runUntil(() => machine.power === 'off');
+      expect(machine.storage.crashedBefore).toBe(`${before} .`);
+    });
+  });
+
+  it('can write to reserved space on a full disk', () => {
+    inWorld({}, (guests) => {
+      const { storage } = guests.world.machine('n1');
+      const result = guests.start([program, 'write_reserved']);
+      guests.runUntil(() => storage.file('a')?.reservedEnd > 0);
+      storage.isFull = true;
+      guests.runUntil(() => result.stdout === 'ready\n');
+      expect(result.stderr).toBe('1 -1');
+    });
+  });
+
+  it('cannot sync through an O_PATH descriptor', () => {
+    expect(simulate([program, 'sync_path_only']).stdout).toBe('1 1');
+  });
+
+  it('lists a directory in an order that depends on the seed', () => {
+    const [first, again, other] = [1, 1, 2].map((seed) => simulate([program, 'list'], { seed }).stdout);
+    expect([again, [...first].sort().join('')]).toEqual([first, 'abcdefghij']);
+    expect(new Set([first, other, 'abcdefghij']).size).toBe(3);
   });
 });

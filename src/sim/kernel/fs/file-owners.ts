@@ -125,7 +125,8 @@ export class FileOwners {
     if (!isOwn) return this.#shared.storage;
     const { storage } = last.volume;
     // A rename does this first, and its own change must be the next in the journal.
-    if (entry instanceof Inode && locations.length > 1 && last.entry !== undefined) storage.allocateDelayed(entry);
+    if (entry instanceof Inode && locations.length > 1 && last.entry !== undefined)
+      storage.allocateDelayed(entry);
     for (const location of locations) {
       const names = this.#namesOf(location.directory);
       names.latest = { machine, isOfDirectory, mark: storage.journal.mark + 1 };
