@@ -41,22 +41,22 @@ export class BlockMap {
     this.#states = new Uint8Array(Math.ceil(size / BLOCK_BYTES)).fill(STATE.WRITTEN);
   }
 
-  /** Returns whether the write ends in a block that may be on the disk already. */
-  write({ from, to }: Range, isAppend: boolean, fileMark: number, journalMark: number): boolean {
-    const last = this.#cover(to) - 1;
-    const dirty = this.#dirty.get(last);
-    const isInPlace =
-      this.#states[last] === STATE.WRITTEN &&
-      (dirty === undefined || dirty.needs === 'size' || dirty.isStarted);
-    for (let block = Math.floor(from / BLOCK_BYTES); block <= last; block++) {
+  /** Returns the end of the write's last part in a block that may be on the disk already, or 0. */
+  write({ from, to }: Range, size: number, fileMark: number, journalMark: number): number {
+    let inPlaceEnd = 0;
+    for (let block = Math.floor(from / BLOCK_BYTES), count = this.#cover(to); block < count; block++) {
       const state = this.#states[block];
-      if (state === STATE.WRITTEN && !(isAppend && isInPlace && block === last)) continue;
+      if (state === STATE.WRITTEN) {
+        if (this.#dirty.get(block)?.isStarted === false) continue;
+        inPlaceEnd = Math.min(to, (block + 1) * BLOCK_BYTES);
+        if (inPlaceEnd <= size) continue;
+      }
       const needs = state === STATE.HOLE ? 'allocation' : state === STATE.RESERVED ? 'conversion' : 'size';
       const offset = Math.max(from, block * BLOCK_BYTES);
       this.#dirty.set(block, { needs, offset, fileMark, journalMark, isStarted: needs === 'size' });
       this.#states[block] = STATE.WRITTEN;
     }
-    return isInPlace;
+    return inPlaceEnd;
   }
 
   /** Allocates the holes of a range, and returns whether it had any. */

@@ -37,8 +37,8 @@ export interface UnsyncedFile<Change extends FileChange> {
   readonly flushes: readonly Flush[];
   /** The disk has the journal up to this mark and no further. Null if no journal orders sizes. */
   readonly journalMark: number | null;
-  /** Whether the size of this append can have reached the disk before its data. */
-  mayLackData(change: Change): boolean;
+  /** Up to where this write can have extended the size on the disk before its data has arrived. */
+  exposedEnd(change: Change): number;
 }
 
 /** The metadata that survives: that of the first `kept` changes, and perhaps a part of the next append. */
@@ -178,11 +178,12 @@ export class CrashStates<Change extends FileChange = FileChange> {
     for (const flush of this.#file.flushes)
       if (flush.count > lastResize)
         orderedFrom = Math.max(orderedFrom, flush === generous ? flush.possibleSize : flush.size);
-    for (const change of changes.slice(lastResize + 1, kept))
-      if (change.sizeAfter > change.sizeBefore && this.#file.mayLackData(change))
-        orderedFrom = Math.max(orderedFrom, change.sizeAfter);
     const next = changes[kept];
     const torn = kept < this.#keptMax && cut > next!.offset ? cut : 0;
+    for (const change of changes.slice(lastResize + 1, kept + 1)) {
+      const exposed = Math.min(this.#file.exposedEnd(change), change === next ? torn : Infinity);
+      if (exposed > change.sizeBefore) orderedFrom = Math.max(orderedFrom, exposed);
+    }
     const size = Math.max(next?.sizeBefore ?? this.#file.content.length, orderedFrom, torn);
     return { kept, size, orderedFrom, lastResize };
   }

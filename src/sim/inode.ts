@@ -14,7 +14,7 @@ import type { Stamp, Writeback } from './writeback.ts';
 const FLIPPED_BYTES_MAX = 8;
 /** Allocating costs far more than the bytes, and most simulated files stay below this size. */
 const CAPACITY_MIN = 1024;
-const NO_STAMP: Stamp = { journalMark: 0, timeNs: 0, isInPlace: false };
+const NO_STAMP: Stamp = { journalMark: 0, timeNs: 0, inPlaceEnd: 0 };
 
 /** A change of one file that is not durable yet. */
 interface Pending extends FileChange, Stamp {
@@ -82,7 +82,7 @@ export class Inode {
     // As on a real file system, an empty write does not extend the file.
     if (bytes.length === 0) return;
     const end = offset + bytes.length;
-    const stamp = this.writeback?.write({ from: offset, to: end }, end > this.size, this.#changeCount);
+    const stamp = this.writeback?.write({ from: offset, to: end }, this.size, this.#changeCount);
     this.#write(offset, bytes, isWhole, stamp ?? NO_STAMP);
   }
 
@@ -100,7 +100,7 @@ export class Inode {
       after: NO_BYTES,
       journalMark: stamp.journalMark,
       timeNs: stamp.timeNs,
-      isInPlace: stamp.isInPlace,
+      inPlaceEnd: stamp.inPlaceEnd,
     });
     this.#lastWriteAt = lastWriteAfter;
     this.#put(offset, bytes);
@@ -123,7 +123,7 @@ export class Inode {
       after: NO_BYTES,
       journalMark: stamp.journalMark,
       timeNs: stamp.timeNs,
-      isInPlace: false,
+      inPlaceEnd: 0,
     });
     this.#setSize(size);
   }
@@ -267,7 +267,7 @@ export class Inode {
       changes: [...this.#pending],
       flushes: writeback.flushes(this.#firstMark),
       journalMark: writeback.durableMark,
-      mayLackData: (change) => writeback.mayLackData(change),
+      exposedEnd: (change) => writeback.exposedEnd(change),
     });
   }
 

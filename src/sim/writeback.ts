@@ -19,8 +19,8 @@ export interface JournaledDisk {
 export interface Stamp {
   readonly journalMark: number;
   readonly timeNs: number;
-  /** It ends in a block that may be on the disk already. */
-  readonly isInPlace: boolean;
+  /** The end of its last part in a block that may be on the disk already, or 0. */
+  readonly inPlaceEnd: number;
 }
 
 /** A flush of the changes before `fileMark`, which holds once the journal is durable up to `journalMark`. */
@@ -57,12 +57,12 @@ export class Writeback {
     this.#inodeMark = this.#journal.mark;
   }
 
-  write(range: Range, isAppend: boolean, fileMark: number): Stamp {
+  write(range: Range, size: number, fileMark: number): Stamp {
     const [journalMark, timeNs] = [this.#journal.mark, this.#journal.nowNs()];
     const tick = Math.floor(timeNs / TICK_NS);
     if (tick !== this.#tick) this.touch();
     this.#tick = tick;
-    return { journalMark, timeNs, isInPlace: this.#blocks.write(range, isAppend, fileMark, journalMark) };
+    return { journalMark, timeNs, inPlaceEnd: this.#blocks.write(range, size, fileMark, journalMark) };
   }
 
   /** `isNewSize`: the disk cannot have this size already. */
@@ -109,9 +109,10 @@ export class Writeback {
    * A synchronous write has made these pages durable. ext4 updates the size on the disk only for an append or
    * an allocation, so an overwrite of an unsynced append can remain beyond it.
    */
-  flushed(pages: Range, { sizeBefore, sizeAfter, isInPlace }: FileChange & Stamp, fileMark: number): void {
+  flushed(pages: Range, change: FileChange & Stamp, fileMark: number): void {
+    const { offset, length, sizeBefore, sizeAfter, inPlaceEnd } = change;
     const possibleSize = Math.min(sizeAfter, pages.to);
-    const size = isInPlace && sizeAfter === sizeBefore ? 0 : possibleSize;
+    const size = inPlaceEnd === offset + length && sizeAfter === sizeBefore ? 0 : possibleSize;
     this.#flushes.push({ ...pages, size, possibleSize, fileMark, journalMark: 0 });
   }
 
@@ -144,11 +145,11 @@ export class Writeback {
   }
 
   /** ext4 journals the size of an append to an allocated block at once, so any commit can overtake the data. */
-  mayLackData({ journalMark, timeNs, isInPlace }: Stamp): boolean {
+  exposedEnd({ journalMark, timeNs, inPlaceEnd }: Stamp): number {
     const period = (ns: number): number => Math.floor(ns / COMMIT_INTERVAL_NS);
-    return (
-      isInPlace && (journalMark < this.#journal.syncedMark || period(timeNs) < period(this.#journal.nowNs()))
-    );
+    const mayHaveCommitted =
+      journalMark < this.#journal.syncedMark || period(timeNs) < period(this.#journal.nowNs());
+    return mayHaveCommitted ? inPlaceEnd : 0;
   }
 
   /** The number of leading changes that are durable as a whole. */
@@ -174,7 +175,7 @@ export class Writeback {
     this.#blocks.mayStartWriteback();
     this.touch();
     if (isNeededForData) this.#dataMark = journalMark;
-    return { journalMark, timeNs: this.#journal.nowNs(), isInPlace: false };
+    return { journalMark, timeNs: this.#journal.nowNs(), inPlaceEnd: 0 };
   }
 
   #promise(flush: PromisedFlush): void {

@@ -244,7 +244,7 @@ CASE(write_reserved) {
 
 CASE(sync_path_only) {
   int fd = open(".", O_PATH);
-  printf("%d %d", fsync(fd) < 0 && errno == EBADF, syncfs(fd) < 0 && errno == EBADF);
+  printf("%d %d\n", fsync(fd) < 0 && errno == EBADF, syncfs(fd) < 0 && errno == EBADF);
 }
 
 CASE(list) {
@@ -252,4 +252,5 @@ CASE(list) {
   DIR *directory = opendir(".");
   for (struct dirent *entry; (entry = readdir(directory));)
     if (entry->d_name[0] != '.') printf("%s", entry->d_name);
+  puts("");
 }

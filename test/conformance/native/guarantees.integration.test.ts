@@ -265,11 +265,13 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
   });
 
   it('cannot sync through an O_PATH descriptor', () => {
-    expect(simulate([program, 'sync_path_only']).stdout).toBe('1 1');
+    expect(simulate([program, 'sync_path_only']).stdout).toBe('1 1\ndone\n');
   });
 
   it('lists a directory in an order that depends on the seed', () => {
-    const [first, again, other] = [1, 1, 2].map((seed) => simulate([program, 'list'], { seed }).stdout);
+    const [first, again, other] = [1, 1, 2].map(
+      (seed) => simulate([program, 'list'], { seed }).stdout.split('\n')[0],
+    );
     expect([again, [...first].sort().join('')]).toEqual([first, 'abcdefghij']);
     expect(new Set([first, other, 'abcdefghij']).size).toBe(3);
   });
