@@ -2,6 +2,7 @@
 #include "check.h"
 #include "aio.h"
 #include <dlfcn.h>
+#include <sys/sem.h>
 
 #define PAGE 4096
 
@@ -147,6 +148,23 @@ CASE(aio_dsync) {
 
 CASE(aio_fdsync) {
   write_with_aio(0, 1);
+}
+
+CASE(aio_failure) {
+  syscall(SYS_io_setup, 1, &context);
+  puts(strerror(-perform(REQUEST(PWRITE, open("a", O_RDWR | O_CREAT, 0644), DATA("new", 3, 0), .aio_rw_flags = RWF_DSYNC))));
+}
+
+// It takes two semaphores, and the end of its process gives one back.
+CASE(take_semaphores) {
+  int set = semget(1, 2, IPC_CREAT | 0600);
+  semctl(set, 0, SETALL, (unsigned short[]){5, 5}), semop(set, (struct sembuf[]){{0, -1, SEM_UNDO}, {1, -1}}, 2);
+  stay();
+}
+
+CASE(show_semaphores) {
+  int set = semget(1, 2, 0);
+  printf("%d %d\n", semctl(set, 0, GETVAL), semctl(set, 1, GETVAL));
 }
 
 CASE(transfer) {

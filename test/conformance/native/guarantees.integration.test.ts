@@ -114,6 +114,28 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     );
   });
 
+  it.each([
+    [{ isFull: true }, 'No space left on device'],
+    [{ errors: { call: 'write', errorRatio: 1 } }, 'Input/output error'],
+    [{ errors: { call: 'fsync', errorRatio: 1 } }, 'Input/output error'],
+  ])('gets the error of a disk with %j from Linux AIO', (fault, message) => {
+    inWorld({}, (guests) => {
+      Object.assign(guests.world.machine('n1').storage, fault);
+      expect(guests.run([program, 'aio_failure']).stdout).toBe(`${message}\ndone\n`);
+    });
+  });
+
+  it.each([
+    ['kill', '5 4'],
+    ['crash', '-1 -1'],
+  ])('finds, after a %s, its semaphores at %s', (fault, values) => {
+    inWorld({}, (guests) => {
+      startAndWait(guests, 'take_semaphores');
+      guests.world[fault](guests.world.machine('n1'));
+      expect(guests.run([program, 'show_semaphores']).stdout).toBe(`${values}\ndone\n`);
+    });
+  });
+
   it('cannot connect to a real listener', async () => {
     const server = net.createServer().listen(0, '127.0.0.1');
     onTestFinished(() => server.close());

@@ -9,6 +9,7 @@ import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
 import { ConnectionSocket } from '../descriptions/connection-socket.ts';
 import { EventFd } from '../descriptions/events.ts';
+import { Inotify } from '../descriptions/inotify.ts';
 import { type Conduit, Pipe, PipeEnd } from '../descriptions/pipe.ts';
 import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, Stream } from '../descriptions/stream.ts';
@@ -96,10 +97,10 @@ function close({ process }: Thread, fd: number): Outcome {
   return result ?? new Blocked({ attempt: () => result, sources: [drained], deadline, ...early });
 }
 
-/** Only pipes and sockets have queues, and a listener has none. */
+/** Only pipes, sockets and `inotify` have queues, and a listener has none. */
 function unreadBytes(stream: Stream): number {
   if (stream instanceof ConnectionSocket && stream.isListening) fail('EINVAL');
-  return stream.fileType === 0 ? fail('ENOTTY') : stream.readableBytes;
+  return stream.fileType === 0 && !(stream instanceof Inotify) ? fail('ENOTTY') : stream.readableBytes;
 }
 
 function setCloseOnExec({ process: { descriptors } }: Thread, fd: number, isSet: boolean): void {

@@ -6,15 +6,16 @@ import { MSG, OPEN } from '../abi/constants.ts';
 import { encodeAddress } from '../abi/socket-address.ts';
 import { ints, longs, readLong } from '../abi/words.ts';
 import { PairedSocket } from '../descriptions/paired-socket.ts';
-import { FAMILY, LEVEL, SOCKET_TYPE } from '../descriptions/socket.ts';
+import { LEVEL, SOCKET_TYPE } from '../descriptions/socket.ts';
 import { AGAIN } from '../descriptions/stream.ts';
 import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
+import { UnixDatagramSocket } from '../descriptions/unix-datagram-socket.ts';
 import { UnixSocket } from '../descriptions/unix-socket.ts';
 import { Blocked, type Handlers, type Result, unsupported } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
-import { addressAt, socketOf, writeSized } from './sockets.ts';
+import { addressAt, existingAddressAt, socketOf, writeSized } from './sockets.ts';
 import { receive, send } from './transfer.ts';
 
 /** The offsets in `struct msghdr`, and in the `struct mmsghdr` that starts with one. */
@@ -61,11 +62,15 @@ function sendMessage(thread: Thread, fd: number, message: Message): Result | Blo
   const bytes = thread.memory.gather(spans);
   if (socket instanceof UdpSocket && name !== 0)
     return task.live() ? socket.send(bytes, addressAt(thread, socket, name, nameLength)) : 0;
-  const fds = socket.family === FAMILY.UNIX ? passedDescriptors(thread, control) : [];
-  if (fds.length === 0) return send(thread, socket, bytes, flags);
-  if (!(socket instanceof PairedSocket)) unsupported('it passes descriptors over a named socket');
+  if (
+    !(socket instanceof PairedSocket || socket instanceof UnixSocket || socket instanceof UnixDatagramSocket)
+  )
+    return send(thread, socket, bytes, flags);
+  const fds = passedDescriptors(thread, control);
+  const isAddressed = socket instanceof UnixDatagramSocket && name !== 0;
+  const to = isAddressed ? existingAddressAt(thread, socket, name, nameLength) : undefined;
   return send(thread, socket, bytes, flags, (rest) =>
-    socket.send(rest, rest.length === bytes.length ? fds.map((each) => descriptors.get(each)) : []),
+    socket.send(rest, rest.length === bytes.length ? fds.map((each) => descriptors.get(each)) : [], to),
   );
 }
 

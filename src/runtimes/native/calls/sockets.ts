@@ -14,6 +14,7 @@ import { PairedSocket } from '../descriptions/paired-socket.ts';
 import { FAMILY, LEVEL, OPTION, optionKey, SHUT, SOCKET_TYPE, Socket } from '../descriptions/socket.ts';
 import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { UdpSocket } from '../descriptions/udp-socket.ts';
+import { UnixDatagramSocket } from '../descriptions/unix-datagram-socket.ts';
 import { UnixSocket } from '../descriptions/unix-socket.ts';
 import { timeBytes } from '../guest/clock.ts';
 import { interfacesOf } from '../guest/interfaces.ts';
@@ -80,6 +81,14 @@ export function addressAt(thread: Thread, socket: Socket, at: number, length: nu
     : given;
 }
 
+/** As `addressAt`, for the destination of Unix datagrams. */
+export function existingAddressAt(thread: Thread, socket: Socket, at: number, length: number): SocketAddress {
+  const to = addressAt(thread, socket, at, length);
+  return !isNamedByFile(to) || new SocketFiles(thread.process.files.vfs).exists(to.address)
+    ? to
+    : fail('ENOENT');
+}
+
 /** The value is cut to the length that the guest has room for, which is replaced by its own. */
 export function writeSized({ memory }: Thread, at: number, lengthAt: number, value: Buffer): void {
   if (at === 0) return;
@@ -98,8 +107,10 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
   // Go asks for multipath TCP first.
   if (![0, kind === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP].includes(protocol | 0))
     return new Errno('EPROTONOSUPPORT');
-  const isUdp = kind === SOCKET_TYPE.DGRAM && family !== FAMILY.UNIX;
-  // Only a pair of Unix sockets can exchange messages. Others are for a system daemon, and there is none.
+  if (kind === SOCKET_TYPE.DGRAM && family === FAMILY.UNIX)
+    return process.descriptors.install(new UnixDatagramSocket(process.machine.stack, type), type);
+  const isUdp = kind === SOCKET_TYPE.DGRAM;
+  // Only a pair of Unix sockets can have the type SOCK_SEQPACKET.
   if (!isUdp && kind !== SOCKET_TYPE.STREAM) return new Errno('EPROTONOSUPPORT');
   const { stack } = process.machine;
   const Kind = family === FAMILY.UNIX ? UnixSocket : TcpSocket;
@@ -135,6 +146,12 @@ function connect(thread: Thread, fd: number, at: number, length: number): Outcom
   if (socket instanceof UdpSocket)
     return socket.connect(
       thread.memory.read(at, 2).readUInt16LE() === AF_UNSPEC ? null : addressAt(thread, socket, at, length),
+    );
+  if (socket instanceof UnixDatagramSocket)
+    return socket.connect(
+      thread.memory.read(at, 2).readUInt16LE() === AF_UNSPEC
+        ? null
+        : existingAddressAt(thread, socket, at, length),
     );
   if (socket instanceof NetlinkSocket) return 0;
   if (!(socket instanceof ConnectionSocket)) return new Errno('EISCONN');

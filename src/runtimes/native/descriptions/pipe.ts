@@ -2,6 +2,7 @@
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno } from '../../../sim/kernel/errno.ts';
 import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { Attachments } from '../../../sim/kernel/net/attachments.ts';
 import { ByteQueue } from '../../../sim/kernel/net/byte-queue.ts';
 import { FILE_TYPE, OPEN, POLL } from '../abi/constants.ts';
 import { Notifier } from '../guest/outcome.ts';
@@ -17,13 +18,6 @@ type Side = 'hasReader' | 'hasWriter';
 /** By access mode. */
 const SIDES: readonly (readonly Side[])[] = [['hasReader'], ['hasWriter'], ['hasReader', 'hasWriter']];
 
-/** The descriptions that travel with a range of all bytes ever written, or of all messages. */
-interface Attachment {
-  readonly start: number;
-  readonly end: number;
-  readonly descriptions: readonly Description[];
-}
-
 export class Conduit {
   /** For the reader and for the writer. */
   readonly arrivals = new Notifier();
@@ -34,9 +28,7 @@ export class Conduit {
   readonly #queue = new ByteQueue();
   /** The lengths of the messages in the queue, if it keeps them apart. */
   readonly #lengths: number[] | null;
-  readonly #attachments: Attachment[] = [];
-  /** Of bytes, or of messages. */
-  #readCount = 0;
+  readonly #attachments = new Attachments();
 
   constructor(capacity: number, hasMessages = false) {
     this.capacity = capacity;
@@ -73,27 +65,14 @@ export class Conduit {
     const queue = this.#queue;
     if (bytesMax === 0 && this.#lengths === null) return END_OF_DATA;
     if (!this.hasData) return this.hasWriter ? AGAIN : END_OF_DATA;
-    const [attachment] = this.#attachments;
-    // A read ends with the first bytes that carry descriptions.
-    const limit = this.nextMessageBytes ?? (attachment ? attachment.end - this.#readCount : queue.length);
-    const count = Math.min(bytesMax, limit);
+    const count = Math.min(bytesMax, this.nextMessageBytes ?? this.#attachments.readLimit, queue.length);
     const bytes = count === 0 ? END_OF_DATA : queue.peek(count);
-    const end = this.#readCount + (this.#lengths === null ? count : 1);
-    if (attachment !== undefined && attachment.start < end) {
-      for (const description of attachment.descriptions) onPassed?.(description);
-      if (!isPeek) this.#dropAttachments(1);
-    }
+    this.#attachments.onRead(this.#lengths === null ? count : 1, isPeek, onPassed);
     if (isPeek) return bytes;
-    this.#readCount = end;
     const hadRoom = this.hasRoom;
     queue.drop(this.#lengths?.shift() ?? bytes.length);
     if (!hadRoom) this.departures.notify();
     return bytes;
-  }
-
-  #dropAttachments(count: number): void {
-    for (const { descriptions } of this.#attachments.splice(0, count))
-      for (const description of descriptions) description.release();
   }
 
   write(bytes: Uint8Array, descriptions: readonly Description[] = []): number | Errno {
@@ -102,11 +81,7 @@ export class Conduit {
     const room = this.capacity - this.#queue.length;
     if (!this.hasRoom && room < bytes.length) return AGAIN;
     const accepted = this.#lengths === null ? bytes.subarray(0, room) : bytes;
-    if (descriptions.length > 0) {
-      const start = this.#readCount + (this.#lengths ?? this.#queue).length;
-      this.#attachments.push({ start, end: start + accepted.length, descriptions });
-      for (const description of descriptions) description.retain();
-    }
+    this.#attachments.onSent(this.#lengths === null ? accepted.length : 1, descriptions);
     if (accepted.length > 0) this.#queue.push(accepted);
     this.#lengths?.push(accepted.length);
     this.arrivals.notify();
@@ -115,7 +90,7 @@ export class Conduit {
 
   close(end: Side): void {
     this[end] = false;
-    if (end === 'hasReader') this.#dropAttachments(Infinity);
+    if (end === 'hasReader') this.#attachments.close();
     this.arrivals.notify();
     this.departures.notify();
   }

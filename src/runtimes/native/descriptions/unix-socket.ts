@@ -1,11 +1,13 @@
 /** A Unix stream socket of a guest that is not one of a pair. It sees its peer's shutdown directly. */
+import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, type ErrnoCode } from '../../../sim/kernel/errno.ts';
 import type { SocketAddress } from '../../../sim/kernel/net/addresses.ts';
 import type { StreamSocket } from '../../../sim/kernel/net/stream-socket.ts';
 import { POLL } from '../abi/constants.ts';
+import type { Thread } from '../guest/thread.ts';
 import { ConnectionSocket } from './connection-socket.ts';
 import { SHUT, UNNAMED } from './socket.ts';
-import { AGAIN, END_OF_DATA } from './stream.ts';
+import { AGAIN, END_OF_DATA, type OnPassed } from './stream.ts';
 
 export class UnixSocket extends ConnectionSocket {
   /** With the whole path. `local` has the path as the program gave it. */
@@ -91,10 +93,13 @@ export class UnixSocket extends ConnectionSocket {
     return new Errno(error ?? 'EALREADY');
   }
 
-  override receive(bytesMax: number, isPeek: boolean): Uint8Array | Errno {
+  override receive(bytesMax: number, isPeek: boolean, _?: Thread, onPassed?: OnPassed): Uint8Array | Errno {
     const { peer } = this;
     if (this.readableBytes > 0 && peer !== UNNAMED) this.latestSender = peer;
-    return super.receive(bytesMax, isPeek);
+    const { attachments } = this.inner;
+    const bytes = super.receive(Math.min(bytesMax, attachments?.readLimit ?? Infinity), isPeek);
+    if (!(bytes instanceof Errno)) attachments?.onRead(bytes.length, isPeek, onPassed);
+    return bytes;
   }
 
   protected withoutData(): Uint8Array | Errno {
@@ -104,9 +109,11 @@ export class UnixSocket extends ConnectionSocket {
     return this.#hasInputEnded ? END_OF_DATA : AGAIN;
   }
 
-  override send(bytes: Uint8Array): number | Errno {
+  override send(bytes: Uint8Array, descriptions: readonly Description[] = []): number | Errno {
     if (this.inner.remote === undefined) return new Errno('ENOTCONN');
-    return this.#hasOutputEnded ? new Errno('EPIPE') : super.send(bytes);
+    const count = this.#hasOutputEnded ? new Errno('EPIPE') : super.send(bytes);
+    if (!(count instanceof Errno)) this.inner.peerAttachments?.onSent(count, descriptions);
+    return count;
   }
 
   shutdown(how: number): undefined {

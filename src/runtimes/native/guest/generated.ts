@@ -7,6 +7,9 @@ import { lines } from './proc-nodes.ts';
 import type { GuestProcess } from './process.ts';
 
 const USER = 'faultline';
+/** Every Debian system has these, and servers look them up even when they cannot switch to them. */
+const SYSTEM_USERS = { daemon: 1, 'www-data': 33, nobody: 65_534 } as const;
+const SYSTEM_GROUPS = { daemon: 1, adm: 4, 'www-data': 33, nogroup: 65_534 } as const;
 
 const UTC_FILE = '/usr/share/zoneinfo/Etc/UTC';
 /** A header and a body of the TZif format: no transitions, and one type, whose abbreviation has 4 bytes. */
@@ -17,8 +20,20 @@ export const GENERATED_LINKS: Readonly<Record<string, string>> = { '/etc/localti
 
 /** Null for a file that is hidden, because its content would differ between hosts. */
 export const GENERATED: Readonly<Record<string, ((process: GuestProcess) => string) | null>> = {
-  '/etc/passwd': () => lines('root:x:0:0::/root:/bin/sh', `${USER}:x:${USER_ID}:${USER_ID}::/tmp:/bin/sh`),
-  '/etc/group': () => lines('root:x:0:', `${USER}:x:${USER_ID}:`),
+  '/etc/passwd': () =>
+    lines(
+      'root:x:0:0::/root:/bin/sh',
+      `${USER}:x:${USER_ID}:${USER_ID}::/tmp:/bin/sh`,
+      ...Object.entries(SYSTEM_USERS).map(
+        ([name, id]) => `${name}:x:${id}:${id}::/nonexistent:/usr/sbin/nologin`,
+      ),
+    ),
+  '/etc/group': () =>
+    lines(
+      ...Object.entries({ root: 0, [USER]: USER_ID, ...SYSTEM_GROUPS }).map(
+        ([name, id]) => `${name}:x:${id}:`,
+      ),
+    ),
   '/etc/nsswitch.conf': () => lines('passwd: files', 'group: files', 'hosts: files'),
   '/etc/resolv.conf': () => '',
   '/etc/hostname': ({ machine }) => lines(machine.name),

@@ -107,6 +107,7 @@ function machineEntries(process: GuestProcess): ProcEntries {
   };
   return {
     cpuinfo: file(() => lines(...CPU_INFO)),
+    diskstats: file(() => ''),
     filesystems: file(() =>
       lines('nodev\tsysfs', 'nodev\ttmpfs', 'nodev\tproc', 'nodev\tdevtmpfs', '\text4'),
     ),
@@ -120,6 +121,7 @@ function machineEntries(process: GuestProcess): ProcEntries {
     sys: constants({ ...SETTINGS, kernel: { ...KERNEL_SETTINGS, hostname: machine.name, random } }),
     'thread-self': link(() => `${pid}/task/${machine.scheduler.running?.id ?? pid}`),
     uptime: file(() => lines(`${uptime()} ${uptime()}`)),
+    vmstat: file(() => lines('pgpgin 0', 'pgpgout 0', 'pswpin 0', 'pswpout 0', 'pgfault 0', 'pgmajfault 0')),
     version: file(() =>
       lines(`Linux version ${KERNEL.release} (faultline@faultline) (gcc) ${KERNEL.version}`),
     ),

@@ -20,6 +20,15 @@ import type { Thread } from './thread.ts';
 /** Every process claims this size, because the real one depends on the host. */
 const RESIDENT_PAGES = 4096;
 const RESIDENT_BYTES = RESIDENT_PAGES * PAGE_BYTES;
+const IO_COUNTERS = [
+  'rchar',
+  'wchar',
+  'syscr',
+  'syscw',
+  'read_bytes',
+  'write_bytes',
+  'cancelled_write_bytes',
+] as const;
 const STAT_FIELDS = 52;
 const STATES = { R: 'running', S: 'sleeping', Z: 'zombie' } as const;
 /** By resource: the name and the unit. */
@@ -141,6 +150,7 @@ function entriesOf(thread: Thread, cpuNs: () => number): ProcEntries {
     environ: file(() => strings(process.image.environment ?? [])),
     exe: whileAlive(() => process.image.file),
     fd: directory(() => descriptorLinks(thread)),
+    io: file(() => lines(...IO_COUNTERS.map((name) => `${name}: 0`))),
     limits: file(() => limits(process)),
     // glibc finds the stack of the first thread here.
     maps: file(() => lines('7ffffffde000-7ffffffff000 rw-p 00000000 00:00 0 [stack]')),

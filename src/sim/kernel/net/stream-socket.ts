@@ -2,6 +2,7 @@
 import { Channel } from '../descriptors.ts';
 import { Errno, type ErrnoCode } from '../errno.ts';
 import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import type { Attachments } from './attachments.ts';
 import type { NetworkStack } from './stack.ts';
 import { Endpoint, type Probing } from './tcp.ts';
 import type { PortClaim, Reuse } from './tcp-ports.ts';
@@ -36,6 +37,14 @@ export class StreamSocket extends Channel {
 
   get peerName(): SocketAddress | undefined {
     return this.#endpoint?.peer?.name;
+  }
+
+  get attachments(): Attachments | undefined {
+    return this.#endpoint?.attachments;
+  }
+
+  get peerAttachments(): Attachments | undefined {
+    return this.#endpoint?.peer?.attachments;
   }
 
   get isListening(): boolean {

@@ -11,6 +11,7 @@ import type { Machine } from '../../process.ts';
 import type { Change } from '../descriptors.ts';
 import type { ErrnoCode } from '../errno.ts';
 import { destinationOf, MAPPED_PREFIX, type SocketAddress, UNIX_PORT } from './addresses.ts';
+import { Attachments } from './attachments.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { nameOfData } from './segment-name.ts';
 import type { KernelPacket, NetworkStack } from './stack.ts';
@@ -113,6 +114,8 @@ export class Endpoint {
   onChange: ((change: Change) => void) | null = null;
   /** Of a Unix socket: its path as the program gave it. */
   name: SocketAddress | undefined;
+  /** Of a Unix socket: the descriptions that travel with its input. */
+  readonly attachments: Attachments | undefined;
   /** Its program has shut down the receiving side. */
   isInputShut = false;
   isEstablished = false;
@@ -187,6 +190,7 @@ export class Endpoint {
     this.#peerStack = peerStack;
     this.local = local;
     this.remote = remote;
+    this.attachments = remote.port === UNIX_PORT ? new Attachments() : undefined;
     this.lastUsedNs = stack.world.nowNs;
     stack.middlebox.endpoints.add(this);
   }
@@ -366,6 +370,7 @@ export class Endpoint {
     this.#isClosed = true;
     this.onChange = null;
     this.#received.clear();
+    this.attachments?.close();
     this.setKeepAlive(0);
   }
 

@@ -75,3 +75,32 @@ CASE(sigio) {
   write(ends[1], "in", 2);
   SHOW(sigtimedwait(only(SIGIO), 0, MS(2)));
 }
+
+CASE(passing_over_named_sockets) {
+  int pipe_ends[2], file = file_with("a", "0123456789");
+  bind(listener = socket(AF_UNIX, SOCK_STREAM, 0), AT(local)), listen(listener, 8);
+  connect(client = socket(AF_UNIX, SOCK_STREAM, 0), AT(local));
+  SHOW(write(client, "ab", 2)), SHOW(pass(client, "cd", file, file)), SHOW(pass(client, "ef", file, -1)), close(file);
+  server = accept(listener, 0, 0), shutdown(client, SHUT_WR), await(server, POLLRDHUP);
+  READ(take(server, 1, 32, 0)), READ(take(server, 9, 32, 0)), READ(read(passed[1], buffer, 2));
+  READ(take(server, 9, 32, MSG_PEEK)), READ(take(server, 9, 32, 0)), READ(read(passed[0], buffer, 2));
+  pipe(pipe_ends), SHOW(pass(server, "g", pipe_ends[1], -1)), close(pipe_ends[1]);
+  SHOW(events(pipe_ends[0])), close(client), SHOW(await(pipe_ends[0], POLLIN));
+}
+
+CASE(named_datagrams) {
+  struct sockaddr_un other = {AF_UNIX, "other"};
+  server = socket(AF_UNIX, SOCK_DGRAM, 0), client = socket(AF_UNIX, SOCK_DGRAM, 0);
+  SHOW(connect(client, AT(local))), SHOW(sendto(client, "a", 1, 0, AT(local))), SHOW(write(client, "a", 1));
+  SHOW(bind(server, AT(local))), SHOW(bind(client, AT(local))), SHOW(listen(server, 1)), SHOW(events(server));
+  SHOW(sendto(client, "unnamed", 7, 0, AT(local))), bind(client, AT(other)), SHOW(connect(client, AT(local)));
+  SHOW(write(client, "named", 5)), SHOW(pass(client, "file", file_with("a", "text"), -1)), SHOW(events(server));
+  READ(recv(server, buffer, 2, MSG_TRUNC)), READ(recvfrom(server, buffer, 9, 0, INTO(found))), TEXT(found.sun_path);
+  READ(take(server, 9, 32, 0)), READ(read(passed[0], buffer, 9)), SHOW(recv(server, buffer, 9, MSG_DONTWAIT));
+  SHOW(sendto(server, "reply", 5, 0, AT(other))), READ(read(client, buffer, 9));
+  SHOW(sendto(socket(AF_UNIX, SOCK_DGRAM, 0), "a", 1, 0, AT(other))), getpeername(client, INTO(found)), TEXT(found.sun_path);
+  pid_t child = SPAWN(for (int i = 0; i < 8; i++) write(client, buffer, 60000));
+  for (int i = 0; i < 8; i++) usleep(200), count += read(server, buffer, 70000);
+  SHOW(count), show_end("child", child), close(server);
+  SHOW(write(client, "a", 1)), SHOW(write(client, "a", 1)), SHOW(connect(client, AT(local)));
+}
