@@ -66,6 +66,25 @@ describe('bank', () => {
     expect(result.summary).toMatch(/: 1 wrong-total$/);
   });
 
+  it('tells a lost update from a torn read by the last read', () => {
+    const hints = (last: number[]) =>
+      check(
+        [
+          { process: 0, f: 'transfer', value: { from: 0, to: 2, amount: 1 }, fromMs: 0, toMs: 4 },
+          { process: 1, f: 'transfer', value: { from: 1, to: 2, amount: 1 }, fromMs: 1, toMs: 6 },
+          { process: 2, f: 'read', output: [9, 9, 11], fromMs: 5, toMs: 7 },
+          { process: 2, f: 'read', output: last, fromMs: 8, toMs: 9 },
+        ],
+        { total: 30 },
+      ).anomalies[0]!.steps!.slice(2);
+    expect(hints([9, 9, 11])).toEqual([
+      expect.stringMatching(/^Operations 0 and 1 .* account 2: .*lost update/),
+    ]);
+    expect(hints([9, 9, 12])).toEqual([
+      expect.stringMatching(/^Operation 1, .* only its debit or its credit/),
+    ]);
+  });
+
   it('uses the configured total', () => {
     const result = check([read([10, 20])], { total: 31 });
     expect(result.anomalies[0]).toMatchObject({ type: 'wrong-total', ops: [0] });

@@ -1,7 +1,8 @@
-/** Explains a read with a wrong total, and looks for a transfer that it may have seen only half of. */
+/** Explains a read with a wrong total, and looks for the transfers that may have caused it. */
 import type { Anomaly, History } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
 import { type Read, sumOf, transferOf } from './balances.ts';
+import { type Overlap, otherReads, overlapOf } from './overlapping-transfers.ts';
 
 const SUSPECTS_MAX = 4;
 
@@ -24,7 +25,7 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
   const { history, read, total, given } = wrong;
   const { bank, balances, index } = read;
   const expected = bank.total!;
-  const suspects = suspectsOf(wrong, Math.abs(total - expected));
+  const { suspects, overlap } = hintsOf(wrong, Math.abs(total - expected));
   const source = given ? `the total must be ${expected}` : `the first read shows ${expected}`;
   const first = `The first read, operation ${bank.first}, shows balances with the sum ${expected}.`;
   return {
@@ -33,14 +34,51 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
       ...(given ? [] : [first]),
       `Operation ${index} shows ${[...balances.values()].join(' + ')} = ${sumOf(balances)}.`,
       'A transfer debits one account and credits another, so it cannot change the sum.',
+      ...(overlap === undefined ? [] : [lostUpdateHint(overlap)]),
       ...suspects.map((transfer) => partialTransferHint(history, transfer)),
     ],
     ops: given ? [index] : [bank.first, index],
     ...(bank.key === undefined ? {} : { key: bank.key }),
     // Snapshot isolation prohibits both possible causes: read skew and lost update.
     rulesOut: ['snapshot-isolation'],
-    detail: { balances: Object.fromEntries(balances), total, expected, suspects },
+    detail: {
+      balances: Object.fromEntries(balances),
+      total,
+      expected,
+      suspects,
+      ...(overlap && { overlap }),
+    },
   };
+}
+
+/** A torn read passes, whereas a lost update stays. The last read of the bank shows which has happened. */
+function hintsOf(wrong: WrongTotal, amount: number): { suspects: number[]; overlap?: Overlap | undefined } {
+  const { history, transfers, read } = wrong;
+  const end = history.pairOf(read.index);
+  const reads = otherReads(history, read);
+  const last = reads.findLast(({ op }) => op > end);
+  const suspects = suspectsOf(wrong, amount);
+  if (last?.isRight) return { suspects };
+  const since = reads.findLast(({ op, isRight }) => isRight && op < read.index)?.op ?? -1;
+  const recent = transfers.filter(
+    (op) => op < end && history.pairOf(op) > since && history.keyAt(op) === read.bank.key,
+  );
+  const isUnfinished = (op: number) =>
+    history.outcomeOf(op) !== 'ok' || history.pairOf(op) > (last?.op ?? -1);
+  const overlap = overlapOf(history, recent, amount);
+  const mayBeTorn =
+    last !== undefined &&
+    transfers.some(
+      (op) => op < history.pairOf(last.op) && history.outcomeOf(op) === 'ok' && isUnfinished(op),
+    );
+  return { suspects: mayBeTorn ? suspects : suspects.filter(isUnfinished), overlap };
+}
+
+function lostUpdateHint({ ops: [first, second], account }: Overlap): string {
+  return (
+    `Operations ${first} and ${second} were concurrent transfers that both changed account ${account}: ` +
+    'if one overwrote the other (a lost update), that would explain the difference.'
+  );
 }
 
 function partialTransferHint(history: History, transfer: number): string {

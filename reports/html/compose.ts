@@ -43,7 +43,14 @@ async function compiled(files: PageFiles): Promise<Template> {
   // Controls where lines break, without changing the text: not before a unit, and in JSON after a comma.
   const marked = (pattern: RegExp, markup: string) => (text: string) =>
     new engine.SafeString(engine.escapeExpression(text).replace(pattern, markup));
-  engine.registerHelper('prose', marked(/\d[\d.]* m?s\b/g, '<span class="quantity">$&</span>'));
+  const prose = marked(/\d[\d.]* m?s\b/g, '<span class="quantity">$&</span>');
+  engine.registerHelper('prose', prose);
+  // Text between backticks is code. Handlebars has escaped the backticks.
+  engine.registerHelper(
+    'quoting',
+    (text: string) =>
+      new engine.SafeString(`${prose(text)}`.replace(/&#x60;(.+?)&#x60;/g, '<code>$1</code>')),
+  );
   engine.registerHelper('json', marked(/,(?! )/g, ',<wbr>'));
   for (const part of files.parts) engine.registerPartial(path.basename(part, '.hbs'), readAsset(part));
   return engine.compile(readAsset(files.page), { strict: true });

@@ -18,6 +18,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     interrupted: 'An operation did not succeed under tolerated faults',
     'killed-after-grace': 'A server outlasted its grace period, and lost requests',
     'log-pattern': 'A log line matches the pattern',
+    lost: 'Acknowledged data was lost',
     'lost-in-flight': 'A graceful shutdown lost a request in flight',
     'lost-update': 'Lost update: transactions overwrote the same version',
     'no-echo': 'An echo did not succeed',

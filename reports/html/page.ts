@@ -14,6 +14,7 @@ const FILES: PageFiles = {
     'templates/cause.hbs',
     'templates/steps.hbs',
     'templates/curve.hbs',
+    'templates/key-steps.hbs',
     'templates/suspects.hbs',
     'templates/messages.hbs',
     'templates/lamport.hbs',

@@ -46,6 +46,7 @@ export async function explain(request: ExplainRequest, context: Context): Promis
     session.tracker.phase('recording the shrunk run');
     // The steps and the report are made from the recording, and that cannot be cut short.
     const signal = session.budget.part(SHARES.recording).signalWithGrace();
+    if (signal.aborted) return null;
     const replay = await observe(shrinking.smallest, context.catalog, { hasActions: true, signal });
     return signal.aborted ? null : new Investigation(request, session, replay, context);
   };

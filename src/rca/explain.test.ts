@@ -54,7 +54,7 @@ it('states one rate for a fault, and none for the time before it', async () => {
 
 it('finds the millisecond that decides the failure', async () => {
   expect((await findings(Infinity)).slice(0, 2)).toEqual([
-    'The shrunk run depends on its timing: with other latencies, 0/30 reruns fail.',
+    'Shrinking has made the timing tight: with other latencies, 0/30 reruns fail. That does not mean that the bug is a race.',
     expect.stringMatching(/^Timing matters most between 0\.(599|600) s and 0\.60[01] s/),
   ]);
 });

@@ -252,6 +252,7 @@ const runSteps = v.object({
       title: string,
       body: v.optional(string),
       response: v.optional(string),
+      laterResponse: v.optional(string),
       notes: v.optional(strings),
       receivedMs: v.nullish(number),
       repeats: v.optional(v.object({ count: number, untilMs: number, last: v.optional(string) })),

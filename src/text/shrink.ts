@@ -34,9 +34,16 @@ export const CUTOFF_TEXTS: Readonly<Record<Cutoff, string>> = {
   interrupted: 'the command was interrupted',
 };
 
+const UNFINISHED = 'the search has not finished';
+
+/** A stored summary, without the reason for which an earlier command ended. */
+export function withoutCutoff(summary: string): string {
+  return Object.values(CUTOFF_TEXTS).reduce((text, reason) => text.replace(reason, UNFINISHED), summary);
+}
+
 export function summaryLine(shrinking: Shrinking): string {
   const { original, smallest, pairs, isMinimal, cutoff } = shrinking;
-  const reason = cutoff === null ? 'the search has not finished' : CUTOFF_TEXTS[cutoff];
+  const reason = cutoff === null ? UNFINISHED : CUTOFF_TEXTS[cutoff];
   const proof = isMinimal
     ? 'removing any one fault or operation makes it pass'
     : `${reason}, so it may not be minimal`;

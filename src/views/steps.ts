@@ -50,6 +50,10 @@ export interface Step {
   readonly isFolded?: true;
   /** The run passes if this message is dropped, or delivered despite a fault. */
   readonly isDecisive?: true;
+  /** The conclusion cites it, as the `main` step or as another, or it is `related` to the anomaly's data. */
+  readonly emphasis?: 'main' | 'cited' | 'related';
+  /** Of a request with an emphasis, whose response has a step of its own. */
+  readonly laterResponse?: string;
   /** What went wrong with a file operation. */
   readonly mishap?: 'failed' | 'lost' | 'prevented' | undefined;
   /** Indices of frames, innermost first. */
@@ -76,6 +80,10 @@ const SQL_PARAMETERS = / \[(?<=\$\d.*)(?!.*\$\d)/;
 /** A fault, a start, a crash, a loss, a new leader or a violated assertion. These are never folded. */
 export function isLandmark({ kind, body = '' }: Pick<Step, 'kind' | 'body'>): boolean {
   return LANDMARKS.includes(kind) || (kind === 'log' && (LEADER_CHANGE.test(body) || FAILURE.test(body)));
+}
+
+export function isCited({ emphasis }: Pick<Step, 'emphasis'>): boolean {
+  return emphasis === 'main' || emphasis === 'cited';
 }
 
 /** Splits the body of a step before its SQL parameters, which must stay visible when the rest is cut. */

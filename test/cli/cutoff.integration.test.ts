@@ -8,6 +8,7 @@ import { TrialPool } from '../../src/engine/shrink/trial-pool.ts';
 import { reproductionOf } from '../../src/engine/shrink.ts';
 import { TimeBudget } from '../../src/engine/time-budget.ts';
 import { readRun } from '../../src/store/stored-run.ts';
+import { withoutCutoff } from '../../src/text/shrink.ts';
 import { ManualClock } from '../inline-workers.ts';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
@@ -93,6 +94,13 @@ it("a real run keeps its own conclusion, and links to the simulated run's report
   expect(user.read(run, link)).toContain('Shrunk to');
   const { simulatedRun, simulatedConclusion } = causeIn(run);
   expect(simulatedConclusion).toEqual(causeIn(path.join(run, simulatedRun)).conclusion);
+});
+
+it('does not repeat why an earlier command ended, if there is no time to improve on its explanation', () => {
+  const summary = 'Shrunk to 1 fault: the command was interrupted, so it may not be minimal.';
+  expect(withoutCutoff(summary)).toBe(
+    'Shrunk to 1 fault: the search has not finished, so it may not be minimal.',
+  );
 });
 
 it("the search for suspects ends when the budget's clock says so", async () => {

@@ -25,6 +25,8 @@ interface Detail {
   readonly expected?: number;
   /** Concurrent transfers whose amount equals the error of the total. */
   readonly suspects?: readonly number[];
+  /** Two concurrent transfers that changed one account. */
+  readonly overlap?: { readonly ops: readonly number[]; readonly account: string };
   readonly read?: number;
   readonly low?: number;
   readonly high?: number;
@@ -59,10 +61,14 @@ function balances(
   );
   // Without a configured total, the checker compares with the first read, which may be the wrong one.
   const tone: Tone = reads.length > 1 ? 'disputed' : 'wrong';
-  const { suspects = [] } = detail as Detail;
+  const { suspects = [], overlap } = detail as Detail;
+  const rivals = overlap?.ops ?? [];
   const marks = [
     ...reads.map((op) => ({ op, tone, note: tone === 'wrong' ? `must be ${expected}` : undefined })),
-    ...suspects.map((op) => ({ op, note: 'its amount equals the difference' })),
+    ...rivals.map((op) => ({ op, note: `both change account ${overlap!.account}` })),
+    ...suspects
+      .filter((op) => !rivals.includes(op))
+      .map((op) => ({ op, note: 'its amount equals the difference' })),
   ];
   const rows = seen.map((each, i) => [
     cell(opReference(history, reads[i]!)),

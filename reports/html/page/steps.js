@@ -166,6 +166,7 @@
     applyFilters();
   });
   addFolds();
-  select(visibleRows().find((row) => 'witness' in row.dataset) ?? visibleRows().at(-1));
+  const firstWith = (mark) => visibleRows().find((row) => mark in row.dataset);
+  select(firstWith('main') ?? firstWith('witness') ?? visibleRows().at(-1));
   if (selected !== null) list.scrollTop = selected.offsetTop - list.clientHeight / 2;
 })();

@@ -2,6 +2,7 @@
 import type { Cause } from '../../../src/index.ts';
 import { clip, commandPieces, countText } from '../format.ts';
 import { curveOf } from './curve.ts';
+import { keyStepsView } from './key-steps.ts';
 import { lamportView } from './lamport.ts';
 import { stepsView } from './steps.ts';
 
@@ -12,6 +13,7 @@ export function causeOf(cause: Cause) {
   return {
     diagram: lamportView(story, cause.twin),
     steps: cause.steps === undefined ? null : stepsView(cause.steps),
+    keySteps: cause.steps === undefined ? null : keyStepsView(cause.steps),
     anomaly:
       cause.anomaly === undefined || cause.anomaly === cause.firstViolation?.message
         ? null

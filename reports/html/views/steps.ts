@@ -32,7 +32,7 @@ function isHidden({ isRoutine, isFolded }: Step): boolean {
   return isRoutine === true || isFolded === true;
 }
 
-function rowOf(step: Step) {
+export function rowOf(step: Step) {
   const { kind, atMs, title, body, response, notes = [], repeats } = step;
   const isOperation = kind === 'operation' || kind === 'result';
   const [data, parameters] = splitParameters(isOperation ? '' : (body ?? ''));
@@ -48,6 +48,8 @@ function rowOf(step: Step) {
     repeats: repeats === undefined ? null : `×${countText(repeats.count + 1)}`,
     isFolded: isHidden(step),
     isWitness: step.isWitness === true,
+    isCited: step.emphasis === 'main' || step.emphasis === 'cited',
+    isMain: step.emphasis === 'main',
   };
 }
 

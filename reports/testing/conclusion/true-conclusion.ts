@@ -21,7 +21,7 @@ const OP = String.raw`("[^"]*"(?: \(op \d+\))?(?: on key \S+)?(?: at (?![\d.]+ s
 const WHEN = new RegExp(`\\b(?:at|by|between) (\\d+\\.\\d{3}) s|(${DURATION}) later|at that moment`);
 const CAVEAT = / \((?:(?:among ([^)]*), )?not confirmed as the cause|also unconfirmed)\)/;
 /** Only a mechanism cites a statement or a source line, or names an operation without quotes. */
-const MECHANISM = /`|:\d+\)|acknowledged (?!"|the retried)/;
+const MECHANISM = /`|:\d+\)|the timestamp \d|after its restart|acknowledged (?!"|the retried)/;
 const NECESSARY = ' (one of these faults)';
 
 /** The operations of the witness that `"write 3" on key 0 at n1` may stand for. */

@@ -10,6 +10,7 @@ import type { SentMessage } from '../../core/sent-message.ts';
 import { STATE_INVARIANTS } from '../../core/state-invariant.ts';
 import { type Anomaly, mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { changed } from '../../rca/change.ts';
+import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
 import type { Explanation } from '../../rca/explain.ts';
 import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { RecordedReplay } from '../../rca/recorded-replay.ts';
@@ -97,7 +98,9 @@ export function stepsOfReplay(
   nodes: readonly string[],
   decisive: readonly SentMessage[] = [],
 ): RunSteps {
-  return stepsOf({ ...replay, nodes, decisive, untilNs: endNsOf(replay), locate: sourceLocator() });
+  const { anomaly } = replay;
+  const evidence = anomaly && evidenceOf({ ...replay, nodes, anomaly });
+  return stepsOf({ ...replay, nodes, decisive, evidence, untilNs: endNsOf(replay), locate: sourceLocator() });
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */

@@ -1,4 +1,6 @@
 /** What a stored run's own history, faults and logs say about its failure, without any replay or rerun. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import type { Failure } from '../../core/reproduction.ts';
 import { conclusionOf } from '../../rca/conclusion/conclusion.ts';
@@ -7,8 +9,10 @@ import { isProcessLane } from '../../rca/lamport-diagram.ts';
 import type { ComparedLogs } from '../../rca/log-templates.ts';
 import { timelineOf } from '../../rca/timeline.ts';
 import { anomaliesLike } from '../../run/trial.ts';
+import { FILES } from '../../store/run-directory.ts';
 import type { StoredRun } from '../../store/stored-run.ts';
 import { firstViolationOf } from '../../text/explain/first-violation.ts';
+import { withoutCutoff } from '../../text/shrink.ts';
 import type { Explained } from '../../views/explained.ts';
 import type { Context } from '../context.ts';
 import { writeReport } from '../report.ts';
@@ -63,7 +67,12 @@ export async function explainUnshrunk(
   const cutoff = cutoffOf(context);
   if (stored.cause === undefined || anomaly !== undefined)
     return { cause, cutoff, report: await storeCause(stored, cause, context) };
-  const report = await writeReport({ ...stored, result: stored.result! }, context.catalog);
-  const { conclusion } = stored.cause;
-  return { cause: conclusion === undefined ? cause : { ...stored.cause, conclusion }, cutoff, report };
+  // The earlier command has rendered the report with that explanation, and there is no time to do so again.
+  const rendered = path.join(stored.dir, FILES.report);
+  const report = existsSync(rendered)
+    ? rendered
+    : await writeReport({ ...stored, result: stored.result! }, context.catalog);
+  const { conclusion, summary } = stored.cause;
+  if (conclusion === undefined) return { cause, cutoff, report };
+  return { cause: { ...stored.cause, conclusion, summary: withoutCutoff(summary) }, cutoff, report };
 }

@@ -9,6 +9,10 @@ import { shapeOf } from './repeats.ts';
 /** Enough for a message's type or first key, and short of most values. */
 const SHAPE_LENGTH = 20;
 
+export function isInPackage({ file }: StackFrame): boolean {
+  return /node_modules[/\\](?!faultline)/.test(file);
+}
+
 /** Returns the position in a step's stack. */
 export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
   const keyOf = ({ kind }: Draft, { file, line }: StackFrame) => `${kind} ${file}:${line}`;
@@ -23,8 +27,13 @@ export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
     }
   }
   return (step) => {
-    const counts = step.stack.map((frame) => shapes.get(keyOf(step, frame))?.size ?? 1);
+    // A package may send a queued command later. Its frames then precede the line that waits for the result.
+    const own = Math.max(
+      0,
+      step.stack.findIndex((frame) => !isInPackage(frame)),
+    );
+    const counts = step.stack.slice(own).map((frame) => shapes.get(keyOf(step, frame))?.size ?? 1);
     const position = counts.includes(1) ? counts.indexOf(1) : counts.findIndex((count) => count < counts[0]!);
-    return Math.max(0, position);
+    return own + Math.max(0, position);
   };
 }

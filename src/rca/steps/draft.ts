@@ -2,7 +2,7 @@
 import type { CallStack } from '../../core/program-action.ts';
 import type { Step } from '../../views/steps.ts';
 
-export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes'> {
+export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes' | 'laterResponse'> {
   /** The index of its action, which orders simultaneous steps. */
   readonly order: number;
   readonly stack: CallStack;

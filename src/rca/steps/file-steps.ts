@@ -31,7 +31,12 @@ const CALLS_MAX = 6;
 const NATIVE_GAP_NS = 100e3;
 const PAGE_BYTES_MIN = 512;
 
-export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet<string>): FileSteps {
+/** A `cited` action, such as a truncation, starts a step, so that the step has its source line. */
+export function fileSteps(
+  actions: readonly ProgramAction[],
+  native: ReadonlySet<string>,
+  cited: readonly number[] = [],
+): FileSteps {
   const isOnEnv = actions.some(({ kind }) => kind === 'message');
   const opacityOn =
     (node: string): Opacity =>
@@ -71,7 +76,7 @@ export function fileSteps(actions: readonly ProgramAction[], native: ReadonlySet
         pending.filter((each) => !isCovered(each)),
       );
     } else unsynced.set(node, pending);
-    const group = open.get(node);
+    const group = cited.includes(order) && call.data === undefined ? undefined : open.get(node);
     if (group !== undefined && continues(group, call, native.has(node) ? NATIVE_GAP_NS : 0)) group.push(call);
     else {
       open.set(node, [call]);

@@ -1,8 +1,9 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
 import { type History, NONE } from '../../core/history/history.ts';
 import { invocationText, processLane } from '../lamport-diagram.ts';
-import { plainText, valueText } from '../plain-text.ts';
+import { valueText } from '../plain-text.ts';
 import type { Draft } from './draft.ts';
+import { parameterTexts } from './fault-text.ts';
 import type { FileWrite } from './file-steps.ts';
 import { fateOf, isLate, messageText } from './message-steps.ts';
 import type { Message } from './messages.ts';
@@ -51,12 +52,8 @@ export class HistorySteps {
   #fault(index: number): Draft {
     const { history } = this.#input;
     const { nodes = [], links, trigger: _, ...rest } = fieldsOf(history.valueAt(index));
-    const fields = Object.entries(rest).filter(([name, value]) => name !== 'shape' || value !== 'given');
     const between = Array.isArray(links) ? linksText(links) : '';
-    const body = [
-      between && `on ${between}`,
-      ...fields.map(([name, value]) => `${name}: ${plainText(value)}`),
-    ];
+    const body = [between && `on ${between}`, ...parameterTexts(history.fAt(index), rest)];
     const lanes = between === '' && Array.isArray(nodes) ? nodes.map(String) : [];
     return {
       kind: 'fault',

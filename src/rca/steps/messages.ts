@@ -1,5 +1,6 @@
 /** The messages that programs have sent, and what became of each. Handshakes and segments do not appear. */
 import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
+import { isInPackage } from './call-sites.ts';
 import { type Frame, Framer } from './framing.ts';
 import { payloadText } from './payload.ts';
 import { postgresDialogue } from './postgres.ts';
@@ -29,7 +30,7 @@ export interface Message extends Pick<Frame, 'title' | 'body' | 'isHandshake'>, 
   readonly role: Frame['role'] | 'connect';
   readonly from: string;
   readonly to: string;
-  readonly stack: CallStack;
+  stack: CallStack;
   operation: number | undefined;
   /** When the recipient's program had read all of it. */
   readonly received: Receipt | undefined;
@@ -119,7 +120,9 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
     .forEach((response, i) => {
       response.request = requests[i]!;
       requests[i]!.response = response;
-      response.operation = requests[i]!.operation = ownerOf(requests[i]!, response);
+      const owner = ownerOf(requests[i]!, response);
+      if (owner !== requests[i]!.operation) requests[i]!.stack = withoutWaitingLine(requests[i]!.stack);
+      response.operation = requests[i]!.operation = owner;
     });
   return [...out, ...back];
 }
@@ -133,6 +136,11 @@ function ownerOf({ operation }: Message, { received }: Message): number | undefi
   return resumed.includes(operation)
     ? operation
     : (resumed.findLast((each) => each !== undefined) ?? operation);
+}
+
+/** The user's frames behind those of a package are those of the operation in whose turn the package ran. */
+function withoutWaitingLine(stack: CallStack): CallStack {
+  return stack.length > 0 && isInPackage(stack[0]!) ? stack.filter(isInPackage) : stack;
 }
 
 function sentBy(

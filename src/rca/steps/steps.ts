@@ -13,6 +13,7 @@ import type { Draft } from './draft.ts';
 import { envMessagesOf } from './env-messages.ts';
 import { fileSteps } from './file-steps.ts';
 import { HistorySteps } from './history-steps.ts';
+import { type Evidence, withKeyStepsMarked, withKeyStepsShown } from './key-steps.ts';
 import { messageSteps } from './message-steps.ts';
 import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
@@ -30,6 +31,7 @@ export interface StepsInput {
   readonly untilNs: number | undefined;
   /** The messages whose fate decides the failure. */
   readonly decisive?: readonly SentMessage[];
+  readonly evidence?: Evidence | undefined;
   /** Finds the user's source of a frame. */
   readonly locate: (frame: StackFrame) => SourceFrame;
 }
@@ -43,7 +45,7 @@ const AFTERMATH_MS = 20;
 const STARTUP_MS = 20;
 
 export function stepsOf(input: StepsInput): RunSteps {
-  const { history, decisive = [] } = input;
+  const { history, decisive = [], evidence = { cited: [], related: [] } } = input;
   const actions = withoutNativeReads(input.actions);
   const native = nativeNodesOf(actions);
   const invocationOf = (index: number) =>
@@ -56,11 +58,17 @@ export function stepsOf(input: StepsInput): RunSteps {
   const nodes = [...new Set([...input.nodes, ...onEnv.map(({ from }) => from)])].filter(
     (id) => id !== 'client',
   );
-  const files = fileSteps(actions, native);
+  const files = fileSteps(
+    actions,
+    native,
+    evidence.cited.map(({ at }) => at),
+  );
   const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
   const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
-  const others = inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]);
-  const relevant = relevantMessages(messages, witness, input.untilNs);
+  const others = withRealStarts(
+    inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]),
+  );
+  const relevant = relevantMessages(messages, witness, evidence, input.untilNs);
   const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));
   const sent = messageSteps(relevant, others, operations.absorbed).map(
     (step): Draft => (deciding.has(`${step.lanes} ${step.atMs}`) ? { ...step, isDecisive: true } : step),
@@ -81,12 +89,10 @@ export function stepsOf(input: StepsInput): RunSteps {
     each.kind === 'address' && nodes.includes(each.node) ? [{ node: each.node, address: each.address }] : [],
   );
   const isEssential = (step: Draft) =>
-    isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true;
-  const folded = withRepeatsFolded(
-    withBurstsFolded(withWitnessMarked(drafts, history, witness), native),
-    isEssential,
-  );
-  const { steps, frames } = finished(withOthersFolded(folded, witness), input.locate);
+    isPartOfOperation(step) || isLandmark(step) || step.isDecisive === true || step.emphasis !== undefined;
+  const marked = withKeyStepsMarked(withWitnessMarked(drafts, history, witness), actions, evidence);
+  const folded = withRepeatsFolded(withBurstsFolded(marked, native), isEssential);
+  const { steps, frames } = finished(withKeyStepsShown(withOthersFolded(folded, witness)), input.locate);
   return {
     steps,
     frames,
@@ -98,12 +104,28 @@ export function stepsOf(input: StepsInput): RunSteps {
 function relevantMessages(
   messages: readonly Message[],
   witness: ReadonlySet<number>,
+  { cited }: Evidence,
   untilNs = Number.POSITIVE_INFINITY,
 ): Message[] {
   const last = messages.findLastIndex(({ timeNs }) => timeNs <= untilNs);
   return messages.filter(
-    ({ operation }, i) => (i > last - MESSAGES_MAX && i <= last + STEPS_MAX) || witness.has(operation ?? -1),
+    ({ operation, order }, i) =>
+      (i > last - MESSAGES_MAX && i <= last + STEPS_MAX) ||
+      witness.has(operation ?? -1) ||
+      cited.some(({ at }) => at === order),
   );
+}
+
+/** The heal `start` lists every node that it makes sure of, but its step names only those that were down. */
+function withRealStarts(steps: readonly Draft[]): Draft[] {
+  const down = new Set<string>();
+  return steps.map((step) => {
+    if (step.kind === 'stop') down.add(step.lanes[0]!);
+    if (step.kind === 'start') down.delete(step.lanes[0]!);
+    return step.isHeal && step.title === 'start'
+      ? { ...step, lanes: step.lanes.filter((node) => down.has(node)) }
+      : step;
+  });
 }
 
 function inOrder(steps: readonly Draft[]): Draft[] {
@@ -169,7 +191,8 @@ function finished(
   drafts: readonly Draft[],
   locate: StepsInput['locate'],
 ): Pick<RunSteps, 'steps' | 'frames'> {
-  const priorityOf = ({ kind, isRoutine, isFolded, isWitness }: Draft) => {
+  const priorityOf = ({ kind, isRoutine, isFolded, isWitness, emphasis }: Draft) => {
+    if (emphasis !== undefined) return 4;
     if (isWitness && (kind === 'operation' || kind === 'result')) return 3;
     return isRoutine ? 0 : isFolded ? 1 : 2;
   };
@@ -188,7 +211,8 @@ function finished(
     .map((draft): Step => {
       const { order, laterResponse, requestOrder, stack, notes, body, ...step } = draft;
       const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
-      return { ...step, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };
+      const later = step.emphasis && step.response === undefined && laterResponse && { laterResponse };
+      return { ...step, ...later, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };
     });
   return { steps, frames };
 }

@@ -13,6 +13,8 @@ import { fileOf } from './loader/module-id.ts';
 /** Libraries put many frames between the user's code and the call. */
 const SITES_MAX = 48;
 const FRAMES_MAX = 8;
+/** Before the line at which the operation waits. */
+const PACKAGE_FRAMES_MAX = 3;
 const OWN_DIRECTORY = fileURLToPath(new URL('../..', import.meta.url));
 const IN_PACKAGE = /[\\/]node_modules[\\/]/;
 
@@ -22,24 +24,50 @@ export class CallStacks {
   readonly operations: OperationTracker;
   readonly #frames = new Map<string, StackFrame>();
   readonly #outside: <T>(fn: () => T) => T;
+  readonly #running: () => object | null;
+  /** For each program and operation, the user's frames that have last created a promise. */
+  readonly #waiting = new WeakMap<object, Map<number, readonly NodeJS.CallSite[]>>();
 
-  /** `outside` runs code that reads the real disk. */
-  constructor(outside: <T>(fn: () => T) => T, operations: OperationTracker) {
+  /** `outside` runs code that reads the real disk, and `running` returns the program whose turn it is. */
+  constructor(outside: <T>(fn: () => T) => T, operations: OperationTracker, running: () => object | null) {
+    this.#running = running;
     this.operations = operations;
     this.#outside = outside;
   }
 
-  /** The user's frames. Only if there are none, even inherited, those of packages. */
+  /**
+   * The user's frames. If there are none, even inherited, those of packages, and then the line at which the
+   * operation waits: `pg` queues a query until its connection is ready, and sends it from a callback.
+   */
   current(): CallStack {
-    const sites = callSites(SITES_MAX).filter((site) => {
-      const file = site.getFileName() ?? '';
-      const isWrapper = (site.getLineNumber() ?? 0) < 1 || site.getFunctionName() === WRAPPER;
-      return isProgramFile(file) && !isWrapper && !file.startsWith(OWN_DIRECTORY);
-    });
-    const own = sites.filter((site) => !IN_PACKAGE.test(site.getFileName()!));
+    const sites = programSites();
+    const own = sites.filter(isOwn);
     const inheritsOwn = this.inherited.length > 0 && !IN_PACKAGE.test(this.inherited[0]!.file);
     if (own.length === 0 && (inheritsOwn || sites.length === 0)) return this.inherited;
-    return (own.length > 0 ? own : sites).slice(0, FRAMES_MAX).map((site) => this.#frameOf(site));
+    const waiting = this.#waitingOfProgram()?.get(this.operations.current?.operation ?? -1);
+    const borrowed = waiting === undefined ? sites : [...sites.slice(0, PACKAGE_FRAMES_MAX), ...waiting];
+    return (own.length > 0 ? own : borrowed).slice(0, FRAMES_MAX).map((site) => this.#frameOf(site));
+  }
+
+  /** Call when a promise is created. */
+  onPromise(): void {
+    const operation = this.operations.current?.operation;
+    const waiting = this.#waitingOfProgram();
+    if (operation === undefined || waiting === undefined) return;
+    const own = programSites().filter(isOwn);
+    const previous = waiting.get(operation) ?? [];
+    // Each caller of a suspended function awaits it in turn, but the innermost line says the most.
+    const caller = own.length < previous.length ? previous.at(-own.length) : undefined;
+    const isCaller =
+      caller?.getFileName() === own[0]?.getFileName() && caller?.getLineNumber() === own[0]?.getLineNumber();
+    if (own.length > 0 && !isCaller) waiting.set(operation, own);
+  }
+
+  #waitingOfProgram(): Map<number, readonly NodeJS.CallSite[]> | undefined {
+    const program = this.#running();
+    if (program === null) return undefined;
+    if (!this.#waiting.has(program)) this.#waiting.set(program, new Map());
+    return this.#waiting.get(program);
   }
 
   /** Makes `fn` inherit the present stack and operation. */
@@ -73,4 +101,16 @@ export class CallStacks {
     }
     return this.#frames.get(key)!;
   }
+}
+
+function programSites(): NodeJS.CallSite[] {
+  return callSites(SITES_MAX).filter((site) => {
+    const file = site.getFileName() ?? '';
+    const isWrapper = (site.getLineNumber() ?? 0) < 1 || site.getFunctionName() === WRAPPER;
+    return isProgramFile(file) && !isWrapper && !file.startsWith(OWN_DIRECTORY);
+  });
+}
+
+function isOwn(site: NodeJS.CallSite): boolean {
+  return !IN_PACKAGE.test(site.getFileName()!);
 }

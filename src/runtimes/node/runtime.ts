@@ -29,7 +29,11 @@ export class NodeRuntime implements Launcher {
     this.kernel = kernel;
     this.world = kernel.world;
     if (this.world.actions !== null) {
-      const stacks = new CallStacks((fn) => this.turns.outside(fn), this.world.actions.operations);
+      const stacks = new CallStacks(
+        (fn) => this.turns.outside(fn),
+        this.world.actions.operations,
+        () => this.turns.current,
+      );
       this.turns.callStacks = stacks;
       this.world.actions.stackSources.push(() =>
         this.turns.current === null ? undefined : stacks.current(),

@@ -94,7 +94,7 @@ export class Turns {
     keepHttpParsers(this.#patches);
     this.#leaks.start(this.#patches);
     this.#shared.arm(this.#patches);
-    this.#stopTracking = this.callStacks && trackPromises(this.callStacks.operations);
+    this.#stopTracking = this.callStacks && trackPromises(this.callStacks);
   }
 
   disarm(): void {

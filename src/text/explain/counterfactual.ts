@@ -93,5 +93,6 @@ function limitOf(moves: readonly { readonly byMs: number; readonly passes: boole
 }
 
 export function faultAt(fault: PlanOp): string {
-  return `${faultName(fault)} at ${moment(fault.timeNs)}`;
+  // A crash point takes effect later, at a file call.
+  return `${faultName(fault)} ${fault.f === 'crash-at' ? 'armed ' : ''}at ${moment(fault.timeNs)}`;
 }

@@ -22,14 +22,15 @@ const ROW_CHARS_MAX = 160;
 
 /** What the failure needs whatever the timing. The console shows only these findings. */
 export function mainFindingsOf(explanation: Explanation): string[] {
-  return rateLines(explanation).slice(0, MAIN_FINDINGS_MAX);
+  const { failing, futures } = explanation.baseline;
+  return rateLines(explanation, failing === futures).slice(0, MAIN_FINDINGS_MAX);
 }
 
 /** All findings, for the report. `cutoff` is the reason if the explanation is incomplete. */
 export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
   const { counterfactuals, changeResults, decisive, decided, isComplete } = explanation;
   return [
-    ...rateLines(explanation),
+    ...rateLines(explanation, true),
     ...(decided === null ? [] : [decisionLine(decided)]),
     ...counterfactuals.flatMap(({ fault }) => timingText(fault, changeResults) ?? []),
     ...changeLines(explanation),
@@ -43,13 +44,13 @@ export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
  * the rate of the whole run is stated only if there is no other, and each fault's rate says where its
  * reruns start.
  */
-function rateLines({ baseline, counterfactuals, remedies }: Explanation): string[] {
+function rateLines({ baseline, counterfactuals, remedies }: Explanation, hasBaseline: boolean): string[] {
   const faults = counterfactuals.filter(({ withIt, without }) => isHigher(withIt, without));
   const lines = [
     ...faults.map(faultLine),
     ...remedies.filter(({ withIt, without }) => isHigher(without, withIt)).map(remedyLine),
   ];
-  return lines.length > 0 || baseline.futures < SAMPLE_MIN ? lines : [latencyLine(baseline)];
+  return lines.length > 0 || !hasBaseline || baseline.futures < SAMPLE_MIN ? lines : [latencyLine(baseline)];
 }
 
 function faultLine({ fault, withIt, without }: Counterfactual): string {
@@ -60,8 +61,9 @@ function faultLine({ fault, withIt, without }: Counterfactual): string {
 
 /** Shrinking leaves no slack in the timing, so this does not say how rare the bug is. */
 function latencyLine(baseline: Ratio): string {
-  const needs = baseline.failing === baseline.futures ? 'needs no special' : 'depends on its';
-  return `The shrunk run ${needs} timing: with other latencies, ${ratio(baseline)} reruns fail.`;
+  const rate = `with other latencies, ${ratio(baseline)} reruns fail`;
+  if (baseline.failing === baseline.futures) return `The shrunk run needs no special timing: ${rate}.`;
+  return `Shrinking has made the timing tight: ${rate}. That does not mean that the bug is a race.`;
 }
 
 function decisiveLine(count: number): string {

@@ -1,6 +1,6 @@
 /** Chooses the steps that fit into the console. The report has all of them. */
 import { shapeOf } from '../../rca/steps/repeats.ts';
-import { isLandmark, type Step } from '../../views/steps.ts';
+import { isCited, isLandmark, type Step } from '../../views/steps.ts';
 
 /** One step, or the same step of several nodes, such as a broadcast. */
 export interface StepRow {
@@ -59,6 +59,8 @@ function seriesOf(step: Step): string {
 /** Lower ranks are shown first. Those up to 0 are the outline. */
 function rankOf(step: Step, repetition: number): number {
   const { kind, isWitness, isDecisive, mishap, body } = step;
+  if (isCited(step)) return -2;
+  if (step.emphasis !== undefined) return 0.5;
   if (kind === 'operation' || kind === 'result') return isWitness ? -1 : 3;
   if ((kind === 'loss' || kind === 'log') && repetition >= BURST_STEPS_MAX) return 6 + repetition;
   if (isLandmark(step)) return 0;
@@ -86,8 +88,8 @@ function mergedRows(steps: readonly Step[]): StepRow[] {
 
 /** They differ only in one node. */
 function isAlike(one: Step, other: Step): boolean {
-  const contentOf = ({ kind, title, body, response, notes, operation, isWitness, repeats }: Step) =>
-    JSON.stringify([kind, title, body, response, notes, operation, isWitness, repeats?.count]);
+  const contentOf = ({ kind, title, body, response, notes, operation, isWitness, emphasis, repeats }: Step) =>
+    JSON.stringify([kind, title, body, response, notes, operation, isWitness, emphasis, repeats?.count]);
   return (
     one.kind !== 'fault' &&
     other.atMs - one.atMs <= SIMULTANEOUS_MS &&

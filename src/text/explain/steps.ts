@@ -1,5 +1,5 @@
 /** The steps of the shrunk run as console text. */
-import { type RunSteps, type SourceFrame, type Step, splitParameters } from '../../views/steps.ts';
+import { isCited, type RunSteps, type SourceFrame, type Step, splitParameters } from '../../views/steps.ts';
 import { moment, plural } from '../format.ts';
 import { type StepRow, selectedRows } from './step-selection.ts';
 
@@ -22,7 +22,8 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
   const named = (text: string) => text.replace(IP_ADDRESS, (address) => names.get(address) ?? address);
   const lines = rows.flatMap((row) => {
     const { step } = row;
-    const head = `${step.isWitness ? '!' : ' '} ${moment(step.atMs * 1e6).padStart(10)}  ${whoOf(row).padEnd(width)}  `;
+    const marks = (step.isWitness ? '!' : ' ') + (isCited(step) ? '>' : ' ');
+    const head = `${marks}${moment(step.atMs * 1e6).padStart(10)}  ${whoOf(row).padEnd(width)}  `;
     const source = sourceText(step, frames);
     const own = source.length > SOURCE_LENGTH_MAX ? source.split(' ← ')[0]! : source;
     const tail = own && `  (${clipped(own, SOURCE_LENGTH_MAX)})`;
@@ -36,6 +37,7 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
   const name = [...names.values()].find((each) => lines.some((line) => line.includes(each)));
   const legend = [
     rows.some(({ step }) => step.isWitness) && '! marks the operations of the anomaly and their steps.',
+    rows.some(({ step }) => isCited(step)) && '> marks the steps that the conclusion cites.',
     folded > 0 && `${plural(folded, 'more step')} ${folded === 1 ? 'is' : 'are'} folded; see the report.`,
     name && `${name} stands for that node's IP address.`,
   ].filter(Boolean);
@@ -72,7 +74,10 @@ function fitted(parts: readonly string[], room: number): string {
   return parts.map((part) => clipped(part, limit)).join('');
 }
 
-function detailOf({ notes = [], repeats }: Step): string {
+function detailOf({ notes: own = [], repeats, laterResponse = '', isWitness }: Step): string {
+  // The response to a step of the witness is shown anyway.
+  const isNews = own.length === 0 && !isWitness && !/^(OK|QUEUED)?$/.test(laterResponse);
+  const notes = isNews ? [`later response: ${laterResponse}`] : own;
   if (repeats === undefined) return notes.join('; ');
   const last = repeats.last === undefined ? '' : `, last as ${repeats.last}`;
   const again = `${plural(repeats.count, 'more time')} until ${moment(repeats.untilMs * 1e6)}${last}`;

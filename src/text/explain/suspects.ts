@@ -42,15 +42,27 @@ export function suspectsOf(blame: Blame): Suspect[] {
 }
 
 function evidenceOf({ site, kind, responses }: ConfirmedPatch, { seeds, sample }: Blame): string {
-  const change = `With \`${asWritten(site.text)}\` in line ${site.line} ${EFFECTS[kind]}`;
+  const change = `With \`${asWritten(site.text, site.within.file)}\` in line ${site.line} ${EFFECTS[kind]}`;
   const rates = `0/${seeds.runs} ${RUN_NAMES[sample]}s fail instead of ${seeds.failing}/${seeds.runs}`;
   const served = `${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch`;
   return `${change}, the shrunk run passes, and ${rates}. They get ${served}.`;
 }
 
 /** The loader of simulated Node programs compiles each use of an import to `import_module.name`. */
-function asWritten(code: string): string {
-  return code.replace(/\(0, import_\w+\.(\w+)\)|\bimport_\w+\./g, '$1').replaceAll('`', "'");
+function asWritten(code: string, file: string): string {
+  const named = code.replace(/\bimport_(\w+?)\d*\.default\b/g, (_, module) => defaultImportOf(module, file));
+  return named.replace(/\(0, import_\w+\.(\w+)\)|\bimport_\w+\./g, '$1').replaceAll('`', "'");
+}
+
+/** The file's name for the default export of the module that the compiler calls `module`. */
+function defaultImportOf(module: string, file: string): string {
+  const source = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  const imports = [
+    ...source.matchAll(/^\s*import\s+([\w$]+)[^'"]*['"](?:[^'"]*\/)?([^'"/]+?)(?:\.\w+)?['"]/gm),
+  ];
+  return (
+    imports.find(([, , name]) => name!.replace(/\W+/g, '_').replace(/\d+$/, '') === module)?.[1] ?? module
+  );
 }
 
 /** What was tried, and why there is no suspect if there is none. */

@@ -146,9 +146,6 @@ export const FILE_RULES: readonly Rule[] = [
           each.at < at,
       ),
   ),
-  rule('after its restart, it read both <path> and <path>', (paths, { node, at }, run) =>
-    paths.every((path) => fileCalls(run, node!, 'read', [path]).some((each) => each.at > at)),
-  ),
   rule(
     'the first wrote `(.*?)` to <path>, and then the second wrote `(.*?)`<site>',
     ([first, path, second, site], _, run) => {

@@ -34,17 +34,23 @@ function readPairs(ones: PlainCall[], others: PlainCall[], reply: string, readin
 
 const RACES: readonly Rule[] = [
   rule(
-    'two concurrent ([\\w-]+)(?: and ([\\w-]+))? requests on <node>(?: and <node>)? both got <reply> from (?:<call> and )?<call>',
-    ([f, g, one, two, reply, first, second], reading, run) => {
+    'two concurrent ([\\w-]+)(?: and ([\\w-]+))? requests on <node>(?: and <node>)? ' +
+      'both got (?:(\\S+) for (\\S+)|<reply>) from (?:<call> and )?<call>',
+    ([f, g, one, two, value, key, reply, first, second], reading, run) => {
       const opOf = ({ operation }: PlainCall) => run.ops.findLast(({ index }) => index === operation);
       const ones = run
         .cited(first ?? second!.replace(/`[^`]*$/, '`'), one)
         .filter((call) => opOf(call)?.f === f);
       const others = run.cited(second!, two ?? one).filter((call) => opOf(call)?.f === (g ?? f));
-      return readPairs(ones, others, reply!, reading).filter(({ call, other }) => {
-        const [a, b] = [opOf(call!)!, opOf(other!)!];
-        return a !== b && a.received < b.responded && b.received < a.responded;
-      });
+      const hasValue = (call: PlainCall): boolean =>
+        key === undefined ||
+        call.reply.slice(1, -1).split(', ')[call.texts[0]!.split(' ').indexOf(key) - 1] === value;
+      return readPairs(ones.filter(hasValue), others.filter(hasValue), reply ?? '…', reading).filter(
+        ({ call, other }) => {
+          const [a, b] = [opOf(call!)!, opOf(other!)!];
+          return a !== b && a.received < b.responded && b.received < a.responded;
+        },
+      );
     },
   ),
   rule(

@@ -177,7 +177,9 @@ export function hasReply({ reply }: PlainCall, quote: string): boolean {
 
 function networkCall(message: Message): PlainCall {
   const { from, to, title, body, response, closing, stack, operation } = message;
-  const [, session, text] = /^(\[\d+\] )?(.*)$/s.exec(`${title} ${body}`.replaceAll(' ⏎', '').trim())!;
+  // A Redis client may send its commands in lower case.
+  const command = /^[a-z]+$/.test(title) && title !== 'startup' ? title.toUpperCase() : title;
+  const [, session, text] = /^(\[\d+\] )?(.*)$/s.exec(`${command} ${body}`.replaceAll(' ⏎', '').trim())!;
   const [, template, list] = /^(.*\$\d.*?) \[(.*)\]$/s.exec(text!) ?? [];
   const filled = template?.replace(/\$(\d+)/g, (_, position) => {
     const value = list!.split(', ')[position - 1];

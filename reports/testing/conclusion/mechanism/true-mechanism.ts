@@ -3,15 +3,16 @@
  * recognized the mechanism. Text that no rule recognizes is an error, so new wording needs a new rule.
  */
 import { CALL_RULES } from './call-rules.ts';
+import { DATA_RULES } from './data-rules.ts';
 import { EVENT_RULES } from './event-rules.ts';
 import { FILE_RULES } from './file-rules.ts';
 import { PATTERN_RULES } from './pattern-rules.ts';
 import { PlainRun, type RunRecord } from './plain-run.ts';
 import type { Reading } from './reading.ts';
 
-const RULES = [...EVENT_RULES, ...CALL_RULES, ...FILE_RULES, ...PATTERN_RULES];
+const RULES = [...EVENT_RULES, ...CALL_RULES, ...FILE_RULES, ...PATTERN_RULES, ...DATA_RULES];
 /** The punctuation and the conjunctions between two phrases, which claim nothing. */
-const CONNECTIVE = /^[.,;: ]*(?:(?:and|but|although) )?/i;
+const CONNECTIVE = /^[.,;: ]*(?:(?:and|but|although|when) )?/i;
 
 /** Throws unless one choice of recorded events makes every phrase true. */
 export function expectTrueMechanism(sentences: readonly string[], record: RunRecord): void {

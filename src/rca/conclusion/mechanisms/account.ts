@@ -1,6 +1,19 @@
 /** When no pattern fits: the last steps that changed any state, without naming a cause. */
 import { isApplied, isSameData, isSameStatement } from './calls.ts';
-import { cited, clipped, crashText, failureOf, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
+import { reference } from './citations.ts';
+import { fileActions, siteOfAction } from './files.ts';
+import {
+  cited,
+  clipped,
+  crashText,
+  failureOf,
+  firstOf,
+  lineOf,
+  nameOf,
+  type Sentences,
+  siteOf,
+} from './phrases.ts';
+import { fileReads, readBack, restoredState } from './restart.ts';
 import type { Suspect } from './suspects.ts';
 
 /** File operations that are further apart are probably unrelated. */
@@ -9,7 +22,7 @@ const SAME_TASK_NS = 50e6;
 export function accountOf(suspects: readonly Suspect[]): Sentences {
   const [first, second, ...rest] = suspects;
   if (first === undefined) return null;
-  const crash = crashBetweenFiles(first);
+  const crash = crashBetweenFiles(first) ?? firstOf(suspects, restoredState);
   // An account of some writes among many would suggest that these are to blame.
   if (crash !== null || rest.length > 0) return crash;
   return second === undefined ? lastWrite(first) : overlappingWrites(first, second);
@@ -21,8 +34,7 @@ function crashBetweenFiles({ run, observer }: Suspect): Sentences {
   if (crash === undefined || others.length > 0 || run.native.has(crash.node)) return null;
   const before = run.actions.slice(0, crash.at).filter(({ node }) => node === crash.node);
   const prevented = before.findLast((action) => action.kind === 'interrupted');
-  const files = before.filter((action) => action.kind === 'file');
-  const done = files.findLast(({ call }) => call === 'rename');
+  const done = fileActions(run, crash.node, -1, crash.at).findLast(({ call }) => call === 'rename');
   if (
     !prevented ||
     !done ||
@@ -30,14 +42,11 @@ function crashBetweenFiles({ run, observer }: Suspect): Sentences {
     prevented.timeNs - done.timeNs > SAME_TASK_NS
   )
     return null;
-  const reads = run
-    .callsOf(crash.node, crash.at, observer.responded)
-    .filter(({ protocol, kind }) => protocol === 'file' && kind === 'read');
-  const paths = [...new Set(reads.map(({ resource }) => resource))];
+  const reads = fileReads(run, crash, observer.responded);
   return [
-    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${lineOf(done.stack)} ` +
-      `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}.`,
-    ...(paths.length === 2 ? [`After its restart, it read both ${paths.join(' and ')}.`] : []),
+    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
+      `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
+    ...(reads.length > 0 ? [`After its restart, it ${readBack(run, reads)}.`] : []),
   ];
 }
 
@@ -65,7 +74,7 @@ function overlappingWrites({ run, request: one }: Suspect, { request: other }: S
   if (first?.protocol !== 'file' || second === undefined || !isSameData(first, second)) return null;
   return [
     `${one.node} handled ${nameOf(run.requestOf(first)!)} and ${nameOf(run.requestOf(second)!)} concurrently, without any fault.`,
-    `The first wrote \`${clipped(first.data)}\` to ${first.resource}, ` +
+    `The first wrote \`${clipped(first.data)}\` to ${first.resource}${reference(first.sent)}, ` +
       `and then the second wrote \`${clipped(second.data)}\`${siteOf(run, second)}.`,
   ];
 }

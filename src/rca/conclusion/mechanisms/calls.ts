@@ -56,7 +56,8 @@ export function isApplied(call: Call): boolean {
 
 export function isSameData(one: Call, other: Call): boolean {
   const isSameRow = one.row === undefined || other.row === undefined || one.row === other.row;
-  return one.peer === other.peer && one.resource === other.resource && isSameRow;
+  const keysOf = ({ keys, resource }: Call) => keys ?? [resource];
+  return one.peer === other.peer && keysOf(one).some((key) => keysOf(other).includes(key)) && isSameRow;
 }
 
 /** The calls differ at most in their values. */
@@ -110,7 +111,7 @@ export function fileCalls(actions: readonly ProgramAction[], native: ReadonlySet
     const { node, call, paths, error, operation, stack, offset } = action;
     if (call === 'rename') renames.set(`${node} ${paths[0]}`, paths[1]!);
     if (!action.data?.length && error === undefined) continue;
-    const resource = renames.get(`${node} ${paths[0]}`) ?? paths[0]!;
+    const resource = (call === 'read' ? undefined : renames.get(`${node} ${paths[0]}`)) ?? paths[0]!;
     const data = action.data === undefined ? '' : payloadText(action.data, 'end');
     const effect =
       call === 'read'
@@ -119,7 +120,7 @@ export function fileCalls(actions: readonly ProgramAction[], native: ReadonlySet
     calls.push({
       ...effect,
       protocol: 'file',
-      text: `${call} ${resource}`,
+      text: `${call} ${paths[0]}`,
       resource,
       isRejected: error !== undefined,
       node,

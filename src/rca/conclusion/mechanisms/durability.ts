@@ -1,11 +1,11 @@
 /** Recognizes acknowledged data that was not durable when its node crashed. */
 import type { FileLoss, ProgramAction } from '../../../core/program-action.ts';
 import { appliedAt, type Call, decidingCall, isApplied, NEVER } from './calls.ts';
+import { reference } from './citations.ts';
+import { fileActions, siteOfAction } from './files.ts';
 import { cited, crashText, firstOf, later, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
 import type { Crash, Recording } from './recording.ts';
 import { isObserved, mayBeMissed, mentions, type Suspect } from './suspects.ts';
-
-type FileAction = Extract<ProgramAction, { kind: 'file' }> & { readonly at: number };
 
 /** A power failure undid a write to a file. */
 export function unsyncedWrite(suspect: Suspect): Sentences {
@@ -40,7 +40,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     const rename = after.find(({ call, paths }) => call === 'rename' && paths[1] === resource);
     if ((rename?.at ?? sent) > request.responded) return null;
     const step = rename
-      ? `rename of ${rename.paths[0]} to ${resource}${lineOf(rename.stack)}`
+      ? `rename of ${rename.paths[0]} to ${resource}${siteOfAction(rename)}`
       : `write to the new file ${resource}${siteOf(run, call)}`;
     return [
       `${acknowledged} after ${whose} ${step}, but the directory was not synced.`,
@@ -60,12 +60,6 @@ function contains(content: Uint8Array, write: ProgramAction): boolean {
 function lossesAt(run: Recording, moment: number): readonly FileLoss[] {
   const action = run.actions[moment];
   return action?.kind === 'power-loss' ? action.losses : [];
-}
-
-function fileActions(run: Recording, node: string, from: number, until: number): FileAction[] {
-  return run.actions.flatMap((action, at) =>
-    action.kind === 'file' && action.node === node && at > from && at < until ? [{ ...action, at }] : [],
-  );
 }
 
 /** A later rewrite of the file destroyed the write. */
@@ -106,7 +100,7 @@ function tornWrite(run: Recording, crash: Crash, path: string): Sentences {
   const left = lost && lossesAt(run, lost.order).find((loss) => loss.path === path)?.after;
   if (!write || !left || left.length <= write.offset!) return null;
   return [
-    `${crashText(run, crash)}, before its write to ${path}${lineOf(write.stack)} was synced, ` +
+    `${crashText(run, crash)}, before its write to ${path}${siteOfAction(write)} was synced, ` +
       `which left a torn record in the file.`,
   ];
 }
@@ -122,7 +116,7 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
   const writes = run.fileWrites.filter(
     (write) => write.node === node && write.order > from && write.order < crash.at,
   );
-  const site = lineOf(start.stack);
+  const site = siteOfAction(start);
   if (start.call === 'rename') {
     const lost = writes.findLast((write) => write.path === start.paths[0] && write.order < start.at)?.lost;
     if (!lost || lossesAt(run, lost.order).some((loss) => loss.path === path && loss.isNameLost)) return null;
@@ -137,7 +131,7 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
   if (previous !== undefined && previous.path !== path) {
     if (previous.lost === undefined) return null;
     return [
-      `${emptied}${site} before its write to ${previous.path} was synced.`,
+      `${emptied}${site} before its write to ${previous.path}${reference(previous.order)} was synced.`,
       `${crashText(run, crash)}, and that write was lost.`,
     ];
   }
@@ -145,7 +139,7 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
   const failed = actions.find(({ at, error, paths }) => at > start.at && error && paths[0] === path);
   if (failed)
     return [
-      `${emptied} in place${site}, and its ${failed.call} of the new content failed with ${failed.error}.`,
+      `${emptied} in place${site}, and its ${failed.call} of the new content failed with ${failed.error}${reference(failed.at)}.`,
       `${crashText(run, crash)}.`,
     ];
   if (rewrites.length > 0 && !rewrites.some(({ lost }) => lost)) return null;
@@ -215,7 +209,8 @@ export function onlyInMemory(suspect: Suspect): Sentences {
   if (outputs.some(({ protocol }) => protocol !== 'file')) return null;
   if (writes.length > 0 && writes.every(({ lost }) => lost))
     return [
-      `${acknowledged} before its write to ${writes[0]!.path} was synced${lineOf(run.actions[writes[0]!.order]!.stack)}.`,
+      `${acknowledged} before its write to ${writes[0]!.path} was synced` +
+        `${lineOf(run.actions[writes[0]!.order]!.stack)}${reference(writes[0]!.order)}.`,
       `${crashed}, and that write was lost.`,
     ];
   if ((run.native.has(node) ? writes : outputs).length > 0) return null;

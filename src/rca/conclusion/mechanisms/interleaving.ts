@@ -1,5 +1,6 @@
 /** Recognizes requests whose reads and writes were interleaved. */
 import { appliedAt, type Call, decidingCall, isApplied, isSameData } from './calls.ts';
+import { reference } from './citations.ts';
 import { cited, during, firstOf, nameOf, quoted, replyOf, type Sentences } from './phrases.ts';
 import type { Recording, Request } from './recording.ts';
 import { isObserved, mentions, type Suspect } from './suspects.ts';
@@ -56,8 +57,10 @@ function isRace(one: Update, other: Update): boolean {
   return resultOf(one) === resultOf(other);
 }
 
-/** If the read returned several rows, this is the row that the request then wrote. */
+/** If the read returned several rows or keys, this is the one that the request then wrote. */
 function resultOf({ read, write }: Update): string {
+  const values = read.reply.slice(1, -1).split(', ');
+  if (read.keys?.length === values.length) return values[read.keys.indexOf(write.resource)] ?? read.reply;
   const rows = read.protocol === 'sql' ? read.reply.match(/\([^()]*\)/g) : null;
   return rows?.find((row) => row.startsWith(`(${write.row?.split('=')[1]}, `)) ?? read.reply;
 }
@@ -68,7 +71,10 @@ function raceText(run: Recording, first: Update, second: Update): Sentences {
   const nodes = [...new Set([first.read.node, read.node])].join(' and ');
   const result = replyOf({ ...read, reply: resultOf(second) });
   const queries = `${first.read.text === read.text ? '' : `${quoted(first.read)} and `}${cited(run, read)}`;
-  const reads = `Two concurrent ${fs} requests on ${nodes} both got ${result} from ${queries}`;
+  const key = read.keys === undefined ? '' : ` for ${write.resource}`;
+  const rival =
+    reference(first.read.sent, first.read.resource) + reference(first.write.sent, first.write.resource);
+  const reads = `Two concurrent ${fs} requests on ${nodes} both got ${result}${key} from ${queries}${rival}`;
   const writes =
     write.change === 'replaces'
       ? `the second one's ${cited(run, write)} overwrote the first one's update`
@@ -97,7 +103,7 @@ function sharedLock(run: Recording, holder: Update, intruder: Update): string | 
     return `${lock} was released ${release.operation === held.operation ? 'too early' : 'by another request'}`;
   const crash = run.crashOf(held.peer, held.answered, taken.answered);
   if (crash !== undefined) return `${lock} was gone after ${crash.node} ${crash.how}`;
-  return `${lock} expired${during(run, holder.write, taken.answered, held.sent)}`;
+  return `${lock} expired${reference(held.sent) + reference(taken.sent)}${during(run, holder.write, taken.answered, held.sent)}`;
 }
 
 /** The observer saw some of a request's writes, but not all of them. */

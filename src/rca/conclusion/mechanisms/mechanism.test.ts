@@ -417,7 +417,7 @@ describe('unfinished work', () => {
     };
     expect(explained('lost-effect', script('7', false))).toBe(
       'worker took submit 7 from redis with `RPOP jobs` (app.js:4).\n' +
-        'But worker was killed 3 ms later, before its next write, and no node finished the work.',
+        'But worker was killed 3 ms later, and no node finished the work.',
     );
     expect(explained('lost-effect', script('7', true))).toMatch(NO_CLAIM);
     expect(explained('lost-effect', script('8', false))).toMatch(NO_CLAIM);
@@ -658,13 +658,16 @@ describe('without a pattern', () => {
       run.timeNs += gapNs;
       run.add('api', { kind: 'interrupted', call: 'truncate', path: 'log' });
       run.kill('api');
+      run.add('api', { kind: 'lifecycle', what: { kind: 'started' } });
       for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
     };
     expect(explained('read-too-high', script(0), fromMemory)).toBe(
       'api was killed at 0.006 s, after `rename new to snapshot` (app.js:5) and before `truncate log`.\n' +
-        'After its restart, it read both snapshot and log.',
+        'After its restart, it read `7` from snapshot and `7` from log.',
     );
-    expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(NO_CLAIM);
+    expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(
+      /^For add 7, api wrote `7` to log, and was killed /,
+    );
   });
 
   it('two writes to one file are quoted only if their requests overlapped', () => {

@@ -1,8 +1,15 @@
 /** Names the step at which a simulated service went wrong, from what its programs were recorded to do. */
 import type { ProgramAction } from '../../../core/program-action.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
+import type { Evidence, StepReference } from '../../steps/key-steps.ts';
 import { accountOf } from './account.ts';
+import type { Call } from './calls.ts';
+import { referencesIn, withoutReferences } from './citations.ts';
+import { dataTrail } from './data-trail.ts';
+import { discardedWrite, invertedTimestamps } from './discarded.ts';
 import { damagedAtStart, destroyedFile, onlyInMemory, unsyncedWrite, volatileStore } from './durability.ts';
+import { erasedData, erasedFile, erasedInRecovery } from './erasure.ts';
+import { expiredData } from './expiry.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
 import { withNeededFault } from './needed-fault.ts';
 import { firstOf, type Sentences } from './phrases.ts';
@@ -34,22 +41,54 @@ const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
   skippedRow,
   ignoredFailure,
   interruptedWork,
+  invertedTimestamps,
   unconfirmedWrite,
+  erasedInRecovery,
   volatileStore,
   onlyInMemory,
+  erasedFile,
+  expiredData,
   readElsewhere,
   blindOverwrite,
+  erasedData,
   skippedWrite,
+  discardedWrite,
 ];
 /** What became of a write does not explain these anomalies. */
 const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-flight|error|exception/;
 
 /** One or two sentences, or null if the recorded steps show nothing. */
-export function mechanismOf({ actions = [], anomaly, ...input }: MechanismInput): Sentences {
-  if (!actions.some(({ kind }) => kind === 'connect')) return null;
-  if (NOT_ABOUT_DATA.test(anomaly.type)) return null;
-  const sentences = explain(new Recording({ ...input, actions }), anomaly);
+export function mechanismOf(input: MechanismInput): Sentences {
+  const run = recordingOf(input);
+  const sentences = (run && explain(run, input.anomaly))?.map(withoutReferences) ?? null;
   return sentences && input.isMinimal ? withNeededFault(sentences, input.faults) : sentences;
+}
+
+/** The steps that the sentences of `mechanismOf` cite, and the others that touch the anomaly's data. */
+export function evidenceOf(input: MechanismInput): Evidence {
+  const run = recordingOf(input);
+  if (run === null) return { cited: [], related: [] };
+  const cited = referencesIn(explain(run, input.anomaly) ?? []);
+  return { cited, main: mainOf(run, cited), related: dataTrail(suspectsOf(run, input.anomaly)) };
+}
+
+/** The last cited step that changed anything. A read or a repetition usually only follows from it. */
+function mainOf(run: Recording, cited: readonly StepReference[]): StepReference | undefined {
+  const inOrder = cited.toSorted((a, b) => a.at - b.at);
+  const calls = run.calls.filter(({ sent }) => cited.some(({ at }) => at === sent));
+  const isRepetition = (call: Call) =>
+    (call.change !== 'replaces' || call.protocol === 'file') &&
+    calls.some(({ sent, text, data }) => sent < call.sent && text === call.text && data === call.data);
+  const isConsequence = ({ at }: StepReference) =>
+    calls.some(
+      (call) => call.sent === at && (call.kind === 'read' || (call.kind === 'write' && isRepetition(call))),
+    );
+  return inOrder.findLast((each) => !isConsequence(each)) ?? inOrder.at(-1);
+}
+
+function recordingOf({ actions = [], anomaly, ...input }: MechanismInput): Recording | null {
+  const isService = actions.some(({ kind }) => kind === 'connect');
+  return isService && !NOT_ABOUT_DATA.test(anomaly.type) ? new Recording({ ...input, actions }) : null;
 }
 
 function explain(run: Recording, anomaly: Anomaly): Sentences {

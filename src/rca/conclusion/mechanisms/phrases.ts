@@ -1,7 +1,9 @@
 /** The parts of which the sentences about mechanisms are made. */
 import type { CallStack } from '../../../core/program-action.ts';
+import { isInPackage } from '../../steps/call-sites.ts';
 import { moment } from '../wording/phrases.ts';
 import { type Call, decidingCall, isSameStatement, NEVER } from './calls.ts';
+import { reference } from './citations.ts';
 import type { Crash, Recording, Request } from './recording.ts';
 
 /** Null if the pattern does not fit. */
@@ -42,12 +44,12 @@ export function nameOf({ f, key, value }: Request): string {
   return `${f} ${clipped(text)}${on}`;
 }
 
-export function quoted({ text }: Call): string {
+export function quoted({ text, sent, resource }: Call): string {
   const short = ABBREVIATIONS.reduce(
     (rest, [pattern, by]) => (rest.length > STATEMENT_LENGTH_MAX ? rest.replace(pattern, by) : rest),
     text,
   );
-  return `\`${clipped(short, STATEMENT_LENGTH_MAX)}\``;
+  return `\`${clipped(short, STATEMENT_LENGTH_MAX)}\`${reference(sent, resource)}`;
 }
 
 /** The statement with its source line. */
@@ -67,12 +69,12 @@ export function siteOf(run: Recording, call: Call): string {
         .length,
   );
   const position = counts.includes(0) ? counts.indexOf(0) : counts.findIndex((count) => count < counts[0]!);
-  return lineOf(call.stack.slice(Math.max(0, position)));
+  return lineOf(call.stack.slice(Math.max(0, position))) + reference(call.sent, call.resource);
 }
 
 /** The innermost frame outside libraries, in parentheses and after a space. Empty for a native program. */
 export function lineOf(stack: CallStack): string {
-  const frame = stack.find(({ file }) => !/node_modules[/\\](?!faultline)/.test(file));
+  const frame = stack.find((each) => !isInPackage(each));
   return frame === undefined ? '' : ` (${frame.file.split(/[/\\]/).at(-1)}:${frame.line})`;
 }
 
@@ -85,7 +87,7 @@ export function timeOf(run: Recording, at: number): string {
   return moment(run.msAt(at));
 }
 
-function duration(ms: number): string {
+export function duration(ms: number): string {
   if (ms < 1) return 'less than 1 ms';
   return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }

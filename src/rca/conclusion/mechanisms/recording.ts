@@ -88,6 +88,13 @@ export class Recording {
     return this.crashes.find((crash) => crash.node === node && crash.at > from && crash.at < until);
   }
 
+  hasRestarted(node: string, from: number): boolean {
+    return this.actions.some(
+      (each, at) =>
+        at > from && each.node === node && each.kind === 'lifecycle' && each.what.kind === 'started',
+    );
+  }
+
   /** The calls that a node sent between two moments. */
   callsOf(node: string, from: number, until: number): Call[] {
     return this.calls.filter((call) => call.node === node && call.sent > from && call.sent < until);

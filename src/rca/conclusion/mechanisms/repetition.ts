@@ -9,6 +9,8 @@ import {
   isSameStatement,
   mayHaveApplied,
 } from './calls.ts';
+import { reference } from './citations.ts';
+import { expiryOf } from './expiry.ts';
 import {
   cited,
   crashText,
@@ -111,7 +113,7 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
   const verb = isApplied(first) && isApplied(second) ? 'executed' : 'received';
   return [
     `For ${nameOf(request)}, ${node}'s ${cited(run, first)} ${failureOf(run, first, second.sent)}.`,
-    `${node} retried it ${later(run, first.sent, second.sent)}, ` +
+    `${node} retried it${reference(second.sent, second.resource)} ${later(run, first.sent, second.sent)}, ` +
       `and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : ''}.`,
   ];
 }
@@ -126,7 +128,7 @@ function redone(suspect: Suspect, [first, second]: Pair): Sentences {
   const isRecorded = own !== undefined && mayHaveApplied(own) && own.received < second.sent;
   const ran = `${node} ran ${cited(run, first)} for ${nameOf(request)}`;
   const again =
-    `${second.node} repeated the ${second.text.split(' ')[0]}` +
+    `${second.node} repeated the ${second.text.split(' ')[0]}${reference(second.sent, second.resource)}` +
     `${retryText(suspect, [first, second])} at ${timeOf(run, second.sent)}`;
   if (isRecorded) {
     const restart = run.crashOf(own.peer, own.received, second.sent);
@@ -180,13 +182,14 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
     .flatMap((write) => checkOf(write) ?? [])
     .sort((a, b) => a.answered - b.answered);
   if (one === undefined || other === undefined || one === other) return null;
-  const both = `Both then ran ${cited(run, first)}`;
+  const twice = cited(run, first) + [one, other, second].map(({ sent }) => reference(sent)).join('');
+  const both = `Both then ran ${twice}`;
   const fault = during(run, one, other.answered, one.answered);
   if (other.change === 'takes' && one.node !== other.node && attempts.length === 1)
     return [
       `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, ` +
         `and ${other.node} took it too${fault}, with ${cited(run, other)}.`,
-      `${one.node} and ${other.node} both ran ${cited(run, first)}.`,
+      `${one.node} and ${other.node} both ran ${twice}.`,
     ];
   const done = decidingCall(nextWrite(suspect, first, suspect.observer.responded) ?? first).confirmed;
   if (other.kind !== 'read' || one.text !== other.text || one.reply !== other.reply || other.sent > done)
@@ -212,9 +215,13 @@ function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const outcome = isUnconfirmed
     ? `, and ${failureOf(run, first, second.sent)}`
     : ` at ${timeOf(run, first.sent)}`;
+  const ran = `${first.node} ran ${cited(run, first)} for ${nameOf(request)}${outcome}.`;
+  const again = `${second.node} ran it again${reference(second.sent, second.resource)}${retryText(suspect, [first, second])}`;
+  const expiry = expiryOf(run, suspect.trail, first.sent, (check ?? second).received);
+  if (expiry !== undefined) return [ran, `${expiry}, and ${again} at ${timeOf(run, second.sent)}.`];
   return [
-    `${first.node} ran ${cited(run, first)} for ${nameOf(request)}${outcome}.`,
-    `${second.node} ran it again${retryText(suspect, [first, second])} ${later(run, first.sent, second.sent)}` +
+    ran,
+    `${again} ${later(run, first.sent, second.sent)}` +
       `${isUnconfirmed ? `, and ${first.peer} received both` : checked || during(run, first, second.sent)}.`,
   ];
 }

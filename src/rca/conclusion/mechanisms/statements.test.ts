@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { withoutReferences } from './citations.ts';
 import { quoted } from './phrases.ts';
 import { statementOf } from './statements.ts';
 
@@ -28,5 +29,7 @@ it('shortens SQL by omitting columns before values', () => {
   const insert = sql(
     'INSERT INTO payments (customer_id, amount_in_cents, currency) VALUES ($1, $2, $3) [7, 50, EUR]',
   );
-  expect(quoted(insert)).toBe("`INSERT INTO payments VALUES (7, 50, 'EUR')`");
+  expect(withoutReferences(quoted({ ...insert, sent: 0 }))).toBe(
+    "`INSERT INTO payments VALUES (7, 50, 'EUR')`",
+  );
 });

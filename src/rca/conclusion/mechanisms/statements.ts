@@ -9,6 +9,8 @@ export interface Statement {
   readonly text: string;
   /** The table, the key or the path. */
   readonly resource: string;
+  /** All keys of a Redis command that takes several. */
+  readonly keys?: readonly string[] | undefined;
   /** The part of the statement that may contain a client's value. */
   readonly data: string;
   /** The first condition of a WHERE clause, if that is an equality. */
@@ -114,6 +116,7 @@ function redisStatement(command: string, body: string, reply: string): Statement
     kind: change === undefined ? (firstMatch(REDIS_KINDS, command) ?? 'other') : 'write',
     text: `${command} ${body}`.trim(),
     resource: /\bSTREAMS (\S+)/i.exec(body)?.[1] ?? key,
+    keys: keysOf(command, body.split(' ')),
     data: command === 'LREM' ? body.replace(/ \S+/, '') : body.replace(/( 1)? ([EP]X \d+|NX)\b/gi, ''),
     row: command.startsWith('H') ? field : undefined,
     change,
@@ -123,6 +126,11 @@ function redisStatement(command: string, body: string, reply: string): Statement
       (reply === '[]' && change === 'takes') ||
       (reply === '0' && REDIS_COUNTS.test(command)),
   };
+}
+
+function keysOf(command: string, words: readonly string[]): readonly string[] | undefined {
+  if (/^MSET(NX)?$/.test(command)) return words.filter((_, i) => i % 2 === 0);
+  return /^(MGET|DEL|UNLINK|WATCH)$/.test(command) ? words : undefined;
 }
 
 function httpStatement(text: string, reply: string): Statement {

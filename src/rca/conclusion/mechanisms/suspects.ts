@@ -136,8 +136,8 @@ export function mentions({ change, data, reply }: Call, value: unknown): boolean
 /** Whether the observer read the data that this call wrote. */
 export function isObserved({ observer }: Suspect, write: Call): boolean {
   return observer.calls.some(
-    ({ kind, peer, protocol, resource }) =>
-      kind === 'read' && peer === write.peer && (protocol === 'http' || resource === write.resource),
+    ({ kind, peer, protocol, resource, keys = [resource] }) =>
+      kind === 'read' && peer === write.peer && (protocol === 'http' || keys.includes(write.resource)),
   );
 }
 

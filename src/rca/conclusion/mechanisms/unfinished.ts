@@ -1,5 +1,6 @@
 /** Recognizes work that a request or a worker left unfinished. */
 import { type Call, decidingCall, isApplied, isSameStatement, mayHaveApplied, NEVER } from './calls.ts';
+import { withoutReferences } from './citations.ts';
 import {
   cited,
   crashText,
@@ -13,7 +14,7 @@ import {
   siteOf,
 } from './phrases.ts';
 import type { Recording } from './recording.ts';
-import { isObserved, type Suspect } from './suspects.ts';
+import { isObserved, mentions, type Suspect } from './suspects.ts';
 
 /** A request or a worker made one write, and did not get to make the next one. */
 export function interruptedWork(suspect: Suspect): Sentences {
@@ -50,7 +51,7 @@ export function interruptedWork(suspect: Suspect): Sentences {
     ];
   const step =
     last.change === 'takes'
-      ? `${last.node} took ${nameOf(request)} from ${last.peer} with ${cited(run, last)}`
+      ? `${last.node} took ${nameOf(request)} from ${last.peer} with ${cited(run, last)}${batchOf(last)}`
       : `For ${nameOf(request)}, ${last.node} ran ${cited(run, last)}`;
   const removal = writes.find(
     (call) => call.node === last.node && call.sent > last.sent && call.change === 'removes',
@@ -62,8 +63,21 @@ export function interruptedWork(suspect: Suspect): Sentences {
     ];
   return [
     `${step}${removal ? `, and ran ${cited(run, removal)}` : ''}.`,
-    `But ${interruption}, and no node finished the work.`,
+    `But ${interruption}, and no node ${isDropped(suspect, last) ? 'put it back' : 'finished the work'}.`,
   ];
+}
+
+/** The reply of a pop that took several elements, after a comma. */
+function batchOf(take: Call): string {
+  return /^\w+ \S+ \d+$/.test(take.text) && /^[LRS]POP /.test(take.text)
+    ? `, which returned ${replyOf(take)}`
+    : '';
+}
+
+/** A queue's element is only handed to a client, so there is no work to finish. */
+function isDropped({ run, request, observer }: Suspect, take: Call): boolean {
+  const isReturn = (call: Call) => call.sent > take.sent && isApplied(call) && mentions(call, request.value);
+  return take.change === 'takes' && /^(dequeue|drain)/.test(observer.f) && !run.calls.some(isReturn);
 }
 
 /** A clause that says why the node's next write did not happen. */
@@ -118,7 +132,8 @@ function interruptionAfter(suspect: Suspect, write: Call): string | undefined {
   const usual = usualNextWrite(run, write);
   const when =
     answered < crash.at ? `${node} ${crash.how} ${later(run, answered, crash.at)}` : crashText(run, crash);
-  return `${when}, before its next write${usual ? siteOf(run, usual) : ''}`;
+  if (usual === undefined && write.change === 'takes') return when;
+  return `${when}, before its next write${usual ? withoutReferences(siteOf(run, usual)) : ''}`;
 }
 
 /** The write that followed the same statement in a request that succeeded. */

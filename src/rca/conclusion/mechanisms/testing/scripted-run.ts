@@ -1,7 +1,8 @@
 /** Writes the actions of a run by hand, with the real bytes of each protocol. Each step takes 1 ms. */
 import { expectTrueMechanism } from '../../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
 import { History } from '../../../../core/history/history.ts';
-import { mechanismOf } from '../mechanism.ts';
+import { stepsOf } from '../../../steps/steps.ts';
+import { evidenceOf, mechanismOf } from '../mechanism.ts';
 
 const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'replica', 'redis', 'ledger'];
 
@@ -23,7 +24,10 @@ const SQL = {
 };
 const REDIS = {
   request: (text) => `*${text.split(' ').length}\r\n${text.split(' ').map(bulk).join('')}`,
-  reply: (text) => (text === 'nil' ? '$-1\r\n' : bulk(text)),
+  reply(text) {
+    if (Array.isArray(text)) return `*${text.length}\r\n${text.map(bulk).join('')}`;
+    return text === 'nil' ? '$-1\r\n' : bulk(text);
+  },
 };
 const HTTP = {
   request: (text) => `${text} HTTP/1.1\r\n\r\n`,
@@ -177,5 +181,12 @@ export class ScriptedRun {
     const sentences = mechanismOf({ ...this.record(isMinimal), anomaly }) ?? [];
     expectTrueMechanism(sentences, this.record(isMinimal));
     return sentences.join('\n');
+  }
+
+  /** The steps that have an emphasis. */
+  keySteps(type, detail) {
+    const evidence = evidenceOf({ ...this.record(), anomaly: { type, message: '', ops: this.#ops, detail } });
+    const { steps } = stepsOf({ ...this.record(), witness: [], evidence, locate: (frame) => frame });
+    return steps.filter(({ emphasis }) => emphasis !== undefined);
   }
 }

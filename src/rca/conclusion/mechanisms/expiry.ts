@@ -1,0 +1,82 @@
+/** Recognizes a Redis key whose time to live ran out. */
+import { type Call, NEVER } from './calls.ts';
+import { reference } from './citations.ts';
+import { storedText, storedWrite } from './erasure.ts';
+import { fileActions } from './files.ts';
+import { cited, duration, type Sentences, timeOf } from './phrases.ts';
+import type { Recording } from './recording.ts';
+import type { Suspect } from './suspects.ts';
+
+/** The groups are the unit's `P`, if the unit is milliseconds, and the amount. */
+const LIFETIMES: readonly RegExp[] = [/^SET .* (?:(P)|E)X (\d+)/i, /^(P)?(?:EXPIRE|SETEX) \S+ (\d+)/i];
+const RENEWAL = /^(P?EXPIRE(AT)?|P?SETEX|SET|GETEX|GETSET|PERSIST|DEL|UNLINK|EVAL(SHA)?) /i;
+
+/** The key of an acknowledged write expired before the observer used it. */
+export function expiredData(suspect: Suspect): Sentences {
+  const { run, observer } = suspect;
+  const write = storedWrite(suspect);
+  const use = write && observer.calls.find((call) => call.peer === write.peer && names(call, write.resource));
+  const expiry = use && expiryOf(run, [write], write.sent, use.received);
+  return expiry === undefined ? null : [`${storedText(suspect, write!)}.`, `${expiry}.`];
+}
+
+/** A clause that starts a sentence, if a key of these calls expired between the two moments. */
+export function expiryOf(
+  run: Recording,
+  calls: readonly Call[],
+  from: number,
+  until: number,
+): string | undefined {
+  const own = calls.filter(({ protocol }) => protocol === 'redis');
+  const [peer] = own.map((call) => call.peer);
+  if (peer === undefined || until === NEVER) return undefined;
+  const isOwn = (key: string) => own.some((call) => names(call, key));
+  return elapsedLifetime(run, peer, isOwn, from, until) ?? loggedExpiry(run, peer, isOwn, from, until);
+}
+
+function names({ text }: Call, key: string): boolean {
+  return text.split(' ').includes(key);
+}
+
+type KeyTest = (key: string) => boolean;
+
+/** A command set the time to live, and no later one changed it. */
+function elapsedLifetime(run: Recording, peer: string, isOwn: KeyTest, from: number, until: number) {
+  if (run.faults.some(({ nemesis, nodes }) => nemesis === 'clock' && nodes.includes(peer))) return undefined;
+  const done = run.calls.filter(
+    (call) =>
+      call.peer === peer && call.answered < until && !call.isRejected && !/^(0|\(nil\))$/.test(call.reply),
+  );
+  for (const call of done.filter(({ resource }) => isOwn(resource))) {
+    const [, isMs, amount] = LIFETIMES.map((pattern) => pattern.exec(call.text)).find(Boolean) ?? [];
+    const lifetimeMs = Number(amount) * (isMs ? 1 : 1000);
+    const endMs = run.msAt(call.answered) + lifetimeMs;
+    const isRenewal = (each: Call) =>
+      each.sent > call.sent &&
+      RENEWAL.test(each.text) &&
+      names(each, call.resource) &&
+      run.msAt(each.received) <= endMs;
+    if (endMs > run.msAt(from) && endMs < run.msAt(until) && !done.some(isRenewal))
+      return `The key \`${call.resource}\` expired ${duration(lifetimeMs)} after ${cited(run, call)}`;
+  }
+  return undefined;
+}
+
+/** Redis logs an expiry as a `DEL` that no client has sent. That also shows the keys of a script. */
+function loggedExpiry(run: Recording, peer: string, isOwn: KeyTest, from: number, until: number) {
+  const expiring = new Set<string>();
+  const answered = run.calls.find((call) => call.peer === peer && call.received === until)?.answered ?? until;
+  for (const { data, at } of fileActions(run, peer, -1, answered)) {
+    const words = new TextDecoder().decode(data).replace(/\r\n\$\d+\r\n/g, ' ');
+    for (const [, set, expire] of words.matchAll(/ SET (\S+) .* PXAT | PEXPIREAT (\S+) /gi))
+      expiring.add(set ?? expire!);
+    for (const [, key = ''] of words.matchAll(/ (?:DEL|UNLINK) (\S+)/g)) {
+      const isRequested = run.calls.some(
+        (call) => names(call, key) && /\b(DEL|UNLINK|GETDEL)\b/i.test(call.text),
+      );
+      if (at > from && expiring.has(key) && isOwn(key) && !isRequested)
+        return `${peer} deleted the expired key \`${key}\` at ${timeOf(run, at)}${reference(at)}`;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { parameterTexts } from './fault-text.ts';
+
+it.each([
+  [1, 0, 'will crash right before its next rename'],
+  [1, 1, 'will crash right after its next rename'],
+  [2, 3, 'will crash 2 file calls after rename number 2 from now'],
+])(
+  'says when a crash point with occurrence %i and %i later calls takes effect',
+  (occurrence, callsLater, text) => {
+    expect(parameterTexts('crash-at', { before: 'rename', occurrence, callsLater })).toEqual([text]);
+  },
+);
+
+it('omits the selector of the victims', () => {
+  expect(parameterTexts('drift-clock', { target: 'primaries', ratio: 5 })).toEqual(['ratio: 5']);
+});

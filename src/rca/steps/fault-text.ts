@@ -1,0 +1,22 @@
+/** The parameters of a nemesis operation, as the body of its step. */
+import { plainText } from '../plain-text.ts';
+
+/** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
+export function parameterTexts(f: string, fields: Readonly<Record<string, unknown>>): string[] {
+  if (f === 'crash-at' && typeof fields.before === 'string') return [crashPointText(fields)];
+  return Object.entries(fields)
+    .filter(([name, value]) => name !== 'target' && (name !== 'shape' || value !== 'given'))
+    .map(([name, value]) => `${name}: ${plainText(value)}`);
+}
+
+/** The operation only arms the crash point. */
+function crashPointText({
+  before,
+  occurrence = 1,
+  callsLater = 0,
+}: Readonly<Record<string, unknown>>): string {
+  const step = occurrence === 1 ? `its next ${before}` : `${before} number ${occurrence} from now`;
+  const between = Number(callsLater) - 1;
+  if (between <= 0) return `will crash right ${between < 0 ? 'before' : 'after'} ${step}`;
+  return `will crash ${between} file ${between === 1 ? 'call' : 'calls'} after ${step}`;
+}
