@@ -1,4 +1,4 @@
-/** The descriptions in flight to one Unix socket. Each travels with a range of its bytes, or with a message. */
+/** The descriptions in flight to one Unix socket. Each travels with a range of bytes, or a message. */
 import type { Description } from '../descriptors.ts';
 
 interface Attachment {
