@@ -10,6 +10,7 @@ import type { Cluster, LogLine } from './core/cluster.ts';
 import type { FileCoverage } from './core/code-coverage.ts';
 import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
+import type { HostLookup } from './core/fingerprint.ts';
 import { HangError, TOO_SLOW } from './core/hang-error.ts';
 import { History, type NewOp } from './core/history/history.ts';
 import { Interpreter } from './core/interpreter.ts';
@@ -108,6 +109,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
   readonly code?: readonly FileCoverage[];
   /** See `Cluster.nativeFiles`; omitted if there are none. */
   readonly nativeFiles?: readonly string[];
+  /** See `Cluster.hostLookups`; only with `nativeFiles`. */
+  readonly hostLookups?: readonly HostLookup[];
   readonly durationMs: number;
   /** The watchdog ended it because virtual time crawled. `evidence.incomplete` has the details. */
   readonly isTooSlow?: true;
@@ -193,7 +196,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     code,
     durationMs,
     ...(request.recorder && { outages: outages.before(durationMs) }),
-    ...(nativeFiles.length > 0 && { nativeFiles }),
+    ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
   };
   return { ...record, ...verdictOfRun(record), ...ran };

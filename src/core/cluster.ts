@@ -8,6 +8,7 @@ import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { TriggerSource } from './faults/trigger.ts';
+import type { HostLookup } from './fingerprint.ts';
 import type { NewOp } from './history/history.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
@@ -341,6 +342,8 @@ export interface NodeExit {
    * refused. `possible`: the deployment cannot tell.
    */
   readonly afterFullDisk?: 'proven' | 'possible';
+  /** How the deployment itself may have caused the exit. */
+  readonly hint?: string;
 }
 
 /** The state of a node after recovery. */
@@ -412,6 +415,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
+  /** The real paths that simulated programs have looked up. */
+  hostLookups?(): readonly HostLookup[];
   /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */
   diskReach?(): CheckResult | undefined;
   /** Receives each recorded operation, so that the trace covers it. */

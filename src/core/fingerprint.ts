@@ -5,12 +5,26 @@ export interface FileDigest {
   readonly sha256: string;
 }
 
+/** A real path, and what a run has found there. A final slash stands for the names in a directory. */
+export interface HostPath {
+  readonly path: string;
+  /** A phrase, such as `missing` or `a file of 12 bytes`. It may end in ` #` and a digest of the content. */
+  readonly state: string;
+}
+
+export interface HostLookup extends HostPath {
+  /** A program has opened the file, so its content is an input too. */
+  readonly isRead?: boolean;
+}
+
 export interface Fingerprint {
   /** The programs that were executed, and the libraries that were mapped as code. */
   readonly files: readonly FileDigest[];
   readonly cpu: { readonly model: string; readonly features: readonly string[] };
   /** The kernel's release. */
   readonly kernel: string;
+  /** The other real paths that the run has looked up, in that order. Only a run's result has them. */
+  readonly paths?: readonly HostPath[];
 }
 
 export const FINGERPRINT_ENTRIES_MAX = 10_000;
@@ -29,6 +43,19 @@ export function fingerprintChanges(then: Fingerprint | undefined, now: Fingerpri
     ...listed('CPU features added', without(has, had)),
     ...changed('kernel', then.kernel, now.kernel),
   ];
+}
+
+/** A path that only one of the runs has looked up is no cause: by then they had diverged. */
+export function hostPathChanges(then: Fingerprint | undefined, now: Fingerprint | undefined): string[] {
+  const before = new Map(then?.paths?.map(({ path, state }) => [path, state]));
+  const changes = (now?.paths ?? []).flatMap(({ path, state }) => {
+    const earlier = before.get(path) ?? state;
+    const [was, is] = [earlier, state].map((each) => each.replace(/ #[0-9a-f]+$/, ''));
+    // A file has no digest in a run that has not opened it.
+    if (earlier === state || earlier === is || was === state) return [];
+    return `${path} (${was === is ? 'other content' : `${was} then, ${is} now`})`;
+  });
+  return listed('changed on this host', changes);
 }
 
 /** Files are matched by content, because a project may be in another directory. */

@@ -5,12 +5,21 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { release } from 'node:os';
-import { FINGERPRINT_ENTRIES_MAX, type FileDigest, type Fingerprint } from '../core/fingerprint.ts';
+import {
+  FINGERPRINT_ENTRIES_MAX,
+  type FileDigest,
+  type Fingerprint,
+  type HostLookup,
+  type HostPath,
+} from '../core/fingerprint.ts';
 
 /** Offsets in the header of a 64-bit ELF file, and in an entry of its table of segments. */
 const ELF = { TABLE: 32, ENTRY_BYTES: 54, ENTRY_COUNT: 56 } as const;
 const SEGMENT = { OFFSET: 8, BYTES: 32 } as const;
 const PT_INTERP = 3;
+/** Of a larger data file, only the size is compared. */
+const DIGESTED_BYTES_MAX = 16 << 20;
+const SHORT_DIGEST_LENGTH = 12;
 
 interface Examined {
   readonly sha256: string;
@@ -21,9 +30,30 @@ interface Examined {
 const examined = new Map<string, Examined>();
 
 /** The field to spread into what is stored; empty for a run without native programs. */
-export function fingerprintField(nativeFiles: readonly string[] = []): { fingerprint?: Fingerprint } {
+export function fingerprintField(
+  nativeFiles: readonly string[] = [],
+  lookups?: readonly HostLookup[],
+): { fingerprint?: Fingerprint } {
   if (nativeFiles.length === 0) return {};
-  return { fingerprint: { files: digestsOf(nativeFiles), cpu: cpu(), kernel: release() } };
+  const code = new Set(nativeFiles);
+  const paths = lookups
+    ?.filter(({ path }) => !code.has(path))
+    .slice(0, FINGERPRINT_ENTRIES_MAX)
+    .map(withDigest);
+  return {
+    fingerprint: { files: digestsOf(nativeFiles), cpu: cpu(), kernel: release(), ...(paths && { paths }) },
+  };
+}
+
+function withDigest({ path, state, isRead }: HostLookup): HostPath {
+  try {
+    const stats = isRead ? statSync(path) : undefined;
+    if (stats?.isFile() && stats.size <= DIGESTED_BYTES_MAX)
+      return { path, state: `${state} #${examine(path).sha256.slice(0, SHORT_DIGEST_LENGTH)}` };
+  } catch {
+    // The file is gone or unreadable by now.
+  }
+  return { path, state };
 }
 
 function digestsOf(files: readonly string[]): FileDigest[] {

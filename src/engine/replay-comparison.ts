@@ -4,7 +4,7 @@
  */
 
 import type { Catalog } from '../catalog.ts';
-import { fingerprintChanges } from '../core/fingerprint.ts';
+import { fingerprintChanges, hostPathChanges } from '../core/fingerprint.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Provenance, RunResult } from '../core/verdict/run-result.ts';
 import { verify } from '../run/verify.ts';
@@ -34,7 +34,9 @@ export interface Replay {
 
 export async function compare(replay: Replay): Promise<Comparison> {
   const [then, now] = [replay.stored.result?.fingerprint, replay.result.fingerprint];
-  const changes = fingerprintChanges(then, now);
+  // Many files of a host change without any effect on a run.
+  const hasDiverged = replay.stored.result?.traceHash !== replay.result.traceHash;
+  const changes = [...fingerprintChanges(then, now), ...(hasDiverged ? hostPathChanges(then, now) : [])];
   const traces = await compareTraces(replay, changes.length > 0);
   return { ...traces, ...(then && now && { fingerprintChanges: changes }) };
 }

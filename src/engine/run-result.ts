@@ -39,7 +39,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     wallMs: Math.round(run.wallMs),
     reproduce: reproduceCommand(scenario),
     provenance: await provenanceOf(run.startedAt),
-    ...fingerprintField(outcome.nativeFiles),
+    ...fingerprintField(outcome.nativeFiles, outcome.hostLookups),
     ...(isSimulated(scenario) && { diskModel: DISK_MODEL }),
   };
 }

@@ -178,9 +178,13 @@ async function notReproduced(
   const changes = versionChanges(result!.provenance, await provenanceOf(new Date()));
   const what = changes.length === 0 ? '' : ` (${changes.join(', ')})`;
   const inputs = fingerprintChanges(result!.fingerprint, fingerprintField(trial?.nativeFiles).fingerprint);
+  const host =
+    result!.fingerprint?.paths === undefined
+      ? ''
+      : ', or a file of this host has, which "faultline replay" names';
   const cause =
     inputs.length === 0
-      ? `because faultline or the code under test has changed since${what}`
+      ? `because faultline or the code under test has changed since${what}${host}`
       : `and its fingerprint differs (${inputs.join('; ')}); "faultline replay" searches around it`;
   const why =
     trial?.traceHash === result!.traceHash

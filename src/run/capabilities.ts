@@ -70,7 +70,8 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
   const why = reason === undefined ? '' : ` (${reason})`;
-  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on ${target.privateRoot ? 'docker' : 'local'}`;
+  const other = target.privateRoot === true ? 'docker' : 'local';
+  const message = `"${target.name}" is a real server, which the deployment "${deployment.name}" cannot run${why}; use --on ${other}`;
   throw new BadInputError('no-capability', message);
 }
 

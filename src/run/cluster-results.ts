@@ -31,6 +31,7 @@ export function exitResults(exits: readonly NodeExit[], testedFromNs = -Infinity
     .filter(({ afterFullDisk, timeNs }) => afterFullDisk === undefined && timeNs >= testedFromNs)
     .map(exitAnomaly);
   const doubt = unplanned.map((exit) => doubtAbout(exit, testedFromNs)).find((each) => each !== undefined);
+  const hint = unplanned.find((each) => each.afterFullDisk === undefined && each.hint !== undefined)?.hint;
   const late = unplanned.filter(({ afterFullDisk }) => afterFullDisk === 'proven');
   const lateNodes = [...new Set(late.map(({ node }) => node))].join(', ');
   const byNode = Object.entries(restarts).map(([node, count]) => `${node} ${count}`);
@@ -39,6 +40,7 @@ export function exitResults(exits: readonly NodeExit[], testedFromNs = -Infinity
   const summary = [
     ...(anomalies.length === 0 ? [] : [counted(anomalies.length, 'unexpected node exit')]),
     ...(doubt === undefined ? [] : [doubt]),
+    ...(hint === undefined ? [] : [hint]),
     ...(late.length === 0
       ? []
       : [

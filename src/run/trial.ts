@@ -13,7 +13,7 @@ export async function tryOut(reproduction: Reproduction, catalog: Catalog): Prom
   try {
     return await trialOf(reproduction, catalog);
   } catch (thrown) {
-    if (thrown instanceof FaultlineError) return NOT_RUN;
+    if (thrown instanceof FaultlineError && thrown.code !== 'internal') return NOT_RUN;
     throw thrown;
   }
 }

@@ -1,7 +1,7 @@
 /** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
 import type { Kernel } from '../sim/kernel/kernel.ts';
 import type { ExitStatus } from '../sim/kernel/signals.ts';
-import type { Process } from '../sim/process.ts';
+import type { Machine, Process } from '../sim/process.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -13,6 +13,8 @@ export interface CommandContext {
   readonly cwd: string;
   /** Real directories in which to look for what a relative path or a package name does not find in `cwd`. */
   readonly projects?: readonly string[];
+  /** What a server's data directory starts with, by relative path. */
+  readonly files?: Readonly<Record<string, string>> | undefined;
   /** The user's choice, in place of the runtime that accepts the command. */
   readonly runtime?: 'native' | undefined;
 }
@@ -58,10 +60,20 @@ export interface RunningCommand {
   signal(signal: string): void;
 }
 
+/** A system call that has failed as unsupported, or a path in `/proc` or `/sys` that was missing. */
+export interface Refusal {
+  readonly kind: 'call' | 'path';
+  readonly name: string;
+  /** No earlier incarnation of the node has met it. */
+  readonly isNew: boolean;
+}
+
 /** A runtime within one world. */
 export interface Launcher {
   /** The real files whose machine code has run. */
   readonly nativeFiles?: Iterable<string>;
+  /** The latest last. Undefined unless a native program has run on the machine. */
+  refusalsOf?(machine: Machine): readonly Refusal[] | undefined;
   /** Starts the command in the next event of `process`. It is killed when that ends. */
   run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand;
 }

@@ -36,7 +36,7 @@ export interface SyncScope {
 /** Ends a sync, and returns whether it had any changes to make durable. */
 export type SyncEnd = (random: Random) => boolean;
 
-/** The entries outside its root that a disk holds too: what its node has changed elsewhere in the file tree. */
+/** What a disk holds outside its root: the entries that its node has changed elsewhere in the file tree. */
 export interface Annex {
   /** By absolute path. */
   entries(): [path: string, entry: Entry][];

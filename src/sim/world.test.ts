@@ -190,6 +190,14 @@ describe('the simulated world', () => {
   });
 });
 
+it('fails with an internal error if an event is due in the past', () => {
+  const world = new SimWorld({ seed: 1, nodes: ['n1'] });
+  const process = world.spawn(world.machine('n1'));
+  world.callLater(process, 10, () => world.callLater(process, -1, () => {}));
+  world.step();
+  expect(() => world.step()).toThrow('virtual time never goes back');
+});
+
 it('faults move the wall clock, and never the monotonic one', () => {
   const clock = new Clock(0.5, 10);
   expect(clock.monotonicMs(2e6)).toBe(3);

@@ -32,6 +32,7 @@ import { EventQueue, SimEvent } from './event-queue.ts';
 import { type Envelope, Link, LOST, type Packet } from './network.ts';
 import { type MessageOverride, NO_OVERRIDE, Overrides } from './overrides.ts';
 import { Clock, type Machine, Process } from './process.ts';
+import { SelfCheck } from './self-check.ts';
 import { Storage } from './storage.ts';
 import { KIND, Trace } from './trace.ts';
 
@@ -78,6 +79,7 @@ export class SimWorld {
   readonly conditions: Conditions;
   readonly settings: Settings;
   readonly trace: Trace;
+  readonly selfCheck = new SelfCheck();
   /** Null unless the run is being explained. */
   readonly actions: ActionLog | null;
   readonly exits: NodeExit[] = [];
@@ -207,7 +209,7 @@ export class SimWorld {
 
   /** Starts a new incarnation; the caller creates its `Env` and handler, then calls `begin`. */
   spawn(machine: Machine): Process {
-    assert(machine.process === null, `${machine.id} runs already`);
+    this.selfCheck.that(machine.process === null, 'a machine runs one incarnation at a time');
     machine.power = 'on';
     // Assertions stay out of the trace: adding one to a program must not change its runs.
     machine.process = new Process(machine, (event) => this.#onLog?.(machine.id, this.nowNs, event));
@@ -460,9 +462,11 @@ export class SimWorld {
       return true;
     }
     if (nextNs === Number.POSITIVE_INFINITY) return false;
+    this.selfCheck.that(nextNs >= this.nowNs, 'virtual time never goes back');
     this.#budget(nextNs);
     this.nowNs = nextNs;
     this.#take(this.#queue.pop());
+    if (this.selfCheck.failure !== null) throw this.selfCheck.failure;
     return true;
   }
 
@@ -511,7 +515,8 @@ export class SimWorld {
 
   /** A program that throws ends its process, as it would in production; its disk loses nothing. */
   #exit(process: Process, error: unknown): void {
-    if (error instanceof FaultlineError) throw error;
+    const fatal = this.selfCheck.failure ?? error;
+    if (fatal instanceof FaultlineError) throw fatal;
     if (!process.alive) return;
     const machine = process.machine;
     this.#end(machine);

@@ -51,6 +51,7 @@ const fingerprint = v.object({
   ),
   cpu: v.object({ model: line, features: entries(line) }),
   kernel: line,
+  paths: v.optional(entries(v.object({ path: string, state: string }))),
 });
 
 /** Host names reach SSH configuration, which can put them into a `ProxyCommand`. */

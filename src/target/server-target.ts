@@ -151,7 +151,7 @@ export interface ServerTarget extends NodeDefinition {
   readonly survivesLostDisks?: boolean;
   /**
    * Each node needs a root file system of its own, because all use the same paths, such as `/var/lib/app`.
-   * The simulator and containers provide one. Deployments that run nodes in a machine's root reject the target.
+   * The simulator and containers provide one. The other deployments reject the target.
    */
   readonly privateRoot?: boolean;
   /**

@@ -127,7 +127,8 @@ describe.runIf(canRun)(
         { ...quietContext(), ...inlineWorkers({ jobMs: scaled(25_000, 0) }) },
         async (each) => each,
       );
-      expect(readReproduction(file).fingerprint).toEqual(readRun(original).result.fingerprint);
+      const { paths: _, ...ofCode } = readRun(original).result.fingerprint;
+      expect(readReproduction(file).fingerprint).toEqual(ofCode);
       expect(user.read('shrunk', 'trials.jsonl')).not.toContain('nativeFiles');
     }, 300_000);
   },

@@ -12,7 +12,8 @@ const COUNTER = `
 #include <sys/shm.h>
 #include <unistd.h>
 int main(int count, char **words) {
-  if (!strcmp(words[1], "segment")) return printf("%d", ++*(int *)shmat(shmget(7, 4, IPC_CREAT | 0600), 0, 0)) < 0;
+  if (!strcmp(words[1], "segment"))
+    return printf("%d", ++*(int *)shmat(shmget(7, 4, IPC_CREAT | 0600), 0, 0)) < 0;
   int file = open(words[1], O_RDWR | O_CREAT, 0600);
   ftruncate(file, 4);
   volatile int *runs = mmap(0, 4, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);

@@ -43,7 +43,7 @@ function compile(root, stdio) {
   const run = (argv) => spawnSync(process.execPath, argv, { cwd: root, stdio }).status === 0;
   const isCompiled = run([compiler(), '-p', CONFIG, '--incremental', '--tsBuildInfoFile', BUILD_INFO]);
   removeOrphans(root);
-  const ok = isCompiled && compileNative(root, stdio) && run([path.join(ROOT, BUNDLER)]);
+  const ok = isCompiled && compileNative(root, stdio, sources) && run([path.join(ROOT, BUNDLER)]);
 
   fs.mkdirSync(path.join(root, '.cache'), { recursive: true });
   const stamp = { sources: ok ? sources : null, output: outputDigest(root) };

@@ -3,7 +3,7 @@
  * another platform, it does nothing, and everything else still works.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
 const DIRECTORY = 'src/runtimes/native/tracer';
@@ -28,10 +28,11 @@ export function hasCompiler() {
   return spawnSync(compiler(), ['--version'], { stdio: 'ignore' }).error === undefined;
 }
 
-/** Returns false if a compiler is there and fails. */
-export function compileNative(root, stdio) {
+/** Returns false if a compiler is there and fails. The digest keys the cache of prepared disks. */
+export function compileNative(root, stdio, sourceDigest) {
   const cwd = path.join(root, DIRECTORY);
   if (process.platform !== 'linux' || process.arch !== 'x64' || !existsSync(cwd)) return true;
+  writeFileSync(path.join(root, 'dist', DIRECTORY, 'sources.digest'), sourceDigest);
   for (const [output, inputs] of Object.entries(OUTPUTS)) {
     const argv = [...FLAGS, ...inputs, '-o', path.join(root, 'dist', DIRECTORY, output)];
     const { status, error } = spawnSync(compiler(), argv, { cwd, stdio });

@@ -3,6 +3,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import type { HostLookup } from '../../core/fingerprint.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
@@ -23,6 +24,7 @@ import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { exitReason } from '../server/exit-reason.ts';
+import { gapHint } from '../sim/gap-hint.ts';
 import type { SimLateExits } from '../sim/late-exits.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
 import { nodeScriptCommand, type StdioCommand, stdioCommand } from '../sim/stdio-command.ts';
@@ -98,7 +100,8 @@ export class MaelstromSystem implements SimSystem {
         // The world ends a process whose event throws, and the heal restarts it.
         if (type === 'node-exit' && this.#mayExit(machine))
           throw new Error(exitReason(what, this.#session.logOf(node).takeTail()));
-        const failure = this.#session.failureOf(node, type, what);
+        const hint = type === 'node-exit' ? gapHint(this.#launcher, [machine], this.#world) : undefined;
+        const failure = this.#session.failureOf(node, type, hint === undefined ? what : `${what} (${hint})`);
         // The throw ends a loop that floods; the abort ends the run even if the program catches it.
         this.#runtime.turns.abort(failure);
         throw failure;
@@ -136,6 +139,10 @@ export class MaelstromSystem implements SimSystem {
 
   codeCoverage(): readonly FileCoverage[] {
     return this.#runtime.coverage.files;
+  }
+
+  hostLookups(): readonly HostLookup[] {
+    return this.#runtime.kernel.hostInputs.lookups;
   }
 
   nativeFiles(): readonly string[] {

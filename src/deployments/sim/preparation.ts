@@ -2,6 +2,7 @@
  * Runs the `prepare` commands of a native server in a world of their own, with a fixed seed, so that all runs
  * can start from the same disk. `initdb` costs more than most runs.
  */
+import type { HostLookup } from '../../core/fingerprint.ts';
 import type { NodeId } from '../../core/node.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
 import type { CommandContext, Launcher } from '../../runtimes/program-runtime.ts';
@@ -20,7 +21,6 @@ const OUTSIDE = / \/(?!dev\/)/;
 export interface Preparation {
   readonly node: NodeId;
   readonly nodes: readonly NodeId[];
-  readonly files: Readonly<Record<string, string>> | undefined;
   readonly commands: readonly (readonly string[])[];
   readonly context: CommandContext;
 }
@@ -29,6 +29,7 @@ export interface PreparedDisk {
   readonly image: DiskImage;
   readonly lines: readonly string[];
   readonly nativeFiles: readonly string[];
+  readonly hostLookups: readonly HostLookup[];
 }
 
 export interface Workshop {
@@ -39,7 +40,7 @@ export interface Workshop {
 
 /** Null if a command fails, sends to another node, or changes a file outside the data directory. */
 export function prepareAlone(preparation: Preparation, workshop: Workshop): PreparedDisk | null {
-  const { node, nodes, files, commands, context } = preparation;
+  const { node, nodes, commands, context } = preparation;
   const world = new SimWorld({ seed: SEED, nodes });
   const kernel = new Kernel(world, workshop.disk);
   const [launcher, machine] = [workshop.launcherOf(kernel), world.machine(node)];
@@ -51,7 +52,7 @@ export function prepareAlone(preparation: Preparation, workshop: Workshop): Prep
     onHappening: (_, what) => (state.isAlone &&= !(what.kind === 'file' && OUTSIDE.test(what.text))),
   });
   machine.storage!.isJournaled = true;
-  seedDataDirectory(machine, files);
+  seedDataDirectory(machine, context.files);
   const process = world.spawn(machine);
   const runNext = (): void =>
     void launcher.run(process, commands[state.doneCount]!, {
@@ -75,5 +76,7 @@ export function prepareAlone(preparation: Preparation, workshop: Workshop): Prep
   }
   const isDone = state.isAlone && state.doneCount === commands.length;
   const nativeFiles = [...(launcher.nativeFiles ?? [])];
-  return isDone ? { image: imageOf(kernel.files, machine.storage!.root), lines, nativeFiles } : null;
+  if (!isDone) return null;
+  const image = imageOf(kernel.files, machine.storage!.root);
+  return { image, lines, nativeFiles, hostLookups: kernel.hostInputs.lookups };
 }

@@ -54,6 +54,24 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a prepared disk'), () => {
     }
   });
 
+  it('is shared by copies of a project, unless its commands can learn where they are', () => {
+    const inCopies = (scriptFor) =>
+      [1, 2].map(() => {
+        project = scratchDirectory('faultline-prepared-');
+        writeFileSync(path.join(project, 'input'), 'same');
+        const { runs, seen } = prepared(scriptFor(project), 'cat a');
+        return [runs, seen.replace(project, 'HERE')];
+      });
+    expect(inCopies(() => 'printf shared > a')).toEqual([
+      [1, 'shared'],
+      [0, 'shared'],
+    ]);
+    expect(inCopies((directory) => `printf ${directory} > a`)).toEqual([
+      [1, 'HERE'],
+      [1, 'HERE'],
+    ]);
+  });
+
   it('is made without a cache directory', () => {
     rmSync(path.join(project, 'cache'), { force: true });
     writeFileSync(path.join(project, 'cache'), '');

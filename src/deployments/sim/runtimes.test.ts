@@ -59,6 +59,28 @@ it('runs each command of a server on the first runtime that accepts it, all on o
   expect(lines).toEqual(['descriptors 17 19', 'hello!']);
 });
 
+it('ends the run with an internal error if an invariant fails, even in a program that catches it', async () => {
+  const world = new SimWorld({ seed: 1, nodes: ['n1'] });
+  const kernel = new Kernel(world, REAL_DISK);
+  const launcher = new Launchers(kernel, await loadRuntimes([NODE_RUNTIME]));
+  const script = "try { require('node:fs').mkdirSync('d'); } catch { console.log('caught'); }";
+  const lines = [];
+  const events = { onLog: (text) => lines.push(text), onExit() {} };
+  world.observers.push({
+    afterTurn() {},
+    onHappening: (_, { kind }) => kind === 'file' && kernel.releaseId(1),
+  });
+  const command = { files: { 'main.cjs': script }, run: ['node', 'main.cjs'] };
+  new SimServer({ world, launcher, projects: [] }, 'n1', () => command, events).boot();
+  const run = new SimTime(world, launcher.of(NODE_RUNTIME).turns).runUntil(() => world.exits.length > 0);
+  await expect(run).rejects.toMatchObject({
+    code: 'internal',
+    message: expect.stringContaining('an id is released once'),
+  });
+  kernel.close();
+  expect([lines, world.exits]).toEqual([['caught'], []]);
+});
+
 it('leaves a command that no other runtime accepts to Node, which says why it cannot run it', () => {
   const whyNot = (words, hasAllFiles) =>
     runtimeFor(words, { environment: {}, cwd: '/data/n1' }).whyNot(words, {
@@ -76,6 +98,17 @@ it('leaves a command that no other runtime accepts to Node, which says why it ca
   expect(whyNot(['/etc/passwd'], false)).toBe('/etc/passwd is not executable');
   expect(whyNot(['sh', 'start.sh'], true)).toBe('there is no script start.sh');
   expect(whyNot(['sh', 'start.sh'], false)).toBe(undefined);
+});
+
+it.each([
+  ['native', '# Starts a node.\necho 1 > pid\nexec sleep 9'],
+  ['Node', 'mkdir -p data'],
+  ['Node', 'sleep $(echo 1)\nexec node server.js'],
+  ['Node', '. ./rest.sh'],
+])('chooses the %s runtime for a script in files: %j', (expected, text) => {
+  const files = { 'start.sh': text, 'rest.sh': 'exec node server.js' };
+  const context = { environment: { PATH: '/usr/bin:/bin' }, cwd: '/data/n1', files };
+  expect(runtimeFor(['sh', '-e', './start.sh'], context)).toBe(expected === 'Node' ? NODE_RUNTIME : NATIVE);
 });
 
 it.each([

@@ -66,6 +66,7 @@ function commandLinesOf(
     const context = {
       environment: { ...ENVIRONMENT, ...environment },
       runtime,
+      files,
       hostname: node.id,
       cwd: `/data/${node.id}`,
       projects: from === undefined ? [] : [installFolder],

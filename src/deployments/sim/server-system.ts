@@ -10,6 +10,7 @@ import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
+import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
@@ -36,12 +37,13 @@ import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { type LifeCycle, type LimitOf, lifeCycleOf, simulatedLimitS } from '../server/definition.ts';
 import { StartError } from '../server/start-error.ts';
-import type { NodeDriver } from '../server/supervised-node.ts';
+import { isNodesFault, type NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simClientLauncher } from './client-launcher.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
 import { diskReachResult } from './disk-reach.ts';
+import { gapHint } from './gap-hint.ts';
 import { restorePrepared } from './prepared-disks.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from './runtimes.ts';
@@ -90,6 +92,8 @@ export class ServerSystem implements SimSystem {
   readonly #invariants: ServerInvariants | undefined;
   /** The indices of the world's exits after which a policy restarts the node. */
   readonly #restarted = new Set<number>();
+  /** By the index of the world's exit. */
+  readonly #hints = new Map<number, string>();
   /** When each process invoked its operation in flight. */
   readonly #inFlight = new Map<number, number>();
   /** The programs and libraries that made the prepared disks, in another world. */
@@ -154,9 +158,16 @@ export class ServerSystem implements SimSystem {
   }
 
   get exits(): readonly NodeExit[] {
-    return this.#world.exits.map((exit, i) =>
-      this.#restarted.has(i) ? { ...exit, isRestarted: true } : exit,
-    );
+    return this.#world.exits.map((exit, i) => {
+      const hint = this.#hints.get(i);
+      return { ...exit, ...(this.#restarted.has(i) && { isRestarted: true }), ...(hint && { hint }) };
+    });
+  }
+
+  #gapHint(nodes: readonly NodeId[]): string | undefined {
+    const machines = nodes.map((node) => this.#world.machine(node));
+    const crossCheckOn = serverTarget(this.#spec.target).privateRoot === true ? 'docker' : 'local';
+    return gapHint(this.#host.launcher, machines, { isFaultFree: this.#world.isFaultFree, crossCheckOn });
   }
 
   /**
@@ -245,7 +256,11 @@ export class ServerSystem implements SimSystem {
       if (error instanceof HangError)
         throw new FaultlineError('start-timeout', [error.message, ...error.frames.slice(0, 1)].join(', at '));
       const isLivelock = error instanceof FaultlineError && error.code === 'livelock';
-      throw isLivelock ? new FaultlineError('start-timeout', error.message) : error;
+      if (isLivelock) throw new FaultlineError('start-timeout', error.message);
+      if (!isNodesFault(error)) throw error;
+      const exited = this.#world.exits.map(({ node }) => node);
+      const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
+      throw hint === undefined ? error : new FaultlineError(error.code, `${error.message}; ${hint}`);
     }
   }
 
@@ -261,6 +276,8 @@ export class ServerSystem implements SimSystem {
       const events = {
         onLog: (text: string) => this.#log(node.id, text),
         onExit: (reason: string, isFailure: boolean) => {
+          const hint = this.#gapHint([node.id]);
+          if (hint !== undefined) this.#hints.set(this.#world.exits.length, hint);
           if (this.supervisor!.onExit(node.id, reason, isFailure))
             this.#restarted.add(this.#world.exits.length);
         },
@@ -389,6 +406,10 @@ export class ServerSystem implements SimSystem {
 
   nativeFiles(): readonly string[] {
     return [...this.#preparerFiles, ...(this.#host.launcher.nativeFiles ?? [])];
+  }
+
+  hostLookups(): readonly HostLookup[] {
+    return this.#kernel.hostInputs.lookups;
   }
 
   close(): void {

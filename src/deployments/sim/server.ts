@@ -98,11 +98,11 @@ export class SimServer {
   }
 
   #restorePrepared(): boolean {
-    const { prepare = [], files } = this.#command;
+    const { prepare = [] } = this.#command;
     if (prepare.length === 0 || !prepare.every((each) => this.#isNative(each))) return false;
     const commands = prepare.map((each) => each.map(String));
     const [node, { nodes }] = [this.#machine.id, this.#host.world];
-    const lines = this.#host.restorePrepared?.({ node, nodes, files, commands, context: this.#context });
+    const lines = this.#host.restorePrepared?.({ node, nodes, commands, context: this.#context });
     for (const text of lines ?? []) this.#events.onLog(text);
     return lines !== undefined;
   }
@@ -122,9 +122,9 @@ export class SimServer {
   }
 
   get #context(): CommandContext {
-    const { environment, runtime } = this.#command;
+    const { environment, runtime, files } = this.#command;
     const [cwd, projects] = [dataDirectory(this.#machine.id), this.#host.projects];
-    return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime };
+    return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime, files };
   }
 
   #isNative(commandLine: CommandLine): boolean {

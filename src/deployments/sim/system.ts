@@ -3,6 +3,7 @@
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
+import type { HostLookup } from '../../core/fingerprint.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { StateInvariants } from '../../core/state-invariant.ts';
@@ -46,6 +47,7 @@ export interface SimSystem {
   settle?(done: () => void): void;
   codeCoverage?(): readonly FileCoverage[];
   nativeFiles?(): readonly string[];
+  hostLookups?(): readonly HostLookup[];
   diskReach?(): CheckResult | undefined;
   lastWords?(): readonly string[];
   close?(): void;

@@ -71,7 +71,7 @@ export class SimTime implements Time {
           mayBeSlow: () => this.#isUnwatched || this.#world.progressCount > 0,
           actor: () => this.#world.actor,
           onTerminate: () => this.#guard.disarm(),
-          onHang: (hang) => reject(this.#guard.failure ?? hang),
+          onHang: (hang) => reject(this.#world.selfCheck.failure ?? this.#guard.failure ?? hang),
         });
         this.#loop(done, watchdog).then(resolve, reject);
       });

@@ -2,8 +2,8 @@
 import { getSystemErrorName } from 'node:util';
 import { attempt, Errno } from '../../sim/kernel/errno.ts';
 import type { Kernel } from '../../sim/kernel/kernel.ts';
-import type { Process } from '../../sim/process.ts';
-import type { CommandOptions, Launcher, RunningCommand } from '../program-runtime.ts';
+import type { Machine, Process } from '../../sim/process.ts';
+import type { CommandOptions, Launcher, Refusal, RunningCommand } from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
 import { InputPipe } from './descriptions/input-pipe.ts';
 import { exec } from './guest/exec.ts';
@@ -31,6 +31,10 @@ export class NativeRuntime implements Launcher {
 
   get nativeFiles(): ReadonlySet<string> {
     return this.#shared.codeFiles;
+  }
+
+  refusalsOf(machine: Machine): readonly Refusal[] | undefined {
+    return this.#shared.refusals.get(machine)?.all;
   }
 
   run(incarnation: Process, words: readonly string[], options: CommandOptions): RunningCommand {

@@ -109,7 +109,10 @@ export class Turns {
 
   /** Runs one turn. Throws if the program has done something that ends the run. */
   run(tenant: Tenant, fn: () => void): void {
-    if (this.current !== null) throw new Error('assertion failed: turns do not nest');
+    if (this.current !== null) {
+      this.abort(new FaultlineError('internal', 'the simulator ran two Node programs at a time'));
+      throw this.#error;
+    }
     this.current = tenant;
     try {
       if (tenant !== this.#lastTenant) this.#switchTo(tenant);

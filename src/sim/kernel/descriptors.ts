@@ -1,4 +1,5 @@
 /** The descriptor table of a process, and what its descriptors refer to. */
+import type { SelfCheck } from '../self-check.ts';
 import { Errno } from './errno.ts';
 
 /** What a watcher is called for: new input, room for output, or anything else. */
@@ -66,6 +67,11 @@ export class DescriptorTable {
   readonly #open = new Map<number, Description>();
   /** No descriptor below this one is free. */
   #searchFrom = 0;
+  readonly #check: SelfCheck;
+
+  constructor(check: SelfCheck) {
+    this.#check = check;
+  }
 
   /** Returns the lowest free descriptor, from `lowest` on. */
   install(description: Description, lowest = 0): number {
@@ -97,6 +103,7 @@ export class DescriptorTable {
   close(fd: number): Errno | undefined {
     const description = this.#open.get(fd);
     if (description === undefined) return new Errno('EBADF');
+    this.#check.that(description.isOpen, 'a description stays open while a descriptor refers to it');
     this.#open.delete(fd);
     this.#searchFrom = Math.min(this.#searchFrom, fd);
     description.release();

@@ -8,6 +8,7 @@ import type { SimWorld } from '../world.ts';
 import { Entropy } from './entropy.ts';
 import { openStandardStreams } from './fs/descriptor-calls.ts';
 import { FileTree, type LowerLayer } from './fs/file-tree.ts';
+import { HostInputs } from './fs/host-inputs.ts';
 import { Vfs } from './fs/vfs.ts';
 import { Network } from './net/stack.ts';
 import { Task, type TaskProgram } from './task.ts';
@@ -27,6 +28,7 @@ export class Kernel {
   readonly world: SimWorld;
   readonly network: Network;
   readonly files: FileTree;
+  readonly hostInputs: HostInputs;
   readonly #tasks = new Map<number, Task>();
   readonly #ids = new Set<number>();
   readonly #machines = new Map<Machine, MachineState>();
@@ -35,7 +37,8 @@ export class Kernel {
   constructor(world: SimWorld, lower: LowerLayer) {
     this.world = world;
     this.network = new Network(world);
-    this.files = new FileTree(world, lower);
+    this.hostInputs = new HostInputs(lower);
+    this.files = new FileTree(world, this.hostInputs);
   }
 
   /** A new task with descriptors 0 to 2, which is killed when `process` ends. */
@@ -45,6 +48,7 @@ export class Kernel {
     const { entropy } = this.#machines.get(process.machine)!;
     const task = new Task({ world, process, pid, entropy }, program, cwd);
     openStandardStreams(this.files, task.descriptors);
+    this.world.selfCheck.that(!this.#tasks.has(pid), 'no two processes have the same id');
     this.#tasks.set(pid, task);
     task.onEnd(() => {
       this.#tasks.delete(pid);
@@ -74,7 +78,7 @@ export class Kernel {
   }
 
   releaseId(id: number): void {
-    this.#ids.delete(id);
+    this.world.selfCheck.that(this.#ids.delete(id), 'an id is released once, by its holder');
   }
 
   /** Undefined once it has ended. */
@@ -83,7 +87,7 @@ export class Kernel {
   }
 
   vfsOf(task: Task): Vfs {
-    return new Vfs(this.files, task);
+    return new Vfs(this.files, task, this.hostInputs);
   }
 
   /** `fn` runs when the kernel is closed, after all tasks have ended. */

@@ -40,7 +40,7 @@ export class Task {
   readonly pid: number;
   readonly entropy: Entropy;
   readonly program: TaskProgram;
-  readonly descriptors = new DescriptorTable();
+  readonly descriptors: DescriptorTable;
   cwd: string;
   umask = 0o022;
   isAlive = true;
@@ -48,6 +48,7 @@ export class Task {
 
   constructor({ world, process, pid, entropy }: TaskIdentity, program: TaskProgram, cwd: string) {
     this.world = world;
+    this.descriptors = new DescriptorTable(world.selfCheck);
     this.process = process;
     this.pid = pid;
     this.entropy = entropy;
@@ -85,5 +86,9 @@ export class Task {
     this.isAlive = false;
     for (const listener of this.#endListeners.splice(0)) listener(cause);
     this.descriptors.closeAll();
+    this.world.selfCheck.that(
+      this.descriptors.fds.length === 0,
+      'a process that has ended holds no descriptor',
+    );
   }
 }

@@ -1,5 +1,7 @@
 /** Runs a thread to its next system call, and gives that call to its handler. */
+
 import { Errno, errnoNumber } from '../../../sim/kernel/errno.ts';
+import type { SelfCheck } from '../../../sim/self-check.ts';
 import { SIGSET_BYTES } from '../abi/constants.ts';
 import { nameOfCall, numberOfCall } from '../abi/system-calls.ts';
 import { REGISTER, Registers } from '../tracer/registers.ts';
@@ -27,6 +29,7 @@ const NOT_FOUND = new Errno('ENOENT');
 
 export class Dispatcher {
   readonly #machine: GuestMachine;
+  readonly #check: SelfCheck;
   readonly #limits: GuestLimits;
   readonly #log = CallLog.open();
   #running: Thread | undefined;
@@ -34,6 +37,7 @@ export class Dispatcher {
 
   constructor(machine: GuestMachine) {
     this.#machine = machine;
+    this.#check = machine.kernel.world.selfCheck;
     this.#limits = new GuestLimits(machine.kernel.world);
   }
 
@@ -85,6 +89,8 @@ export class Dispatcher {
   #reachCall(thread: Thread): boolean {
     const { clock, host } = this.#machine;
     const page = host.area.clock;
+    this.#check.that(thread.wait === null, 'a thread continues only when its call has a result');
+    this.#check.that(thread.process.task.isAlive, 'no thread outlives its process');
     this.#running = thread;
     thread.isPassing = false;
     this.#limits.onResume(thread);
@@ -159,6 +165,7 @@ export class Dispatcher {
     scheduler.record(thread.id);
     scheduler.record(thread.call);
     if (value < 0 || !calls.returningAddresses.has(thread.call)) scheduler.record(value);
+    if (result instanceof Errno) this.#machine.refusals.onError(thread, result);
     this.#log?.onResult(thread, result);
     thread.tracee.registers.setResult(value);
   }

@@ -9,6 +9,7 @@ import type { FileLocks } from './locks.ts';
 import type { FileMirrors } from './mirrors.ts';
 import type { CallTable } from './outcome.ts';
 import type { GuestProcess } from './process.ts';
+import { Refusals } from './refusals.ts';
 import { Scheduler } from './scheduler.ts';
 import type { IpcObjects, SharedState } from './shared-state.ts';
 
@@ -27,6 +28,8 @@ export class GuestMachine {
   /** Draws the order in which the changed pages of a mapped file are written. */
   readonly pageOrder: Random;
   readonly ipc: IpcObjects;
+  readonly refusals: Refusals;
+  readonly shared: SharedState;
   /** Collects the real files that are executed, or mapped as code. */
   readonly codeFiles: Set<string>;
 
@@ -35,6 +38,10 @@ export class GuestMachine {
     this.locks = shared.locks;
     this.mirrors = shared.mirrors;
     this.ipc = shared.ipcOf(incarnation.machine);
+    this.refusals = shared.refusals.get(incarnation.machine) ?? new Refusals();
+    shared.refusals.set(incarnation.machine, this.refusals);
+    this.refusals.onIncarnation();
+    this.shared = shared;
     this.calls = calls;
     this.kernel = kernel;
     this.incarnation = incarnation;

@@ -2,9 +2,11 @@
  * Runs the threads of a machine, one at a time. A turn is one event of the world, in which a seeded choice of
  * thread makes a few system calls. Threads switch nowhere else.
  */
+
 import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import { mix32, type Random } from '../../../core/random.ts';
 import { TaskEndedError } from '../../../sim/kernel/fs/vfs.ts';
+import type { SelfCheck } from '../../../sim/self-check.ts';
 import { KIND } from '../../../sim/trace.ts';
 import { Dispatcher } from './dispatcher.ts';
 import type { GuestMachine } from './machine.ts';
@@ -18,6 +20,7 @@ export class Scheduler {
   /** The thread of the latest turn. */
   running: Thread | undefined;
   readonly #machine: GuestMachine;
+  readonly #check: SelfCheck;
   readonly #random: Random;
   readonly #dispatcher: Dispatcher;
   readonly #runnable: Thread[] = [];
@@ -27,6 +30,7 @@ export class Scheduler {
 
   constructor(machine: GuestMachine) {
     this.#machine = machine;
+    this.#check = machine.kernel.world.selfCheck;
     this.#random = machine.kernel.world.noise(`scheduler ${machine.incarnation.machine.label}`);
     this.#dispatcher = new Dispatcher(machine);
     machine.incarnation.onPause = () => {
@@ -35,6 +39,8 @@ export class Scheduler {
   }
 
   add(thread: Thread): void {
+    this.#check.that(thread.process.machine === this.#machine, 'a thread runs only on its own machine');
+    this.#check.that(!this.#runnable.includes(thread), 'a thread is queued at most once');
     this.#runnable.push(thread);
     this.#schedule();
   }
@@ -83,7 +89,11 @@ export class Scheduler {
 
   readonly #turn = (): void => {
     const { kernel, incarnation, clock } = this.#machine;
+    const { shared } = this.#machine;
+    this.#check.that(shared.runningThread === undefined, 'one thread runs at a time');
+    this.#check.that(!incarnation.paused, 'no thread of a paused node runs');
     const thread = this.#takeRunnable();
+    shared.runningThread = thread;
     kernel.world.actions?.operations.onThread(thread);
     this.running = thread;
     const startNs = clock.monotonicNs;
@@ -94,8 +104,11 @@ export class Scheduler {
       while (thread.isRunnable && (this.#callsLeft-- > 0 || thread.isPassing)) this.#dispatcher.run(thread);
     } catch (error) {
       this.#onError(thread.process, error);
+    } finally {
+      shared.runningThread = undefined;
     }
-    if (thread.isRunnable) this.#runnable.push(thread);
+    this.#check.that(clock.monotonicNs >= startNs, "a node's monotonic clock never goes back");
+    if (thread.isRunnable) this.add(thread);
     thread.cpu.advance(clock.monotonicNs - startNs);
     thread.process.cpu.advance(clock.monotonicNs - startNs);
     kernel.world.trace.add(kernel.world.nowNs, KIND.log, incarnation.machine.index, this.#digest);

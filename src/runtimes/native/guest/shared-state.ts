@@ -4,7 +4,9 @@ import type { Machine } from '../../../sim/process.ts';
 import type { Segment } from './address-space.ts';
 import { FileLocks } from './locks.ts';
 import { FileMirrors } from './mirrors.ts';
+import type { Refusals } from './refusals.ts';
 import type { SemaphoreSet } from './semaphores.ts';
+import type { Thread } from './thread.ts';
 
 /** The System V objects of a machine. They outlive its processes, but not a power failure. */
 export class IpcObjects {
@@ -25,6 +27,10 @@ export class SharedState {
   readonly mirrors = new FileMirrors();
   /** The real files that are executed, or mapped as code. */
   readonly codeFiles = new Set<string>();
+  /** Of each machine on which a native program has run. */
+  readonly refusals = new Map<Machine, Refusals>();
+  /** Set during its turn. */
+  runningThread: Thread | undefined;
   readonly #kernel: Kernel;
   readonly #ipc = new Map<Machine, { readonly objects: IpcObjects; readonly powerFailures: number }>();
 

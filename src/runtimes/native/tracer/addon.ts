@@ -1,5 +1,5 @@
 /** Loads the compiled part of the tracer. Each function returns a negative errno if it fails. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** A buffer stands for its address. */
@@ -36,9 +36,9 @@ export function whyNoAddon(): string | undefined {
   return 'this faultline was built without a C compiler, which native programs need; install cc and build again';
 }
 
-/** Changes with each build and each installation of faultline. */
-export function buildStamp(): number {
-  return statSync(ADDON).ctimeMs;
+/** Of faultline's sources, so it is the same for all installations of one version. */
+export function buildDigest(): string {
+  return readFileSync(built('sources.digest'), 'utf8');
 }
 
 export function loadAddon(): Addon {

@@ -50,7 +50,7 @@ export class FileOwners {
   readonly #claims = new WeakMap<Entry, Claim>();
   readonly #openers = new WeakMap<Entry, Machine | typeof SEVERAL>();
   readonly #names = new WeakMap<Directory, Names>();
-  /** The directories that have had a claimed entry below them. A search for a node's files skips all others. */
+  /** The directories that have had a claim below them. A search for a node's files skips all others. */
   readonly #changed = new WeakSet<Directory>();
 
   constructor(shared: Volume) {

@@ -28,6 +28,12 @@ export function dataDirectory(node: NodeId): string {
   return `${DATA_ROOT}/${node}`;
 }
 
+/** The entry of a masked directory that `FileTree.expose` makes visible for this path, if any. */
+export function exposedBy(path: string): string | undefined {
+  const [, top, name] = path.split('/');
+  return name !== undefined && MASKED.some((each) => each === `/${top}`) ? `/${top}/${name}` : undefined;
+}
+
 export interface Volume {
   readonly storage: Storage;
   /** Null for the shared volume and for files in memory, which no disk fault affects. */

@@ -18,6 +18,7 @@ import {
   type UseEvent,
   type Volume,
 } from './file-tree.ts';
+import type { HostInputs } from './host-inputs.ts';
 import { type Found, type Location, resolve } from './resolve.ts';
 
 /** Unwinds a synchronous call of a task that has ended. No result would be true. */
@@ -34,9 +35,11 @@ type FileDetails = Pick<FileCall, 'offset' | 'data' | 'bytes' | 'error'>;
 export class Vfs {
   readonly task: Task;
   readonly tree: FileTree;
+  readonly #hostInputs: HostInputs;
   readonly #dataPrefix: string;
 
-  constructor(tree: FileTree, task: Task) {
+  constructor(tree: FileTree, task: Task, hostInputs: HostInputs) {
+    this.#hostInputs = hostInputs;
     this.task = task;
     this.tree = tree;
     this.#dataPrefix = `${dataDirectory(task.process.machine.id)}/`;
@@ -75,6 +78,8 @@ export class Vfs {
 
   /** Call when a file is opened. Returns the volume that holds it. */
   opened(location: Location, entry: Entry, isWriting: boolean): Volume {
+    const { unread } = this.tree.attributes(entry);
+    if (unread !== null) this.#hostInputs.onOpen(unread.path);
     return this.tree.owners.onOpen(this.task.process.machine, location, entry, isWriting);
   }
 
