@@ -26,6 +26,11 @@ import { cutoffOf, reportReserveMs, type TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
 const SHARES = { shrinking: 0.75, recording: 0.7, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
+/**
+ * Loading a simulator into this process cannot be cut short. With less time left, the explanation that an
+ * earlier command has stored stays.
+ */
+const RECORDING_MS_MIN = 3000;
 
 interface ExplainedShrunk extends Explained {
   readonly shrinking: Shrinking;
@@ -43,6 +48,8 @@ export interface ExplainRequest extends ShrinkRequest {
 
 export async function explain(request: ExplainRequest, context: Context): Promise<Explained> {
   const investigate = async (shrinking: Shrinking, session: ShrinkSession): Promise<Investigation | null> => {
+    const isExplained = request.stored.cause !== undefined && request.anomaly === undefined;
+    if (isExplained && shrinking.cutoff === 'budget' && session.budget.leftMs < RECORDING_MS_MIN) return null;
     session.tracker.phase('recording the shrunk run');
     // The steps and the report are made from the recording, and that cannot be cut short.
     const signal = session.budget.part(SHARES.recording).signalWithGrace();
