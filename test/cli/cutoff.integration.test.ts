@@ -124,8 +124,9 @@ it.each(['sim', 'local'])(
     withoutSuspects();
     await user.runHere(`explain ${await failingRun(on)} --budget 100`, { startupMs: 20_000 });
     // No job takes any time, so the last step gets all that is left, without the reserve of 5%.
+    // A real run has two reports to write, its own and that of the simulated run, and reserves 5% for each.
     const [, budget] = vi.mocked(BlamePool.prototype.blame).mock.lastCall!;
-    expect(budget.leftMs).toBe(on === 'sim' ? 75_000 : 76_000);
+    expect(budget.leftMs).toBe(on === 'sim' ? 75_000 : 71_250);
   },
 );
 
