@@ -17,7 +17,7 @@ export const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
 /** A block whose data cannot be read back after a crash without a change of metadata. */
 interface DirtyBlock {
-  /** What its writeback does: allocate it, mark it as initialized, or neither, since only the size has grown. */
+  /** Its writeback allocates it, marks it as initialized, or does neither if only the size has grown. */
   needs: 'allocation' | 'conversion' | 'size';
   /** The first byte written. */
   readonly offset: number;

@@ -29,7 +29,7 @@ interface Change {
   readonly isBarrier: boolean;
 }
 
-/** Data that ext4 has started to write to new blocks. They read as zeros until a commit that follows the write. */
+/** A write that ext4 has started to new blocks. They read as zeros until a commit after its end. */
 export interface DataWrite {
   readonly endNs: number;
   /** The data is readable once the journal is durable up to this mark. */

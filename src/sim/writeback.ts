@@ -144,7 +144,7 @@ export class Writeback {
       });
   }
 
-  /** ext4 journals the size of an append to an allocated block at once, so any commit can overtake the data. */
+  /** ext4 journals the size of an append to an allocated block at once, so a commit can overtake it. */
   exposedEnd({ journalMark, timeNs, inPlaceEnd }: Stamp): number {
     const period = (ns: number): number => Math.floor(ns / COMMIT_INTERVAL_NS);
     const mayHaveCommitted =

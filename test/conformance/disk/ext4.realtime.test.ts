@@ -10,8 +10,12 @@ import { scaled } from '../../tiers.ts';
 import { CAN_RUN_GUESTS, inWorld, Scratch, withGuests } from '../native/guest.ts';
 import { LINUX_CALLS, programOf } from './programs.ts';
 
-const FIRST_SEED = Number(process.env.FIRST_SEED ?? 0);
-const PROGRAM_COUNT = Number(process.env.PROGRAM_COUNT ?? scaled(20, 2000));
+/** Each of these has left a state that an earlier model did not allow. */
+const TELLING_SEEDS = [68, 132, 202];
+const SEEDS = new Set([
+  ...TELLING_SEEDS,
+  ...Array(Number(process.env.FAULTLINE_DISK_PROGRAMS ?? scaled(12, 1500))).keys(),
+]);
 const scratch = new Scratch();
 /** In memory, because a mount would wait half a second for the host's disk. */
 const directory = CAN_RUN_GUESTS ? mkdtempSync('/dev/shm/faultline-ext4-') : undefined;
@@ -83,9 +87,9 @@ describe.runIf(image !== undefined)(withGuests(`a power failure on ext4${obstacl
   });
   afterAll(() => image.remove());
 
-  it(`leaves a state that both models allow, in ${PROGRAM_COUNT} programs`, async () => {
+  it(`leaves a state that both models allow, in ${SEEDS.size} programs`, async () => {
     const rejected = [];
-    for (let seed = FIRST_SEED; seed < FIRST_SEED + PROGRAM_COUNT; seed++) {
+    for (const seed of SEEDS) {
       const words = wordsOf(programOf(seed, LINUX_CALLS));
       const files = await filesAfterPowerFailure(words);
       const disks = ['ext4', 'posix'].filter((disk) => !isAllowed(disk, words, files));

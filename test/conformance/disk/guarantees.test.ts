@@ -1,4 +1,4 @@
-/** A simulated power failure never loses what Linux guarantees, as stated here without the simulator's code. */
+/** A simulated power failure never loses what Linux guarantees, which is stated here independently. */
 import { constants } from 'node:fs';
 import { expect, it } from 'vitest';
 import { startProgram } from '../../../src/runtimes/node/fs/testing/program.ts';

@@ -1,4 +1,4 @@
-/** Small programs of file calls. A call is `[CALL, FILE, OFFSET, LENGTH, FILL]`, or `[CALL, FILE, NEW_NAME]`. */
+/** Programs of file calls. A call is `[CALL, FILE, OFFSET, LENGTH, FILL]` or `[CALL, FILE, NEW_NAME]`. */
 import { KeyedRandom } from '../../../src/core/random.ts';
 
 const NAMES = ['a', 'b', 'c'];

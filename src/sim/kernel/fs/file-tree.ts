@@ -120,7 +120,7 @@ export class FileTree {
   constructor(world: SimWorld, lower: LowerLayer) {
     this.#lower = lower;
     const isSorted = world.nodes.some((node) => world.machine(node).storage!.hasFormerRules);
-    this.#hashSeed = isSorted ? null : world.noise('directory order').int(2 ** 31);
+    this.#hashSeed = isSorted ? null : world.noise('directory order').int(1 << 30);
     for (const path of MASKED) this.#visible.set(path, new Set());
     for (const device of DEVICES) this.devices.set(device, new Inode());
     const machines = world.nodes.map((node) => world.machine(node));
