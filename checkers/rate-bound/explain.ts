@@ -11,6 +11,14 @@ function amount(number: number): string {
   return String(Math.round(number * 1000) / 1000);
 }
 
+/** The allowance with as few decimals as keep it accurate to 2% and below the amount granted. */
+function allowanceText(allowed: number, granted: number): string {
+  const candidates = [1, 2].map((decimals) => Number(allowed.toFixed(decimals)));
+  return amount(
+    candidates.find((each) => each < granted && Math.abs(each - allowed) <= 0.02 * allowed) ?? allowed,
+  );
+}
+
 function secondsText(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)} s`;
 }
@@ -18,14 +26,16 @@ function secondsText(timeNs: number): string {
 export function explainOverGrant({ requests, bound }: Limiter, found: OverGrant): Anomaly {
   const { granted, allowed, fromNs, toNs } = found;
   const ops = found.requests.map((i) => requests.invoke[i]!);
-  const span = `${amount((toNs - fromNs) / 1e6)} ms`;
+  const spanMs = (toNs - fromNs) / 1e6;
+  // Rounding up keeps "within" true.
+  const span = `${spanMs < 50 ? amount(spanMs) : Math.ceil(spanMs)} ms`;
   const prefix = keyPrefix(requests.key);
   const permits = counted(Number(amount(granted)), 'permit');
   return {
     type: 'over-granted',
     message:
       `${prefix}${permits} ${granted === 1 ? 'was' : 'were'} granted within ${span}, from ${secondsText(fromNs)} to ` +
-      `${secondsText(toNs)}, and the bound of ${boundText(bound)} allows ${amount(allowed)}`,
+      `${secondsText(toNs)}, and the bound of ${boundText(bound)} allows ${allowanceText(allowed, granted)}`,
     steps: [
       `${counted(ops.length, 'request')} began and ended within these ${span}, and received ${permits} in total.`,
       bound.kind === 'bucket'

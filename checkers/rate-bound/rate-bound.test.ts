@@ -38,7 +38,7 @@ describe('a token bucket', () => {
         type: 'over-granted',
         message:
           '3 permits were granted within 21 ms, from 0.000 s to 0.021 s, ' +
-          'and the bound of 10 per second with a burst of 2 allows 2.21',
+          'and the bound of 10 per second with a burst of 2 allows 2.2',
         steps: [
           '3 requests began and ended within these 21 ms, and received 3 permits in total.',
           'A full bucket holds 2 tokens and refills at 10 per second: 2.21.',
@@ -57,6 +57,13 @@ describe('a token bucket', () => {
     expect(
       check([take(0, true), take(10, true), take(20, true)], { ...BUCKET, toleranceRatio: 0.5 }).valid,
     ).toBe(true);
+  });
+
+  it('rounds the interval up, and never rounds the allowance to the amount granted', () => {
+    const messageAt = (lastMs: number) =>
+      check([take(0, true), take(10, true), take(lastMs, true)]).anomalies[0]!.message;
+    expect(messageAt(63.736)).toMatch(/^3 permits were granted within 65 ms, .* allows 2\.6$/);
+    expect(messageAt(96)).toMatch(/^3 permits were granted within 97 ms, .* allows 2\.97$/);
   });
 
   it('is invalid when it grants more than was requested', () => {
