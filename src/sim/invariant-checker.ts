@@ -160,7 +160,7 @@ export class InvariantChecker implements WorldObserver {
         return;
       }
       // It is dated at the end of the run, which is as long as a reproduction has to be.
-      const wait = `even ${SETTLE_S} s later, without faults and clients`;
+      const wait = `even ${SETTLE_S} s later, without faults or clients`;
       for (const each of reports.flat())
         this.#record({ ...each, message: `${wait}, ${each.message}` }, endNs);
       for (const check of this.#hooks.atEnd)

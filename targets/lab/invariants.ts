@@ -1,6 +1,7 @@
 /** What the `testimony` checker takes on trust: the ground truth, and that reports are kept in order. */
 import type { Report } from '../../checkers/testimony/index.ts';
 import type { InvariantMonitor, ObservedCluster } from '../../src/index.ts';
+import { counted } from '../shared/invariants/wording.ts';
 import type { Message } from './messages.ts';
 import type { LabNode } from './node.ts';
 
@@ -23,7 +24,9 @@ export function invariants(cluster: ObservedCluster<LabNode>): InvariantMonitor<
         const names = [...node.files().keys()];
         const last = Math.max(0, ...names.map((name) => Number(/\d+/.exec(name))));
         if (last === names.length && node.program?.status().reports === last) continue;
-        const message = `the ${names.length} reports of ${node.id} are not numbered from 1 and counted`;
+        const message =
+          `${node.id} has ${counted(names.length, 'report file')}, numbered up to ${last}, and its ` +
+          `status counts ${node.program?.status().reports ?? 'none'}, but all three should be equal`;
         cluster.fail({ invariant: 'report-numbers', message, nodes: [node.id] });
       }
     },
@@ -34,7 +37,13 @@ function problemWith({ requests, faults }: Report): string | null {
   const answered = requests.filter(({ answeredNs }) => answeredNs !== null);
   const lost = faults.reduce((sum, fault) => sum + fault.lost, 0);
   if (answered.length + lost !== requests.length)
-    return `${lost} messages were lost, but ${answered.length} of ${requests.length} requests were answered`;
-  if (answered.some(({ askedNs, answeredNs }) => answeredNs! <= askedNs)) return 'a response took no time';
-  return answered.some(({ f, isDone }) => f !== 'cas' && !isDone) ? 'a read or write had no effect' : null;
+    return (
+      `${answered.length} of ${requests.length} requests got a response, ` +
+      `but the faults dropped ${counted(lost, 'message')}, so ${requests.length - lost} should have`
+    );
+  if (answered.some(({ askedNs, answeredNs }) => answeredNs! <= askedNs))
+    return 'a response arrived no later than its request was sent';
+  return answered.some(({ f, isDone }) => f !== 'cas' && !isDone)
+    ? 'a read or write got a response, but was not executed'
+    : null;
 }

@@ -18,7 +18,8 @@ export function drained<P>(
           ([, count]) => count !== 0,
         );
         if (left.length === 0) continue;
-        const message = `${id} still has ${left.map(([what, count]) => `${what}: ${count}`).join(', ')}`;
+        const work = left.map(([what, count]) => `${what} (${count})`).join(' and ');
+        const message = `${id} still has ${work}, but an idle node should have none`;
         cluster.fail({ invariant: 'drained', message, nodes: [id] });
       }
     },

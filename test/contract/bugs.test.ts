@@ -22,6 +22,9 @@ import { EXHAUSTIVE, nightly, scaled } from '../tiers.ts';
 const SOAK_TIMEOUT_MS = 900_000;
 const STALE = 'the stored plan is missing or stale; if behaviour changed on purpose, run "npm run plans"';
 
+/** Raw JSON, a bare version vector, or a value that a message failed to format. */
+const UNREADABLE = /\{"|\[\d+(,\d+)+\]|\[object|undefined|NaN/;
+
 const catalog = new Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
 const bugs = await Promise.all(
@@ -60,6 +63,8 @@ it.each(replayed.map((known) => [planNameOf(known), known] as const))(
     const expected = { checker: await checkerOf(known), type: known.invariant ?? failure.type };
     expect(anomalies, STALE).toContainEqual(expect.objectContaining(expected));
     for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
+    for (const { checker, message } of anomalies)
+      if (checker === 'invariants') expect(message).not.toMatch(UNREADABLE);
     for (const anomaly of new Map(anomalies.map((each) => [each.type, each])).values()) {
       const input = { ...outcome, logs, messages, anomaly, nodes: nodesOfScenario(scenario) };
       expectTrueConclusion(conclusionOf(input), input);

@@ -46,10 +46,9 @@ function reportUrlOf(dir: string): string {
 
 function violationOf({ firstViolation = null }: Cause) {
   if (firstViolation === null) return null;
-  const { kind, type, message, steps } = firstViolation;
+  const { kind, message, steps } = firstViolation;
   return {
-    heading:
-      kind === 'crash' ? 'First crash' : `First violated ${kind}${kind === 'invariant' ? `, ${type}` : ''}`,
+    heading: kind === 'crash' ? 'First crash' : `First violated ${kind}`,
     message: clip(message, LENGTH_MAX),
     steps: clip(steps.join(' '), LENGTH_MAX),
   };

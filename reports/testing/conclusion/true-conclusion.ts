@@ -180,7 +180,9 @@ function earlierFaults(run: Run): Run['faults'] {
 
 /** Whether the text is taken from the anomaly's message, which the oracles of witnesses check. */
 function quotes(text: string, { message }: Anomaly): boolean {
-  const parts = /^(at [\d.]+ s, )?(.*?)…?(?: \(violating (\S+)( on [^)]*)?\))?$/.exec(text)!.slice(1);
+  // Only a liveness invariant is dated at the end of the workload.
+  const dated = text.replace(/^the workload ended (at [\d.]+ s,) but(?= even \d+ s later)/, '$1');
+  const parts = /^(at [\d.]+ s, )?(.*?)…?(?: \(violating (\S+)( on [^)]*)?\))?$/.exec(dated)!.slice(1);
   return parts
     .flatMap((part = '') => part.split(/[…"]/))
     .every((part) => message.toLowerCase().includes(part.replace(/, $/, '').toLowerCase()));

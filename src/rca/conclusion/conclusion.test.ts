@@ -211,6 +211,30 @@ describe('of many faults', () => {
   });
 });
 
+describe('the last sentence', () => {
+  it('dates a liveness invariant from the end of the workload', () => {
+    const what = 'even 60 s later, without faults or clients, n2 is busy';
+    const anomaly = { type: 'idle', message: `idle violated at 7.000 s on n2: ${what}`, ops: [], atNs: 7e9 };
+    const input = staleRead([], { anomaly, results: [{ checker: 'invariants', anomalies: [anomaly] }] });
+    expect(conclusionText(input)).toContain(`The workload ended at 7.000 s, but ${what} (violating idle).`);
+  });
+
+  it('names the node of the last response, unless that is an audit of the whole state', () => {
+    const textFor = (value) => {
+      const read = { process: 0, f: 'read', node: 'n2' };
+      const history = History.of([
+        { ...read, type: 'invoke', value: null, timeNs: 1e9 },
+        { ...read, type: 'ok', value, timeNs: 2e9 },
+      ]);
+      return conclusionText(
+        staleRead([], { history, anomaly: { type: 'lost', message: 'it is lost', ops: [0] } }),
+      );
+    };
+    expect(textFor(3)).toMatch(/It is lost \(n2 served "read" at 2.000 s\)\.$/);
+    expect(textFor([])).toMatch(/It is lost\.$/);
+  });
+});
+
 describe('a fault that no experiment has confirmed', () => {
   const faults = [kill(5400), kill(5600, ['n3'])];
   const notesOf = (input) => conclusionText(input).match(/\([^()]*confirmed[^()]*\)/g);

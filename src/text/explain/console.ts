@@ -23,7 +23,10 @@ export function conclusionLines(cause: Explained['cause']): string[] {
   const isRepeated = anomaly === undefined || stated.includes(anomaly.toLowerCase());
   return [
     ...paragraph(conclusion),
-    ...paragraph([...violationLines(firstViolation), ...(isRepeated ? [] : [`Anomaly: ${anomaly}`])]),
+    ...paragraph([
+      ...violationLines(firstViolation ?? null, conclusion),
+      ...(isRepeated ? [] : [`Anomaly: ${anomaly}`]),
+    ]),
     summary,
     ...timelineLines(cause),
     '',

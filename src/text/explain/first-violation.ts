@@ -10,10 +10,17 @@ export function firstViolationOf(results: readonly CheckResult[]): FirstViolatio
   return { kind, type, message, steps, atMs: atNs / 1e6 };
 }
 
-export function violationLines(violation: FirstViolation | null = null): string[] {
+/** Empty for an invariant whose message the conclusion already quotes in full. */
+export function violationLines(violation: FirstViolation | null, conclusion: readonly string[]): string[] {
   if (violation === null) return [];
   const { kind, type, message, steps } = violation;
-  const name = kind === 'invariant' ? `, ${type}` : '';
+  const prefix = `${type} violated `;
+  if (kind === 'invariant' && message.startsWith(prefix)) {
+    const dated = message.slice(prefix.length);
+    const what = dated.slice(dated.indexOf(': ') + 2);
+    const isQuoted = conclusion.some((each) => each.includes(`${what} (violating ${type}`));
+    return isQuoted ? [] : [`First violated invariant, ${type}, ${dated}`];
+  }
   const heading = kind === 'crash' ? 'First crash' : `First violated ${kind}`;
-  return [`${heading}${name}: ${message}`, ...steps.map((step) => `  ${step}`)];
+  return [`${heading}: ${message}`, ...steps.map((step) => `  ${step}`)];
 }

@@ -29,8 +29,10 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
 
   atEnd(): void {
     for (const { id, program } of this.#cluster.nodes) {
-      const message = program instanceof Cache ? program.memory.inconsistency() : null;
-      if (message !== null) this.#cluster.fail({ invariant: 'memory-accounting', message, nodes: [id] });
+      const problem = program instanceof Cache ? program.memory.inconsistency() : null;
+      if (problem === null) continue;
+      const message = `in the memory tier of cache ${id}, ${problem}`;
+      this.#cluster.fail({ invariant: 'memory-accounting', message, nodes: [id] });
     }
   }
 
@@ -43,7 +45,9 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
       // A restarted cache may receive its predecessor's renewal. No entry can get that lease, because the
       // store ends the session on the first message of the new incarnation.
       if (this.#grantees.get(session) !== this.#incarnations.get(program)) return;
-      const message = `${id} still holds a lease in session ${session}, which ${storeId} no longer honours`;
+      const message =
+        `cache ${id} still holds a valid lease from the store ${storeId}, ` +
+        `which no longer has that session and would not invalidate the cache's entries`;
       this.#cluster.fail({ invariant: 'lease-exclusion', message, nodes: [id, storeId] });
     });
   }
@@ -65,7 +69,7 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
     if (item.kind !== 'changed' && item.kind !== 'owned') return;
     const version = item.kind === 'owned' ? item.epoch : item.version;
     if (this.#versions.get(store.program)?.isUnsynced(version, store.program.records)) {
-      const message = `${store.id} acknowledged version ${version} to ${to} before it was synced`;
+      const message = `the store ${store.id} acknowledged version ${version} to cache ${to} before it was synced to disk`;
       this.#cluster.fail({ invariant: 'durable-writes', message });
     }
     const key = item.kind === 'owned' ? item.key : this.#keys.get(`${to} ${item.id}`);
@@ -78,8 +82,8 @@ export class CacheInvariants implements InvariantMonitor<Program, Message> {
       const cached = program instanceof Cache ? program.leasedVersion(key) : null;
       if (cached === null || cached >= version) continue;
       const message =
-        `${storeId} acknowledged version ${version} of key ${key}, ` +
-        `while ${id} would serve version ${cached} under its lease`;
+        `the store ${storeId} acknowledged version ${version} of key ${key} before cache ${id} ` +
+        `had dropped the stale version ${cached}, which it can still serve under its lease`;
       this.#cluster.fail({ invariant: 'coherence', message, nodes: [id, storeId] });
     }
   }

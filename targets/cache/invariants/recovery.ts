@@ -46,18 +46,18 @@ class StorePromises {
   }
 
   lostBy({ records }: BackingStore): string | null {
-    if (records.latest < this.#latest) return `the version ${this.#latest}`;
+    if (records.latest < this.#latest) return `the acknowledged version ${this.#latest}`;
     for (const [key, { version, value }] of this.#written) {
       const item = records.get(key);
       const isKept =
         item === undefined
           ? this.#removable.has(key)
           : item.version > version || (item.version === version && isSame(item.value, value));
-      if (!isKept) return `version ${version} of key ${key}`;
+      if (!isKept) return `the acknowledged write of key ${key} (version ${version})`;
     }
     for (const [key, epoch] of this.#owned)
       if (!this.#returned.has(epoch) && records.ownerOf(key)?.epoch !== epoch)
-        return `the owner of key ${key}`;
+        return `the record that a cache owns key ${key} for write-behind`;
     return null;
   }
 }
@@ -102,7 +102,7 @@ class CachePromises {
         found.count < count ||
         (found.count === count && !isSame(found.value, value))
       )
-        return `update ${count} of key ${key}`;
+        return `write-behind update ${count} of key ${key}, which it had synced but not yet flushed to the store`;
     }
     return null;
   }
@@ -138,7 +138,7 @@ export function recovery(cluster: ObservedCluster<Program>): InvariantMonitor<Pr
         recovered.add(program);
         const lost = program instanceof Cache ? cache.lostBy(program) : store.lostBy(program);
         if (lost !== null)
-          cluster.fail({ invariant: 'recovery', message: `${id} lost ${lost} in a restart` });
+          cluster.fail({ invariant: 'recovery', message: `${id} restarted without ${lost}` });
       } else if (program instanceof Cache) cache.afterTurn(program);
     },
   };

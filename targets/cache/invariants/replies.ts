@@ -1,5 +1,6 @@
 /** A cache replies once to each request. Clients fail over, so they do not notice a missing reply. */
 import { type InvariantMonitor, type NodeId, type ObservedCluster, Reader } from '../../../src/index.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import { Cache } from '../caching/cache.ts';
 import type { Message } from '../messages.ts';
 import { isRead, readChange, readReply } from '../requests.ts';
@@ -36,12 +37,12 @@ export function replies<P extends object>(cluster: ObservedCluster<P>): Invarian
       if (message.kind !== 'replies') return;
       for (const from = new Reader(message.body); from.remaining > 0; )
         if (!received.get(program)?.pending.delete(`${client} ${readReply(from).id}`))
-          fail(id, `sent ${client} a reply that it does not await`);
+          fail(id, `sent client ${client} a reply that matches no pending request`);
     },
     eventually() {
       for (const { id, program } of cluster.nodes) {
         const count = (program && received.get(program)?.pending.size) ?? 0;
-        if (count > 0) fail(id, `has not replied to ${count} requests`);
+        if (count > 0) fail(id, `has not replied to ${counted(count, 'request')}`);
       }
     },
   };

@@ -75,10 +75,12 @@ export class MemoryTier {
         blocks += blocksFor(slot[INT.keyBytes]! + Math.max(0, slot[INT.valueBytes]!));
       }
     if (entries !== this.#size || this.#policy.size !== this.#size)
-      return `of ${this.#size} entries, the hash table has ${entries} and the policy ${this.#policy.size}`;
+      return `of ${this.#size} entries, the hash table has ${entries} and the eviction policy ${this.#policy.size}`;
     if (blocks !== this.#blocks.count)
-      return `${this.#blocks.count} blocks are in use, but entries have ${blocks}`;
-    return this.bytes > this.#budgetBytes ? `${this.bytes} bytes exceed the budget` : null;
+      return `${this.#blocks.count} blocks are allocated, but the entries occupy ${blocks}`;
+    return this.bytes > this.#budgetBytes
+      ? `${this.bytes} bytes exceed the budget of ${this.#budgetBytes}`
+      : null;
   }
 
   /** The slot of a key, or `NONE`. */

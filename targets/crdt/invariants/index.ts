@@ -36,7 +36,9 @@ function durableUpdates(cluster: Cluster): Monitor {
       const { seq, to } = spread[me]!;
       // A replica with a new disk learns its own updates from its peers.
       if (diskLosses > 0 || seen[me]! >= seq) return;
-      const message = `${id} knows only ${seen[me]} of its own updates, but ${to} has applied ${seq}`;
+      const message =
+        `${id} has only ${seen[me]} of its own updates, ` +
+        `but ${to} has applied ${seq} of them, so ${id} would reuse their sequence numbers`;
       cluster.fail({ invariant: 'durable-updates', message, nodes: [id, to] });
     },
   };
@@ -58,7 +60,7 @@ function convergence(cluster: Cluster): Monitor {
         const expected = first && of(first.state);
         const other = others.find(({ state }) => of(state) !== expected);
         if (other === undefined) continue;
-        const message = `${first!.id} and ${other.id} have different ${aspect}`;
+        const message = `the replicas ${first!.id} and ${other.id} have not converged: their ${aspect} differ`;
         return cluster.fail({ invariant: 'replica-convergence', message, nodes: [first!.id, other.id] });
       }
     },

@@ -43,25 +43,26 @@ export class MembershipCheck implements ReplicaCheck {
     // An operator may wipe the disk of a node that is out.
     if (message.kind !== 'membership-status' || message.status !== 'out') return;
     if (this.#epoch % 2 === 0 || this.#unaware(this.#epoch).length > 0)
-      this.#fail('reports that it is out before all members know');
+      this.#fail('reported that it has left the cluster before all members had confirmed that');
   }
 
   onLog(name: string): void {
     const { diskLosses, parts, reported } = this.#replica;
     const { me, seen } = parts.state;
-    if (name === 'disk-lost' && diskLosses === 0) this.#fail('reports that it lost its disk');
+    if (name === 'disk-lost' && diskLosses === 0)
+      this.#fail('reported the loss of its disk, although it has lost none');
     else if (name === 'ready') this.#checkReady();
     if (name !== 'left' && name !== 'joining') return;
     if (this.#requestedEpoch !== this.#epoch - 1)
-      this.#fail(`entered epoch ${this.#epoch} without a request`);
+      this.#fail(`${name === 'left' ? 'left' : 'started to join'} the cluster without an operator's request`);
     if (name === 'joining') {
       if (this.#unaware(this.#epoch - 1).length > 0 || reported.some((each) => (each[me] ?? 0) > seen[me]!))
-        this.#fail('joins before it knows all of its own earlier updates');
+        this.#fail('started to rejoin before it was sure to have all of its own earlier updates');
     } else if (
       this.#replica.last.members.isReady &&
       parts.peers.members.some((peer) => (reported[peer]![me] ?? 0) < seen[me]!)
     )
-      this.#fail('left before all members had its updates');
+      this.#fail('left the cluster before all members had confirmed its updates');
   }
 
   #checkReady(): void {
@@ -72,15 +73,17 @@ export class MembershipCheck implements ReplicaCheck {
         ? this.#unaware(this.#epoch).length === 0
         : 2 * (confirmed.length + 1) > env.nodes.length;
     if (!isKnown || !confirmed.every(({ seen }) => covers(state.seen, seen)))
-      this.#fail('serves before it has caught up with the members');
+      this.#fail('started to serve before it had caught up with the other members');
     if (!isMember(state.members, state.me) || !state.members.isInitialized)
-      this.#fail('serves although it is no member');
+      this.#fail('started to serve, although it is not a member');
   }
 
   eventually(): void {
     // The last member cannot leave.
     if (this.#requestedEpoch === this.#epoch && this.#replica.parts.peers.members.length > 0)
-      this.#fail('has not made the change that was requested');
+      this.#fail(
+        `has not ${this.#epoch % 2 === 0 ? 'left' : 'joined'} the cluster, although an operator requested it`,
+      );
   }
 
   #fail(what: string): void {

@@ -68,6 +68,8 @@ export class ObservedReplica {
     return { position: journaled, seen: seen.slice(), members, stamp: clock.last };
   }
 
+  readonly nameOf = (node: number): NodeId => this.truth.cluster.nodes[node]!.id;
+
   fail(invariant: string, what: string): void {
     this.truth.cluster.fail({ invariant, message: `${this.id} ${what}`, nodes: [this.id] });
   }

@@ -1,5 +1,6 @@
 /** A serving replica answers every request that it can, with results that are right and durable. */
 import type { NodeId } from '../../../src/index.ts';
+import { missingUpdate, valueText } from '../../shared/invariants/wording.ts';
 import { covers, hasSeen, type VersionVector } from '../../shared/version-vector.ts';
 import type { Message } from '../messages.ts';
 import type { Reply, Request } from '../requests.ts';
@@ -60,24 +61,41 @@ export class RequestsCheck implements ReplicaCheck {
     const { parts, durable } = replica;
     const { commands, session } = open.request;
     if (status === 'behind') {
-      if (open.isServable) this.#fail('turned a request away without a reason');
+      if (open.isServable)
+        this.#fail(
+          "rejected a request as ahead of its state, although it was serving and had the session's updates",
+        );
       return;
     }
     if ((status === 'ok') !== commands.every(isValid))
-      this.#fail(`replied "${status}" to ${commands.map(({ f, type }) => `${f} ${type}`).join(', ')}`);
+      this.#fail(
+        `${status === 'ok' ? 'accepted an invalid' : 'rejected a valid'} request: ` +
+          `${commands.map(({ f, type }) => `${f} ${type}`).join(', ')}`,
+      );
     if (status !== 'ok') return;
     if (!covers(seen, session ?? []))
-      replica.fail('session-tokens', `served the token [${session}] at [${seen}]`);
+      replica.fail(
+        'session-tokens',
+        `served client ${open.client} without ${missingUpdate(seen, session!, replica.nameOf)}, ` +
+          `although the client's session token requires that update`,
+      );
     const hasUpdate = commands.some(({ f }) => f === 'increment' || f === 'add');
     const isSynced =
       covers(durable.seen, seen) &&
       open.reads.every((seq, origin) => seq === 0 || hasSeen(durable.seen, origin, seq));
     if (!isSynced || (hasUpdate && open.isServable && open.position > parts.state.durable))
-      replica.fail('durable-sends', 'replied with updates that it had not synced');
+      replica.fail(
+        'durable-sends',
+        `replied to client ${open.client} with updates that it had not yet synced to disk`,
+      );
     const wrong = wrongResult(commands, values, replica.truth.cluster.settings.delivery === 'causal');
     if (wrong !== null) replica.fail('data-types', wrong);
     if (open.latest !== undefined && values[0] !== open.latest)
-      replica.fail('data-types', `read ${values[0]}, but the last writer wrote ${open.latest}`);
+      replica.fail(
+        'data-types',
+        `returned ${valueText(values[0])} from a last-writer-wins register, ` +
+          `but its write with the latest timestamp is ${valueText(open.latest)}`,
+      );
   }
 
   afterTurn(): void {
@@ -87,7 +105,7 @@ export class RequestsCheck implements ReplicaCheck {
 
   eventually(): void {
     for (const { client, request } of this.#open)
-      this.#fail(`did not reply to the request ${request.id} of ${client}`);
+      this.#fail(`has not replied to request ${request.id} of client ${client}`);
   }
 
   #fail(what: string): void {

@@ -1,4 +1,6 @@
 /** The sequential specification of the data types, on plain values. It holds within one atomic request. */
+
+import { valueText } from '../../shared/invariants/wording.ts';
 import type { Command } from '../requests.ts';
 import type { MapField } from '../types/map.ts';
 
@@ -44,16 +46,24 @@ export function wrongResult(
   const update = commands.at(-3);
   // Without causal delivery, a position can hold an element and the one that it replaced.
   if (update?.key !== 'probe' || (update.type === 'sequence' && !isCausal)) return null;
-  const { type, f, path, at, value } = update;
+  const { type, path } = update;
   const [before, , after, fields] = values.slice(-4);
-  const what = `${f} "${at}" "${value}" on the ${type} at [${path}]`;
-  if (!isSame(type, after, applied(update, before)))
-    return `turned ${JSON.stringify(before)} into ${JSON.stringify(after)} by ${what}`;
+  const expected = applied(update, before);
+  if (!isSame(type, after, expected))
+    return (
+      `applied ${updateText(update)} ${valueText(before)} and got ${valueText(after)}, ` +
+      `but should have got ${valueText(expected)}`
+    );
   if (path.length === 0) return null;
   const field = (fields as readonly MapField[]).find(
     (each) => each.type === type && isSame('path', each.path, path),
   );
   return isSame(type, field?.value ?? [], after)
     ? null
-    : `lists the field as ${JSON.stringify(field)} after ${what}`;
+    : `applied ${updateText(update)} in a map and got ${valueText(after)}, but the map lists that field as ${valueText(field?.value)}`;
+}
+
+/** `"add x" to the or-set` */
+function updateText({ type, f, at, value }: Command): string {
+  return `"${[f, at, value].filter(Boolean).join(' ')}" to the ${type}`;
 }

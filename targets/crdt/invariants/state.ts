@@ -1,6 +1,8 @@
 /** A replica's state equals the reference model, is causally closed and durable before anyone sees it. */
+
+import { counted, missingUpdate, valueText } from '../../shared/invariants/wording.ts';
 import { covers, hasSeen } from '../../shared/version-vector.ts';
-import type { Dot } from '../data/entry.ts';
+import type { Dot, Entry } from '../data/entry.ts';
 import type { PeerItem } from '../messages.ts';
 import type { Batch } from '../replica/batch.ts';
 import { TOMBSTONE } from '../types/data-type.ts';
@@ -30,9 +32,15 @@ export class StateCheck implements ReplicaCheck {
       covers(state.members.epochs, members.epochs) &&
       (!isSameEpoch || state.members.isReady || !members.isReady);
     if (!covers(state.seen, seen))
-      replica.fail('recovery', `recovered [${state.seen}], but [${seen}] was durable`);
+      replica.fail(
+        'recovery',
+        `restarted without ${missingUpdate(state.seen, seen, replica.nameOf)}, although it had synced that update to disk`,
+      );
     if (!hasMembers || state.clock.last < stamp)
-      replica.fail('recovery', 'lost its membership or its clock in a restart');
+      replica.fail(
+        'recovery',
+        `restarted with an older ${hasMembers ? 'hybrid logical clock' : 'membership'} than it had synced to disk`,
+      );
     if (replica.diskLosses === 0 || state.members.isReady) log.truncate(state.me, state.seen[state.me]!);
     this.#logOwnUpdates();
     this.atEnd();
@@ -60,7 +68,10 @@ export class StateCheck implements ReplicaCheck {
         ? item.origin !== this.#replica.parts.state.me || hasSeen(seen, item.origin, item.to)
         : !('seen' in item) || covers(seen, item.seen);
     if (!isDurable)
-      this.#replica.fail('durable-sends', `sent a ${item.kind} with updates that it had not synced`);
+      this.#replica.fail(
+        'durable-sends',
+        `sent a peer a "${item.kind}" message with updates that it had not yet synced to disk`,
+      );
   }
 
   afterTurn(): void {
@@ -70,7 +81,7 @@ export class StateCheck implements ReplicaCheck {
       for (const batch of this.#logOwnUpdates()) this.#checkOwnBatch(batch);
       if (replica.truth.log.isComplete) this.#checkNewUpdates();
     } else if (!covers(replica.last.seen, state.seen))
-      replica.fail('recovery', 'applied updates without a journal record');
+      replica.fail('recovery', 'applied updates without writing them to its journal');
     if (this.#hasMerged) this.atEnd();
     this.#hasMerged = false;
   }
@@ -81,12 +92,16 @@ export class StateCheck implements ReplicaCheck {
     if (!replica.last.seen.every((seq, node) => node === origin || seq <= (after[node] ?? 0)))
       replica.fail(
         'causal-delivery',
-        `made an update at [${replica.last.seen}] that depends only on [${after}]`,
+        'issued an update whose causal dependencies omit ' +
+          `${missingUpdate(after, replica.last.seen.with(origin, 0), replica.nameOf)}, which it had applied before`,
       );
     for (let seq = from + 1; seq <= to && log.isComplete; seq++) {
       const { entry, replaces } = log.get({ origin, seq })!;
       if (entry !== null && entry.stamp > TOMBSTONE && entry.stamp <= replica.last.stamp)
-        replica.fail('hybrid-clock', `issued the timestamp ${entry.stamp} after ${replica.last.stamp}`);
+        replica.fail(
+          'hybrid-clock',
+          `gave an update the timestamp ${entry.stamp}, but its hybrid logical clock had already reached ${replica.last.stamp}`,
+        );
       if (entry === null)
         for (const dot of replaces) if (log.get(dot)?.entry?.stamp === TOMBSTONE) this.#checkStable(dot);
     }
@@ -104,11 +119,11 @@ export class StateCheck implements ReplicaCheck {
       const next = replica.truth.log.get({ origin: peer, seq: state.seen[peer]! + 1 });
       const isConcurrent =
         next !== undefined && peer !== dot.origin && !hasSeen(next.after, dot.origin, dot.seq);
-      if (isConcurrent || !hasSeen(other.durable.seen, dot.origin, dot.seq))
-        replica.fail(
-          'tombstone-gc',
-          `purged the tombstone ${dot.origin}:${dot.seq} before it was stable on ${other.id}`,
-        );
+      if (!isConcurrent && hasSeen(other.durable.seen, dot.origin, dot.seq)) continue;
+      const when = isConcurrent
+        ? `while a concurrent update of ${other.id} was still to arrive`
+        : `before ${other.id} had synced it`;
+      replica.fail('tombstone-gc', `purged a tombstone (${this.#dotText(dot)}) ${when}`);
     }
   }
 
@@ -123,10 +138,15 @@ export class StateCheck implements ReplicaCheck {
       if (isCausal && !covers(seen, update.after))
         replica.fail(
           'causal-delivery',
-          `is at [${seen}], but has an update that depends on [${update.after}]`,
+          `applied ${this.#dotText({ origin, seq: seen[origin]! })} before its causal dependency, ` +
+            `${missingUpdate(seen, update.after, replica.nameOf)}`,
         );
       if (!this.#hasMerged && (update.entry?.stamp ?? 0) > clock.last)
-        replica.fail('hybrid-clock', 'has applied an update that is later than its clock');
+        replica.fail(
+          'hybrid-clock',
+          `applied ${this.#dotText({ origin, seq: seen[origin]! })} without ` +
+            `advancing its hybrid logical clock to that update's timestamp`,
+        );
     }
   }
 
@@ -146,14 +166,35 @@ export class StateCheck implements ReplicaCheck {
             update.entry?.value === entry.value &&
             update.entry.stamp === entry.stamp;
           if (!isSame || !live.delete(update))
-            this.#fail(
-              `has the entry ${entry.origin}:${entry.seq} in ${name}, which [${seen}] does not yield`,
-            );
+            this.#fail(`stores ${this.#dotText(entry)} in ${name}${this.#whyWrong(entry, entries, isSame)}`);
         }
     for (const { name, entry } of live)
-      this.#fail(`lacks the entry ${entry!.origin}:${entry!.seq} of ${name} at [${seen}]`);
+      this.#fail(
+        `lacks ${this.#dotText(entry!)} in ${name}, although it has applied that update and none that replaces it`,
+      );
     if (early.size !== earlyRemovals || early.list().length !== earlyRemovals)
-      this.#fail(`has ${early.size} early removals, not ${earlyRemovals}`);
+      this.#fail(
+        `remembers ${counted(early.size, 'removal')} of updates that have not arrived ` +
+          `(${early.list().length} listed), but should remember ${earlyRemovals}`,
+      );
+  }
+
+  /** Why the reference model lacks an entry. `isAsWritten` is true if the entry equals its update. */
+  #whyWrong(entry: Entry, siblings: readonly Entry[], isAsWritten: boolean): string {
+    const { parts, truth } = this.#replica;
+    if (!hasSeen(parts.state.seen, entry.origin, entry.seq))
+      return ', although its version vector does not include that update';
+    if (siblings.filter(({ origin, seq }) => origin === entry.origin && seq === entry.seq).length > 1)
+      return ' more than once, but applying an update again should change nothing';
+    if (isAsWritten) return ', although it has applied a later update that replaces it';
+    const written = truth.log.get(entry)?.entry?.value;
+    return written === undefined || written === entry.value
+      ? ', but that update wrote another object, field or timestamp'
+      : ` with the value ${valueText(entry.value)}, but that update wrote ${valueText(written)}`;
+  }
+
+  #dotText({ origin, seq }: Dot): string {
+    return `update ${seq} of ${this.#replica.nameOf(origin)}`;
   }
 
   #fail(what: string): void {

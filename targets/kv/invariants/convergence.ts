@@ -1,5 +1,6 @@
 /** Replicas converge, and the Merkle trees that they compare describe their keys. */
 import type { NodeId } from '../../../src/index.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import { LEAVES, PARTITIONS } from '../eventual/merkle-tree.ts';
 import type { Store } from '../eventual/store.ts';
 import type { Cluster, Monitor } from './observed-replica.ts';
@@ -20,7 +21,7 @@ export function convergence(cluster: Cluster): Monitor {
       const changing = ring.state.members.find(({ phase }) => phase !== 'member');
       if (changing !== undefined) {
         const { id } = replicas[changing.node]!;
-        return fail(`${id} is still ${changing.phase}`, [id]);
+        return fail(`${id} is still in the phase "${changing.phase}" of a ring change`, [id]);
       }
       for (let partition = 0; partition < PARTITIONS; partition++) {
         const owner = replicas[ring.ownersOf(partition)[0] ?? 0]!;
@@ -28,8 +29,14 @@ export function convergence(cluster: Cluster): Monitor {
         for (const { id, index, store } of replicas) {
           const isOwner = ring.owns(index, partition);
           if (digestOf(store, partition) === (isOwner ? expected : EMPTY)) continue;
-          const what = isOwner ? `differs from ${owner.id} in` : 'has not handed off';
-          return fail(`${id} ${what} partition ${partition}`, isOwner ? [id, owner.id] : [id]);
+          return isOwner
+            ? fail(`the replicas ${id} and ${owner.id} have not converged in partition ${partition}`, [
+                id,
+                owner.id,
+              ])
+            : fail(`${id} has not handed off its keys of partition ${partition}, which it does not own`, [
+                id,
+              ]);
         }
       }
     },
@@ -61,11 +68,11 @@ function checkIndex(cluster: Cluster, id: NodeId, store: Store): void {
     if ((rest.low | rest.high) !== 0)
       cluster.fail({
         invariant: 'merkle-tree',
-        message: `leaf ${leaf} is not the sum of its keys`,
+        message: `leaf ${leaf} of ${id}'s Merkle tree does not match the hashes of its keys`,
         nodes: [id],
       });
   }
   if (keys === store.size) return;
-  const message = `the leaves hold ${keys} keys, but the store counts ${store.size}`;
+  const message = `${id}'s Merkle tree holds ${counted(keys, 'key')}, but its store counts ${store.size}`;
   cluster.fail({ invariant: 'merkle-tree', message, nodes: [id] });
 }

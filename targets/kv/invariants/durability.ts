@@ -4,7 +4,6 @@
 import { covers, type VersionVector } from '../../shared/version-vector.ts';
 import type { PeerItem, ReadRepair, RepairData, ReplicaRead } from '../eventual/messages.ts';
 import type { Disk } from './ground-truth.ts';
-import { formatState } from './key-mirror.ts';
 import { eachVersion, type ObservedReplica, type ReplicaCheck } from './observed-replica.ts';
 
 export class DurabilityCheck implements ReplicaCheck {
@@ -24,10 +23,10 @@ export class DurabilityCheck implements ReplicaCheck {
     if (progress === null) return;
     const { core, parts, ring } = this.#replica;
     if (ring.epoch < progress.epoch) this.#lost(`the ring of epoch ${progress.epoch}`);
-    if (core.latestSeq < progress.latestSeq) this.#lost(`the sequence number ${progress.latestSeq}`);
+    if (core.latestSeq < progress.latestSeq) this.#lost(`its write sequence number ${progress.latestSeq}`);
     if (ring.epoch !== progress.epoch) return;
     const peer = progress.received.findIndex((to, node) => parts.streams.inbound[node]!.to < to);
-    if (peer >= 0) this.#lost(`its position in the stream of ${this.#replica.nameOf(peer)}`);
+    if (peer >= 0) this.#lost(`its position in the replication stream from ${this.#replica.nameOf(peer)}`);
   }
 
   #checkKeys({ keys, unsynced, touched, progress }: Disk): void {
@@ -40,15 +39,15 @@ export class DurabilityCheck implements ReplicaCheck {
       // The turn of the crash was not observed, and may have purged or handed off the key.
       if (state.siblings.length === 0) truth.onPurged(key, state.seen);
       else if (!isNewMember && ring.owns(core.self, core.store.partitionOf(key)))
-        this.#lost(`${key} as ${formatState(state)}`);
+        this.#lost(replica.keyText(key, state.seen));
     }
     for (const [key] of replica.keys.entries())
       if (!keys.has(key) && !touched.has(key) && !unsynced.some((change) => change.key === key))
-        this.#lost(`the removal of ${key}`);
+        this.#lost(`the removal of key ${key}`);
   }
 
   #lost(what: string): void {
-    this.#replica.fail('recovery', `lost ${what} in a restart, although it was durable`);
+    this.#replica.fail('recovery', `lost ${what} in a restart, although that was synced to disk`);
   }
 
   onItem(from: number, item: PeerItem): void {
@@ -74,6 +73,9 @@ export class DurabilityCheck implements ReplicaCheck {
     const { truth, core } = this.#replica;
     if (truth.hasStored(core.self, key, seen)) return;
     const invariant = did === 'revealed' ? 'durable-sends' : 'durable-acks';
-    this.#replica.fail(invariant, `${did} ${key} at [${seen}] before it was synced`);
+    this.#replica.fail(
+      invariant,
+      `${did === 'revealed' ? 'sent' : did} ${this.#replica.keyText(key, seen)} to a peer before it was synced to disk`,
+    );
   }
 }

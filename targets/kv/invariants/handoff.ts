@@ -27,7 +27,9 @@ export class HandoffCheck implements ReplicaCheck {
     const owners = ring.ownersOf(core.store.partitionOf(key));
     const lacking = owners.find((owner) => !truth.hasStored(owner, key, before.seen));
     if (lacking !== undefined)
-      this.#fail(`dropped ${key} at [${before.seen}], which its owner ${replica.nameOf(lacking)} lacks`);
+      this.#fail(
+        `dropped ${replica.keyText(key, before.seen)} before its owner ${replica.nameOf(lacking)} had stored that version`,
+      );
   }
 
   afterTurn(): void {
@@ -50,12 +52,14 @@ export class HandoffCheck implements ReplicaCheck {
     const gained = Array.from({ length: PARTITIONS }, (_, partition) => ring.groupsOf(partition)).filter(
       ([before, after]) => after?.includes(core.self) && !before!.includes(core.self),
     );
-    if (gained.length === 0) this.#fail('reports that it is ready, but gains no partition');
+    if (gained.length === 0)
+      this.#fail('reported that it is ready to take over partitions, but the ring change gives it none');
     for (const [before] of gained) {
       const sources = before!.filter((node) => this.#inSyncEpochs.get(node) === epoch);
       if (2 * sources.length <= before!.length)
         this.#fail(
-          `reports that it is ready, but is in sync with ${sources.length} of ${before!.length} old owners`,
+          'reported that it is ready to take over a partition while in sync with only ' +
+            `${sources.length} of its ${before!.length} old owners, which is no majority`,
         );
     }
   }
@@ -63,9 +67,9 @@ export class HandoffCheck implements ReplicaCheck {
   #checkEmpty(): void {
     const { core, ring, parts } = this.#replica;
     if (ring.memberAt(core.self)?.phase !== 'emptying')
-      this.#fail('reports that it is empty, but is not leaving');
+      this.#fail('reported that it has handed off its keys, but is not leaving the ring');
     if (ring.state.members.some(({ node }) => node !== core.self && !parts.streams.outbound[node]!.isInSync))
-      this.#fail('reports that it is empty before all members are in sync with it');
+      this.#fail('reported that it has handed off its keys before all members were in sync with it');
   }
 
   #fail(what: string): void {

@@ -1,6 +1,8 @@
 /**
  * A copy of a replica's keys in a plain map: the reference model of its store, and of what its disk holds.
  */
+
+import { counted, listed, versionText } from '../../shared/invariants/wording.ts';
 import { advanced, covers, NOTHING_SEEN } from '../../shared/version-vector.ts';
 import { type KeyState, UNWRITTEN } from '../eventual/key-state.ts';
 import { LEAVES, PARTITIONS } from '../eventual/merkle-tree.ts';
@@ -17,8 +19,9 @@ export interface MirroredKey {
 
 type OnChange = (key: string, before: KeyState, after: KeyState | undefined) => void;
 
-export function formatState({ seen, siblings }: KeyState): string {
-  return `[${seen}] with the values {${siblings.map(({ node, seq }) => `${node}:${seq}`)}}`;
+/** Equal for states with the same version vector and the same siblings. */
+function signatureOf({ seen, siblings }: KeyState): string {
+  return `${seen} ${siblings.map(({ node, seq }) => `${node}:${seq}`)}`;
 }
 
 function keysIn(store: Store): string[] {
@@ -81,7 +84,10 @@ export class KeyMirror {
       touched.clear();
     }
     if (store.size !== this.#keys.size) for (const key of [...this.#keys.keys()]) this.#refresh(key);
-    if (store.size !== this.#keys.size) this.#fail(`counts ${store.size} keys, but has ${this.#keys.size}`);
+    if (store.size !== this.#keys.size)
+      this.#fail(
+        `counts ${counted(store.size, 'key')} in its store, but its writes and removals leave ${this.#keys.size}`,
+      );
     if (journal.position === this.#position) return;
     this.#progress.push(this.#progressAt(journal.position));
     this.#position = journal.position;
@@ -103,7 +109,8 @@ export class KeyMirror {
     const isRemoved = !covers(seen, before.seen);
     if (!isRemoved && covers(before.seen, seen)) return;
     const { position } = journal;
-    if (position === this.#position) this.#fail(`changed ${key} without a journal record`);
+    if (position === this.#position)
+      this.#fail(`changed key ${key} without writing the change to its journal`);
     if (isRemoved) {
       this.#keys.delete(key);
       this.disk.unsynced.push({ key, state: undefined, position });
@@ -147,12 +154,14 @@ export class KeyMirror {
   /** No change to one key has damaged another, or the indexes. */
   checkAll(): void {
     const { store } = this.#replica.core;
-    const listed = keysIn(store);
-    if (listed.sort().join() !== [...this.#keys.keys()].sort().join())
-      this.#fail('lists other keys than it has');
+    if (keysIn(store).sort().join() !== [...this.#keys.keys()].sort().join())
+      this.#fail('lists other keys in its Merkle tree than it has stored');
     for (const [key, { state }] of this.#keys) {
-      const [expected, actual] = [formatState(state), formatState(store.stateOf(key))];
-      if (actual !== expected) this.#fail(`has ${key} as ${actual}, but stored ${expected}`);
+      const actual = store.stateOf(key);
+      if (signatureOf(actual) !== signatureOf(state))
+        this.#fail(
+          `reads key ${key} as ${this.#stateText(actual)}, but had stored ${this.#stateText(state)}`,
+        );
       this.#checkTombstone(key, state);
     }
   }
@@ -165,12 +174,24 @@ export class KeyMirror {
         seq <= (state.seen[node] ?? 0) && (next === undefined || (next.seq - seq || next.node - node) > 0)
       );
     });
-    if (!isValid) this.#fail(`has unordered or unseen siblings of ${key}: ${formatState(state)}`);
+    if (!isValid)
+      this.#fail(
+        `has siblings of key ${key} that are out of order or outside its version vector: ${this.#stateText(state)}`,
+      );
+  }
+
+  #stateText({ seen, siblings }: KeyState): string {
+    const { writerName } = this.#replica;
+    const updates = siblings.map(({ node, seq }) => `update ${seq} of ${writerName(node)}`);
+    return `${versionText(seen, writerName)} with ${listed(updates, 'no value')}`;
   }
 
   #checkTombstone(key: string, { siblings }: KeyState): void {
     if (this.#replica.core.store.tombstones.has(key) !== (siblings.length === 0))
-      this.#fail(`has ${siblings.length} values of ${key}, but its index of tombstones disagrees`);
+      this.#fail(
+        `has ${counted(siblings.length, 'value')} for key ${key}, ` +
+          `but ${siblings.length === 0 ? 'does not list' : 'lists'} the key as a tombstone`,
+      );
   }
 
   #fail(what: string): void {

@@ -10,6 +10,7 @@ import {
   Reader,
   type RunningNode,
 } from '../../../src/index.ts';
+import { versionText } from '../../shared/invariants/wording.ts';
 import { NOTHING_SEEN, readVector, type VersionVector } from '../../shared/version-vector.ts';
 import type { ReplicaCore } from '../eventual/core.ts';
 import { type KeyState, skipState } from '../eventual/key-state.ts';
@@ -53,6 +54,12 @@ export function eachVersion(records: Uint8Array, visit: (key: string, seen: Vers
     skipState(from.reset(records, offset));
     visit(key, seen);
   }
+}
+
+/** Version vectors are indexed by replica id, and a node gets a new id each time it joins. */
+export function writerName(cluster: Cluster, { members }: Ring['state'], id: number): string {
+  const member = members.find(({ replicaId }) => replicaId === id);
+  return member === undefined ? `replica ${id}` : cluster.nodes[member.node]!.id;
 }
 
 export class ObservedReplica {
@@ -99,6 +106,13 @@ export class ObservedReplica {
 
   nameOf(node: number): NodeId {
     return this.cluster.nodes[node]!.id;
+  }
+
+  readonly writerName = (replicaId: number): string => writerName(this.cluster, this.ring.state, replicaId);
+
+  /** `key a at version (n1: 3)` */
+  keyText(key: string, seen: VersionVector): string {
+    return `key ${key} at ${versionText(seen, this.writerName)}`;
   }
 
   /** The key's version vector at the end of the last turn. */

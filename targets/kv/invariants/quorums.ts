@@ -1,5 +1,6 @@
 /** Every request that a replica coordinates gets a reply, and a successful one is true of a quorum. */
 import type { NodeId } from '../../../src/index.ts';
+import { listed, missingUpdate, versionText } from '../../shared/invariants/wording.ts';
 import { covers, joined, type VersionVector } from '../../shared/version-vector.ts';
 import { MAJORITY } from '../eventual/quorum.ts';
 import type { OwnerGroup } from '../eventual/ring.ts';
@@ -48,13 +49,21 @@ export class QuorumsCheck implements ReplicaCheck {
     if (status !== 'ok') return;
     const replica = this.#replica;
     const { f, key, session } = open.request;
-    if (!this.#isOnQuorum(open, seen))
-      replica.fail('quorums', `completed a ${f} of ${key} at [${seen}] before it was durable on a quorum`);
+    if (!this.#isOnQuorum(open, seen)) replica.fail('quorums', this.#shortfallText(open, seen));
     if (f !== 'get') return;
     if (!covers(joined(seen, replica.truth.purged(key)), open.seen) && !replica.isPeerTurn)
-      replica.fail('quorums', `returned ${key} at [${seen}], although it had [${open.seen}]`);
+      replica.fail(
+        'quorums',
+        `returned key ${key} without ` +
+          `${missingUpdate(joined(seen, replica.truth.purged(key)), open.seen, replica.writerName)}, ` +
+          'although it had that update when the read arrived',
+      );
     if (session !== null && open.epoch === replica.ring.epoch && !this.#hasCaughtUp(session))
-      replica.fail('session-tokens', `served the token [${session}] before it had caught up`);
+      replica.fail(
+        'session-tokens',
+        `served client ${client}'s read of key ${key} before it had received all updates ` +
+          `in the client's session token, ${versionText(session, replica.writerName)}`,
+      );
   }
 
   /** The definition of R and W, applied to what the disks really hold. */
@@ -69,6 +78,18 @@ export class QuorumsCheck implements ReplicaCheck {
       return replicas === MAJORITY ? 2 * count > group.length : count >= Math.min(replicas, group.length);
     };
     return has(core.self) && (replicas === 1 || groups.every(isQuorumOf));
+  }
+
+  #shortfallText({ request: { f, key, replicas }, groups }: OpenRequest, seen: VersionVector): string {
+    const replica = this.#replica;
+    const has = (node: number) => replica.truth.hasStored(node, key, seen);
+    const deed = `${f === 'get' ? 'answered a read of' : 'acknowledged a write of'} ${replica.keyText(key, seen)}`;
+    if (!has(replica.core.self)) return `${deed} before it had synced that version to its own disk`;
+    const owners = [...new Set(groups.flat())];
+    const holders = owners.filter(has).map((node) => replica.nameOf(node));
+    const quorum = replicas === MAJORITY ? 'a majority' : `${f === 'get' ? 'R' : 'W'} = ${replicas}`;
+    const ofWhom = groups.length > 1 ? ' of both the old and the new ones' : '';
+    return `${deed}, which only ${listed(holders)} of its ${owners.length} replicas had on disk, but the quorum is ${quorum}${ofWhom}`;
   }
 
   /** `WatermarksCheck` verifies the watermarks themselves. */
@@ -87,6 +108,9 @@ export class QuorumsCheck implements ReplicaCheck {
   eventually(): void {
     for (const [client, byId] of this.#open)
       for (const { request } of byId.values())
-        this.#replica.fail('requests', `did not reply to the ${request.f} of ${request.key} by ${client}`);
+        this.#replica.fail(
+          'requests',
+          `has not replied to client ${client}'s ${request.f} of key ${request.key}`,
+        );
   }
 }

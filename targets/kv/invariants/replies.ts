@@ -1,8 +1,9 @@
 /** What holds for every state that a client receives. */
 import { hashBytes, type NodeId } from '../../../src/index.ts';
+import { missingUpdate } from '../../shared/invariants/wording.ts';
 import { covers } from '../../shared/version-vector.ts';
 import type { Sibling } from '../eventual/key-state.ts';
-import type { Cluster, Monitor } from './observed-replica.ts';
+import { type Cluster, type Monitor, writerName } from './observed-replica.ts';
 
 /** A dot identifies one write. If it were used twice, a merge would silently drop one of the two values. */
 export function uniqueDots(cluster: Cluster): Monitor {
@@ -13,7 +14,9 @@ export function uniqueDots(cluster: Cluster): Monitor {
     const first = seen.get(dot);
     if (first === undefined) seen.set(dot, { hash, on });
     else if (first.hash !== hash) {
-      const message = `${first.on} and ${on} returned different values for the dot ${dot}`;
+      const message =
+        `two writes got the same dot (replica ${node}, sequence number ${seq}): ` +
+        `${first.on} returned one value for it and ${on} another, so a merge would drop one`;
       cluster.fail({ invariant: 'unique-dots', message, nodes: [first.on, on] });
     }
   };
@@ -28,14 +31,17 @@ export function uniqueDots(cluster: Cluster): Monitor {
 /** A session depends on what it has read, and on everything that the writers of that depended on. */
 export function sessionTokens(cluster: Cluster): Monitor {
   return {
-    onSend({ id }, to, message) {
+    onSend({ id, program }, to, message) {
       if (message.kind !== 'replies') return;
       for (const { session, state } of message.items) {
         if (session === null) continue;
         const needed = [state.seen, ...state.siblings.map(({ dependencies }) => dependencies)];
         const missing = needed.find((vector) => !covers(session, vector));
         if (missing === undefined) continue;
-        const text = `${id} gave ${to} the token [${session}] for a state that depends on [${missing}]`;
+        const nameOf = (replicaId: number) => writerName(cluster, program.replica.ringState, replicaId);
+        const text =
+          `${id} gave client ${to} a session token that omits ${missingUpdate(session, missing, nameOf)}, ` +
+          'although the returned value depends on that update';
         cluster.fail({ invariant: 'session-tokens', message: text });
       }
     },

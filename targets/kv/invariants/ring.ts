@@ -1,6 +1,7 @@
 /** Nodes agree on each ring, a node leaves only once the shards can spare it, and Raft follows the ring. */
 import type { NodeId, RunningNode } from '../../../src/index.ts';
 import type { RaftGroup } from '../../raft/system.ts';
+import { listed } from '../../shared/invariants/wording.ts';
 import type { Ring } from '../eventual/ring.ts';
 import type { RingStep } from '../eventual/ring-machine.ts';
 import type { Message } from '../messages.ts';
@@ -49,7 +50,9 @@ class RingChanges implements Monitor {
     else if (message.kind === 'free') {
       const { voters, learners } = node.program.shard(message.shard)!.group.membership;
       if ([...voters, ...learners].includes(to))
-        this.#fail(`${node.id} releases ${to}, which is still in shard ${message.shard}`);
+        this.#fail(
+          `${node.id} allowed ${to} to leave, although ${to} is still in the Raft group of shard ${message.shard}`,
+        );
     }
   }
 
@@ -57,7 +60,9 @@ class RingChanges implements Monitor {
     if (step.f !== 'empty') return;
     for (let shard = 0; shard < shardCount(this.#cluster); shard++)
       if (!this.#freed.has(`${id} ${shard} ${step.epoch}`))
-        this.#fail(`${id} reports that it is empty before shard ${shard} has removed it`);
+        this.#fail(
+          `${id} reported that it has handed off its keys before the Raft group of shard ${shard} had removed it`,
+        );
   }
 
   /** An operator may wipe the disk of a node that is reported as out. */
@@ -75,7 +80,9 @@ class RingChanges implements Monitor {
         : null;
     const expected = phase !== role ? 'changing' : phase === 'member' ? 'in' : 'out';
     if (reply.standing !== expected)
-      this.#fail(`${id} reports ${subject} as "${reply.standing}", but it is "${expected}"`);
+      this.#fail(
+        `${id} reported the ring membership of ${subject} as "${reply.standing}", but it is "${expected}"`,
+      );
   }
 
   afterTurn({ id, program }: Node): void {
@@ -88,10 +95,13 @@ class RingChanges implements Monitor {
     if (ring === undefined || ring === known.ring) return;
     if (known.ring?.epoch === 0 && ring.epoch < known.latestEpoch)
       this.#fail(
-        `${id} started empty and adopted epoch ${ring.epoch}, although ${known.latestEpoch} existed`,
+        `${id} started empty and adopted the outdated ring of epoch ${ring.epoch}, ` +
+          `although epoch ${known.latestEpoch} already existed`,
       );
     if (ring.epoch <= (known.ring?.epoch ?? -1))
-      this.#fail(`${id} went from epoch ${known.ring!.epoch} to ${ring.epoch}`);
+      this.#fail(
+        `${id} replaced its ring of epoch ${known.ring!.epoch} with one of epoch ${ring.epoch}, but epochs must increase`,
+      );
     known.ring = ring;
     if (ring.epoch > 0) this.#onRing(id, ring);
   }
@@ -99,7 +109,7 @@ class RingChanges implements Monitor {
   #onRing(id: NodeId, ring: Ring): void {
     this.#rings[ring.epoch] ??= ring;
     if (formatMembers(this.#rings[ring.epoch]!) !== formatMembers(ring))
-      this.#fail(`${id} has another ring of epoch ${ring.epoch} than others`);
+      this.#fail(`${id} disagrees with another node on the members of the ring in epoch ${ring.epoch}`);
   }
 
   eventually(): void {
@@ -107,7 +117,7 @@ class RingChanges implements Monitor {
     // A node that is down is a finding of its own, and the others wait for it.
     if (cluster.nodes.some(({ program }) => !program?.replica.parts)) return;
     const ring = this.#rings.at(-1);
-    if (ring === undefined) this.#fail('there is no ring');
+    if (ring === undefined) this.#fail('the nodes have not formed a ring');
     else this.#checkMembers(ring);
   }
 
@@ -115,7 +125,8 @@ class RingChanges implements Monitor {
     const cluster = this.#cluster;
     const members = ring.state.members.map(({ node }) => cluster.nodes[node]!);
     const behind = members.find(({ program }) => program!.replica.ringState.epoch !== ring.epoch);
-    if (behind !== undefined) this.#fail(`${behind.id} lacks the ring of epoch ${ring.epoch}`);
+    if (behind !== undefined)
+      this.#fail(`${behind.id} has not adopted the latest ring, of epoch ${ring.epoch}`);
     const ids = members.map(({ id }) => id);
     this.#checkVoters(
       'the ring',
@@ -138,7 +149,11 @@ class RingChanges implements Monitor {
   ): void {
     const voters = groups.find((group) => group?.isLeader)?.membership.voters ?? [];
     if (voters.length !== count || !voters.every((voter) => members.includes(voter)))
-      this.#fail(`${name} has the voters [${voters}], not ${count} of [${members}]`);
+      this.#fail(
+        `the Raft group of ${name} has ` +
+          `${voters.length === 0 ? 'no leader with voters' : `the voters ${listed(voters)}`}, ` +
+          `but its voters should be ${count} of ${listed(members)}`,
+      );
   }
 
   #fail(message: string): void {

@@ -48,7 +48,10 @@ export class StalenessCheck implements ReplicaCheck {
     const { key } = request;
     const owners = ring.ownersOf(core.store.partitionOf(key));
     if (2 * owners.filter((owner) => truth.hasStored(owner, key, state.seen)).length <= owners.length)
-      this.#fail(`returned ${key} at [${state.seen}], which only a minority has`);
+      this.#fail(
+        `answered a bounded-staleness read of ${this.#replica.keyText(key, state.seen)}, ` +
+          'which no majority of its replicas has on disk',
+      );
   }
 
   afterTurn(): void {
@@ -64,7 +67,10 @@ export class StalenessCheck implements ReplicaCheck {
     const excessMs = this.#replica.parts.staleness.freshMs(peer) - this.#caughtUpMs[peer]!;
     // The tolerance is for rounding.
     if (excessMs > 1)
-      this.#fail(`claims to be fresher than the heartbeats of ${this.#replica.nameOf(peer)} show`);
+      this.#fail(
+        `underestimates its staleness: it takes its copy of ${this.#replica.nameOf(peer)}'s ` +
+          `writes to be fresher than that node's heartbeats prove`,
+      );
   }
 
   eventually(): void {
@@ -72,7 +78,10 @@ export class StalenessCheck implements ReplicaCheck {
     if (ring.memberAt(core.self) === undefined) return;
     for (const { node } of ring.state.members)
       if (node !== core.self && nowMs - parts.staleness.freshMs(node) > IDLE_AGE_MS_MAX)
-        this.#fail(`does not know that it has the writes of ${this.#replica.nameOf(node)}`);
+        this.#fail(
+          `takes its copy of ${this.#replica.nameOf(node)}'s writes to be over ` +
+            `${IDLE_AGE_MS_MAX} ms stale, although heartbeats should keep it fresh`,
+        );
   }
 
   #fail(what: string): void {

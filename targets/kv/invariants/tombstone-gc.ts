@@ -43,7 +43,10 @@ export class TombstoneGcCheck implements ReplicaCheck {
     }
     const deleted = after.siblings.find(({ node, seq }) => hasSeen(truth.purged(key), node, seq));
     if (deleted !== undefined)
-      this.#fail(`stored the value ${deleted.node}:${deleted.seq} of ${key} after its tombstone was purged`);
+      this.#fail(
+        `resurrected a deleted value of key ${key} (update ${deleted.seq} of ` +
+          `${this.#replica.writerName(deleted.node)}) after its tombstone was purged`,
+      );
   }
 
   #checkPurge(key: string, tombstone: KeyState): void {
@@ -52,16 +55,18 @@ export class TombstoneGcCheck implements ReplicaCheck {
     // A node that rejoins starts empty.
     if ((keys.disk.progress?.replicaId ?? core.replicaId) !== core.replicaId) return;
     if (tombstone.siblings.length > 0) {
-      replica.fail('store-contents', `lost ${key}, which it owns`);
+      replica.fail('store-contents', `dropped key ${key}, although it owns the key and the key has a value`);
       return;
     }
     if (!this.#isPurgeAgreed(key, tombstone))
-      this.#fail(`purged ${key} without the agreement of all members`);
+      this.#fail(`purged the tombstone of key ${key} without the agreement of all members`);
     truth.onPurged(key, tombstone.seen);
     for (const { node } of ring.state.members) {
       const siblings = node === core.self ? [] : (truth.disks[node]?.keys.get(key)?.siblings ?? []);
       if (siblings.some((each) => hasSeen(tombstone.seen, each.node, each.seq)))
-        this.#fail(`purged ${key} while ${replica.nameOf(node)} has a value that the tombstone deletes`);
+        this.#fail(
+          `purged the tombstone of key ${key} while ${replica.nameOf(node)} still had the deleted value, which can now come back`,
+        );
     }
   }
 

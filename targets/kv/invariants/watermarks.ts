@@ -32,7 +32,8 @@ export class WatermarksCheck implements ReplicaCheck {
     if (item.kind === 'batch-ack' && this.#links[peer]!.received.isUnsynced(item.to, replica.core.journal))
       replica.fail(
         'durable-acks',
-        `acknowledged the writes of ${replica.nameOf(peer)} up to ${item.to} before they were synced`,
+        `acknowledged the writes replicated from ${replica.nameOf(peer)} ` +
+          `up to sequence number ${item.to} before they were synced to disk`,
       );
   }
 
@@ -55,7 +56,11 @@ export class WatermarksCheck implements ReplicaCheck {
     link.received.observe(source.to, core.journal);
     if (source !== link.inbound) {
       if (replicaId !== (ring.memberAt(peer)?.replicaId ?? -1))
-        replica.fail('watermarks', `takes ${replica.nameOf(peer)} for the replica ${replicaId}`);
+        replica.fail(
+          'watermarks',
+          `tracks the writes of ${replica.nameOf(peer)} under replica id ${replicaId}, ` +
+            `but the ring gives that node ${ring.memberAt(peer)?.replicaId ?? 'none'}`,
+        );
       Object.assign(link, { inbound: source, watermark: 0, checkedWrites: 0 });
     }
     if (watermark === link.watermark || replicaId < 0) return;
@@ -65,8 +70,8 @@ export class WatermarksCheck implements ReplicaCheck {
       const write = writes[link.checkedWrites++]!;
       if (!ring.coordinatorsOf(write.partition).includes(core.self) || keys.hasWrite(replicaId, write))
         continue;
-      const claim = `claims all writes of ${replica.nameOf(peer)} up to ${watermark}`;
-      replica.fail('watermarks', `${claim}, but lacks the write ${write.seq} to ${write.key}`);
+      const claim = `claims to have all writes of ${replica.nameOf(peer)} up to sequence number ${watermark}`;
+      replica.fail('watermarks', `${claim}, but lacks number ${write.seq}, a write of key ${write.key}`);
     }
   }
 
@@ -78,7 +83,8 @@ export class WatermarksCheck implements ReplicaCheck {
       if (replica.ring.owns(peer, partition) && !replica.truth.hasStored(peer, key, state.seen))
         replica.fail(
           'in-sync',
-          `takes ${replica.nameOf(peer)} to be in sync, but it lacks ${key} at [${state.seen}]`,
+          `considers ${replica.nameOf(peer)} in sync, ` +
+            `although ${replica.nameOf(peer)} has not stored ${replica.keyText(key, state.seen)}`,
         );
     }
   }
@@ -90,10 +96,15 @@ export class WatermarksCheck implements ReplicaCheck {
     for (const { node, replicaId } of ring.state.members) {
       if (node === core.self) continue;
       const { isInSync, isBroken } = parts.streams.outbound[node]!;
-      if (!isInSync || isBroken) replica.fail('in-sync', `is not in sync with ${replica.nameOf(node)}`);
+      if (!isInSync || isBroken)
+        replica.fail('in-sync', `has not brought its peer ${replica.nameOf(node)} back in sync`);
       const latest = truth.writesOf(replicaId).at(-1)?.seq ?? 0;
       if (parts.streams.inbound[node]!.watermark < latest)
-        replica.fail('watermarks', `has not reached the write ${latest} of ${replica.nameOf(node)}`);
+        replica.fail(
+          'watermarks',
+          `has confirmed the writes of ${replica.nameOf(node)} only up to ` +
+            `sequence number ${parts.streams.inbound[node]!.watermark} of ${latest}`,
+        );
     }
   }
 }

@@ -23,16 +23,18 @@ export class ClientRetries implements InvariantMonitor<unknown, Message> {
   onMessage(node: RunningNode<unknown>, client: NodeId, message: Message): void {
     if (message.kind !== 'take' || !this.#cluster.isFaultFree) return;
     const fail = (what: string) =>
-      this.#cluster.fail({ invariant: 'client-retries', message: `${client} ${what}` });
+      this.#cluster.fail({ invariant: 'client-retries', message: `client ${client} ${what}` });
     for (const { id, claims } of message.items) {
       const last = this.#last.get(client);
       this.#last.set(client, { id, node: node.id, outcome: null });
       if (last?.id !== id || id === 1) continue;
       const isQuota = claims.some(({ limit }) => isLongLived(limit));
       if (isQuota && last.outcome !== 'unavailable')
-        fail('resent a request that may have been charged to a quota');
+        fail(
+          `resent request ${id}, which may already have been charged to a quota and could be charged twice`,
+        );
       if (!isQuota && last.node === node.id && this.#cluster.nodes.length > 2)
-        fail('retried without failing over');
+        fail(`retried request ${id} on ${node.id} again, instead of failing over to another node`);
     }
   }
 }

@@ -1,6 +1,7 @@
 /** The coordinator accounts for all tokens that gates can spend. */
 
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import type { Coordinator } from '../budget/coordinator.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
@@ -27,7 +28,9 @@ export class LeaseInvariants implements Monitor {
       for (const [key, permits] of session.held) held.set(key, (held.get(key) ?? 0) + permits);
     for (const [key, leased] of coordinator.leasedPermits()) {
       if (leased === (held.get(key) ?? 0)) continue;
-      const message = `${id} counts ${leased} permits of key ${key} as leased, but its gates hold ${held.get(key) ?? 0}`;
+      const message =
+        `the coordinator ${id} counts ${counted(leased, 'permit')} of key ${key} as leased, ` +
+        `but the leases in its sessions add up to ${held.get(key) ?? 0}`;
       this.#cluster.fail({ invariant: 'lease-accounting', message });
     }
   }
@@ -47,7 +50,9 @@ export class LeaseInvariants implements Monitor {
       // A coordinator that was paused decides for a time before its successor's sessions.
       if (session === null || sessions.get(id)?.number === session || this.#terms.get(session)! > term)
         continue;
-      const message = `${coordinatorId} granted permits while ${id} could still spend tokens of a lease that it does not count`;
+      const message =
+        `the coordinator ${coordinatorId} granted permits while the gate on ${id} could still spend tokens ` +
+        'from a lease that the coordinator does not count, so together they can exceed the limit';
       this.#cluster.fail({ invariant: 'token-exclusion', message, nodes: [id, coordinatorId] });
     }
   }

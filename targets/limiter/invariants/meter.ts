@@ -29,7 +29,7 @@ export function metering(cluster: ObservedCluster<LimiterNode>): InvariantMonito
       noteJournaled(program);
       const request = `${client} ${message.metered.id}`;
       if ((counts.get(program)?.get(request) ?? 0) > program.meterJournal.durable)
-        fail(id, `acknowledged a count of ${client} before it was synced`);
+        fail(id, `acknowledged a usage count from client ${client} before it was synced to disk`);
       counts.get(program)?.delete(request);
     },
     afterTurn({ program }) {
@@ -38,7 +38,8 @@ export function metering(cluster: ObservedCluster<LimiterNode>): InvariantMonito
     },
     eventually() {
       for (const { id, program } of cluster.nodes)
-        if (program !== null && counts.get(program)?.size) fail(id, 'has not acknowledged a count');
+        if (program !== null && counts.get(program)?.size)
+          fail(id, 'has journaled a usage count, but has not acknowledged it');
     },
   };
 }

@@ -1,5 +1,6 @@
 /** A node replies once to each request. Clients retry, so they do not notice a missing reply. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import type { Message } from '../messages.ts';
 import type { LimiterNode } from '../node.ts';
 
@@ -32,12 +33,12 @@ export function replies(cluster: ObservedCluster<LimiterNode>): InvariantMonitor
     onSend({ id, program }, _to, message) {
       const kind = REQUESTS[message.kind];
       if (kind !== undefined && count(program, kind, message, -1) < 0)
-        fail(id, `replied twice to a request of kind ${kind}`);
+        fail(id, `sent more replies to "${kind}" requests than it received requests`);
     },
     eventually() {
       for (const { id, program } of cluster.nodes)
         for (const [kind, left] of (program && open.get(program)) ?? [])
-          if (left > 0) fail(id, `has not replied to ${left} requests of kind ${kind}`);
+          if (left > 0) fail(id, `has not replied to ${counted(left, `"${kind}" request`)}`);
     },
   };
 }

@@ -24,7 +24,7 @@ export class PartitionConvergence<P> implements InvariantMonitor<P> {
     // A node that is down is a finding of its own.
     if (brokers.length < this.#cluster.nodes.length) return;
     if (controller === undefined) {
-      this.#cluster.fail({ invariant: 'partition-convergence', message: 'there is no controller' });
+      this.#cluster.fail({ invariant: 'partition-convergence', message: 'no controller has been elected' });
       return;
     }
     for (const state of controller.metadata.topics.flatMap(({ partitions }) => partitions)) {
@@ -48,11 +48,13 @@ export class PartitionConvergence<P> implements InvariantMonitor<P> {
     for (const broker of state.replicas) {
       const { log, committed = 0 } = replicaOn(broker) ?? {};
       const id = this.#idOf(broker);
-      if (log === undefined || !state.isr.includes(broker)) return `has ${id} outside its ISR`;
-      if (committed < goal) return `is committed up to ${committed} of ${goal} on ${id}`;
+      if (log === undefined || !state.isr.includes(broker))
+        return `has not taken its replica on ${id} back into the ISR`;
+      if (committed < goal)
+        return `has the high watermark ${committed} on ${id}, but the leader's log reaches offset ${goal}`;
       const stable = log.producers.lastStable(log.end);
       if (stable < goal && Number(this.#cluster.settings.transactionMs) <= SETTLING_TIMEOUT_MS_MAX)
-        return `has an open transaction at offset ${stable} on ${id}`;
+        return `has a transaction open at offset ${stable} on ${id}, which should have timed out`;
     }
     return undefined;
   }

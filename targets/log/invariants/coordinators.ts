@@ -9,6 +9,7 @@ import {
   Reader,
   type RunningNode,
 } from '../../../src/index.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import type { BatchHead, OffsetRecord, Producer } from '../batch.ts';
 import { GROUPS, TRANSACTIONS } from '../coordinators/coordinator.ts';
 import { groupOffset } from '../coordinators/groups.ts';
@@ -32,6 +33,12 @@ interface Attempt {
   /** The partitions that have committed its marker. */
   readonly marked: Set<number>;
   isComplete: boolean;
+}
+
+/** `open (epoch 3, 2 partitions)` */
+function stateText(state: Transaction | undefined): string {
+  if (state === undefined) return 'no state';
+  return `${state.status} (epoch ${state.producer.epoch}, ${counted(state.partitions.length, 'partition')})`;
 }
 
 export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
@@ -84,7 +91,10 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
   #onCommitted(partition: number, { head, records }: Batch): void {
     const problem = this.#batchProblem(partition, head);
     if (problem !== undefined)
-      this.#fail('transaction-protocol', `partition ${partition} has ${problem} at ${head.baseOffset}`);
+      this.#fail(
+        'transaction-protocol',
+        `at offset ${head.baseOffset}, partition ${partition} committed ${problem}`,
+      );
     const topic = this.#topicOf(partition);
     if (topic === GROUPS) this.#onGroupBatch(head, records);
     if (topic !== TRANSACTIONS) return;
@@ -95,7 +105,8 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
       if (!this.#transition(name, before, next))
         this.#fail(
           'transaction-protocol',
-          `${name} went from ${JSON.stringify(before)} to ${JSON.stringify(next)}`,
+          `the coordinator moved transactional id ${name} from ${stateText(before)} ` +
+            `to ${stateText(next)}, which two-phase commit does not allow here`,
         );
     }
   }
@@ -103,11 +114,14 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
   #batchProblem(partition: number, { kind, producer }: BatchHead): string | undefined {
     if (kind === 'data') return undefined;
     const attempt = this.#attemptOf(producer, kind === 'transactional' ? 0 : 1);
-    if (!attempt.partitions.includes(partition)) return 'a batch of a transaction that did not enlist it';
+    if (!attempt.partitions.includes(partition))
+      return 'a batch of a transaction to which the partition was never added';
     if (kind === 'transactional')
-      return attempt.marked.has(partition) ? 'a record of a transaction that has ended' : undefined;
+      return attempt.marked.has(partition) ? 'a record of a transaction that had already ended' : undefined;
     attempt.marked.add(partition);
-    return attempt.commits === (kind === 'commit') ? undefined : `an undecided ${kind} marker`;
+    return attempt.commits === (kind === 'commit')
+      ? undefined
+      : `a transaction's ${kind} marker, although the coordinator had not decided to ${kind}`;
   }
 
   /** Applies the transition, and returns whether two-phase commit allows it. */
@@ -157,7 +171,8 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
       if (next.generation !== generation && !isHandover)
         this.#fail(
           'group-protocol',
-          `${name} went from ${offset} in generation ${generation} to ${JSON.stringify(next)}`,
+          `the consumer offset of ${name} went from ${offset} in generation ${generation} to ` +
+            `${next.offset} in generation ${next.generation}, but a handover must keep the offset and add one to the generation`,
         );
     }
   }
@@ -181,21 +196,26 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
     if (request.kind === 'commit' && reply.kind === 'done')
       return request.offsets.every((each) => this.#isWritten(request.group, each))
         ? undefined
-        : 'precedes the write';
+        : 'was sent before the offsets were committed to the log';
     if (request.kind === 'enlist' && reply.kind === 'done') {
       const { partitions } = this.#attemptOf(request.producer);
-      return request.partitions.every((each) => partitions.includes(each)) ? undefined : 'precedes the write';
+      return request.partitions.every((each) => partitions.includes(each))
+        ? undefined
+        : "was sent before the transaction's new partitions were committed to the log";
     }
     if (request.kind === 'mark' && reply.kind === 'done')
       return this.#attemptOf(request.producer, 1).marked.has(request.partition)
         ? undefined
-        : 'precedes the marker';
+        : 'was sent before the transaction marker was committed';
     if (request.kind === 'end' && reply.kind === 'producer') return this.#endProblem(request, reply.producer);
-    if (request.kind !== 'claim' || reply.kind !== 'producer') return `is of the kind ${reply.kind}`;
+    if (request.kind !== 'claim' || reply.kind !== 'producer')
+      return `has the unexpected kind "${reply.kind}"`;
     const { id, epoch } = reply.producer;
     if (request.name !== '') {
       const known = this.#transactions.get(request.name)?.producer;
-      return known?.id === id && known.epoch >= epoch ? undefined : 'precedes the write';
+      return known?.id === id && known.epoch >= epoch
+        ? undefined
+        : 'was sent before the producer epoch was committed to the log';
     }
     if (id <= 0 || this.#idempotentIds.has(id)) return `reuses the producer id ${id}`;
     this.#idempotentIds.add(id);
@@ -220,11 +240,12 @@ export class CoordinatorModel implements InvariantMonitor<LogNode, Message> {
       const key = `${group}/${partition} ${generation}`;
       const owner = this.#owners.get(key) ?? member;
       this.#owners.set(key, owner);
-      if (!wants.includes(partition)) return `assigns partition ${partition}, which is not subscribed`;
+      if (!wants.includes(partition))
+        return `assigns partition ${partition}, to which the consumer has not subscribed`;
       if (owner !== member)
-        return `assigns generation ${generation} of partition ${partition}, which ${owner} has`;
+        return `assigns partition ${partition}, which the consumer ${owner} already owns in the same generation ${generation}`;
       if (!this.#isWritten(group, each))
-        return `assigns partition ${partition} at an offset that is not stored`;
+        return `assigns partition ${partition} at offset ${each.offset}, which the group has not committed`;
     }
     return undefined;
   }

@@ -142,7 +142,8 @@ export class History {
     if (history.highWatermark !== committed)
       this.diverge(
         state.partition,
-        `is committed up to ${committed} in a log that conflicts with its history`,
+        `has a leader in epoch ${state.epoch} that committed up to offset ` +
+          `${committed} in a log that conflicts with the records committed before`,
       );
   }
 

@@ -14,9 +14,9 @@ export function housekeeping(cluster: ObservedCluster<LogNode>): InvariantMonito
         for (const replica of program?.replicas ?? []) {
           const { partition, leader, replicas } = replica.state;
           const fail = (invariant: string, problem: string) =>
-            cluster.fail({ invariant, message: `partition ${partition} ${problem}`, nodes: [id] });
+            cluster.fail({ invariant, message: `on ${id}, partition ${partition} ${problem}`, nodes: [id] });
           if (isAllUp && leader !== replicas[0])
-            fail('leader-balance', 'is not led by its preferred replica');
+            fail('leader-balance', 'is not led by its preferred replica, although all brokers are up');
           if (cleaned.has(replica)) continue;
           const problem = replica.isCompacted ? compactionProblem(replica) : retentionProblem(replica);
           if (problem === undefined) cleaned.add(replica);
@@ -31,10 +31,12 @@ function retentionProblem({ log, env, settings }: Replica): string | undefined {
   const [first] = log.segments;
   if (first === undefined || log.start === log.end) return undefined;
   if (retentionBytes > 0 && log.bytes - first.dataBytes >= retentionBytes)
-    return `retains ${log.bytes} bytes`;
+    return `retains ${log.bytes} bytes, although its retention limit is ${retentionBytes} bytes`;
   // A producer's clock may have been ahead.
   const expiresSoon = first.index.latestMs + retentionMs < env.now() + SETTLING_TIMEOUT_MS_MAX / 10;
-  return retentionMs > 0 && expiresSoon ? `retains the expired records at ${log.start}` : undefined;
+  return retentionMs > 0 && expiresSoon
+    ? `retains the segment at offset ${log.start}, although its retention time of ${retentionMs} ms is over`
+    : undefined;
 }
 
 /** At most half of the full segments' bytes stay uncompacted. */
@@ -45,5 +47,7 @@ function compactionProblem({ log }: Replica): string | undefined {
     if (cleanTo > 0) clean += dataBytes;
     else if (end <= stable) dirty += dataBytes;
   }
-  return dirty > clean ? `has ${dirty} bytes to compact, and only ${clean} compacted` : undefined;
+  return dirty > clean
+    ? `has ${dirty} uncompacted and ${clean} compacted bytes, but at most half should stay uncompacted`
+    : undefined;
 }

@@ -61,7 +61,7 @@ class PartitionLeaders {
       epochs.set(epoch, { leader: id, committed: replica.committed });
     } else if (known.leader === id) known.committed = Math.max(known.committed, replica.committed);
     else {
-      const message = `${known.leader} and ${id} both led partition ${partition} in epoch ${epoch}`;
+      const message = `${known.leader} and ${id} both led partition ${partition} in leader epoch ${epoch}`;
       this.#cluster.fail({ invariant: 'single-partition-leader', message, nodes: [known.leader, id] });
     }
   }
@@ -76,8 +76,9 @@ class PartitionLeaders {
     for (const [epoch, { leader, committed }] of epochs) {
       if (epoch > state.epoch || committed <= log.end) continue;
       const message =
-        `${id} leads partition ${state.partition} in epoch ${state.epoch} with a log that ends at ${log.end}, ` +
-        `but ${leader} committed up to ${committed} in epoch ${epoch}`;
+        `${id} became leader of partition ${state.partition} in epoch ${state.epoch} without all ` +
+        `committed records: its log ends at offset ${log.end}, ` +
+        `but ${leader} had committed up to offset ${committed} in epoch ${epoch}`;
       this.#cluster.fail({ invariant: 'partition-completeness', message, nodes: [id, leader] });
     }
   }

@@ -80,7 +80,8 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
         this.#fail(
           'durable-log',
           partition,
-          `was synced up to ${synced}, but recovered to ${replica.log.end}`,
+          `lost records when ${id} restarted: its log was synced up to offset ${synced}, ` +
+            `but was recovered only up to offset ${replica.log.end}`,
         );
     }
     return { replica, diskLosses, leader: null, end: 0, lastEpoch: 0, committed: 0, batches: [] };
@@ -94,7 +95,9 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     const isElected = leader !== null && leader !== view.leader;
     const batches = isElected && !history.onElected(replica, leader) ? undefined : history.logOf(replica);
     if (batches === undefined) {
-      const problem = `has a log up to ${log.end} in epoch ${log.lastEpoch}, or a leader, unknown so far`;
+      const problem =
+        `has a replica whose log (end offset ${log.end}, last epoch ${log.lastEpoch}) is no ` +
+        `prefix of any leader's log${isElected ? ', or a second leader in one epoch' : ''}`;
       this.#history.diverge(state.partition, problem);
       return;
     }
@@ -104,7 +107,14 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     const last = indexAt(batches, committed - 1);
     const isCommitted = committed === 0 || batches[last] === history.committed[last];
     if (committed > log.end || log.synced > log.end || (leader === null && !isCommitted))
-      this.#fail('partition-history', state.partition, `is wrongly committed up to ${committed}`);
+      this.#fail(
+        'partition-history',
+        state.partition,
+        committed > log.end || log.synced > log.end
+          ? `has a replica whose high watermark (${committed}) or synced ` +
+              `offset (${log.synced}) is beyond its log end offset (${log.end})`
+          : `has a follower with the high watermark ${committed}, but its records below that offset are not the committed ones`,
+      );
     view.leader = leader;
     view.end = log.end;
     view.lastEpoch = log.lastEpoch;
@@ -129,7 +139,9 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
       const { id, diskLosses } = this.#cluster.nodes[broker - 1]!;
       const synced = this.#views.get(id)![partition]?.replica.log.synced ?? 0;
       if (synced >= highWatermark || diskLosses > 0 || this.#damaged.has(id)) continue;
-      const problem = `is committed up to ${highWatermark}, but ${id} can be elected with ${synced} on disk`;
+      const problem =
+        `is committed up to offset ${highWatermark}, but ${id} is eligible to become its leader ` +
+        `with a log synced only up to offset ${synced}, which would lose committed records`;
       this.#fail('durable-log', partition, problem);
     }
   }
@@ -143,7 +155,11 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     if (view === undefined || to >= view.end) return;
     const index = indexAt(view.batches, to);
     if (view.batches[index] === this.#history.of(partition).ofEpoch(view.replica.state.epoch)?.[index])
-      this.#fail('partition-history', partition, `is truncated at ${to}, where it matches its leader`);
+      this.#fail(
+        'partition-history',
+        partition,
+        `was truncated to offset ${to} on ${id}, although the records there match the leader's log`,
+      );
   }
 
   onSend({ program }: Node, _to: NodeId, message: Message): void {
@@ -158,7 +174,11 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
       if (item.epoch !== replica.state.epoch) continue;
       if (item.kind === 'append') this.#checkAppend(replica, item);
       else if (item.kind === 'append-ack' && item.synced > replica.log.synced)
-        this.#fail('durable-log', item.partition, `is acknowledged up to ${item.synced} before it is synced`);
+        this.#fail(
+          'durable-log',
+          item.partition,
+          `has a follower that acknowledged up to offset ${item.synced}, but had synced only up to offset ${replica.log.synced}`,
+        );
     }
   }
 
@@ -168,7 +188,8 @@ export class ReplicaLogs implements InvariantMonitor<LogNode, Message> {
     if (batches.length === 0 || !this.#history.follows(partition)) return;
     const history = this.#history.of(partition);
     const end = this.#served.check({ history, log: history.ofEpoch(epoch) ?? [], from, bytes: batches });
-    if (typeof end === 'string') this.#fail('served-batches', partition, `replicates ${end}`);
+    if (typeof end === 'string')
+      this.#fail('served-batches', partition, `has a leader that sent a follower ${end}`);
   }
 
   #fail(invariant: string, partition: number, problem: string): void {

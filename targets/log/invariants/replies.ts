@@ -13,6 +13,8 @@ import { ServedBatches } from './served-batches.ts';
 type Of<Kind extends Request['kind']> = Extract<Request, { readonly kind: Kind }>;
 type Node = RunningNode<LogNode>;
 
+const OUTCOMES = { open: 'still open', commit: 'committed', abort: 'aborted' } as const;
+
 interface Pending {
   readonly from: NodeId;
   readonly request: Request;
@@ -69,7 +71,10 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     const copies = pending.get(id) ?? [];
     const [first] = copies;
     if (first === undefined) {
-      this.#cluster.fail({ invariant: 'one-reply', message: `${to} got a second reply: ${reply.kind}` });
+      this.#cluster.fail({
+        invariant: 'one-reply',
+        message: `a broker sent ${to} a "${reply.kind}" reply to a request that was not pending`,
+      });
       return;
     }
     // It is unknown which copy is answered. The first permits the most.
@@ -82,7 +87,7 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       return;
     const problem = this.#problemOf(program, first, reply);
     if (problem === undefined) return;
-    const text = `the reply to a ${first.request.kind} request of ${to} ${problem}`;
+    const text = `the reply to ${to}'s "${first.request.kind}" request ${problem}`;
     this.#cluster.fail({ invariant: 'valid-reply', message: text });
   }
 
@@ -93,7 +98,9 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       // A deposed coordinator may have outdated state.
       const isCurrent = this.#cluster.isFaultFree && broker.metadata.topics.every(isInFirstEpoch);
       if (reply.why !== 'fenced' || request.kind === 'produce' || !isCurrent) return undefined;
-      return this.#coordinators.isSuperseded(request) ? undefined : 'is fenced without cause';
+      return this.#coordinators.isSuperseded(request)
+        ? undefined
+        : 'rejects it as fenced, although its epoch and generation are current';
     }
     if (request.kind === 'produce' && reply.kind === 'produced')
       return this.#produceProblem(broker, request, reply.offset);
@@ -106,7 +113,10 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
         reply.start <= reply.at &&
         reply.at <= reply.end &&
         reply.end <= highWatermark;
-      return isOrdered ? undefined : 'has offsets outside the committed log';
+      return isOrdered
+        ? undefined
+        : `has the offsets ${reply.start} (start), ${reply.at} (found) and ${reply.end} (end), ` +
+            `which should ascend from the log start to at most the high watermark ${highWatermark}`;
     }
     return this.#coordinators.replyProblem(request, reply);
   }
@@ -116,13 +126,17 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
     { partition, acks, batch }: Of<'produce'>,
     offset: number,
   ): string | undefined {
-    if (acks === 'none') return 'was not asked for';
+    if (acks === 'none') return 'was sent despite acks=none';
     if (acks === 'leader')
-      return offset < broker.replica(partition)!.log.synced ? undefined : 'precedes the write of its batch';
+      return offset < broker.replica(partition)!.log.synced
+        ? undefined
+        : `acknowledges offset ${offset} of partition ${partition} before the leader has synced it`;
     const { committed } = this.#history.of(partition);
     const found = committed[indexAt(committed, offset)];
     const isThere = found?.head.baseOffset === offset && found.checksum === checksumAt(batch, 0);
-    return isThere ? undefined : `has offset ${offset}, where the batch is not committed`;
+    return isThere
+      ? undefined
+      : `acknowledges its batch at offset ${offset} of partition ${partition}, but the batch is not committed there`;
   }
 
   #fetchProblem(
@@ -133,7 +147,7 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
   ): string | undefined {
     const { positions, bytesMax } = request;
     if (partitions.length === 0 && positions.some(({ offset }, i) => offset < ends[i]!))
-      return 'is empty before the end of the log';
+      return 'is empty, although committed records follow the requested offset';
     let bytes = 0;
     for (const fetched of partitions) {
       const { length } = fetched.batches;
@@ -142,10 +156,10 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
       if (length === 0 && offset < broker.replica(fetched.partition)!.log.start) continue;
       if (length === 0) return `has no batch for partition ${fetched.partition}`;
       if (bytes >= bytesMax || (bytes + length > bytesMax && readHead(fetched.batches).size < length))
-        return `exceeds ${bytesMax} bytes`;
+        return `exceeds the requested limit of ${bytesMax} bytes`;
       bytes += length;
       const problem = this.#batchesProblem(request, fetched);
-      if (problem !== undefined) return `has ${problem} in partition ${fetched.partition}`;
+      if (problem !== undefined) return `for partition ${fetched.partition} returns ${problem}`;
     }
     return undefined;
   }
@@ -161,7 +175,9 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
         (each) => each.producer === producer.id && each.first <= baseOffset && baseOffset < each.last,
       );
       if (outcome !== (isListed ? 'abort' : 'commit'))
-        problem = `the wrong outcome for the transaction at ${baseOffset} (${outcome})`;
+        problem =
+          `the batch at offset ${baseOffset} as ${isListed ? 'aborted' : 'committed'} data, ` +
+          `but its transaction is ${OUTCOMES[outcome]}`;
     };
     const end = this.#served.check({ history, log: history.committed, from, bytes, onOriginal });
     return typeof end === 'string' ? end : problem;
@@ -175,7 +191,7 @@ export class Replies implements InvariantMonitor<LogNode, Message> {
         if (request.kind === 'produce' && request.acks === 'none') continue;
         // A deposed coordinator drops the responses that it was delaying.
         if (request.kind === 'member' && !program.metadata.topics.every(isInFirstEpoch)) continue;
-        const message = `a ${request.kind} request of ${from} has no reply`;
+        const message = `${id} has not replied to ${from}'s "${request.kind}" request`;
         this.#cluster.fail({ invariant: 'one-reply', message, nodes: [id] });
       }
     }

@@ -27,7 +27,8 @@ export class ServedBatches {
     let end = from;
     for (let at = 0; at < bytes.length; ) {
       const original = log[index];
-      if (original === undefined) return `a batch at ${end}, which is beyond the log`;
+      if (original === undefined)
+        return `a batch at offset ${end}, which is beyond the offsets that may be served`;
       const checksum = checksumAt(bytes, at);
       if (checksum === original.checksum) {
         onOriginal?.(original);
@@ -37,14 +38,15 @@ export class ServedBatches {
         continue;
       }
       const head = readHead(bytes, at);
-      if (head.baseOffset > end || endOf({ head }) <= end) return `a batch at ${head.baseOffset} for ${end}`;
+      if (head.baseOffset > end || endOf({ head }) <= end)
+        return `a batch that starts at offset ${head.baseOffset} in place of the one with offset ${end}`;
       end = endOf({ head });
       index = indexAt(log, end);
       const verified = this.#verified.get(original) ?? new Set();
       if (!verified.has(checksum)) {
         const sources = log.slice(indexAt(log, head.baseOffset), index);
         const problem = this.#compactionProblem(history, head, recordsOf(bytes, at), sources);
-        if (problem !== undefined) return `a batch at ${head.baseOffset} that ${problem}`;
+        if (problem !== undefined) return `a batch at offset ${head.baseOffset} that ${problem}`;
         this.#verified.set(original, verified.add(checksum));
       }
       at += head.size;
@@ -66,23 +68,25 @@ export class ServedBatches {
     for (const source of sources) {
       const { baseOffset, epoch, kind, timeMs } = source.head;
       const isExpired = timeMs < history.latestMs - this.#tombstoneMs;
-      if (epoch !== head.epoch) return `has epoch ${head.epoch} instead of ${epoch}`;
-      if (source.outcome === 'open') return `covers the open transaction at ${baseOffset}`;
+      if (epoch !== head.epoch) return `has leader epoch ${head.epoch} instead of ${epoch}`;
+      if (source.outcome === 'open') return `compacts the open transaction at offset ${baseOffset}`;
       if (kind === 'commit' || kind === 'abort') {
-        if (!isExpired) return `lacks the recent marker at ${baseOffset}`;
+        if (!isExpired) return `lacks the unexpired transaction marker at offset ${baseOffset}`;
       } else if (source.records.length === 0) return 'differs from the one appended';
       for (const record of source.records) {
         const { offset, value } = record;
         if (offset < head.baseOffset || source.outcome === 'abort') continue;
         if (records[next]?.offset === offset) {
-          if (!isSameRecord(records[next++]!, record)) return `has a changed record at ${offset}`;
+          if (!isSameRecord(records[next++]!, record)) return `has a changed record at offset ${offset}`;
           if (head.timeMs < timeMs || !isSameWindow(head.timeMs, timeMs, this.#tombstoneMs))
-            return `has the wrong age for its record at ${offset}`;
+            return `has the wrong timestamp for its record at offset ${offset}`;
         } else if (!(value === null && isExpired) && !isSuperseded(history, record))
-          return `lacks the live record at ${offset}`;
+          return `lacks the record at offset ${offset}, which is the latest of its key`;
       }
     }
-    return next < records.length ? `has an aborted or unknown record at ${records[next]!.offset}` : undefined;
+    return next < records.length
+      ? `has an aborted or unknown record at offset ${records[next]!.offset}`
+      : undefined;
   }
 }
 

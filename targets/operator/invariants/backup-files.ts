@@ -41,7 +41,8 @@ export class BackupFiles implements InvariantMonitor<OperatorNode, Message>, Cha
     const { file } = message;
     if (node.durableSize(file) === node.files().get(file))
       this.#acknowledged.push({ node, diskLosses: node.diskLosses, file });
-    else this.#fail(`${node.id} acknowledged ${file} before it was durable`, [node.id]);
+    else
+      this.#fail(`${node.id} acknowledged the backup file ${file} before it was synced to disk`, [node.id]);
   }
 
   /** Only a change of its backup can release a file, so it must still exist just before that. */
@@ -50,7 +51,8 @@ export class BackupFiles implements InvariantMonitor<OperatorNode, Message>, Cha
   }
 
   eventually(): void {
-    if (this.#pendingReads > 0 && this.#cluster.isFaultFree) this.#fail('a read of a file was ignored', []);
+    if (this.#pendingReads > 0 && this.#cluster.isFaultFree)
+      this.#fail('a request to read a backup file has no reply', []);
   }
 
   atEnd(): void {
@@ -63,7 +65,7 @@ export class BackupFiles implements InvariantMonitor<OperatorNode, Message>, Cha
     );
     for (const { node, file } of this.#acknowledged)
       if (node.durableSize(file) === null)
-        this.#fail(`${node.id} deleted ${file}, which is needed`, [node.id]);
+        this.#fail(`${node.id} deleted the file ${file}, which a backup still needs`, [node.id]);
   }
 
   #isNeeded(file: string): boolean {

@@ -37,8 +37,7 @@ export function convergence(cluster: Cluster, changes: Changes): Monitor[] {
   const goal = (invariant: string, promises: () => readonly Promises[]): Monitor => ({
     eventually() {
       const broken = promises().map(brokenPromise).find(Boolean);
-      if (broken !== undefined)
-        cluster.fail({ invariant, message: `it is untrue that ${broken}`, nodes: [] });
+      if (broken !== undefined) cluster.fail({ invariant, message: `a goal is unmet: ${broken}`, nodes: [] });
     },
   });
   const databases = () => changes.ofKind<DatabaseCluster>(KIND.cluster);
@@ -77,8 +76,8 @@ function settled(database: DatabaseCluster, { isFaultFree }: Cluster, changes: C
   const { name, generation } = database.metadata;
   const { reason = '', observedGeneration } = database.status?.conditions?.[0] ?? {};
   return {
-    [`the status of ${name} is up to date`]: observedGeneration === generation,
-    [`${name} is done with ${reason}`]:
+    [`the status of database ${name} must reflect its latest spec`]: observedGeneration === generation,
+    [`database ${name} must leave the transient state ${reason}`]:
       !TRANSIENT.includes(reason) || !(isFaultFree || isHealthy(database, changes)),
   };
 }
@@ -88,8 +87,8 @@ function backedUp(database: DatabaseCluster, changes: Changes): Promises {
   const backups = partsOf<Backup>(changes, KIND.backup, database);
   const { length } = backups.filter(isScheduled);
   return {
-    [`all backups of ${metadata.name} are complete`]: backups.every(isComplete),
-    [`${metadata.name} keeps its scheduled backups, and no more`]:
+    [`every backup of database ${metadata.name} must complete`]: backups.every(isComplete),
+    [`database ${metadata.name} must keep 1 to ${spec!.backups?.keep} scheduled backups, but has ${length}`]:
       spec!.backups === undefined || (length > 0 && length <= spec!.backups.keep),
   };
 }
@@ -108,11 +107,16 @@ function migrated(database: DatabaseCluster, changes: Changes): Promises[] {
     const isDue =
       isReversible(migration, backups) && earlier.filter(isComplete).length === migration.spec!.version - 1;
     return {
-      [`${name} has finished, or has to wait`]: isFinished(migration, database) || (isWaiting && !isDue),
+      [`the migration ${name} must finish, unless it waits for a precondition`]:
+        isFinished(migration, database) || (isWaiting && !isDue),
     };
   });
   return [
-    { [`the migrations in the spec of ${metadata.name} exist`]: (spec!.migrations ?? []).every(exists) },
+    {
+      [`each migration in the spec of database ${metadata.name} must be created`]: (
+        spec!.migrations ?? []
+      ).every(exists),
+    },
     ...progress,
   ];
 }
@@ -121,7 +125,7 @@ function orphansExplained(changes: Changes): Promises {
   const names = changes.ofKind(KIND.cluster).map(databaseOf);
   const requests = [...changes.ofKind(KIND.backup), ...changes.ofKind(KIND.migration)];
   return {
-    'requests for a missing database have a status': requests.every(
+    'a backup or migration of a missing database must get a status': requests.every(
       (each) => each.status !== undefined || names.includes(databaseOf(each)),
     ),
   };
@@ -136,11 +140,11 @@ function containersAndVolumes({ nodes, isFaultFree }: Cluster, changes: Changes)
     .flatMap((node) => [...node.files().keys()])
     .filter((name) => name.startsWith('volume-'));
   return {
-    'each kubelet runs just the pods of its node': nodes.every(
+    'each kubelet must run exactly the pods that are bound to its node': nodes.every(
       ({ id, program }) =>
         program === null || program.status().pods === pods.filter(({ spec }) => spec?.nodeName === id).length,
     ),
-    'each volume has a claim':
+    'a volume without a claim must be deleted':
       !isFaultFree || volumes.every((name) => claims.some((uid) => name.includes(uid))),
   };
 }
@@ -161,7 +165,9 @@ function vaultCleared(
       (name) => initial!.includes(name) && !locations.some((each) => name.startsWith(each)),
     );
     const isSwept = serving().some(({ spec }) => spec!.backups !== undefined);
-    return [{ [`the file ${left} belongs to a backup`]: left === undefined || !isSwept }];
+    return [
+      { [`the file ${left}, which belongs to no backup, must be deleted`]: left === undefined || !isSwept },
+    ];
   };
 }
 
@@ -173,6 +179,11 @@ function quiet(cluster: Cluster): () => Promises[] {
     if (!leader) return [];
     const now = leader.apiGroup.lastApplied - leader.registry.revision;
     if (now !== wasted) [wasted, sinceMs] = [now, cluster.timeMs];
-    return [{ 'futile writes have ceased': cluster.timeMs - sinceMs >= QUIET_MS || !cluster.isFaultFree }];
+    return [
+      {
+        'API writes that are rejected or change nothing must stop':
+          cluster.timeMs - sinceMs >= QUIET_MS || !cluster.isFaultFree,
+      },
+    ];
   };
 }

@@ -19,14 +19,17 @@ export function fencing(cluster: ObservedCluster<OperatorNode>): InvariantMonito
       const { change, fence, by } = call;
       if (fence === null) {
         if (by.startsWith('operator@') && !needsNoLease(change))
-          fail(`a ${change.kind} of ${by} has no fence`);
+          fail(`${by} sent a "${change.kind}" request without the fencing token of its leader lease`);
         return;
       }
       const lease = registry.get({ kind: KIND.lease, namespace: NAMESPACE, name: fence.lease });
       const spec = lease.kind === 'object' ? lease.object.spec : undefined;
       const isHeld = spec?.holderIdentity === fence.holder && spec.leaseTransitions === fence.transitions;
       if (!isHeld && latestWrite.result.kind !== 'rejection')
-        fail(`a ${change.kind} of the deposed ${fence.holder} was not fenced`);
+        fail(
+          `the API server accepted a "${change.kind}" request from ${fence.holder} ` +
+            'under a leader lease that had ended, instead of fencing it',
+        );
     },
   };
 }

@@ -32,7 +32,7 @@ export function invariants(cluster: ObservedCluster<OperatorNode>): Monitor[] {
     if (program.role() !== 'leader') return;
     const other = cluster.nodes.find((node) => node.id !== id && node.program?.role() === 'leader');
     if (other === undefined) return;
-    const message = `the operators on ${id} and ${other.id} both hold the leader lease`;
+    const message = `the operators on ${id} and ${other.id} both act as the holder of the leader lease, which only one may hold`;
     cluster.fail({ invariant: 'single-operator', message, nodes: [id, other.id] });
   };
   const changes = new Changes();

@@ -24,7 +24,7 @@ export class ObjectRules implements ChangeListener {
   }
 
   onEvent({ type, object }: WatchEvent, old: KubeObject | undefined): void {
-    this.#check(`${type} ${keyOf(refOf(object))}`, {
+    this.#check(`the ${type} event of ${keyOf(refOf(object))}`, {
       'an object is added once and deleted once': (type === 'ADDED') === (old === undefined),
       ...(type === 'MODIFIED' && old !== undefined && this.#update(object, old)),
     });
@@ -37,14 +37,14 @@ export class ObjectRules implements ChangeListener {
       const [before, now] = [(old as Lease).spec!, (object as Lease).spec!];
       const terms = now.leaseTransitions - before.leaseTransitions;
       return {
-        'a new holder of the lease has the next term':
+        'a new holder of the leader lease increments leaseTransitions by one':
           terms === 1 || (terms === 0 && now.holderIdentity === before.holderIdentity),
       };
     }
     if (!isFaultFree) return {};
     if (object.kind === KIND.pod) {
       const isLost = (object as Pod).status?.conditions?.[0]?.reason === 'NodeLost';
-      return { 'no node is lost without a fault': !isLost || nodeGraceMs < SILENCE_MS };
+      return { 'no pod is marked NodeLost in a run without faults': !isLost || nodeGraceMs < SILENCE_MS };
     }
     if (object.kind !== KIND.backup || !isComplete(object as Backup)) return {};
     const { location, pieces, bytes } = (object as Backup).status!;
@@ -63,15 +63,15 @@ export class ObjectRules implements ChangeListener {
     const uids = new Set(objects.map(({ metadata }) => metadata.uid));
     const isOrphan = ({ metadata: { ownerReferences: owners = [] } }: KubeObject) =>
       owners.length > 0 && !owners.some(({ uid }) => uids.has(uid));
-    this.#check(`revision ${registry.revision}`, {
-      'the events add up to the objects': registry.list([]).length === objects.length,
-      'orphans are garbage collected': objects.filter(isOrphan).every(isDeleted),
+    this.#check(`the API server's state at revision ${registry.revision}`, {
+      'replaying the watch events yields the stored objects': registry.list([]).length === objects.length,
+      'an object whose owners are gone is garbage collected': objects.filter(isOrphan).every(isDeleted),
     });
   }
 
   #check(what: string, promises: Promises): void {
     const broken = brokenPromise(promises);
     if (broken !== undefined)
-      this.#cluster.fail({ invariant: 'object-rules', message: `${what} breaks a rule: ${broken}` });
+      this.#cluster.fail({ invariant: 'object-rules', message: `${what} breaks the rule that ${broken}` });
   }
 }

@@ -23,19 +23,29 @@ import {
 export function safeSteps(cluster: ObservedCluster<OperatorNode>): InvariantMonitor<OperatorNode> {
   const checked = new WeakSet<Plan>();
   return {
-    afterTurn({ program: { operator } }) {
+    afterTurn({ id, program: { operator } }) {
       for (const plan of operator?.plans.values() ?? []) {
         const { seen, step } = plan;
         if (step === null || checked.has(plan)) continue;
         checked.add(plan);
         const broken = brokenPromise(stepPromises(seen, step));
         if (broken === undefined) continue;
-        const { name, resourceVersion } = seen.cluster.metadata;
-        const message = `the step (${step.kind}) of ${name} at revision ${resourceVersion} breaks a rule: ${broken}`;
+        const { name } = seen.cluster.metadata;
+        const message =
+          `reconciling database ${name}, the operator on ${id} decided to ${stepText(step)}, ` +
+          `against the rule that ${broken}`;
         cluster.fail({ invariant: 'justified-step', message });
       }
     },
   };
+}
+
+/** `delete Pod main-0` */
+function stepText(step: Step): string {
+  if ('member' in step) return `${step.kind === 'join' ? 'add' : 'remove'} the voter ${step.member}`;
+  const object = `${step.object.kind} ${step.object.metadata.name}`;
+  if (step.kind === 'replace') return `update the ${step.part} of ${object}`;
+  return `${step.kind === 'back-up' || step.kind === 'migrate' ? 'run' : step.kind} ${object}`;
 }
 
 function stepPromises(seen: Observed, step: Step): Promises {
@@ -53,9 +63,9 @@ function stepPromises(seen: Observed, step: Step): Promises {
   if (!('member' in step)) return objectStep(seen, step);
   const others = reportedVoters(members).filter((each) => each !== step.member);
   return {
-    'desired members join, and only others retire':
+    'only desired members are added, and only others are removed':
       cluster.status!.members!.includes(step.member) === (step.kind === 'join'),
-    'a retirement leaves a quorum': step.kind === 'join' || hasQuorum(members, others),
+    'the remaining voters have a ready quorum': step.kind === 'join' || hasQuorum(members, others),
   };
 }
 
@@ -64,8 +74,8 @@ function rosterChange({ cluster, unhealthyMs }: Observed, { status: next = {} }:
   const added = next.members?.find((each) => !desired.includes(each));
   const removed = desired.find((each) => !next.members?.includes(each));
   return {
-    'no name is used twice': added === undefined || Number(added.split('-').at(-1)) >= nextOrdinal,
-    'a member leaves only if it is surplus, or has been unhealthy for long':
+    "a member's name is never reused": added === undefined || Number(added.split('-').at(-1)) >= nextOrdinal,
+    'a member leaves only if it is surplus, or has been unhealthy for replaceAfterSeconds':
       removed === undefined ||
       desired.length > spec!.size ||
       (unhealthyMs.get(removed) ?? 0) >= 1000 * spec!.replaceAfterSeconds,
@@ -104,19 +114,24 @@ function objectStep(seen: Observed, step: Step & { readonly object: unknown }): 
   }
   if (object.kind !== KIND.claim) return {};
   const used = [...rosterOf(cluster), ...members.map(({ name }) => name)];
-  return { 'a volume lives as long as its member': !used.includes(memberOfClaim(object)) };
+  return {
+    'a volume is kept while its member belongs to the database': !used.includes(memberOfClaim(object)),
+  };
 }
 
 function keyStep({ cluster, members, secret }: Observed, step: Step, object: KubeObject): Promises {
   const [old, next] = [keysIn(secret), keysIn(object)];
   if (step.kind === 'delete') return { 'only a malformed secret is deleted': old === undefined };
   if (old === undefined)
-    return { 'a database is closed until it is restored': next!.isOpen !== awaitsRestore(cluster) };
+    return {
+      'a database is closed to clients exactly while it awaits its restore':
+        next!.isOpen !== awaitsRestore(cluster),
+    };
   const hasLoaded = (name: string) => members.some((each) => each.name === name && each.stage === old.stage);
   return {
-    'no member is shown a key that it rejects':
+    'members accept the key in use throughout a key rotation':
       old.accepted.includes(next!.shown) && next!.accepted.includes(old.shown),
-    'each phase of a rotation waits for all members':
+    'each phase of a key rotation waits for all members':
       next!.isOpen !== old.isOpen || rosterOf(cluster).every(hasLoaded),
   };
 }

@@ -1,5 +1,6 @@
 /** Watches deliver exactly the events that were asked for, promptly, and informers mirror the objects. */
 import type { InvariantMonitor, NodeId, ObservedCluster, RunningNode } from '../../../src/index.ts';
+import { valueText } from '../../shared/invariants/wording.ts';
 import { type KubeObject, NAMESPACE, revisionOf } from '../api/objects.ts';
 import type { ApiResponse } from '../api/requests.ts';
 import { KIND } from '../databases.ts';
@@ -65,11 +66,14 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
   #problemWith(result: ApiResponse, watch: Watch, revision: number): string | null {
     if (result.kind !== 'events') return null;
     const { events, next } = result;
-    if (next < watch.from || next > Math.max(revision, watch.from)) return `continues at ${next}`;
+    if (next < watch.from || next > Math.max(revision, watch.from))
+      return `was told to resume at revision ${next}, although the API server is at revision ${revision}`;
     const known = this.#changes.events;
     const actual = events.map(({ object }) => revisionOf(object)).filter((each) => known.has(each));
     const expected = this.#revisions(watch, watch.from, next);
-    return actual.join() === expected.join() ? null : `has the revisions [${actual}], not [${expected}]`;
+    return actual.join() === expected.join()
+      ? null
+      : `received the revisions ${valueText(actual)}, but should have received ${valueText(expected)}`;
   }
 
   #revisions({ kinds }: Watch, after: number, last: number): number[] {
@@ -82,7 +86,10 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
   }
 
   #fail({ kinds, from }: Watch, problem: string): void {
-    this.#cluster.fail({ invariant: 'exact-watch', message: `a watch of ${kinds} from ${from} ${problem}` });
+    this.#cluster.fail({
+      invariant: 'exact-watch',
+      message: `a watch of ${kinds.length === 1 ? kinds[0] : 'several kinds'} from revision ${from} ${problem}`,
+    });
   }
 
   afterTurn(node: Node): void {
@@ -95,7 +102,8 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
     for (const watch of record.watches.values()) {
       if (watch.emptyUntil >= due) continue;
       const [missed] = this.#revisions(watch, watch.emptyUntil, due);
-      if (missed !== undefined) this.#fail(watch, `was not sent revision ${missed}`);
+      if (missed !== undefined)
+        this.#fail(watch, `was not sent the event of revision ${missed}, which the API server had applied`);
       watch.emptyUntil = due;
     }
     if (!informer.isSynced || informer.revision !== registry.revision || record.compared === due) return;
@@ -113,7 +121,14 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
     const stored = registry.list(CACHED_KINDS).filter(({ metadata }) => metadata.namespace === NAMESPACE);
     const [actual, expected] = [versions(cached).join(), versions(stored).join()];
     if (actual === expected) return;
-    const message = `the informer of ${id} has the resource versions [${actual}], not [${expected}]`;
+    const without = (some: readonly KubeObject[], others: readonly KubeObject[]) =>
+      some.filter(isComparable).find((each) => !versions(others).includes(revisionOf(each)));
+    const missing = without(stored, cached);
+    const object = missing ?? without(cached, stored) ?? cached[0]!;
+    const what = `${object.kind} ${object.metadata.name} at resource version ${revisionOf(object)}`;
+    const message =
+      `the informer cache of ${id} is at the API server's revision ${registry.revision}, ` +
+      `but differs from it: the cache ${missing ? 'lacks' : 'still has'} ${what}`;
     this.#cluster.fail({ invariant: 'exact-cache', message });
   }
 }

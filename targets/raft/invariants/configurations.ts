@@ -51,11 +51,12 @@ export class Configurations {
         ? readMembers(new Reader(log.at(index).data))
         : (this.#committed.findLast((each) => each.index <= floor)?.members ?? this.#initial);
     if (members === latest || format(members) === format(latest)) return;
-    const message = `${id} uses the configuration ${format(members)} instead of ${format(latest)}`;
+    const message = `${id} uses the configuration (${format(members)}), but the latest one in its log is (${format(latest)})`;
     this.#view.fail({ invariant: 'membership', message });
   }
 }
 
 function format({ voters, outgoing, learners }: Members): string {
-  return `[${voters}/${outgoing}/${learners}]`;
+  const roles = Object.entries({ voters, 'outgoing voters': outgoing, learners });
+  return roles.flatMap(([role, ids]) => (ids.length > 0 ? `${role} ${ids.join(' ')}` : [])).join(', ');
 }

@@ -19,7 +19,8 @@ export class Convergence {
     const leader = running.find((id) => this.#view.member(id)!.isLeader);
     if (leader !== undefined) this.#checkFollowers(leader, this.#view.member(leader)!);
     // Without a majority, the nodes that are down are the finding.
-    else if (running.length >= majorityOf(this.#view.nodes.length)) this.#fail('there is no leader', running);
+    else if (running.length >= majorityOf(this.#view.nodes.length))
+      this.#fail('no leader has been elected, although a majority is running', running);
   }
 
   #checkFollowers(id: NodeId, leader: RaftGroup): void {
@@ -30,11 +31,13 @@ export class Convergence {
     const appliedOn = (each: NodeId) => this.#view.member(each)!.inspect().appliedIndex ?? 0;
     const behind = members.find((each) => appliedOn(each) < this.#goal.index);
     if (behind !== undefined)
-      this.#fail(`${behind} has applied ${appliedOn(behind)} of ${id}'s ${this.#goal.index} entries`, [
-        behind,
-        id,
-      ]);
-    else if (leader.stableMembers() === null) this.#fail(`${id} has not finished a membership change`, [id]);
+      this.#fail(
+        `${behind} has applied the log only up to index ${appliedOn(behind)}, ` +
+          `but that of the leader ${id} reaches index ${this.#goal.index}`,
+        [behind, id],
+      );
+    else if (leader.stableMembers() === null)
+      this.#fail(`the leader ${id} has not finished a membership change`, [id]);
     else this.#checkDigests(members.filter((each) => appliedOn(each) === appliedOn(members[0]!)));
   }
 
@@ -42,7 +45,7 @@ export class Convergence {
     const expected = first === undefined ? undefined : this.#digestOf(first);
     const other = others.find((each) => this.#digestOf(each) !== expected);
     if (other === undefined) return;
-    const message = `${first} and ${other} have different states at the same applied index`;
+    const message = `${first} and ${other} have applied the log up to the same index, but their state machines differ`;
     this.#view.fail({ invariant: 'replica-agreement', message, nodes: [first!, other] });
   }
 

@@ -48,11 +48,14 @@ export class Durability {
     const { kind, term } = message;
     const vote = kind === 'vote-request' ? member.id : kind === 'vote-reply' && message.granted ? to : '';
     if (term > this.#syncedTerm)
-      this.#fail('durable-term', `${member.id} sent ${kind} to ${to} before its term ${term} was synced`);
+      this.#fail(
+        'durable-term',
+        `${member.id} sent ${kind} to ${to} before its term ${term} was synced to disk`,
+      );
     else if (vote !== '' && term === this.#syncedTerm && vote !== this.#syncedVote)
       this.#fail(
         'durable-vote',
-        `${member.id} voted for ${vote} in term ${term} before that vote was synced`,
+        `${member.id} voted for ${vote} in term ${term} before that vote was synced to disk`,
       );
     if (term < this.#sentTerm) return;
     if (term > this.#sentTerm) [this.#sentTerm, this.#sentVote, this.#ackedIndex] = [term, '', 0];
@@ -63,7 +66,10 @@ export class Durability {
   #onVote({ id }: MemberState, vote: NodeId): void {
     this.#sentVote ||= vote;
     if (vote !== this.#sentVote)
-      this.#fail('single-vote', `${id} voted for ${this.#sentVote} and ${vote} in term ${this.#sentTerm}`);
+      this.#fail(
+        'single-vote',
+        `${id} voted twice in term ${this.#sentTerm}, for ${this.#sentVote} and for ${vote}`,
+      );
   }
 
   #onAck({ id, durableIndex, snapshotIndex }: MemberState, index: number): void {
@@ -71,7 +77,8 @@ export class Durability {
     if (index > Math.max(durableIndex, snapshotIndex))
       this.#fail(
         'durable-log',
-        `${id} acknowledged entry ${index} with its log synced up to ${durableIndex}`,
+        `${id} acknowledged log entry ${index} to the leader before it was on disk: ` +
+          `its log was synced only up to entry ${durableIndex}`,
       );
   }
 
@@ -79,7 +86,7 @@ export class Durability {
     if (term < this.#sentTerm)
       this.#fail(
         'durable-term',
-        `${id} restarted in term ${term} after taking part in term ${this.#sentTerm}`,
+        `${id} restarted in term ${term}, although it had already sent messages in term ${this.#sentTerm}`,
       );
     const isSameTerm = term === this.#sentTerm;
     if (isSameTerm && this.#sentVote !== '' && vote !== this.#sentVote)
@@ -89,7 +96,8 @@ export class Durability {
     if (log.lastIndex < requiredIndex)
       this.#fail(
         'durable-log',
-        `${id} restarted with a log that ends at ${log.lastIndex}, but had synced entry ${requiredIndex}`,
+        `${id} lost log entries in a restart: its log ends at entry ${log.lastIndex}, ` +
+          `but it had acknowledged or committed entry ${requiredIndex}`,
       );
   }
 

@@ -112,7 +112,9 @@ export class RaftInvariants<P, M> implements InvariantMonitor<P, M> {
     const [other, expected] = first;
     for (const name in state) {
       if (state[name] === expected[name]) continue;
-      const message = `at applied index ${appliedIndex}, ${name} is ${state[name]} on ${id} and was ${expected[name]} on ${other}`;
+      const message =
+        `the state machines diverged: after log entry ${appliedIndex}, ` +
+        `"${name}" is ${state[name]} on ${id}, but was ${expected[name]} on ${other}`;
       this.#view.fail({ invariant: 'replica-agreement', message, nodes: [id, other] });
     }
   }

@@ -3,6 +3,7 @@
  * Checking that a quorum would deny its vote catches a lease that is too long even if no election happens.
  */
 import type { NodeId } from '../../../src/index.ts';
+import { listed } from '../../shared/invariants/wording.ts';
 import type { MemberState } from '../consensus/group.ts';
 import type { Members } from '../consensus/members.ts';
 import { type GroupView, isQuorum } from './group-view.ts';
@@ -44,8 +45,8 @@ export class LeaseSafety {
     if (remainingMs <= 0 || configurations.some((members) => isQuorum(members, denies))) return;
     const free = this.#view.nodes.filter((id) => !denies(id));
     const message =
-      `the lease of ${holder} lasts another ${Math.round(remainingMs)} ms, ` +
-      `but ${free.join(', ')} may vote for a new leader sooner`;
+      `the leader lease of ${holder} lasts another ${Math.round(remainingMs)} ms, ` +
+      `but ${listed(free)} may vote for a new leader before it expires`;
     this.#view.fail({ invariant: 'lease-exclusion', message, nodes: [holder, ...free] });
   }
 
@@ -53,7 +54,7 @@ export class LeaseSafety {
     for (const other of this.#view.nodes) {
       const holder = this.#view.member(other);
       if (holder === undefined || holder.currentTerm >= term || holder.leaseRemainingMs <= 0) continue;
-      const message = `${id} was elected in term ${term} while ${other} held the lease of term ${holder.currentTerm}`;
+      const message = `${id} was elected in term ${term} while ${other} still held the leader lease of term ${holder.currentTerm}`;
       this.#view.fail({ invariant: 'lease-exclusion', message, nodes: [id, other] });
     }
   }

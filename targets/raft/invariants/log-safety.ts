@@ -3,6 +3,7 @@
  * 5.4.2).
  */
 import { hashBytes, type NodeId } from '../../../src/index.ts';
+import { listed } from '../../shared/invariants/wording.ts';
 import type { MemberState } from '../consensus/group.ts';
 import type { AppendReply } from '../consensus/messages.ts';
 import { type GroupView, isQuorum } from './group-view.ts';
@@ -40,7 +41,7 @@ export class LogSafety {
     const record = this.#term(term);
     record.leader ??= id;
     if (record.leader !== id) {
-      const message = `${record.leader} and ${id} were both elected in term ${term}`;
+      const message = `${record.leader} and ${id} were both elected leader in term ${term}`;
       this.#view.fail({ invariant: 'election-safety', message, nodes: [record.leader, id] });
     }
     for (const other of this.#view.nodes) {
@@ -53,7 +54,9 @@ export class LogSafety {
     const committedTerm = this.#entryTerms[index];
     if (index < log.baseIndex || committedTerm === undefined) return;
     if (index <= log.lastIndex && log.termAt(index) === committedTerm) return;
-    const message = `${id} was elected in term ${term} without the committed entry ${index} of term ${committedTerm}`;
+    const message =
+      `${id} was elected leader in term ${term}, ` +
+      `although its log lacks the committed entry ${index} of term ${committedTerm}`;
     this.#view.fail({ invariant: 'leader-completeness', message, nodes: [id, this.#witnesses[index]!] });
   }
 
@@ -88,11 +91,16 @@ export class LogSafety {
     const hasEntry = (node: NodeId) => (node === id ? durableIndex : (acks.get(node) ?? 0)) >= commitIndex;
     const entryTerm = group.log.has(commitIndex) ? group.log.termAt(commitIndex) : term;
     if (entryTerm !== term) {
-      const message = `the leader of term ${term} committed entry ${commitIndex} of term ${entryTerm} by counting replicas`;
+      const message =
+        `${id}, the leader of term ${term}, committed entry ${commitIndex} of the earlier term ` +
+        `${entryTerm} by counting replicas, which Raft allows only for entries of the current term`;
       this.#view.fail({ invariant: 'commit-rule', message });
     } else if (!isQuorum(before.members, hasEntry) && !isQuorum(leader.members, hasEntry)) {
-      const holders = this.#view.nodes.filter(hasEntry).join(', ') || 'no node';
-      const message = `the leader of term ${term} committed entry ${commitIndex}, which is durable only on ${holders}`;
+      const nodes = this.#view.nodes.filter(hasEntry);
+      const holders = nodes.length === 0 ? 'no node' : `only ${listed(nodes)}`;
+      const message =
+        `${id}, the leader of term ${term}, committed entry ${commitIndex} without a quorum: ` +
+        `${holders} had acknowledged it as durable`;
       this.#view.fail({ invariant: 'commit-rule', message });
     }
   }
@@ -117,7 +125,9 @@ export class LogSafety {
     const [own, leaders] = [log, leader.log].map((each) =>
       each.has(index) ? `an entry of term ${each.termAt(index)}` : 'no entry',
     );
-    const message = `${id} has match index ${index} in term ${term}, but it has ${own} there and its leader ${leaders}`;
+    const message =
+      `${id} takes its log to match that of ${leaderId}, the leader of term ${term}, ` +
+      `up to index ${index}, but it has ${own} there and the leader has ${leaders}`;
     this.#view.fail({ invariant: 'log-matching', message, nodes: [id, leaderId] });
   }
 }

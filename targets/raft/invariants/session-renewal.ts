@@ -25,7 +25,9 @@ export function sessionRenewal<P>(cluster: ObservedCluster<P>): InvariantMonitor
         commands.set(session, { sequence, startIndex, attempts: attempt, rejections: 0 });
       if (sequence !== known?.sequence) return;
       if (startIndex > known.startIndex && known.rejections < known.attempts) {
-        const message = `${session} retried command ${sequence} in a new session, but not every attempt was rejected`;
+        const message =
+          `client ${session} retried command ${sequence} in a new session, ` +
+          'although an earlier attempt was not rejected, so the command could be applied twice';
         cluster.fail({ invariant: 'session-renewal', message });
       }
       known.startIndex = Math.max(known.startIndex, startIndex);

@@ -135,7 +135,10 @@ export class Coordinator extends RaftServer {
   /** For invariants: what an idle node must not accumulate. */
   backlog(): Backlog {
     const stale = [...this.#reported].filter((token) => !this.tables.leases.has(token));
-    return { 'watched jobs': this.#waiters.size, 'reports of released leases': stale.length };
+    return {
+      'watched jobs': this.#waiters.size,
+      'job reports under leases that it has released': stale.length,
+    };
   }
 
   /** Confirms leadership before replying, because a deposed leader must not renew leases. */

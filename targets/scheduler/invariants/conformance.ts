@@ -1,6 +1,6 @@
 /** Replays each command on the reference model when it is first applied, and compares the results. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
-import { difference } from '../../shared/difference.ts';
+import { counted, mismatch } from '../../shared/invariants/wording.ts';
 import type { SchedulerNode } from '../node.ts';
 import type { Command } from '../rules/commands.ts';
 import type { Query, QueryResult } from '../rules/queries.ts';
@@ -67,11 +67,13 @@ class Conformance {
     const wrong = accepted.findIndex((isAccepted, i) => isAccepted !== (rejections[i] === ''));
     const found =
       wrong >= 0
-        ? `item ${wrong} is wrongly ${accepted[wrong] ? `rejected (${rejections[wrong]})` : 'accepted'}`
+        ? verdictText(command, wrong, accepted[wrong] ? rejections[wrong] : '')
         : this.#changesIn(tables, command);
     const inTables = ++this.#commands % COMPARISON_INTERVAL === 0 ? this.#inSmallTables(tables) : undefined;
-    if ((found ?? inTables) !== undefined)
-      this.#fail(`after the command ${JSON.stringify(command)}, ${found ?? inTables}`);
+    if ((found ?? inTables) === undefined) return;
+    const isRepeated = command.kind === 'submit' && accepted.every(Boolean) && model.changed.length === 0;
+    const what = `${isRepeated ? 'duplicate ' : ''}command ${commandText(command)}`;
+    this.#fail(`after the ${what} at log index ${index}, ${found ?? inTables}`);
   }
 
   #changesIn(tables: Tables, command: Command): string | undefined {
@@ -79,42 +81,46 @@ class Conformance {
     for (const { id } of model.changed) {
       const [actual, expected] = [tables.jobs.get(id) ?? tables.ended.get(id), model.find(id)];
       if (actual?.state !== expected?.state || actual?.token !== expected?.token)
-        return named(`job ${id}`, actual, expected);
+        return mismatch(`job ${id}`, actual, expected);
     }
     for (const lease of model.leases) {
       const actual = tables.leases.get(lease.token);
       if (actual?.node !== lease.node || actual.isRevoked !== lease.isRevoked)
-        return named(`lease ${lease.token}`, actual, lease);
+        return mismatch(`lease ${lease.token}`, actual, lease);
     }
-    if (tables.sequence !== model.sequence) return named('sequence', tables.sequence, model.sequence);
+    const excess = tables.sequence - model.sequence;
+    if (excess !== 0) {
+      const records = counted(Math.abs(excess), 'record');
+      return `the scheduler has created ${records} too ${excess > 0 ? 'many' : 'few'} (jobs, leases, ledger entries or workers)`;
+    }
     if (command.kind !== 'plan') return undefined;
     const { id } = command.schedule;
-    return named(`schedule ${id}`, tables.schedules.get(id), model.schedules.get(id));
+    return mismatch(`schedule ${id}`, tables.schedules.get(id), model.schedules.get(id));
   }
 
   #inSmallTables({ workers, tenants, leases, schedules, draining }: Tables): string | undefined {
     const { model } = this;
     return (
-      named('workers', [...workers.values()], model.workerRecords()) ??
-      named('tenants', [...tenants.values()], model.tenantRecords()) ??
-      named('leases', [...leases.values()], model.leases) ??
-      named('schedules', [...schedules.values()], [...model.schedules.values()]) ??
-      named('draining', [...draining], [...model.draining])
+      mismatch('the worker table', [...workers.values()], model.workerRecords()) ??
+      mismatch('the tenant table', [...tenants.values()], model.tenantRecords()) ??
+      mismatch('the lease table', [...leases.values()], model.leases) ??
+      mismatch('the schedule table', [...schedules.values()], [...model.schedules.values()]) ??
+      mismatch('the list of draining workers', [...draining], [...model.draining])
     );
   }
 
   onQuery(query: Query, response: QueryResult): void {
-    const found = named('its result', response, this.model.query(query));
-    if (found !== undefined) this.#fail(`for the query ${JSON.stringify(query)}, ${found}`);
+    const found = mismatch('the result', response, this.model.query(query));
+    if (found !== undefined) this.#fail(`in a "${query.kind}" query, ${found}`);
   }
 
   compareAll(tables: Tables): void {
     const { jobs, ended, entries } = this.model;
     const found =
       this.#inSmallTables(tables) ??
-      named('jobs', [...tables.jobs.values()], [...jobs.values()]) ??
-      named('ended', [...tables.ended.values()], [...ended.values()]) ??
-      named('ledger', [...tables.entries.values()], entries);
+      mismatch('the table of open jobs', [...tables.jobs.values()], [...jobs.values()]) ??
+      mismatch('the table of finished jobs', [...tables.ended.values()], [...ended.values()]) ??
+      mismatch('the ledger', [...tables.entries.values()], entries);
     if (found !== undefined) this.#fail(found);
   }
 
@@ -124,7 +130,18 @@ class Conformance {
   }
 }
 
-function named(name: string, actual: unknown, expected: unknown): string | undefined {
-  const found = difference(actual, expected);
-  return found && name + found;
+/** `"submit" for job 3` */
+function commandText(command: Command): string {
+  const name = `"${command.kind}"`;
+  if (command.kind !== 'submit') return 'job' in command ? `${name} for job ${command.job}` : name;
+  const { jobs } = command;
+  return `${name} for ${jobs.length === 1 ? `job ${jobs[0]!.id}` : `${jobs.length} jobs`}`;
+}
+
+/** `rejection` is empty if the scheduler accepted the item. */
+function verdictText(command: Command, item: number, rejection: string | undefined): string {
+  const subject = command.kind === 'submit' ? `job ${command.jobs[item]!.id}` : 'the command';
+  return rejection === ''
+    ? `${subject} was accepted, but should have been rejected`
+    : `${subject} was rejected (${rejection}), but should have been accepted`;
 }

@@ -12,6 +12,7 @@ import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { RaftInvariants } from '../../raft/index.ts';
 import { drained } from '../../shared/drained.ts';
 import { clientRules } from '../../shared/invariants/clients.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import type { Message } from '../messages.ts';
 import type { SchedulerNode } from '../node.ts';
 import type { Lease } from '../state/records.ts';
@@ -38,7 +39,9 @@ export function invariants(cluster: ObservedCluster<SchedulerNode>): Monitor[] {
       const registration = program?.worker.leasedRegistration ?? null;
       if (registration === null || registration === server.tables.workers.get(1 + index)?.registration)
         return;
-      const message = `${leader} has released the jobs of ${id}, which still holds the lease of registration ${registration}`;
+      const message =
+        `the leader ${leader} removed the worker ${id} and released its jobs while ` +
+        `${id}'s lease was still valid on its own clock, so a job could run on two workers`;
       cluster.fail({ invariant: 'worker-lease-exclusion', message, nodes: [id, leader] });
     });
   };
@@ -63,7 +66,7 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
       const tables = cluster.nodes.find(({ program }) => program?.server.group.isLeader)?.program?.server
         .tables;
       if (tables === undefined) {
-        cluster.fail({ invariant: 'workers-in-step', message: 'there is no leader' });
+        cluster.fail({ invariant: 'workers-in-step', message: 'no leader has been elected' });
         return;
       }
       cluster.nodes.forEach(({ id, program }, index) => {
@@ -76,11 +79,20 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
           .sort()
           .join();
         const held = program.worker.tokens.toSorted().join();
-        if (tables.workers.get(1 + index)?.isSilent !== false) fail(`the leader gives no jobs to ${id}`);
-        else if (held !== expected) fail(`${id} holds the leases [${held}], but was given [${expected}]`);
+        if (tables.workers.get(1 + index)?.isSilent !== false)
+          fail(
+            `the leader takes the running worker ${id} for unregistered or unresponsive, and gives it no jobs`,
+          );
+        else if (held !== expected)
+          fail(
+            `the worker ${id} holds the job leases ${held || 'none'}, but the leader has assigned it ${expected || 'none'}`,
+          );
         const { running, workers } = program.status();
         if (Number(running) > leased.length || workers !== tables.workers.size)
-          fail(`the status of ${id} shows ${running} running jobs and ${workers} workers`);
+          fail(
+            `the status of ${id} shows ${running} running jobs and ${workers} workers, but the leader ` +
+              `has ${counted(leased.length, 'lease')} for it and ${counted(tables.workers.size, 'worker')}`,
+          );
       });
     },
   };
@@ -119,5 +131,7 @@ function miscountIn({ jobs, leases, tenants, workers }: Tables): string | undefi
     }),
   ];
   const wrong = counters.find(([, counted, actual]) => counted !== actual);
-  return wrong && `${wrong[0]} is counted with ${wrong[1]}, but has ${wrong[2]}`;
+  return (
+    wrong && `the counters of ${wrong[0]} show ${wrong[1]}, but its jobs and leases add up to ${wrong[2]}`
+  );
 }

@@ -43,7 +43,9 @@ function monitorOf<P>(cluster: ObservedCluster<P>): InvariantMonitor<P> {
       const max = BALANCE + possible.credits[account]! - certain.debits[account]!;
       const balance = balances[account]!;
       if (balance >= min && balance <= max) continue;
-      const message = `${id} read ${balance} in account ${account}, but the transfers leave ${min} to ${max}`;
+      const message =
+        `client ${id} read a balance of ${balance} in account ${account}, ` +
+        `but the acknowledged and pending transfers allow only ${min} to ${max}`;
       cluster.fail({ invariant: 'bank-balances', message });
     }
   }

@@ -14,19 +14,26 @@ export function clientRules<P>(
   return {
     afterClientTurn({ id, operation, timerCount, isClosed }) {
       if (isClosed) {
-        if (timerCount > 0) fail('client-cleanup', `${id} is closed, but still has a timer`);
+        if (timerCount > 0)
+          fail('client-cleanup', `client ${id} is closed, but has not cancelled its timers`);
       } else if (operation !== null && timerCount === 0 && !untimed.includes(operation.f))
         fail(
           'client-progress',
-          `${id} has no timer for its ${operation.f}, so a lost message would stall it`,
+          `client ${id} has no timeout for its pending "${operation.f}", so a lost message would stall it`,
         );
     },
     onCompletion(client, operation, { type, error }) {
       if (client.isClosed || client.operation !== operation)
-        fail('client-completion', `${client.id} completed a ${operation.f} that had already ended`);
+        fail(
+          'client-completion',
+          `client ${client.id} completed its "${operation.f}" after that operation had ended`,
+        );
       // It would be recorded as indeterminate, and no checker could notice if it had an effect.
       if (type === 'fail' && !isDefinite(error))
-        fail('client-completion', `${client.id} failed a ${operation.f} with the indefinite error ${error}`);
+        fail(
+          'client-completion',
+          `client ${client.id} reported its "${operation.f}" as failed, but the error ${error} leaves the outcome unknown`,
+        );
     },
   };
 }

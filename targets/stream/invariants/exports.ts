@@ -1,7 +1,7 @@
 /** What an exporter gets from the savepoint command and from its deliveries agrees with the job's model. */
 import type { InvariantMonitor, ObservedCluster } from '../../../src/index.ts';
 import { WithBackground } from '../../log/system.ts';
-import { difference } from '../../shared/difference.ts';
+import { mismatch } from '../../shared/invariants/wording.ts';
 import type { Exporter } from '../clients/exporter.ts';
 import { savepointTopic } from '../runtime/topics.ts';
 import type { JobModel } from './job-model.ts';
@@ -16,14 +16,18 @@ export function exportRules<P>(cluster: ObservedCluster<P>, models: Models): Inv
       if (!(program instanceof WithBackground)) return;
       const { job, savepoint, sink } = program.background as Exporter;
       const fail = (invariant: string, problem: string) =>
-        cluster.fail({ invariant, message: `the exporter of ${job.name} ${problem}` });
+        cluster.fail({ invariant, message: `the exporter of job ${job.name} ${problem}` });
       if (savepoint !== null && job.from !== undefined) {
         const origin = models.get(job.from.job);
         // A client can see a commit before the manager does.
         origin?.onCommitted(savepoint.checkpoint);
         const saved = origin?.savepoints.get(savepointTopic(job.from.job, job.from.name));
         if (saved?.checkpoint !== savepoint.checkpoint || saved.version !== savepoint.version)
-          fail('savepoints', `is told of a savepoint that was not committed: ${JSON.stringify(savepoint)}`);
+          fail(
+            'savepoints',
+            `was told of a savepoint at checkpoint ${savepoint.checkpoint} (job ` +
+              `version ${savepoint.version}), but no such savepoint was committed`,
+          );
       }
       for (const [partition, { events }] of sink) {
         const count = checked.get(events) ?? 0;
@@ -32,8 +36,12 @@ export function exportRules<P>(cluster: ObservedCluster<P>, models: Models): Inv
         const model = models.get(job.name);
         model?.onCommitted(events.at(-1)!.checkpoint);
         const committed = model?.output.get(partition)?.slice(count, events.length) ?? [];
-        const found = difference(events.slice(count), committed);
-        if (found !== undefined) fail('delivery', `gets other events than were committed: the batch${found}`);
+        const found = mismatch('the batch', events.slice(count), committed);
+        if (found !== undefined)
+          fail(
+            'delivery',
+            `received events that differ from the committed output of partition ${partition}: ${found}`,
+          );
       }
     },
   };

@@ -16,6 +16,7 @@ import { logInvariants } from '../../log/index.ts';
 import { SETTLING_TIMEOUT_MS_MAX } from '../../shared/drained.ts';
 import { bankBalances } from '../../shared/invariants/bank.ts';
 import { clientRules } from '../../shared/invariants/clients.ts';
+import { counted } from '../../shared/invariants/wording.ts';
 import type { Message } from '../messages.ts';
 import type { StreamNode } from '../node.ts';
 import { settingsOf } from '../settings.ts';
@@ -68,9 +69,12 @@ function rebalanced(cluster: Cluster): Monitor {
       for (const job of new Set(runners.map((runner) => runner.jobName))) {
         const managers = runners.flatMap(({ jobName, manager }) => (jobName === job ? (manager ?? []) : []));
         const workers = managers[0]?.status.workers;
-        if (managers.length !== 1) fail(`the job ${job} has ${managers.length} managers`);
+        if (managers.length !== 1)
+          fail(`job ${job} has ${managers.length} job managers, but should have exactly one`);
         else if (workers !== expected && rebalanceMs > 0 && rebalanceMs <= SETTLING_TIMEOUT_MS_MAX)
-          fail(`the job ${job} runs on ${workers} of ${expected} workers`);
+          fail(
+            `job ${job} runs on ${counted(workers!, 'worker')}, but should have been rebalanced to ${expected}`,
+          );
       }
     },
   };

@@ -123,7 +123,7 @@ export class JobModel {
       const writers = [...this.#attempts].filter(([, { cuts }]) => cuts.has(next));
       const attempt = this.#attempts.get(Math.max(...writers.map(([number]) => number)));
       if (attempt === undefined) {
-        const message = `no worker has written checkpoint ${next}`;
+        const message = `checkpoint ${next} of job ${this.job.name} counts as committed, but no worker has written it`;
         this.#cluster.fail({ invariant: 'checkpoint-round-trip', message });
         continue;
       }
@@ -151,7 +151,7 @@ export class JobModel {
     if (this.savepoints.has(topic))
       this.#cluster.fail({
         invariant: 'savepoints',
-        message: `checkpoint ${checkpoint} overwrites ${topic}`,
+        message: `checkpoint ${checkpoint} of job ${this.job.name} overwrote the existing savepoint ${topic}`,
       });
     const keys = this.keys.map((stage) => new Map(stage));
     this.savepoints.set(topic, { checkpoint, keys, sources, watermarkMs, version });

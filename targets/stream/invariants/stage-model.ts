@@ -1,5 +1,6 @@
 /** Runs a reference stage beside one stage of one worker, and compares their results and state. */
-import { difference } from '../../shared/difference.ts';
+
+import { counted, mismatch } from '../../shared/invariants/wording.ts';
 import type { StreamEvent } from '../api/job.ts';
 import { type KeyChange, KeyedState, type StoredKey } from '../runtime/keyed-state.ts';
 import type { StagePart } from '../runtime/stage-part.ts';
@@ -58,11 +59,11 @@ export class StageModel {
   onRestored(): void {
     const { part, fail } = this.#options;
     const compare = (name: string, actual: unknown, expected: unknown) => {
-      const found = difference(actual, expected);
-      if (found !== undefined) fail('checkpoint-round-trip', `the restored ${name}${found}`);
+      const found = mismatch(name, actual, expected);
+      if (found !== undefined) fail('checkpoint-round-trip', `restored its checkpoint wrongly: ${found}`);
     };
-    compare('watermark', part.watermarkMs, this.#watermarkMs);
-    compare('number of keys', this.#held.size, this.#keys.size);
+    compare('the watermark', part.watermarkMs, this.#watermarkMs);
+    compare('the number of keys', this.#held.size, this.#keys.size);
     for (const [key, { stored }] of this.#keys) {
       const actual = this.#held.peek(key);
       // Migrated state has another form. The stage's results show whether it is right.
@@ -99,7 +100,7 @@ export class StageModel {
       }
       emitted.sort((a, b) => a.timeMs - b.timeMs || (a.key < b.key ? -1 : 1));
     }
-    this.#expect(emitted, { watermarkMs });
+    this.#expect(emitted, null);
   }
 
   #remember(key: string, memory: unknown): void {
@@ -110,7 +111,8 @@ export class StageModel {
       this.#due.splice(this.#due.findLastIndex((each) => each.dueMs <= dueMs) + 1, 0, { dueMs, key });
   }
 
-  #expect(expected: readonly StreamEvent[], input: object): void {
+  /** `input` is null for a watermark. */
+  #expect(expected: readonly StreamEvent[], input: StreamEvent | null): void {
     if (expected.length + this.#emitted.length === 0) return;
     const {
       reference: { normalize },
@@ -119,8 +121,16 @@ export class StageModel {
     const emitted = this.#emitted;
     this.#emitted = [];
     const actual = normalize ? emitted.map((each) => ({ ...each, value: normalize(each.value) })) : emitted;
-    const found = difference(actual, expected);
-    if (found !== undefined) fail('job-results', `after ${JSON.stringify(input)}, what it emits${found}`);
+    const found = mismatch('the output', actual, expected);
+    if (found === undefined) return;
+    const when = input === null ? 'when its watermark advanced' : `for an event of key "${input.key}"`;
+    const due = input === null ? 'its due windows and timers should have emitted' : 'should have emitted';
+    fail(
+      'job-results',
+      actual.length === expected.length
+        ? `emitted a wrong event ${when}: ${found}`
+        : `emitted ${counted(actual.length, 'event')} ${when}, but ${due} ${expected.length}`,
+    );
   }
 
   onKeyWritten({ key, stored }: KeyChange, isSavepoint: boolean): void {
@@ -138,23 +148,41 @@ export class StageModel {
     const { part, fail, watermarkMs: restoredMs } = this.#options;
     const expectedMs = Math.max(restoredMs, sourcesMs);
     if (part.watermarkMs !== expectedMs)
-      fail('consistent-cut', `the watermark at a barrier is ${part.watermarkMs}, not ${expectedMs}`);
+      fail(
+        'consistent-cut',
+        `has the watermark ${part.watermarkMs} at a checkpoint barrier, but should have ${expectedMs}`,
+      );
     const changes = [...this.#touched].map((key): [string, KeyModel] => {
       const model = { memory: this.#keys.get(key)?.memory, stored: this.#held.peek(key) };
       const { state, timers = [] } = model.stored ?? {};
       if ((state === undefined) !== (model.memory === undefined))
-        fail('job-results', `the key "${key}" has ${state === undefined ? 'no' : 'needless'} state`);
+        fail(
+          'job-results',
+          state === undefined
+            ? `has no state for key "${key}" at a checkpoint, but should have some`
+            : `still has state for key "${key}" at a checkpoint, but should have cleared it`,
+        );
       if (model.memory === undefined && timers.length === 0) this.#keys.delete(key);
       else this.#keys.set(key, model);
       return [key, model];
     });
     this.#touched.clear();
     if (this.#inherited.size > 0)
-      fail('savepoints', `the first checkpoint lacks ${this.#inherited.size} keys of the savepoint`);
+      fail(
+        'savepoints',
+        `left ${counted(this.#inherited.size, 'key')} of the savepoint that it started from out of its first checkpoint`,
+      );
     const { size } = this.#keys;
-    if (this.#held.size !== size) fail('job-results', `it holds ${this.#held.size} keys, but needs ${size}`);
+    if (this.#held.size !== size)
+      fail(
+        'job-results',
+        `holds ${counted(this.#held.size, 'key')} at a checkpoint, but should hold ${size}`,
+      );
     if (this.#saved !== (isSavepoint ? size : 0))
-      fail('checkpoint-round-trip', `a savepoint gets ${this.#saved} of ${size} keys`);
+      fail(
+        'checkpoint-round-trip',
+        `wrote ${counted(this.#saved, 'key')} to a savepoint, but should have written ${isSavepoint ? size : 0}`,
+      );
     this.#saved = 0;
     return changes;
   }

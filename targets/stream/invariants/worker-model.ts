@@ -1,6 +1,6 @@
 /** Follows each event through one worker, from the record that is read to the checkpoint that outputs it. */
 import type { Polled } from '../../log/system.ts';
-import { difference } from '../../shared/difference.ts';
+import { mismatch, valueText } from '../../shared/invariants/wording.ts';
 import type { StreamEvent } from '../api/job.ts';
 import type { SourceOffset } from '../messages.ts';
 import type { WorkerObserver } from '../observer.ts';
@@ -45,22 +45,32 @@ export class WorkerModel implements WorkerObserver {
           keys: new Map([...job.keys[stage]!].filter(([key]) => placement.workerOf(key) === self)),
           watermarkMs: job.watermarkMs,
           isFromSavepoint: job.origin !== undefined && attempt.base === 0,
-          fail: (invariant, message) => this.#fail(invariant, `in stage ${stage}, ${message}`),
+          fail: (invariant, message) => this.#fail(invariant, `stage ${stage} ${message}`),
         }),
     );
-    this.#compare('checkpoint-round-trip', 'the checkpoint to start from', attempt.base, job.checkpoint);
+    this.#compare(
+      'checkpoint-round-trip',
+      'the number of the restored checkpoint',
+      attempt.base,
+      job.checkpoint,
+    );
     if (job.sources.length > 0)
-      this.#compare('checkpoint-round-trip', 'the list of offsets', sorted(sources), sorted(job.sources));
+      this.#compare(
+        'checkpoint-round-trip',
+        'the list of restored source offsets',
+        sorted(sources),
+        sorted(job.sources),
+      );
   }
 
   #fail(invariant: string, message: string): void {
     const { job, self, attempt } = this.#options;
-    this.#attempt.fail(invariant, `worker ${self} of ${job.name}, attempt ${attempt}: ${message}`);
+    this.#attempt.fail(invariant, `in job ${job.name} (worker ${self}, attempt ${attempt}), ${message}`);
   }
 
   #compare(invariant: string, name: string, actual: unknown, expected: unknown): void {
-    const found = difference(actual, expected);
-    if (found !== undefined) this.#fail(invariant, name + found);
+    const found = mismatch(name, actual, expected);
+    if (found !== undefined) this.#fail(invariant, found);
   }
 
   onKeyRestored(stage: number, key: string, stored: StoredKey): void {
@@ -79,7 +89,8 @@ export class WorkerModel implements WorkerObserver {
 
   onPolled({ partition, next, records }: Polled): void {
     const { job, partitions } = this.#options;
-    if (!this.#isStarted) this.#fail('consistent-cut', 'it reads before the manager has started it');
+    if (!this.#isStarted)
+      this.#fail('consistent-cut', 'the worker read its source before the job manager started it');
     const source = job.sources.find(({ topic }) => partitions.sources.get(topic)!.includes(partition))!;
     let { watermarkMs } = this.#offsets.get(partition)!;
     for (const event of records.flatMap((record) => source.read(contentOf(record)))) {
@@ -106,7 +117,11 @@ export class WorkerModel implements WorkerObserver {
     const inFlight = this.#attempt.cut(this.#passed[stage]! + 1).inFlightTo(stage, this.#options.self);
     const text = textOf(event);
     const count = inFlight.get(text) ?? 0;
-    if (count === 0) this.#fail('consistent-cut', `stage ${stage} gets ${text}, not sent since the barrier`);
+    if (count === 0)
+      this.#fail(
+        'consistent-cut',
+        `stage ${stage} received ${eventText(text)} that was not in flight to it since its last checkpoint barrier`,
+      );
     if (count > 1) inFlight.set(text, count - 1);
     else inFlight.delete(text);
     this.#stages[stage]!.onEvent(event);
@@ -119,7 +134,12 @@ export class WorkerModel implements WorkerObserver {
   // ---- checkpoints ------------------------------------------------------------------------------
 
   onBarrierInjected(checkpoint: number, isSavepoint: boolean): void {
-    this.#compare('consistent-cut', 'the next barrier', checkpoint, this.#injected + 1);
+    this.#compare(
+      'consistent-cut',
+      'the number of the next checkpoint barrier',
+      checkpoint,
+      this.#injected + 1,
+    );
     this.#injected = checkpoint;
     this.#isSavepoint = isSavepoint;
     this.#offsetsAtBarrier = [...this.#offsets.values()];
@@ -138,19 +158,27 @@ export class WorkerModel implements WorkerObserver {
     this.#passed[stage] = checkpoint;
     const [missing] = cut.inFlightTo(stage, this.#options.self).keys();
     if (missing !== undefined)
-      this.#fail('consistent-cut', `barrier ${checkpoint} passes stage ${stage} before ${missing}`);
+      this.#fail(
+        'consistent-cut',
+        `the barrier of checkpoint ${checkpoint} overtook ${eventText(missing)} on its way to stage ${stage}`,
+      );
     for (const [key, model] of this.#stages[stage]!.onBarrier(cut.watermarkMs, this.#isSavepoint))
       cut.changes.push([stage, key, model]);
   }
 
   onOutput(events: readonly StreamEvent[], checkpoint: number): void {
-    this.#compare('job-results', 'the checkpoint of its output', checkpoint, this.#encoded + 1);
+    this.#compare('job-results', 'the checkpoint number of the output', checkpoint, this.#encoded + 1);
     for (const event of events) this.#output.push(event);
   }
 
   onEncoded(checkpoint: number): void {
     const select = this.#options.job.output === 'latest' ? latestOf : (events: StreamEvent[]) => events;
-    this.#compare('job-results', `output ${checkpoint}`, select(this.#output), select(this.#results));
+    this.#compare(
+      'job-results',
+      `the output of checkpoint ${checkpoint}`,
+      select(this.#output),
+      select(this.#results),
+    );
     const { partitions, placement } = this.#options;
     const { output } = this.#attempt.cut(checkpoint);
     for (const { key, value, timeMs } of this.#output)
@@ -163,12 +191,23 @@ export class WorkerModel implements WorkerObserver {
   /** The worker has told the manager these offsets. */
   onWritten(checkpoint: number, sources: readonly SourceOffset[]): void {
     if (checkpoint === this.#injected)
-      this.#compare('consistent-cut', 'the list of offsets', sources, this.#offsetsAtBarrier);
+      this.#compare(
+        'consistent-cut',
+        'the list of checkpointed source offsets',
+        sources,
+        this.#offsetsAtBarrier,
+      );
   }
 }
 
 function textOf({ key, value, timeMs }: StreamEvent): string {
   return JSON.stringify([key, value, timeMs]);
+}
+
+/** Describes the result of `textOf`. */
+function eventText(text: string): string {
+  const [key, value] = JSON.parse(text) as [string, unknown];
+  return `an event (key "${key}", value ${valueText(value)})`;
 }
 
 function latestOf(events: readonly StreamEvent[]): StreamEvent[] {

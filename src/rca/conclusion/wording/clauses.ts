@@ -14,9 +14,12 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
 const LOG_CHARS_MAX = 80;
-const VIOLATION_CHARS_MAX = 190;
+const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
 const INVARIANT_PREFIX = /^(\S+) violated at ([\d.]+ s)( on [^:]*)?: /;
+
+/** A liveness invariant is dated at the end of the workload, and its message starts with the wait since. */
+const AFTER_SETTLING = /^even \d+ s later, /;
 
 export function clauseOf(
   fact: Fact,
@@ -55,7 +58,8 @@ export function messageText({ message }: Anomaly): string {
   if (prefix === undefined) return String(message);
   const what = message.slice(prefix.length).replace(JSON_OBJECT, abridged);
   const isNodeNamed = what.includes(where.split(' ').at(-1)!);
-  return `at ${time}, ${what} (violating ${name}${isNodeNamed ? '' : where})`;
+  const when = AFTER_SETTLING.test(what) ? `the workload ended at ${time}, but` : `at ${time},`;
+  return `${when} ${what} (violating ${name}${isNodeNamed ? '' : where})`;
 }
 
 /** A message or a command is known by its kind. */

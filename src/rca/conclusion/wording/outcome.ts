@@ -4,7 +4,7 @@ import { endMsOf } from '../scope.ts';
 import { messageText } from './clauses.ts';
 import { clipped, moment, operationText, sentence, valueText } from './phrases.ts';
 
-const MESSAGE_CHARS_MAX = 240;
+const MESSAGE_CHARS_MAX = 260;
 
 export function outcomeSentence(story: Story, input: ConclusionInput): string {
   const { response } = story;
@@ -20,8 +20,10 @@ function servingNote(
   { history, nodes }: ConclusionInput,
 ): string {
   if (nodes.length === 1 || message.split(/[^\w-]+/).some((word) => nodes.includes(word))) return '';
-  // A large result is usually an audit of the whole state, and the node that returned it is incidental.
-  if (valueText(history.valueAt(history.pairOf(op))) === undefined) return '';
+  // A large result, or a list without a key, is usually an audit of the whole state. Its node is incidental.
+  const result = history.valueAt(history.pairOf(op));
+  if (valueText(result) === undefined || (Array.isArray(result) && history.keyAt(op) === undefined))
+    return '';
   return ` (${node} served "${history.fAt(op)}" at ${moment(endMsOf(history, op))})`;
 }
 

@@ -1,4 +1,6 @@
 /** Compares a store with the reference by reading it: keys, metadata, past revisions, changes and leases. */
+
+import { mismatch, valueText } from '../../../shared/invariants/wording.ts';
 import { IS, type ReadOperation, type Transaction, WHAT } from '../../store/protocol.ts';
 import { changes, keepAlive, transaction } from '../../store/requests.ts';
 import { readEvents, readResponse } from '../../store/responses.ts';
@@ -9,16 +11,14 @@ import type { Replay } from './replay.ts';
 /** Small, so that a response stays within the store's limit whatever the values are. */
 const PAGE_KEYS = 8;
 const FEED_REVISIONS = 16;
-const EXCERPT_LENGTH = 120;
 
 /** Says how two JSON values differ; empty if they do not. */
-export function difference(actual: unknown, expected: unknown): string {
+export function difference(subject: string, actual: unknown, expected: unknown): string {
   const [a, b] = [JSON.stringify(actual), JSON.stringify(expected)];
   if (a === b) return '';
-  let at = 0;
-  while (a[at] === b[at]) at++;
-  const start = Math.max(0, at - EXCERPT_LENGTH / 2);
-  return `${a.slice(start, start + EXCERPT_LENGTH)} instead of ${b.slice(start, start + EXCERPT_LENGTH)}`;
+  return (
+    mismatch(subject, actual, expected) ?? `${subject} has extra or reordered fields: ${valueText(actual)}`
+  );
 }
 
 /** Returns the first difference, or nothing. `pick` returns a number below its argument. */
@@ -42,8 +42,12 @@ export function audit(
     ...comparisons(model, anyKey(), anyKey()),
   ];
   for (const probe of probes) {
-    const found = difference(readResponse(store.query(transaction(probe))), model.apply(probe));
-    if (found !== '') return `answers ${JSON.stringify(probe)} with ${found}`;
+    const found = difference(
+      'the response',
+      readResponse(store.query(transaction(probe))),
+      model.apply(probe),
+    );
+    if (found !== '') return `answers the read ${valueText(probe.if?.[0] ?? probe.do[0])} wrongly: ${found}`;
   }
   return auditFeed(store, model, past + 1) || auditLeases(store, model, [...grantedMs.keys()]);
 }
@@ -60,14 +64,14 @@ function comparisons(model: ReferenceStore, key: string, other: string): Transac
 
 function auditFeed(store: Store, model: ReferenceStore, past: number): string {
   if (readEvents(store.query(changes({ revision: model.compacted }))).status !== 'compacted')
-    return `has the changes of the compacted revision ${model.compacted}`;
+    return `serves a watch from revision ${model.compacted}, which should be rejected as compacted`;
   const from = Math.max(past, model.revision - FEED_REVISIONS);
   const { next, events } = readEvents(store.query(changes({ revision: from })));
   if (next < Math.min(from, model.revision) + 1 || next > model.revision + 1)
-    return `resumes a watch from revision ${from} at ${next}`;
+    return `continues a watch from revision ${from} at revision ${next}, although the store is at revision ${model.revision}`;
   const expected = model.changes({}, from).filter(({ revision }) => revision < next);
-  const found = difference(events, expected);
-  return found && `has the changes ${found}`;
+  const found = difference('the event list', events, expected);
+  return found && `serves a watch from revision ${from} wrongly: ${found}`;
 }
 
 function auditLeases(store: Store, model: ReferenceStore, granted: readonly number[]): string {
@@ -75,11 +79,12 @@ function auditLeases(store: Store, model: ReferenceStore, granted: readonly numb
   store.leases.each((lease, ttlMs) => leases.push([lease, ttlMs]));
   const live = granted.filter((lease) => model.ttlMsOf(lease) !== null);
   const found = difference(
+    'the list of ids and TTLs',
     leases,
     live.map((lease) => [lease, model.ttlMsOf(lease)]),
   );
-  if (found !== '') return `has the leases ${found}`;
+  if (found !== '') return `has the wrong leases: ${found}`;
   const revoked = granted.findLast((lease) => !live.includes(lease));
   if (revoked === undefined || readResponse(store.query(keepAlive(revoked))).status === 'no-lease') return '';
-  return `renews the revoked lease ${revoked}`;
+  return `renews lease ${revoked}, although it was revoked`;
 }

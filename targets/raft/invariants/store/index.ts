@@ -10,6 +10,7 @@ import {
   type ObservedCluster,
   type RunningNode,
 } from '../../../../src/index.ts';
+import { counted } from '../../../shared/invariants/wording.ts';
 import { ENTRY } from '../../consensus/entry.ts';
 import type { Message, Reply, Request } from '../../messages.ts';
 import { storeConfigOf } from '../../settings.ts';
@@ -94,14 +95,19 @@ export class StoreModel implements InvariantMonitor<StoreServer, Message> {
     const { f, session, sequence, body } = request;
     const last = replay.sessions.get(session);
     if (f === 'command' && last?.request.sequence !== sequence) {
-      this.#fail(node, `acknowledged command ${sequence} of ${session}, which was not the last one applied`);
+      this.#fail(
+        node,
+        `acknowledged command ${sequence} of client ${session} at log index ${reply.index}, ` +
+          `where it is not that client's last applied command`,
+      );
       return;
     }
     const expected = f === 'query' ? replay.respond(body, 0) : last!.responses;
     if (expected === null) return;
     const bodies = body[0] === REQUEST.batch ? splitBatch(reply.body) : [reply.body];
-    const found = difference(bodies.map(readResponse), expected);
-    if (found !== '') this.#fail(node, `answered a ${f} of ${session} at index ${reply.index} with ${found}`);
+    const found = difference('the response list', bodies.map(readResponse), expected);
+    if (found !== '')
+      this.#fail(node, `answered a ${f} of client ${session} wrongly at log index ${reply.index}: ${found}`);
   }
 
   /** Reads one node, and a copy restored from its snapshot. Which node and keys differs from run to run. */
@@ -117,7 +123,10 @@ export class StoreModel implements InvariantMonitor<StoreServer, Message> {
     const { store } = program!;
     const { sessions } = program!.replicatedState();
     if (sessions !== replay.sessions.size)
-      this.#fail(id, `has ${sessions} sessions instead of ${replay.sessions.size}`);
+      this.#fail(
+        id,
+        `has ${counted(sessions!, 'client session')}, but its log yields ${replay.sessions.size}`,
+      );
     const found = audit(store, replay, pick);
     if (found !== '') this.#fail(id, found);
     else {

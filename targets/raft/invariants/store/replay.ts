@@ -86,7 +86,9 @@ export class Replay {
       const ttlMs = this.store.ttlMsOf(lease);
       const ageMs = timeMs - this.grantedMs.get(lease)!;
       if (ttlMs === null || ageMs >= FAST_CLOCK * ttlMs) continue;
-      const message = `lease ${lease} with a TTL of ${ttlMs} ms expired after ${Math.round(ageMs)} ms`;
+      const message =
+        `the leader revoked lease ${lease} only ${Math.round(ageMs)} ms after its grant, ` +
+        `before its TTL of ${ttlMs} ms had passed on every clock`;
       this.#cluster.fail({ invariant: 'lease-expiry', message, nodes: [] });
     }
   }

@@ -1,0 +1,59 @@
+/**
+ * Phrases for the messages of invariants. A report's conclusion quotes such a message to a reader who has not
+ * seen the code, so it says who did what, labels each value, and says what should have held.
+ */
+import { firstDifference } from '../difference.ts';
+import type { VersionVector } from '../version-vector.ts';
+
+const VALUE_CHARS_MAX = 48;
+
+export function counted(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : plural}`;
+}
+
+/** `a, b and c` */
+export function listed(items: readonly unknown[], ifEmpty = 'none'): string {
+  if (items.length === 0) return ifEmpty;
+  return items.length === 1 ? `${items[0]}` : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+}
+
+/** `(id 3, tags ["a"])`, cut off if it is long. */
+export function valueText(value: unknown): string {
+  const text = fullText(value);
+  return text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text;
+}
+
+function fullText(value: unknown): string {
+  if (value === undefined) return 'absent';
+  if (Array.isArray(value)) return `[${value.map(fullText).join(', ')}]`;
+  if (typeof value !== 'object' || value === null)
+    return typeof value === 'string' ? `"${value}"` : `${value}`;
+  const fields = Object.entries(value).map(([key, each]) => `${key} ${fullText(each)}`);
+  return `(${fields.join(', ')})`;
+}
+
+/** `the field state of job 3 is "ready", but should be "running"`; undefined if the values agree. */
+export function mismatch(subject: string, actual: unknown, expected: unknown): string | undefined {
+  const found = firstDifference(actual, expected);
+  if (found === undefined) return undefined;
+  const parts = found.path.map((key) => (/^\d+$/.test(key) ? `item ${key}` : `the field ${key}`));
+  const where = [subject, ...parts].reverse().join(' of ');
+  return found.isLength
+    ? `${where} has ${counted(Number(found.actual ?? 0), 'item')}, but should have ${found.expected}`
+    : `${where} is ${valueText(found.actual)}, but should be ${valueText(found.expected)}`;
+}
+
+/** Names the writer that an index of a version vector stands for. */
+export type WriterName = (index: number) => string;
+
+/** `version (n1: 3, n2: 1)` */
+export function versionText(vector: VersionVector, nameOf: WriterName): string {
+  const entries = vector.flatMap((seq, index) => (seq > 0 ? `${nameOf(index)}: ${seq}` : []));
+  return entries.length === 0 ? 'the empty version' : `version (${entries.join(', ')})`;
+}
+
+/** `update 3 of n2`: one that `needed` covers and `seen` does not. There must be such an update. */
+export function missingUpdate(seen: VersionVector, needed: VersionVector, nameOf: WriterName): string {
+  const index = needed.findIndex((seq, each) => seq > (seen[each] ?? 0));
+  return `update ${needed[index]} of ${nameOf(index)}`;
+}
