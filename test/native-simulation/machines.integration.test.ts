@@ -56,6 +56,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('native programs'), () => {
       guests.world.crash(guests.world.machine('n1'));
       guests.runUntil(() => waiter.exit !== undefined);
       expect(waiter.stdout).toBe('3');
+      expect(guests.kernel.files.use.machines.get(guests.world.machine('n2')).shared.maps).toBe(2);
     });
   });
 });

@@ -32,5 +32,6 @@ export function diskReachResult(nodes: readonly NodeUse[]): CheckResult | undefi
 /** A file that is never read or synced is a log. A node that syncs its own disk has its data there. */
 function keepsSharedData({ own, shared }: MachineUse): boolean {
   if (shared.syncs >= CALLS_MIN && shared.syncs > own.syncs) return true;
-  return shared.writes >= CALLS_MIN && shared.reads > 0 && own.syncs < CALLS_MIN;
+  const isState = shared.maps > 0 || (shared.writes >= CALLS_MIN && shared.reads > 0);
+  return isState && own.syncs < CALLS_MIN;
 }

@@ -79,6 +79,7 @@ function mapFile(thread: Thread, mapping: Mapping, file: OpenFile): Result {
   if (unread !== null) return mapRealFile(thread, mapping, unread.path);
   const mirror = mirrors.of(file, host, pageOrder);
   mirror.isWritable ||= isChanging;
+  if (isChanging) kernel.files.use.add(thread.process.machine.incarnation.machine, 'maps', file);
   const memory = (mapping.flags & MAP.SHARED) === 0 ? privateView(mirror.memory) : mirror.memory;
   memory.retain();
   try {

@@ -7,12 +7,14 @@ export interface Counts {
   reads: number;
   writes: number;
   syncs: number;
+  /** Mappings through which a program can change the file without any further call. */
+  maps: number;
 }
 
 export interface MachineUse {
   readonly own: Counts;
   readonly shared: Counts;
-  /** The shared file that it has read or synced last. */
+  /** The shared file that it has read, synced or mapped last. */
   sharedPath: string | undefined;
 }
 
@@ -25,7 +27,7 @@ export class FileUse {
     if (isShared && !(file.volume instanceof Claim)) return;
     let use = this.machines.get(machine);
     if (use === undefined) {
-      const none = (): Counts => ({ reads: 0, writes: 0, syncs: 0 });
+      const none = (): Counts => ({ reads: 0, writes: 0, syncs: 0, maps: 0 });
       use = { own: none(), shared: none(), sharedPath: undefined };
       this.machines.set(machine, use);
     }
