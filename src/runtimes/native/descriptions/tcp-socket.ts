@@ -149,7 +149,7 @@ export class TcpSocket extends ConnectionSocket {
 
   shutdown(how: number): Errno | undefined {
     const { inner } = this;
-    if (this.isListening && how === SHUT.WR) return undefined;
+    if (this.isListening && how === SHUT.WR) return void this.notify();
     // Programs do this to end an `accept` or a `connect` in another thread.
     if (this.isListening || (!this.#isClosed && !inner.isEstablished)) return void this.disconnect();
     const wasClosed = this.#isClosed;

@@ -119,7 +119,11 @@ function openSocket(s: Sequence, family: string, type: string, list?: number[]):
 function connections(s: Sequence, family: string, name: () => string): Step[] {
   const listener = openSocket(s, family, 'SOCK_STREAM');
   const address = name();
-  const connect = (to: string): void => s.add('connect', openSocket(s, family, 'SOCK_STREAM'), to);
+  const clients: number[] = [];
+  const connect = (to: string): void => {
+    clients.push(openSocket(s, family, 'SOCK_STREAM'));
+    s.add('connect', clients.at(-1)!, to);
+  };
   s.add('bind', listener, address);
   s.add('listen', listener);
   connect(address);
@@ -128,14 +132,9 @@ function connections(s: Sequence, family: string, name: () => string): Step[] {
     ...socketSteps(s),
     [1, () => connect(name())],
     [1, () => s.add('accept', s.pick(listener, listener, s.slot), s.newSlot())],
-    [
-      1,
-      () =>
-        s.pick(
-          () => s.add('connect', s.slot, name()),
-          () => s.add('listen', s.slot),
-        )(),
-    ],
+    // Linux rejects this for a socket that has stopped listening, which is a listed limit.
+    [1, () => s.add('connect', s.pick(...clients), name())],
+    [1, () => s.add('listen', s.slot)],
   ];
 }
 
