@@ -11,6 +11,8 @@ import { AGAIN, END_OF_DATA } from './stream.ts';
 export class TcpSocket extends ConnectionSocket {
   /** As the program gave it. */
   #bound: SocketAddress | undefined;
+  /** After a failed `connect`, Linux still reports the port that it had chosen. */
+  #former: SocketAddress | undefined;
   #isConnectReported: boolean = this.inner.isEstablished;
   /** A shutdown has followed a failed `connect` that was never reported. Linux then allows no other. */
   #isAbandoned = false;
@@ -21,12 +23,16 @@ export class TcpSocket extends ConnectionSocket {
     return remote === undefined || error !== null || isFinished;
   }
 
+  get #wildcard(): string {
+    return this.family === FAMILY.INET ? '0.0.0.0' : '::';
+  }
+
   get #hasInputEnded(): boolean {
     return this.isShut.read || this.inner.hasFin || this.inner.error !== null;
   }
 
   get local(): SocketAddress | undefined {
-    return this.inner.remote === undefined ? this.#bound : this.inner.local;
+    return this.inner.remote === undefined ? (this.#bound ?? this.#former) : this.inner.local;
   }
 
   get remote(): SocketAddress | undefined {
@@ -87,8 +93,7 @@ export class TcpSocket extends ConnectionSocket {
 
   listen(): Errno | undefined {
     if (this.isListening) return undefined;
-    if (this.local === undefined)
-      this.bind({ address: this.family === FAMILY.INET ? '0.0.0.0' : '::', port: 0 });
+    if (this.#bound === undefined) this.bind({ address: this.#wildcard, port: 0 });
     const result = this.inner.listen();
     if (result instanceof Errno) return result;
     Object.assign(this.isShut, { read: false, write: false });
@@ -116,6 +121,7 @@ export class TcpSocket extends ConnectionSocket {
       return inner.isEstablished ? 0 : new Errno('EALREADY');
     }
     const error = this.takeError() ?? 'ECONNABORTED';
+    this.#former = { address: this.#wildcard, port: inner.local!.port };
     this.disconnect();
     return new Errno(error);
   }

@@ -128,13 +128,14 @@ function connections(s: Sequence, family: string, name: () => string): Step[] {
   s.add('listen', listener);
   connect(address);
   s.add('accept', listener, s.newSlot());
+  s.add('listen', s.slot);
   return [
     ...socketSteps(s),
     [1, () => connect(name())],
     [1, () => s.add('accept', s.pick(listener, listener, s.slot), s.newSlot())],
-    // Linux rejects this for a socket that has stopped listening, which is a listed limit.
+    // Linux lets no socket change between listening and connecting, which is a listed limit.
     [1, () => s.add('connect', s.pick(...clients), name())],
-    [1, () => s.add('listen', s.slot)],
+    [1, () => s.add('listen', listener)],
   ];
 }
 
