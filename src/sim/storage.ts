@@ -150,8 +150,9 @@ export class Storage {
   roomFor(inode: Inode, end: number): number {
     this.writtenNs = this.#nowNs();
     if (!this.isFull) return end;
-    const allocated = Math.max(inode.size, this.hasFormerRules ? 0 : inode.reservedEnd);
-    const room = this.isCopyOnWrite ? 0 : Math.ceil(allocated / BLOCK_BYTES) * BLOCK_BYTES;
+    const reservedEnd = this.hasFormerRules || inode.reservedEnd <= inode.size ? 0 : inode.reservedEnd;
+    const allocated = Math.max(this.isCopyOnWrite ? 0 : inode.size, reservedEnd);
+    const room = Math.ceil(allocated / BLOCK_BYTES) * BLOCK_BYTES;
     if (room >= end) return end;
     this.refusedWrites++;
     return room;

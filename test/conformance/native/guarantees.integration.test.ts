@@ -275,12 +275,12 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     });
   });
 
-  it('can write to reserved space on a full disk', () => {
+  it.each([false, true])('can write to reserved space on a full disk; copy on write: %s', (isCopyOnWrite) => {
     inWorld({}, (guests) => {
       const { storage } = guests.world.machine('n1');
       const result = guests.start([program, 'write_reserved']);
       guests.runUntil(() => storage.file('a')?.reservedEnd > 0);
-      storage.isFull = true;
+      Object.assign(storage, { isFull: true, isCopyOnWrite });
       guests.runUntil(() => result.stdout === 'ready\n');
       expect(result.stderr).toBe('1 -1');
     });
