@@ -42,6 +42,8 @@ export class Writeback {
   #inodeMark: number;
   #dataMark: number;
   #tick: number;
+  /** On `posix`, the journal's mark when ext4 would last have started to write the delayed blocks. */
+  #startedMark = -1;
 
   /** For a file that has just been given its first name. */
   constructor(disk: JournaledDisk, size: number) {
@@ -96,7 +98,10 @@ export class Writeback {
       for (const run of runs)
         this.#promise({ ...run, size: Math.min(size, run.to), fileMark, journalMark, write });
       this.touch();
-    } else this.#blocks.mayStartWriteback();
+    } else {
+      if (!this.#disk.isJournaled) this.#startedMark = this.#journal.mark;
+      this.#blocks.mayStartWriteback();
+    }
   }
 
   /** Starts a sync, and returns the mark up to which ext4 commits the journal for it. */
@@ -145,11 +150,12 @@ export class Writeback {
   }
 
   /** ext4 journals the size of an append to an allocated block at once, so a commit can overtake it. */
-  exposedEnd({ journalMark, timeNs, inPlaceEnd }: Stamp): number {
+  exposedEnd({ offset, length, journalMark, timeNs, inPlaceEnd }: FileChange & Stamp): number {
     const period = (ns: number): number => Math.floor(ns / COMMIT_INTERVAL_NS);
     const mayHaveCommitted =
       journalMark < this.#journal.syncedMark || period(timeNs) < period(this.#journal.nowNs());
-    return mayHaveCommitted ? inPlaceEnd : 0;
+    if (!mayHaveCommitted) return 0;
+    return journalMark <= this.#startedMark ? offset + length : inPlaceEnd;
   }
 
   /** The number of leading changes that are durable as a whole. */

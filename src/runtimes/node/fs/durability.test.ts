@@ -101,6 +101,11 @@ describe('a power failure', () => {
     expect(outcomes((fs) => [replace(true)(fs), sync(fs, '.')], { f: 'old' })).toEqual(['f=x']);
   });
 
+  it('may leave zeros in a file that has replaced another without being synced', () => {
+    const act = (fs: Fs) => [fs.writeFileSync('t', 'x'), fs.renameSync('t', 'f'), sync(fs, '.')];
+    expect(outcomes(act, { f: 'old' })).toEqual(['f=', 'f=\0', 'f=x']);
+  });
+
   it('keeps the names of only the directory that was synced', () => {
     const act = (fs: Fs) => {
       fs.unlinkSync('a/f');
