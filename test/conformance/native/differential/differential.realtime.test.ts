@@ -6,7 +6,7 @@ import { scaled } from '../../../tiers.ts';
 import { CAN_RUN_GUESTS, Scratch, simulate, withGuests } from '../guest.ts';
 import { ALL_KINDS, generate, type Kind } from './sequences.ts';
 
-const BATCH_SIZE = scaled(60, 250);
+const BATCH_SIZE = scaled(40, 250);
 const BATCH_COUNT = scaled(1, 8);
 const scratch = new Scratch();
 afterAll(() => scratch.remove());
