@@ -22,6 +22,6 @@ it("quotes the caller of a helper, but not the router's line", () => {
 it('keeps the cited step and the crash among many responses', () => {
   const results = Array.from({ length: 30 }, () => step('result', 'ok', { isWitness: true }));
   const rows = rowsOf([step('file', 'cited', { emphasis: 'cited' }), step('stop', 'is killed'), ...results]);
-  expect(rows).toHaveLength(12);
+  expect(rows).toHaveLength(18);
   expect(rows.slice(0, 2).map(({ title }) => title)).toEqual(['cited', 'is killed']);
 });

@@ -7,9 +7,10 @@ type RunSteps = NonNullable<Cause['steps']>;
 type Step = RunSteps['steps'][number];
 type Frame = RunSteps['frames'][number];
 
-const ROWS_MAX = 12;
+const ROWS_MAX = 18;
 const PACKAGE = /node_modules[\\/](?!faultline)([^\\/]+)/;
 const RESPONSES_MAX = 3;
+const LOSSES_MAX = 2;
 const LINE_LENGTH_MAX = 110;
 
 /** Null unless `explain` has followed the data of the anomaly. */
@@ -20,7 +21,10 @@ export function keyStepsView({ steps, frames }: RunSteps) {
   const responses = candidates
     .filter(({ kind, isWitness }) => kind === 'result' && isWitness)
     .slice(-RESPONSES_MAX);
-  const priorityOf = (step: Step) => (responses.includes(step) ? 4 : rankOf(step));
+  // A database may lose parts of many files at once.
+  const losses = candidates.filter(({ kind }) => kind === 'loss');
+  const kept = [...responses, ...(losses.length <= LOSSES_MAX ? losses : [])];
+  const priorityOf = (step: Step) => (kept.includes(step) ? 4 : rankOf(step));
   const shown = new Set(candidates.toSorted((a, b) => priorityOf(a) - priorityOf(b)).slice(-ROWS_MAX));
   const responders = steps.flatMap(
     ({ kind, stack = [] }) => (kind === 'result' && frames[stack[0] ?? -1]?.file) || [],

@@ -238,6 +238,18 @@ function hasTrueNote(noted: string, clause: string, clauseMs: number, run: Run):
   return CAVEAT.test(noted) ? !run.isMinimal : faults.length === 0 || faults.some(isConfirmed);
 }
 
+/** A fault is dated from an acknowledgement only if it took down the node that had sent it. */
+function suggestsFalseLink(clause: string, previous: string, run: Run): boolean {
+  const [, node] = /^(\S+) acknowledged /.exec(previous) ?? [];
+  const faults = earlierFaults(run).filter((fault) => describesFault(clause, fault, run));
+  const isFault =
+    RULES.find(([each]) => each.test(clause)) === RULES.at(-1) && !clause.includes('(violating ');
+  if (node === undefined || !isFault || !/s later|at that moment/.test(clause)) return false;
+  return (
+    !/killed|lost power|shut down|wiped/.test(clause) || !faults.some(({ nodes }) => nodes.includes(node))
+  );
+}
+
 /** Throws at the first clause that is false, or that is out of time order. */
 export function expectTrueConclusion(sentences: readonly string[], input: ConclusionInput): void {
   const witness = new PlainOps(input.history).all.filter(({ index }) => input.anomaly.ops.includes(index));
@@ -274,6 +286,7 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
   for (const text of [...clauses, outcome]) if (!text.includes('(violating ')) expectGrammatical(text);
   clauses.reduce((previousMs, clause, i) => {
     const atMs = timeOf(clause, previousMs, run) ?? fail(clause);
+    if (suggestsFalseLink(clause, clauses[i - 1] ?? '', run)) fail(clause);
     return hasTrueNote(noted[i]!, clause, atMs, run) ? atMs : fail(noted[i]!);
   }, 0);
   // No earlier fault is passed over in silence, except on the strength of experiments.

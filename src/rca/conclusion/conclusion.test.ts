@@ -126,6 +126,8 @@ describe('the words for a fault', () => {
     ['one-way partition blocked messages from the other nodes to n2', partition('12 32')],
     ['A partition blocked messages from n2 to the other nodes', partition('21 23 12')],
     ['n2 was paused', fault('pause', 'pause')],
+    ['n2 was paused at 5.007 s', fault('pause', 'pause', {}, {}, 5007)],
+    ['n2 was killed at 5.007 s', kill(5007)],
     ['Pods went into a crash loop', fault('pods', 'break-pods', { mode: 'flapping' })],
     ['erased 9 bytes not yet synced', fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 })],
     ['before its response', fault('reset', 'reset-responses', link)],

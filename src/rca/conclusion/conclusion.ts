@@ -17,7 +17,11 @@ export type { ConclusionInput };
 export function conclusionOf(given: ConclusionInput): readonly string[] {
   const input = { ...given, faults: given.faults.map(completed) };
   const story = storyOf(input);
-  return [...(mechanismOf(input) ?? leadingSentences(story, input)), outcomeSentence(story, input)];
+  const mechanism = mechanismOf(input);
+  return [
+    ...(mechanism ?? leadingSentences(story, input)),
+    outcomeSentence(story, input, mechanism !== null),
+  ];
 }
 
 /** The conclusion for the most severe anomaly of a stored run; empty if it has none. */

@@ -4,7 +4,8 @@ import { parameterTexts } from './fault-text.ts';
 it.each([
   [1, 0, 'will crash right before its next rename'],
   [1, 1, 'will crash right after its next rename'],
-  [2, 3, 'will crash 2 file calls after rename number 2 from now'],
+  [2, 3, 'will crash 2 file calls after its 2nd rename from now'],
+  [12, 0, 'will crash right before its 12th rename from now'],
 ])(
   'says when a crash point with occurrence %i and %i later calls takes effect',
   (occurrence, callsLater, text) => {

@@ -15,8 +15,14 @@ function crashPointText({
   occurrence = 1,
   callsLater = 0,
 }: Readonly<Record<string, unknown>>): string {
-  const step = occurrence === 1 ? `its next ${before}` : `${before} number ${occurrence} from now`;
+  const step =
+    occurrence === 1 ? `its next ${before}` : `its ${ordinal(Number(occurrence))} ${before} from now`;
   const between = Number(callsLater) - 1;
   if (between <= 0) return `will crash right ${between < 0 ? 'before' : 'after'} ${step}`;
   return `will crash ${between} file ${between === 1 ? 'call' : 'calls'} after ${step}`;
+}
+
+function ordinal(number: number): string {
+  const isTeen = Math.floor(number / 10) % 10 === 1;
+  return `${number}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][number % 10]) ?? 'th'}`;
 }

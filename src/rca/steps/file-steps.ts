@@ -18,6 +18,8 @@ export interface FileWrite extends Moment {
   synced?: Moment;
   /** The power failure that has lost some of it. */
   lost?: Moment;
+  /** If that power failure has cut the file within the write: how many of its bytes remain. */
+  keptBytes?: number | undefined;
 }
 
 export interface FileSteps {
@@ -52,9 +54,11 @@ export function fileSteps(
     const { node, timeNs } = action;
     const pending = unsynced.get(node) ?? [];
     if (action.kind === 'power-loss') {
-      for (const call of pending)
-        if (action.losses.some((loss) => isLost(call, loss)))
-          writes.get(call.order)!.lost = { order, timeNs };
+      for (const call of pending) {
+        const loss = action.losses.find((each) => isLost(call, each));
+        if (loss === undefined) continue;
+        Object.assign(writes.get(call.order)!, { lost: { order, timeNs }, keptBytes: keptBytes(call, loss) });
+      }
       unsynced.delete(node);
       const step = { kind: 'loss', order, atMs: timeNs / 1e6, lanes: [node], stack: [], notes: [] } as const;
       for (const loss of action.losses) steps.push({ ...step, ...lossText(loss, opacityOn(node)) });
@@ -112,7 +116,7 @@ function stepOf(group: readonly Call[], writes: ReadonlyMap<number, FileWrite>, 
     lanes: [node],
     title: [callText(group[0]!) + size, ...titles].join(', '),
     body: isOpaque ? '' : payloadText(data, call === 'read' ? 'end' : 'start'),
-    notes: write === undefined ? [] : fateOf(write, group.at(-1)!.order),
+    notes: write === undefined ? syncNotes(group) : fateOf(write, group.at(-1)!.order),
     mishap: write?.lost ? 'lost' : group.some(({ error }) => error) ? 'failed' : undefined,
     stack,
     operation,
@@ -137,8 +141,22 @@ function pathText(path: string): string {
   return path === '.' ? 'the data directory' : path;
 }
 
-function fateOf({ synced, lost, isOpaque }: FileWrite, lastOrder: number): string[] {
-  if (lost !== undefined) return [`not synced, lost in the power failure at ${at(lost.timeNs)}`];
+/** An asynchronous sync is recorded when it ends, and covers only the changes before its start. */
+function syncNotes(group: readonly Call[]): string[] {
+  const isOvertaken = ({ call, error, changes = 0, durableChanges = changes }: Call) =>
+    call.endsWith('sync') && error === undefined && durableChanges < changes;
+  return group.some(isOvertaken)
+    ? ['this sync began before the last write to the file, and does not cover it']
+    : [];
+}
+
+function fateOf({ synced, lost, keptBytes, isOpaque }: FileWrite, lastOrder: number): string[] {
+  if (lost !== undefined) {
+    const failure = `lost in the power failure at ${at(lost.timeNs)}`;
+    return [
+      `not synced, ${keptBytes ? `partly ${failure}, which left ${byteCount(keptBytes)} of it` : failure}`,
+    ];
+  }
   if (isOpaque) return [];
   if (synced === undefined) return ['not synced'];
   return synced.order <= lastOrder ? [] : [`not synced until ${at(synced.timeNs)}`];
@@ -149,6 +167,12 @@ function isLost({ file, offset, data }: Call, loss: FileLoss): boolean {
   const end = offset! + data!.length;
   const [before, after] = [loss.before!.subarray(offset, end), loss.after?.subarray(offset, end)];
   return loss.isNameLost || before.some((byte, i) => byte !== after?.[i]);
+}
+
+function keptBytes({ offset, data }: Call, { isNameLost, after }: FileLoss): number | undefined {
+  const rest = isNameLost ? undefined : after?.subarray(offset);
+  const isTorn = rest !== undefined && rest.length > 0 && rest.length < data!.length;
+  return isTorn && rest.every((byte, i) => byte === data![i]) ? rest.length : undefined;
 }
 
 function lossText(

@@ -17,3 +17,12 @@ it.each([
     { title: 'evict', body },
   ]);
 });
+
+it('a heal names only the nodes that are on the links of its fault', () => {
+  const nodes = ['n1', 'n2'];
+  const op = (f, value) => ({ timeNs: 0, type: 'invoke', process: 'nemesis', f, value });
+  const start = op('start-packet', { nodes, links: [['n3', 'n2']] });
+  const history = History.of([start, { ...start, type: 'info' }, op('stop-packet', { nodes })]);
+  const rest = { nodes, witness: new Set(), injections: new Set([start.f]), messages: [], writes: [] };
+  expect(new HistorySteps({ history, orders: [0, 1, 2], ...rest }).steps()[1].lanes).toEqual(['n2']);
+});

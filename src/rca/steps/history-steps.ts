@@ -54,7 +54,7 @@ export class HistorySteps {
     const { nodes = [], links, trigger: _, ...rest } = fieldsOf(history.valueAt(index));
     const between = Array.isArray(links) ? linksText(links) : '';
     const body = [between && `on ${between}`, ...parameterTexts(history.fAt(index), rest)];
-    const lanes = between === '' && Array.isArray(nodes) ? nodes.map(String) : [];
+    const lanes = between === '' && Array.isArray(nodes) ? this.#affected(index, nodes.map(String)) : [];
     return {
       kind: 'fault',
       ...this.#at(index),
@@ -63,6 +63,20 @@ export class HistorySteps {
       title: history.fAt(index),
       body: body.filter(Boolean).join('; '),
     };
+  }
+
+  /** Shrinking removes links from a fault, but its heal still lists the nodes for which they were chosen. */
+  #affected(index: number, nodes: readonly string[]): readonly string[] {
+    const { history, injections } = this.#input;
+    if (injections.has(history.fAt(index))) return nodes;
+    const start = history.fAt(index).replace(/^stop-/, 'start-');
+    for (let i = index - 1; i >= 0 && start !== history.fAt(index); i--) {
+      if (history.typeAt(i) !== 'invoke' || history.fAt(i) !== start) continue;
+      const { nodes: chosen, links } = fieldsOf(history.valueAt(i));
+      if (Array.isArray(links) && `${chosen}` === `${nodes}`)
+        return nodes.filter((node) => links.flat().includes(node));
+    }
+    return nodes;
   }
 
   #operation(index: number): Draft[] {

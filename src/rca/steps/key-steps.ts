@@ -18,8 +18,8 @@ export interface Evidence {
   readonly related: readonly StepReference[];
 }
 
-/** With the faults and the responses, this many fit on the first screen of the report. */
-const KEY_STEPS_MAX = 7;
+/** A shrunk run seldom has more steps that touch its data, and nearly all of them are necessary. */
+const KEY_STEPS_MAX = 12;
 
 export function withKeyStepsMarked(
   steps: readonly Draft[],

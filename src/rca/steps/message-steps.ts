@@ -49,7 +49,7 @@ function firstAfter(steps: readonly Draft[], order: number): number {
 }
 
 function titleOf({ role, title, request }: Message): string {
-  return request === undefined || role !== 'response' ? title : `${title} for ${request.title}`;
+  return request === undefined || role !== 'response' ? title : `reply to ${request.title}: ${title}`.trim();
 }
 
 function sentStep(message: Message): Draft {

@@ -30,6 +30,8 @@ export interface Message extends Pick<Frame, 'title' | 'body' | 'isHandshake'>, 
   readonly role: Frame['role'] | 'connect';
   readonly from: string;
   readonly to: string;
+  /** Undefined for a message that did not pass through the kernel. */
+  readonly connection?: number;
   stack: CallStack;
   operation: number | undefined;
   /** When the recipient's program had read all of it. */
@@ -84,7 +86,28 @@ export function messagesOf(actions: readonly ProgramAction[]): Message[] {
   });
   const messages = [...connections.values()].flatMap(messagesOn).sort((a, b) => a.order - b.order);
   for (const message of messages) message.isCutOff = actions.at(-1)!.timeNs - message.timeNs < LATE_NS;
+  restoreQueuedStacks(messages);
   return messages;
+}
+
+/**
+ * A package sends a command that it has queued, such as the first after a start, without the user's frames.
+ * It gets those of the same command of the same work, if only one line sends that.
+ */
+function restoreQueuedStacks(messages: readonly Message[]): void {
+  const keyOf = ({ from, operation, title, body }: Message) => [from, operation, title, body].join(' ');
+  const ownFrame = ({ stack }: Message) => stack.find((frame) => !isInPackage(frame));
+  const requests = messages.filter(({ role, stack }) => role === 'request' && stack.length > 0);
+  const stacks = new Map<string, Map<string, CallStack>>();
+  for (const request of requests) {
+    const [key, frame] = [keyOf(request), ownFrame(request)];
+    if (frame)
+      stacks.set(key, (stacks.get(key) ?? new Map()).set(`${frame.file}:${frame.line}`, request.stack));
+  }
+  for (const request of requests.filter((each) => ownFrame(each) === undefined)) {
+    const [stack, ...others] = stacks.get(keyOf(request))?.values() ?? [];
+    if (stack !== undefined && others.length === 0) request.stack = stack;
+  }
 }
 
 function messagesOn({ first, opener, acceptor }: Connection): Message[] {
@@ -153,7 +176,7 @@ function sentBy(
 ): (Message & Frame)[] {
   let read = 0;
   return framer.frames(requests).map((frame) => {
-    const { order, timeNs, stack, operation } = own.writes[framer.writeAt(frame.start)]!;
+    const { order, timeNs, stack, operation, connection } = own.writes[framer.writeAt(frame.start)]!;
     while (read < other.reads.length && other.reads[read]!.total < frame.end) read++;
     const received = other.reads[read];
     // It may also wait behind an earlier packet that is being retransmitted.
@@ -166,6 +189,7 @@ function sentBy(
       ...frame,
       from,
       to,
+      connection,
       order,
       timeNs,
       stack,

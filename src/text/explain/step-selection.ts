@@ -9,7 +9,7 @@ export interface StepRow {
 }
 
 const LINES_MAX = 28;
-/** Faults and the operations of the anomaly may take more lines. */
+/** Faults, key steps and the operations of the anomaly may take more lines. */
 const OUTLINE_LINES_MAX = 50;
 /** However long the outline is, this many lines remain for what the programs did. */
 const DETAIL_LINES_MIN = 10;
@@ -42,7 +42,7 @@ export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => n
     }
     return lines;
   };
-  const [outline, details] = [ranked.filter(({ rank }) => rank <= 0), ranked.filter(({ rank }) => rank > 0)];
+  const [outline, details] = [ranked.filter(({ rank }) => rank < 1), ranked.filter(({ rank }) => rank >= 1)];
   take(details, Math.max(DETAIL_LINES_MIN, LINES_MAX - take(outline, OUTLINE_LINES_MAX)));
   return rows.filter((row) => chosen.has(row));
 }
@@ -56,7 +56,7 @@ function seriesOf(step: Step): string {
   return `${kind} ${operation} ${mishap} ${shapeOf(`${lanes}`)} ${shape}`;
 }
 
-/** Lower ranks are shown first. Those up to 0 are the outline. */
+/** Lower ranks are shown first. Those below 1 are the outline. */
 function rankOf(step: Step, repetition: number): number {
   const { kind, isWitness, isDecisive, mishap, body } = step;
   if (isCited(step)) return -2;

@@ -29,3 +29,9 @@ it('keeps an early fault and a new leader among many steps of the witness', () =
   expect(lines.join('\n')).toMatch(/kill n1\n.*became leader/);
   expect(lines.length).toBeLessThanOrEqual(30);
 });
+
+it('shows the whole condition of a long query that is a key step', () => {
+  const condition = `WHERE ${'a = 1 AND '.repeat(9)}created > $1 ORDER BY created`;
+  const body = `${'column, '.repeat(20)}id FROM t ${condition} [5]`;
+  expect(linesOf([message({ title: 'SELECT', body, emphasis: 'related' })])[1].trim()).toBe(`↳ ${condition}`);
+});

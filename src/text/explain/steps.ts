@@ -29,7 +29,7 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
     const tail = own && `  (${clipped(own, SOURCE_LENGTH_MAX)})`;
     const each = row.others.length > 0 && SENTENCES.includes(step.kind) ? 'each ' : '';
     const what = each + whatOf(step, named, LINE_LENGTH_MAX - (head + each + tail).length);
-    const detail = named(detailOf(step));
+    const detail = [cutCondition(step, what), detailOf(step)].filter(Boolean).map(named).join('; ');
     const below = detail === '' ? [] : [clipped(`${' '.repeat(width + 16)}↳ ${detail}`, LINE_LENGTH_MAX)];
     return [head + what + tail, ...below];
   });
@@ -65,6 +65,12 @@ function whatOf(step: Step, named: (text: string) => string, room: number): stri
   const isLabelled = kind === 'file' || kind === 'loss' || kind === 'log';
   const sent = [title, statement].filter(Boolean).join(isLabelled ? ': ' : ' ');
   return fitted([sent, parameters, response && ` ⇒ ${response}`], room);
+}
+
+/** The WHERE clause of a key step, if its line has no room for all of it. */
+function cutCondition({ emphasis, kind, body = '' }: Step, line: string): string {
+  const [condition = ''] = /\bWHERE .*/i.exec(splitParameters(body)[0]) ?? [];
+  return emphasis !== undefined && kind === 'message' && !line.includes(condition) ? condition : '';
 }
 
 /** Joins the parts, and cuts the longest ones until they fit. */

@@ -1,24 +1,8 @@
-/** The phrases about operations, times, crashes and faults. */
-import { isTime } from '../../plain-ops.ts';
+/** The phrases about operations, times and crashes. */
 import { hasSite, isSameRequest, type PlainRun } from './plain-run.ts';
 import { isAt, isGap, type Reading, type Rule, rule } from './reading.ts';
 
 const CRASH = '(lost power|was killed|was stopped|exited)';
-/** The nemesis of each name of a fault. */
-const NEMESES: Readonly<Record<string, string>> = {
-  'power failure': 'power',
-  'crash point set': 'crash-point',
-  'connection reset': 'reset',
-  'connection resets': 'reset',
-  'packet delay or loss': 'packet',
-  'packet loss': 'drop',
-  'full disk': 'disk-full',
-  'disk error': 'disk-error',
-};
-
-function nemesisOf(name: string): string {
-  return NEMESES[name] ?? name.replace(/^a | fault$/, '');
-}
 
 /** The moments to which "later" may refer: the last event, and the stages of the call and the operation. */
 function recentMoments({ at, call, op }: Reading, run: PlainRun): number[] {
@@ -67,33 +51,6 @@ export const EVENT_RULES: readonly Rule[] = [
     ([node, how, time], { call }, run) =>
       call?.peer === node &&
       run.crashes(node!).some((crash) => crash.how === how && isAt(time!, crash.at, run)),
-  ),
-  rule(
-    'during (?:a pause of <node>|(a partition|packet delay or loss|packet loss|connection resets))',
-    ([paused, name], { call, other, at, op }, run) => {
-      const calls = [call, other].flatMap((each) => each ?? []);
-      const ends = calls.flatMap(({ node, peer }) => [node, peer]);
-      const fromMs = run.msAt(Math.min(at, op?.received ?? at, ...calls.map(({ sent }) => sent)));
-      const untilMs = run.msAt(Math.max(at, ...calls.map((each) => run.endOf(each)?.confirmed ?? Infinity)));
-      return run.record.faults.some(
-        (fault) =>
-          fault.nemesis === (paused ? 'pause' : nemesisOf(name!)) &&
-          fault.nodes.some((node) => (paused ? node === paused : ends.includes(node))) &&
-          fault.atMs <= untilMs &&
-          (fault.untilMs ?? Infinity) >= fromMs,
-      );
-    },
-  ),
-  rule(
-    'the failure needs the (.+?) (?:of|on) (.+?) at <time>',
-    ([name, victims, time], _, { record }) =>
-      record.isMinimal === true &&
-      record.faults.some(
-        ({ nemesis, nodes, atMs }) =>
-          nemesis === nemesisOf(name!) &&
-          victims === (nodes.join(', ') || 'the cluster') &&
-          isTime(time!, atMs / 1000),
-      ),
   ),
   rule('<node> handled <op> and <op> concurrently, without any fault', ([node, first, second], _, run) => {
     const [ones, others] = [first, second].map((name) => run.named(name!).filter((op) => op.node === node));

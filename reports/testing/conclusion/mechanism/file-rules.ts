@@ -28,6 +28,12 @@ function lossesOf({ file }: Reading, run: PlainRun): Dated<'power-loss'>['losses
   return (file && run.actions('power-loss', file.node).find(({ at }) => at > file.at)?.losses) ?? [];
 }
 
+/** How much of the write remains, if the file now ends within it; otherwise 0. */
+function fragmentLength({ offset, data }: FileAction, loss: Dated<'power-loss'>['losses'][number]): number {
+  const rest = Buffer.from(loss.isNameLost ? [] : (loss.after ?? [])).subarray(offset);
+  return rest.length < data!.length && rest.equals(data!.subarray(0, rest.length)) ? rest.length : 0;
+}
+
 export const FILE_RULES: readonly Rule[] = [
   rule(
     "before (?:<node>'s|its) write to <path>(?:, which it renames to <path>,)?<site> was synced<site>",
@@ -39,8 +45,31 @@ export const FILE_RULES: readonly Rule[] = [
         .map((file) => ({ ...reading, file }));
     },
   ),
-  rule('that write was lost', (_, reading, run) =>
-    lossesOf(reading, run).some(({ file }) => file === reading.file!.file),
+  rule('that write was (partly )?lost', ([partly], reading, run) =>
+    lossesOf(reading, run).some(
+      (loss) =>
+        loss.file === reading.file!.file && fragmentLength(reading.file!, loss) > 0 === Boolean(partly),
+    ),
+  ),
+  rule(
+    'which left only the first (\\d+) of the (\\d+) bytes of a write to <path><site>\\. ' +
+      'After its restart, it appended <op> directly to that fragment<site>',
+    ([kept, total, path, site, name, laterSite], { node, at }, run) => {
+      const failure = run.actions('power-loss', node).find((each) => run.msAt(each.at) === run.msAt(at));
+      const next = fileCalls(run, node!, 'write', [path!]).find((each) => each.at > at);
+      if (!failure || !next || !hasSite(next, laterSite!)) return false;
+      const isTorn = (write: FileAction): boolean =>
+        write.at < at &&
+        write.data!.length === Number(total) &&
+        next.offset === write.offset! + Number(kept) &&
+        failure.losses.some(
+          (loss) => loss.file === write.file && fragmentLength(write, loss) === Number(kept),
+        );
+      return (
+        fileCalls(run, node!, 'write', [path!], site).some(isTorn) &&
+        run.named(name!).some((op) => run.calls.some((call) => call.sent === next.at && run.isFor(call, op)))
+      );
+    },
   ),
   rule('which left a torn record in the file', (_, reading, run) =>
     lossesOf(reading, run).some(

@@ -1,8 +1,16 @@
 /** The phrases that relate several calls, such as those of a race, a retry or a stale read. */
-import { hasReply, hasSite, isSameRequest, type PlainCall, type PlainRun } from './plain-run.ts';
+import {
+  hasReply,
+  hasSite,
+  isSameRequest,
+  type PlainCall,
+  type PlainRun,
+  type ServedOp,
+} from './plain-run.ts';
 import { isAt, isGap, type Reading, type Rule, rule, withCall } from './reading.ts';
 
 const CRASH = '(?:lost power|was killed|was stopped|exited)';
+const QUERY = /^(SELECT .* FROM|[HM]?GET|POST \S*\/read)\b/;
 
 function shapeOf({ texts, peer }: PlainCall): string {
   return `${peer} ${texts[0]!.replace(/'[^']*'|[\w-]*\d[\w-]*/g, '#')}`;
@@ -19,6 +27,18 @@ function repeatsOf({ call }: Reading, node: string | undefined, run: PlainRun): 
 function callsAfter(call: PlainCall, run: PlainRun): PlainCall[] {
   return run.calls.filter(
     ({ node, operation, sent }) => node === call.node && operation === call.operation && sent > call.sent,
+  );
+}
+
+/** Whether the operation is the client's retry of the one that caused the call. */
+function isOtherAttempt(operation: number, call: PlainCall, run: PlainRun): boolean {
+  const [one, other] = [call.operation, operation].map((each) => run.ops.find(({ index }) => index === each));
+  return (
+    one !== undefined &&
+    other !== undefined &&
+    one.outcome !== 'ok' &&
+    one.end < other.index &&
+    isSameRequest(one, other)
   );
 }
 
@@ -44,7 +64,9 @@ const RACES: readonly Rule[] = [
       const others = run.cited(second!, two ?? one).filter((call) => opOf(call)?.f === (g ?? f));
       const hasValue = (call: PlainCall): boolean =>
         key === undefined ||
-        call.reply.slice(1, -1).split(', ')[call.texts[0]!.split(' ').indexOf(key) - 1] === value;
+        call.reply.replaceAll('(nil)', 'nil').slice(1, -1).split(', ')[
+          call.texts[0]!.split(' ').indexOf(key) - 1
+        ] === value;
       return readPairs(ones.filter(hasValue), others.filter(hasValue), reply ?? '…', reading).filter(
         ({ call, other }) => {
           const [a, b] = [opOf(call!)!, opOf(other!)!];
@@ -194,6 +216,7 @@ const REPETITIONS: readonly Rule[] = [
   rule('<node> retried it <gap> later', ([node, gap], reading, run) =>
     repeatsOf(reading, node, run)
       .filter(({ sent }) => isGap(gap!, reading.call!.sent, sent, run))
+      .filter(({ operation }) => operation === undefined || !isOtherAttempt(operation, reading.call!, run))
       .map((other) => ({ ...reading, other })),
   ),
   rule(
@@ -305,6 +328,18 @@ const UNFINISHED: readonly Rule[] = [
   ),
 ];
 
+/** The operations that the node received after the response to the last named one. */
+function laterOps(node: string, { op }: Reading, run: PlainRun): ServedOp[] {
+  return run.ops.filter((each) => each.node === node && each.received > (op?.responded ?? -1));
+}
+
+/** The calls of other work whose replies reached the node while it was serving the operation. */
+function repliesDuring({ node, index, received, responded }: ServedOp, run: PlainRun): PlainCall[] {
+  return run.calls
+    .filter((call) => call.node === node && call.peer !== node && call.operation !== index)
+    .filter(({ confirmed }) => confirmed > received && confirmed < responded);
+}
+
 const STALE_READS: readonly Rule[] = [
   rule(
     '(then |after it had )?(?:<node> )?stored <op>(?: in <node>)?<site>',
@@ -382,20 +417,34 @@ const STALE_READS: readonly Rule[] = [
     run.cited(text!, node).map((call) => ({ ...reading, node, call, at: call.confirmed })),
   ),
   rule(
-    '<node> answered a read at <time> from (?:its own state|<node><site>)(?:, without asking <node>)?',
-    ([node, time, source, site = '', unasked], reading, run) =>
-      run.ops
-        .filter(
-          (op) =>
-            op.node === node && op.received > (reading.op?.responded ?? -1) && isAt(time!, op.responded, run),
-        )
+    'for a later read, <node> (?:used its own state|queried <node><site>)(?:, without asking <node>)?',
+    ([node, source, site = '', unasked], reading, run) =>
+      laterOps(node!, reading, run)
         .filter((op) => {
           const calls = run.calls.filter(({ operation, peer }) => operation === op.index && peer !== node);
           const isSourced =
-            source === undefined || calls.some((call) => call.peer === source && hasSite(call, site));
+            source === undefined
+              ? !repliesDuring(op, run).some(({ texts }) => QUERY.test(texts[0]!))
+              : calls.some((call) => call.peer === source && hasSite(call, site));
           return isSourced && !calls.some(({ peer }) => peer === unasked);
         })
         .map((op) => ({ node, op, at: op.responded })),
+  ),
+  rule(
+    "for a later read, <node> sent no query, and responded after it got <reply> from another request's <call>, " +
+      'which <node> had answered before that write',
+    ([node, reply, text, peer], reading, run) => {
+      const writes = run.calls.filter((call) => call.peer === peer && call.operation === reading.op?.index);
+      const isOld = (call: PlainCall): boolean =>
+        call.peer === peer &&
+        hasReply(call, reply!) &&
+        writes.some((each) => call.answered < run.executedAt(each));
+      return laterOps(node!, reading, run)
+        .filter(({ index }) => !run.calls.some((call) => call.operation === index && call.peer !== node))
+        .some((op) =>
+          repliesDuring(op, run).some((call) => run.cited(text!, node).includes(call) && isOld(call)),
+        );
+    },
   ),
 ];
 

@@ -25,6 +25,8 @@ export interface PlainCall {
   readonly stack: CallStack;
   readonly operation: number | undefined;
   readonly connection: string;
+  /** Unlike `connection`, this is the same in both directions. */
+  readonly socket?: number | undefined;
   readonly closingError: string | undefined;
   readonly sent: number;
   readonly received: number;
@@ -193,6 +195,7 @@ function networkCall(message: Message): PlainCall {
     ...{ node: from, peer: to, texts, stack, operation, closingError: closing?.error },
     reply: response === undefined ? '' : `${response.title} ${response.body}`.trim(),
     connection: [from, to, session, closing?.order].join(),
+    socket: message.connection,
     sent: message.order,
     received: message.received?.order ?? Infinity,
     answered: response?.order ?? Infinity,

@@ -5,12 +5,22 @@
 import { CALL_RULES } from './call-rules.ts';
 import { DATA_RULES } from './data-rules.ts';
 import { EVENT_RULES } from './event-rules.ts';
+import { FAULT_RULES, omittedFault } from './fault-rules.ts';
 import { FILE_RULES } from './file-rules.ts';
 import { PATTERN_RULES } from './pattern-rules.ts';
 import { PlainRun, type RunRecord } from './plain-run.ts';
 import type { Reading } from './reading.ts';
+import { SEQUENCE_RULES } from './sequence-rules.ts';
 
-const RULES = [...EVENT_RULES, ...CALL_RULES, ...FILE_RULES, ...PATTERN_RULES, ...DATA_RULES];
+const RULES = [
+  EVENT_RULES,
+  FAULT_RULES,
+  CALL_RULES,
+  FILE_RULES,
+  PATTERN_RULES,
+  DATA_RULES,
+  SEQUENCE_RULES,
+].flat();
 /** The punctuation and the conjunctions between two phrases, which claim nothing. */
 const CONNECTIVE = /^[.,;: ]*(?:(?:and|but|although|when) )?/i;
 
@@ -33,4 +43,6 @@ export function expectTrueMechanism(sentences: readonly string[], record: RunRec
     });
   };
   if (!isTrue(whole, { at: -1 })) throw new Error(`"${shortestRest}" is false, in: ${whole}`);
+  const omitted = omittedFault(whole, run);
+  if (omitted) throw new Error(`The ${omitted.f} at ${omitted.atMs} ms is omitted from: ${whole}`);
 }

@@ -1,6 +1,7 @@
 /** When no pattern fits: the last steps that changed any state, without naming a cause. */
-import { isApplied, isSameData, isSameStatement } from './calls.ts';
-import { reference } from './citations.ts';
+import { appliedAt, isApplied, isSameData, isSameStatement } from './calls.ts';
+import { reference, withoutReferences } from './citations.ts';
+import { storedText, storedWrite } from './erasure.ts';
 import { fileActions, siteOfAction } from './files.ts';
 import {
   cited,
@@ -10,6 +11,7 @@ import {
   firstOf,
   lineOf,
   nameOf,
+  replyOf,
   type Sentences,
   siteOf,
 } from './phrases.ts';
@@ -18,6 +20,7 @@ import type { Suspect } from './suspects.ts';
 
 /** File operations that are further apart are probably unrelated. */
 const SAME_TASK_NS = 50e6;
+const ROW_CHANGE = /\b((?<!FOR )UPDATE|DELETE|TRUNCATE|DROP|MERGE|CALL)\b/i;
 
 export function accountOf(suspects: readonly Suspect[]): Sentences {
   const [first, second, ...rest] = suspects;
@@ -25,7 +28,7 @@ export function accountOf(suspects: readonly Suspect[]): Sentences {
   const crash = crashBetweenFiles(first) ?? firstOf(suspects, restoredState);
   // An account of some writes among many would suggest that these are to blame.
   if (crash !== null || rest.length > 0) return crash;
-  return second === undefined ? lastWrite(first) : overlappingWrites(first, second);
+  return second === undefined ? (intactRow(first) ?? lastWrite(first)) : overlappingWrites(first, second);
 }
 
 /** The only crash fell between changes of two files. */
@@ -47,6 +50,28 @@ function crashBetweenFiles({ run, observer }: Suspect): Sentences {
     `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
       `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
     ...(reads.length > 0 ? [`After its restart, it ${readBack(run, reads)}.`] : []),
+  ];
+}
+
+/** The row was inserted and then left alone, so the reader's queries say more than the write does. */
+function intactRow(suspect: Suspect): Sentences {
+  const { run, observer, hasId } = suspect;
+  const write = storedWrite(suspect);
+  if (!hasId || write?.protocol !== 'sql' || !/^INSERT /i.test(write.text)) return null;
+  const { peer, resource } = write;
+  const isChanged = run.calls.some(
+    (call) => call.peer === peer && call.answered > write.sent && ROW_CHANGE.test(call.text),
+  );
+  const queries = observer.calls.filter(
+    (call) => call.kind === 'read' && call.peer === peer && call.resource === resource && call.reply !== '',
+  );
+  const last = queries.at(-1);
+  if (!last || isChanged || run.crashOf(peer, appliedAt(write), observer.responded)) return null;
+  // The insert is not marked as a cited step, because it is not to blame.
+  const which = queries.length === 1 ? 'its only query' : `the last of its ${queries.length} queries`;
+  return [
+    `${withoutReferences(storedText(suspect, write))}, and no later statement updated or deleted a row.`,
+    `The read got ${replyOf(last)} from ${which} of that table, ${cited(run, last)}.`,
   ];
 }
 

@@ -20,6 +20,8 @@ export interface Call extends Statement {
   /** When the node received the reply. */
   readonly confirmed: number;
   readonly reply: string;
+  /** Undefined for a file. */
+  readonly connection?: number | undefined;
   /** How the node's end of the connection was closed. */
   readonly closing?: Message['closing'];
   /** The calls of one transaction share this object. */
@@ -84,7 +86,7 @@ export function networkCalls(messages: readonly Message[]): Call[] {
 }
 
 function callOf(message: Message): Call {
-  const { from, to, operation, stack, order, received, response, closing } = message;
+  const { from, to, operation, stack, order, received, response, closing, connection } = message;
   const reply = response === undefined ? '' : `${response.title} ${response.body}`.trim();
   return {
     ...statementOf(message, reply),
@@ -97,6 +99,7 @@ function callOf(message: Message): Call {
     answered: response?.order ?? NEVER,
     confirmed: response?.received?.order ?? NEVER,
     reply,
+    connection,
     closing,
   };
 }

@@ -294,7 +294,9 @@ describe.each([
 });
 
 it('says that a restarted node did not read the file with the write', () => {
-  expect(explained('replay', true).text).toMatch(/After its restart, it did not read log\.$/);
+  expect(explained('replay', true).text).toMatch(
+    /After its restart, it read `7` from config .*, and did not read log\.$/,
+  );
 });
 
 it('says that no node stored an acknowledged write', () => {

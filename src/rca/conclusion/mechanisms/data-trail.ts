@@ -1,14 +1,26 @@
 /** The steps that touch the data of an anomaly. They are shown even if no pattern fits. */
+import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { StepReference } from '../../steps/key-steps.ts';
 import { type Call, isSameData } from './calls.ts';
-import { fileActions, isErasure } from './files.ts';
+import { fileActions, isErasure, pathOf } from './files.ts';
+import type { Recording } from './recording.ts';
 import { fileReads } from './restart.ts';
-import type { Suspect } from './suspects.ts';
+import { type Suspect, suspectsOf } from './suspects.ts';
 
 const SCHEMA = /\b(?:CREATE|ALTER)\b[\w ]*? TABLE (?:IF NOT EXISTS )?([\w."]+)/gi;
 
 /** The most telling steps come first; of equally telling ones, the later. */
-export function dataTrail(suspects: readonly Suspect[]): StepReference[] {
+export function dataTrail(
+  run: Recording,
+  anomaly: Anomaly,
+  cited: readonly StepReference[],
+): StepReference[] {
+  const trail = trailOf(suspectsOf(run, anomaly), cited);
+  if (trail.length > 0) return trail;
+  return latestFirst(run.calls.filter(({ operation = -1 }) => anomaly.ops.includes(operation)));
+}
+
+function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]): StepReference[] {
   const [first] = suspects;
   if (first === undefined) return [];
   const { run, observer } = first;
@@ -16,7 +28,7 @@ export function dataTrail(suspects: readonly Suspect[]): StepReference[] {
   const own = [...new Set(suspects.flatMap(({ trail }) => trail))].sort((a, b) => a.sent - b.sent);
   const touched = [...own, ...observer.calls].filter(isData);
   const others = run.calls.filter(
-    (call) => call.sent < observer.responded && touched.some((each) => isSameData(each, call)),
+    (call) => call.sent < observer.responded && touched.some((each) => sharesData(each, call)),
   );
   const filed = new Set(touched.filter(({ protocol }) => protocol === 'file').map(({ node }) => node));
   const since = Math.min(...suspects.map(({ request }) => request.received));
@@ -31,18 +43,60 @@ export function dataTrail(suspects: readonly Suspect[]): StepReference[] {
       protocol === 'sql' &&
       [...text.matchAll(SCHEMA)].some(([, table]) => touched.some(({ resource }) => resource === table)),
   );
-  const latestFirst = (calls: readonly Call[]) =>
-    withoutRepeats(calls.toReversed()).map(({ sent, resource }) => ({ at: sent, resource }));
+  const citedCalls = run.calls.filter(({ sent }) => cited.some(({ at }) => at === sent));
+  const between = run.calls.filter(
+    (call) =>
+      call.sent > (citedCalls[0]?.sent ?? observer.responded) &&
+      call.sent < citedCalls.at(-1)!.sent &&
+      citedCalls.some((each) => sharesData(each, call)),
+  );
+  // Without a decoder, any message on the observer's connections may have carried the data.
+  const undecoded = observer.calls.filter(({ protocol }) => protocol === 'other');
+  const onConnections = run.calls.filter(
+    ({ connection, protocol, sent }) =>
+      protocol === 'other' &&
+      sent < observer.responded &&
+      undecoded.some((each) => each.connection === connection && each.text === each.data),
+  );
   return [
     ...latestFirst(first.trail.filter(({ kind }) => kind === 'write')),
     ...latestFirst(observer.calls.filter(isData)),
+    ...syncsDuring(first),
+    ...latestFirst(between.filter(({ kind }) => kind === 'write')),
     ...latestFirst(restored),
+    ...latestFirst(onConnections),
     ...erasures.toReversed().map(({ at }) => ({ at, resource: '' })),
     ...latestFirst(own.filter((call) => isData(call) || call.isRejected)),
     ...latestFirst(others.filter(({ kind }) => kind !== 'read')),
+    ...latestFirst(between),
     ...latestFirst(schemas.slice(0, 1)),
     ...latestFirst(others),
   ];
+}
+
+/** A Redis command, such as a script or a move, may name a key anywhere among its arguments. */
+function sharesData(one: Call, other: Call): boolean {
+  if (one.protocol !== 'redis' || one.peer !== other.peer)
+    return one.protocol !== 'other' && isSameData(one, other);
+  const names = ({ text }: Call, { resource }: Call) =>
+    resource !== '' && `${text} `.includes(` ${resource} `);
+  return isSameData(one, other) || names(one, other) || names(other, one);
+}
+
+/** The syncs of a written file that ended before the response, even if another request began them. */
+function syncsDuring({ run, request, trail }: Suspect): StepReference[] {
+  return trail
+    .filter(({ protocol, kind }) => protocol === 'file' && kind === 'write')
+    .flatMap((write) =>
+      fileActions(run, write.node, write.sent, request.responded).filter(
+        ({ call, paths }) => call.endsWith('sync') && paths[0] === pathOf(write),
+      ),
+    )
+    .map(({ at }) => ({ at, resource: '' }));
+}
+
+function latestFirst(calls: readonly Call[]): StepReference[] {
+  return withoutRepeats(calls.toReversed()).map(({ sent, resource }) => ({ at: sent, resource }));
 }
 
 /** A poll that returns the same result again says nothing new. */

@@ -1,5 +1,6 @@
 /** Recognizes acknowledged data that was not durable when its node crashed. */
 import type { FileLoss, ProgramAction } from '../../../core/program-action.ts';
+import type { FileWrite } from '../../steps/file-steps.ts';
 import { appliedAt, type Call, decidingCall, isApplied, NEVER } from './calls.ts';
 import { reference } from './citations.ts';
 import { fileActions, siteOfAction } from './files.ts';
@@ -14,7 +15,8 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
   const writes = trail.filter((call) => call.protocol === 'file' && isApplied(call));
   return firstOf(writes, (call) => {
     const { node, resource, sent } = call;
-    const { path: written, synced, lost } = run.fileWrites.find(({ order }) => order === sent)!;
+    const write = run.fileWrites.find(({ order }) => order === sent)!;
+    const { path: written, synced, lost } = write;
     const failure = run.actions.findIndex(
       (each, at) => at > sent && each.kind === 'power-loss' && each.node === node,
     );
@@ -26,7 +28,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
       return [
         `${acknowledged} before ${whose} write to ` +
           `${written === resource ? resource : `${written}, which it renames to ${resource},`} was synced${siteOf(run, call)}.`,
-        `${power}, and that write was lost.`,
+        `${power}, and ${lossText(write)}.`,
       ];
     const loss = lossesAt(run, failure).find(({ path, isNameLost }) => isNameLost && path === resource);
     if (loss === undefined || synced === undefined) return null;
@@ -45,6 +47,34 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     return [
       `${acknowledged} after ${whose} ${step}, but the directory was not synced.`,
       `${power}, and ${loss.after === null ? `${resource} was gone` : `an older ${resource} came back`}.`,
+    ];
+  });
+}
+
+function lossText({ keptBytes }: FileWrite): string {
+  return `that write was ${keptBytes ? 'partly ' : ''}lost`;
+}
+
+/** A power failure tore a write, and the restarted node wrote the missing data right behind the fragment. */
+export function appendedToFragment(suspect: Suspect): Sentences {
+  const { run, request, trail } = suspect;
+  if (!mayBeMissed(suspect)) return null;
+  const torn = run.fileWrites.filter(({ keptBytes }) => keptBytes !== undefined);
+  return firstOf(torn, ({ node, path, order, lost, keptBytes }) => {
+    const [fragment, ...after] = fileActions(run, node, order - 1, NEVER);
+    const next = after.find(
+      ({ at, call, paths, bytes }) =>
+        at > lost!.order &&
+        paths.includes(path) &&
+        (/^(write|rename|unlink)$/.test(call) || bytes !== undefined),
+    );
+    const call = trail.find((each) => each.sent === next?.at && isApplied(each));
+    const crash = run.crashes.find((each) => each.node === node && each.at > order);
+    if (!call || crash?.how !== 'lost power' || next!.offset !== fragment!.offset! + keptBytes!) return null;
+    return [
+      `${crashText(run, crash)}, which left only the first ${keptBytes} of the ${fragment!.data!.length} bytes ` +
+        `of a write to ${path}${siteOfAction(fragment!)}.`,
+      `After its restart, it appended ${nameOf(request)} directly to that fragment${siteOf(run, call)}.`,
     ];
   });
 }
@@ -132,7 +162,7 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
     if (previous.lost === undefined) return null;
     return [
       `${emptied}${site} before its write to ${previous.path}${reference(previous.order)} was synced.`,
-      `${crashText(run, crash)}, and that write was lost.`,
+      `${crashText(run, crash)}, and ${lossText(previous)}.`,
     ];
   }
   const rewrites = writes.filter(({ order }) => order > start.at);
@@ -211,7 +241,7 @@ export function onlyInMemory(suspect: Suspect): Sentences {
     return [
       `${acknowledged} before its write to ${writes[0]!.path} was synced` +
         `${lineOf(run.actions[writes[0]!.order]!.stack)}${reference(writes[0]!.order)}.`,
-      `${crashed}, and that write was lost.`,
+      `${crashed}, and ${lossText(writes[0]!)}.`,
     ];
   if ((run.native.has(node) ? writes : outputs).length > 0) return null;
   return [

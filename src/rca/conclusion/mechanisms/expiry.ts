@@ -1,15 +1,17 @@
 /** Recognizes a Redis key whose time to live ran out. */
-import { type Call, NEVER } from './calls.ts';
+import { appliedAt, type Call, NEVER } from './calls.ts';
 import { reference } from './citations.ts';
 import { storedText, storedWrite } from './erasure.ts';
 import { fileActions } from './files.ts';
-import { cited, duration, type Sentences, timeOf } from './phrases.ts';
+import { cited, duration, firstOf, nameOf, replyOf, type Sentences, timeOf } from './phrases.ts';
 import type { Recording } from './recording.ts';
 import type { Suspect } from './suspects.ts';
 
 /** The groups are the unit's `P`, if the unit is milliseconds, and the amount. */
 const LIFETIMES: readonly RegExp[] = [/^SET .* (?:(P)|E)X (\d+)/i, /^(P)?(?:EXPIRE|SETEX) \S+ (\d+)/i];
 const RENEWAL = /^(P?EXPIRE(AT)?|P?SETEX|SET|GETEX|GETSET|PERSIST|DEL|UNLINK|EVAL(SHA)?) /i;
+const DELETION = /^(DEL|UNLINK|GETDEL|GETEX|MIGRATE|P?EXPIRE(AT)?) /;
+const SCRIPT = /^(EVAL(SHA)?|FCALL) /;
 
 /** The key of an acknowledged write expired before the observer used it. */
 export function expiredData(suspect: Suspect): Sentences {
@@ -18,6 +20,42 @@ export function expiredData(suspect: Suspect): Sentences {
   const use = write && observer.calls.find((call) => call.peer === write.peer && names(call, write.resource));
   const expiry = use && expiryOf(run, [write], write.sent, use.received);
   return expiry === undefined ? null : [`${storedText(suspect, write!)}.`, `${expiry}.`];
+}
+
+/** Redis logged a `DEL` of a key that a write and the observer used, although no client can have sent one. */
+export function evictedKey({ run, request, observer, trail }: Suspect): Sentences {
+  const uses = observer.calls.filter(
+    (call) => call.protocol === 'redis' && call.confirmed < observer.responded,
+  );
+  // A reader that also asks another node may use Redis only as a cache.
+  if (observer.calls.some(({ kind, peer }) => kind !== 'other' && peer !== uses[0]?.peer)) return null;
+  return firstOf(uses, (use) => {
+    const { peer, resource: key } = use;
+    const write = trail.findLast(
+      (call) => call.peer === peer && call.resource === key && appliedAt(call) < observer.received,
+    );
+    const mayDelete = (call: Call) =>
+      SCRIPT.test(call.text) || (names(call, key) && DELETION.test(call.text));
+    if (write === undefined || run.calls.some((call) => call.peer === peer && mayDelete(call))) return null;
+    const deletion = fileActions(run, peer, write.answered, use.answered).find(({ data }) =>
+      loggedDeletions(wordsOf(data)).includes(key),
+    );
+    if (deletion === undefined) return null;
+    return [
+      `${write.node} ran ${cited(run, write)} for ${nameOf(request)}.`,
+      `${peer} deleted the key \`${key}\` by itself at ${timeOf(run, deletion.at)}${reference(deletion.at)} ` +
+        `(an eviction or an expiry), and ${use.node} got ${replyOf(use)} from ${cited(run, use)}.`,
+    ];
+  });
+}
+
+/** The commands of a part of the append-only file. */
+function wordsOf(data: Uint8Array | undefined): string {
+  return new TextDecoder().decode(data).replace(/\r\n\$\d+\r\n/g, ' ');
+}
+
+function loggedDeletions(words: string): string[] {
+  return [...words.matchAll(/ (?:DEL|UNLINK) (\S+)/g)].map(([, key]) => key!);
 }
 
 /** A clause that starts a sentence, if a key of these calls expired between the two moments. */
@@ -67,10 +105,10 @@ function loggedExpiry(run: Recording, peer: string, isOwn: KeyTest, from: number
   const expiring = new Set<string>();
   const answered = run.calls.find((call) => call.peer === peer && call.received === until)?.answered ?? until;
   for (const { data, at } of fileActions(run, peer, -1, answered)) {
-    const words = new TextDecoder().decode(data).replace(/\r\n\$\d+\r\n/g, ' ');
+    const words = wordsOf(data);
     for (const [, set, expire] of words.matchAll(/ SET (\S+) .* PXAT | PEXPIREAT (\S+) /gi))
       expiring.add(set ?? expire!);
-    for (const [, key = ''] of words.matchAll(/ (?:DEL|UNLINK) (\S+)/g)) {
+    for (const key of loggedDeletions(words)) {
       const isRequested = run.calls.some(
         (call) => names(call, key) && /\b(DEL|UNLINK|GETDEL)\b/i.test(call.text),
       );

@@ -549,11 +549,11 @@ describe('a stale read', () => {
     const fromReplica = (run) => run.request('read').call('replica', SELECT, '0', 9).end();
     expect(explained('read-too-low', add, fromMemory)).toBe(
       'api stored add 7 in db and acknowledged it at 0.002 s.\n' +
-        'api answered a read at 0.003 s from its own state, without asking db.',
+        'For a later read, api used its own state, without asking db.',
     );
     expect(explained('read-too-low', add, fromReplica)).toBe(
       'api stored add 7 in db and acknowledged it at 0.002 s.\n' +
-        'api answered a read at 0.004 s from replica (app.js:9), without asking db.',
+        'For a later read, api queried replica (app.js:9), without asking db.',
     );
     expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
   });

@@ -7,14 +7,23 @@ import type { Call } from './calls.ts';
 import { referencesIn, withoutReferences } from './citations.ts';
 import { dataTrail } from './data-trail.ts';
 import { discardedWrite, invertedTimestamps } from './discarded.ts';
-import { damagedAtStart, destroyedFile, onlyInMemory, unsyncedWrite, volatileStore } from './durability.ts';
+import {
+  appendedToFragment,
+  damagedAtStart,
+  destroyedFile,
+  onlyInMemory,
+  unsyncedWrite,
+  volatileStore,
+} from './durability.ts';
 import { erasedData, erasedFile, erasedInRecovery } from './erasure.ts';
-import { expiredData } from './expiry.ts';
+import { evictedKey, expiredData } from './expiry.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
-import { withNeededFault } from './needed-fault.ts';
+import { lateReply } from './late-reply.ts';
+import { withNeededFaults } from './needed-fault.ts';
 import { firstOf, type Sentences } from './phrases.ts';
 import { type RecordedRun, Recording } from './recording.ts';
 import { repeatedWrite } from './repetition.ts';
+import { requeuedJob } from './requeue.ts';
 import { failedButApplied, skippedWrite, unconfirmedWrite } from './responses.ts';
 import { readElsewhere, staleCache } from './staleness.ts';
 import { type Suspect, suspectsOf } from './suspects.ts';
@@ -36,6 +45,7 @@ const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
   racingUpdates,
   staleCache,
   unsyncedWrite,
+  appendedToFragment,
   destroyedFile,
   fracturedRead,
   skippedRow,
@@ -48,11 +58,14 @@ const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
   onlyInMemory,
   erasedFile,
   expiredData,
+  evictedKey,
   readElsewhere,
   blindOverwrite,
   erasedData,
   skippedWrite,
   discardedWrite,
+  requeuedJob,
+  lateReply,
 ];
 /** What became of a write does not explain these anomalies. */
 const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-flight|error|exception/;
@@ -61,7 +74,7 @@ const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-fli
 export function mechanismOf(input: MechanismInput): Sentences {
   const run = recordingOf(input);
   const sentences = (run && explain(run, input.anomaly))?.map(withoutReferences) ?? null;
-  return sentences && input.isMinimal ? withNeededFault(sentences, input.faults) : sentences;
+  return run && sentences && input.isMinimal ? withNeededFaults(sentences, run) : sentences;
 }
 
 /** The steps that the sentences of `mechanismOf` cite, and the others that touch the anomaly's data. */
@@ -69,7 +82,7 @@ export function evidenceOf(input: MechanismInput): Evidence {
   const run = recordingOf(input);
   if (run === null) return { cited: [], related: [] };
   const cited = referencesIn(explain(run, input.anomaly) ?? []);
-  return { cited, main: mainOf(run, cited), related: dataTrail(suspectsOf(run, input.anomaly)) };
+  return { cited, main: mainOf(run, cited), related: dataTrail(run, input.anomaly, cited) };
 }
 
 /** The last cited step that changed anything. A read or a repetition usually only follows from it. */

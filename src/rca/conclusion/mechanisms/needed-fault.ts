@@ -1,35 +1,72 @@
-/** Adds a fault that shrinking has confirmed as necessary, if the mechanism does not mention it. */
+/** Adds the faults that shrinking has confirmed as necessary, if the mechanism does not mention them. */
 import type { FaultRecord } from '../../../core/faults/faults.ts';
-import { moment } from '../wording/phrases.ts';
+import { listed, moment } from '../wording/phrases.ts';
+import { packetFaultName } from './phrases.ts';
+import type { Crash, Recording } from './recording.ts';
 
+/** More faults than this are counted. */
+const NAMED_MAX = 3;
+const LINKS_MAX = 2;
 const CRASH = /was killed|lost power|was stopped|a restart/;
 /** For each nemesis: the name of its fault, and the words with which a mechanism refers to it. */
 const FAULTS: ReadonlyMap<string, readonly [string, RegExp]> = new Map([
   ['kill', ['kill of', CRASH]],
   ['power', ['power failure of', CRASH]],
-  // The record of a crash point has the time at which it was armed, not that of the crash.
   ['crash-point', ['crash point set on', CRASH]],
   ['restart', ['restart of', CRASH]],
   ['pause', ['pause of', /a pause of/]],
   ['partition', ['partition of', /a partition/]],
   ['reset', ['connection reset on', /connection (was )?reset/]],
-  ['packet', ['packet delay or loss on', /packet delay/]],
-  ['drop', ['packet loss on', /packet loss/]],
+  ['packet', ['packet fault on', /during packet/]],
+  ['drop', ['packet loss on', /during packet/]],
   ['disk-full', ['full disk on', /ENOSPC/]],
   ['disk-error', ['disk error on', /EIO/]],
 ]);
 
-export function withNeededFault(
-  sentences: readonly string[],
-  faults: readonly FaultRecord[],
-): readonly string[] {
+export function withNeededFaults(sentences: readonly string[], run: Recording): readonly string[] {
   const text = sentences.join(' ');
-  const fault = faults.find(
-    ({ nemesis, effectCount }) => effectCount > 0 && !FAULTS.get(nemesis)?.[1].test(text),
-  );
-  if (fault === undefined) return sentences;
-  const name = FAULTS.get(fault.nemesis)?.[0] ?? `${fault.nemesis} fault on`;
-  const needs = `failure needs the ${name} ${fault.nodes.join(', ') || 'the cluster'} at ${moment(fault.atMs)}`;
+  const missing = run.faults.filter((fault) => !isMentioned(fault, text, run));
+  if (missing.length === 0) return sentences;
+  const names =
+    missing.length > NAMED_MAX
+      ? `all ${run.faults.length} faults of this run`
+      : listed(missing.map((fault) => faultName(fault, run)));
   const [first = '', second] = sentences;
-  return [first, second === undefined ? `The ${needs}.` : `${second.slice(0, -1)}; the ${needs}.`];
+  const needs = `failure needs ${names}.`;
+  return [first, second === undefined ? `The ${needs}` : `${second.slice(0, -1)}; the ${needs}`];
+}
+
+/** Words that fit several faults mention only the crash whose time is given. */
+function isMentioned(fault: FaultRecord, text: string, run: Recording): boolean {
+  const words = FAULTS.get(fault.nemesis)?.[1];
+  if (words === undefined || !words.test(text)) return false;
+  const alike = run.faults.filter(({ nemesis }) => FAULTS.get(nemesis)?.[1].source === words.source);
+  if (alike.length === 1) return true;
+  const isDated = ({ node, how, at }: Crash) =>
+    text.includes(node) && text.includes(`${how} at ${moment(run.msAt(at))}`);
+  return words === CRASH && crashesOf(fault, run).some(isDated);
+}
+
+/** The first crash of each victim during the fault. */
+function crashesOf({ nodes, atMs, untilMs }: FaultRecord, run: Recording): Crash[] {
+  const isDuring = ({ at }: Crash) => run.msAt(at) >= atMs && run.msAt(at) <= (untilMs ?? Infinity);
+  return nodes.flatMap((victim) => run.crashes.find((each) => each.node === victim && isDuring(each)) ?? []);
+}
+
+function faultName(fault: FaultRecord, run: Recording): string {
+  const { nemesis, nodes, atMs } = fault;
+  // The record of a crash point has the time at which it was armed, not that of the crash.
+  const [crash, ...others] = nemesis === 'crash-point' ? crashesOf(fault, run) : [];
+  if (crash !== undefined && others.length === 0)
+    return `the crash of ${crash.node} at ${moment(run.msAt(crash.at))}`;
+  const name =
+    nemesis === 'packet'
+      ? `${packetFaultName(run, fault)} on`
+      : (FAULTS.get(nemesis)?.[0] ?? `${nemesis} fault on`);
+  // Shrinking removes links, but leaves the nodes for which they were chosen.
+  const links = run.linksOf(fault);
+  if (links === undefined) return `the ${name} ${nodes.join(', ') || 'the cluster'} at ${moment(atMs)}`;
+  const where =
+    links.length > LINKS_MAX ? `${links.length} links` : links.map((link) => link.join(' → ')).join(', ');
+  return `the ${name} ${where} at ${moment(atMs)}`;
 }

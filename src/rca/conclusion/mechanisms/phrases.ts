@@ -1,4 +1,5 @@
 /** The parts of which the sentences about mechanisms are made. */
+import type { FaultRecord } from '../../../core/faults/faults.ts';
 import type { CallStack } from '../../../core/program-action.ts';
 import { isInPackage } from '../../steps/call-sites.ts';
 import { moment } from '../wording/phrases.ts';
@@ -10,6 +11,8 @@ import type { Crash, Recording, Request } from './recording.ts';
 export type Sentences = readonly string[] | null;
 
 const STATEMENT_LENGTH_MAX = 64;
+/** The condition of a query is often the point. */
+const QUERY_LENGTH_MAX = 120;
 const VALUE_LENGTH_MAX = 36;
 /** Applied in this order, until a statement is short enough. */
 const ABBREVIATIONS: readonly (readonly [RegExp, string])[] = [
@@ -24,7 +27,6 @@ const ABBREVIATIONS: readonly (readonly [RegExp, string])[] = [
 ];
 const NETWORK_FAULTS: ReadonlyMap<string, string> = new Map([
   ['partition', 'a partition'],
-  ['packet', 'packet delay or loss'],
   ['drop', 'packet loss'],
   ['reset', 'connection resets'],
 ]);
@@ -49,7 +51,8 @@ export function quoted({ text, sent, resource }: Call): string {
     (rest, [pattern, by]) => (rest.length > STATEMENT_LENGTH_MAX ? rest.replace(pattern, by) : rest),
     text,
   );
-  return `\`${clipped(short, STATEMENT_LENGTH_MAX)}\`${reference(sent, resource)}`;
+  const lengthMax = /^SELECT .* WHERE /i.test(short) ? QUERY_LENGTH_MAX : STATEMENT_LENGTH_MAX;
+  return `\`${clipped(short, lengthMax)}\`${reference(sent, resource)}`;
 }
 
 /** The statement with its source line. */
@@ -60,7 +63,10 @@ export function cited(run: Recording, call: Call): string {
 /** A line that sends different statements is in a shared helper, so the line of its caller says more. */
 export function siteOf(run: Recording, call: Call): string {
   const others = run.calls.filter(
-    (each) => each.kind !== 'other' && each.protocol === call.protocol && !each.isRejected,
+    (each) =>
+      (each.kind !== 'other' || call.protocol === 'other') &&
+      each.protocol === call.protocol &&
+      !each.isRejected,
   );
   const different = others.filter((each) => !isSameStatement({ ...each, peer: call.peer }, call));
   const counts = call.stack.map(
@@ -100,6 +106,15 @@ export function crashText(run: Recording, { node, how, at }: Crash): string {
   return `${node} ${how} at ${timeOf(run, at)}`;
 }
 
+/** A packet fault is named after its effect only if it has no other. */
+export function packetFaultName(run: Recording, fault: FaultRecord): string {
+  const effects = Object.entries(run.shapeOf(fault)).flatMap(([name, size]) =>
+    Number(size) > 0 ? name : [],
+  );
+  if (effects.length > 0 && effects.every((name) => /^(delay|jitter)Ms$/.test(name))) return 'packet delay';
+  return effects.join() === 'lossRatio' ? 'packet loss' : 'packet disruption';
+}
+
 /** Names a pause or a network fault that affected the call's nodes between two moments, after a space. */
 export function during(run: Recording, { node, peer, sent }: Call, until: number, from = sent): string {
   const faults = run.faultsOn([node, peer], from, until);
@@ -107,7 +122,9 @@ export function during(run: Recording, { node, peer, sent }: Call, until: number
   if (pause !== undefined) return ` during a pause of ${pause.nodes.includes(node) ? node : peer}`;
   const name = faults
     .filter((fault) => run.mayAffectLink(fault, node, peer))
-    .map(({ nemesis }) => NETWORK_FAULTS.get(nemesis))
+    .map((fault) =>
+      fault.nemesis === 'packet' ? packetFaultName(run, fault) : NETWORK_FAULTS.get(fault.nemesis),
+    )
     .find(Boolean);
   return name === undefined ? '' : ` during ${name}`;
 }

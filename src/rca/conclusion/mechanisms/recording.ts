@@ -5,6 +5,7 @@ import type { CallStack, ProgramAction } from '../../../core/program-action.ts';
 import { type FileWrite, fileSteps } from '../../steps/file-steps.ts';
 import { type Message, messagesOf } from '../../steps/messages.ts';
 import { nativeNodesOf, withoutNativeReads } from '../../steps/native.ts';
+import { type Fields, fieldsOf } from '../facts.ts';
 import { injectedValue } from '../injected-value.ts';
 import { type Call, fileCalls, NEVER, networkCalls } from './calls.ts';
 
@@ -100,12 +101,20 @@ export class Recording {
     return this.calls.filter((call) => call.node === node && call.sent > from && call.sent < until);
   }
 
+  /** The sender and the recipient of each link, if the fault lists its links. */
+  linksOf(fault: FaultRecord): string[][] | undefined {
+    const { links } = injectedValue(this.#history, fault);
+    return Array.isArray(links) ? links.map((link) => [link].flat().map(String)) : undefined;
+  }
+
+  /** What a packet fault does to its links. */
+  shapeOf(fault: FaultRecord): Fields {
+    return fieldsOf(injectedValue(this.#history, fault).shape);
+  }
+
   /** False if the fault lists its links, and none of them connects these two nodes. */
   mayAffectLink(fault: FaultRecord, one: string, other: string): boolean {
-    const { links } = injectedValue(this.#history, fault);
-    return (
-      !Array.isArray(links) || links.some((link) => [one, other].every((end) => [link].flat().includes(end)))
-    );
+    return this.linksOf(fault)?.some((link) => link.includes(one) && link.includes(other)) ?? true;
   }
 
   /** The effective faults on any of these nodes between two moments. */

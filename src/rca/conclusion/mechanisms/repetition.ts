@@ -106,7 +106,11 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
     run.crashOf(node, first.sent, second.sent)
   )
     return null;
-  if (retryText(suspect, [first, second]) !== '') return null;
+  // A client library may send the command of the client's retry in the turn of the first attempt.
+  const isResubmitted = suspect.attempts.some(
+    (each) => each.node === node && each.received > first.sent && each.received < second.sent,
+  );
+  if (isResubmitted || retryText(suspect, [first, second]) !== '') return null;
   const crash = run.crashOf(peer, received, second.received);
   const other = writeBetween(suspect, [first, second]);
   const between = other ? nameOf(other) : crash && 'a restart';
@@ -114,8 +118,29 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
   return [
     `For ${nameOf(request)}, ${node}'s ${cited(run, first)} ${failureOf(run, first, second.sent)}.`,
     `${node} retried it${reference(second.sent, second.resource)} ${later(run, first.sent, second.sent)}, ` +
-      `and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : ''}.`,
+      `and ${peer} ${verb} both attempts${between ? `, with ${between} in between` : removalText(suspect, [first, second])}.`,
   ];
+}
+
+/** A clause about a command that deleted one of the first write's keys before the second, or nothing. */
+function removalText({ run }: Suspect, [first, second]: Pair): string {
+  const removal = run.calls.find(
+    (call) =>
+      call.peer === first.peer &&
+      call.protocol === 'redis' &&
+      call.change === 'removes' &&
+      call.reply !== '0' &&
+      first.text.split(' ').includes(call.resource) &&
+      isExecutedBefore(first, call) &&
+      isExecutedBefore(call, second),
+  );
+  return removal ? `; in between, ${removal.peer} executed ${removal.node}'s ${cited(run, removal)}` : '';
+}
+
+/** One reply may answer several commands of a connection, which ran in the order in which they were sent. */
+function isExecutedBefore(one: Call, other: Call): boolean {
+  if (!isApplied(one) || !isApplied(other)) return false;
+  return one.connection === other.connection ? one.sent < other.sent : one.answered < other.received;
 }
 
 /** The node did not get to record that the write was done. */
@@ -219,6 +244,8 @@ function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const again = `${second.node} ran it again${reference(second.sent, second.resource)}${retryText(suspect, [first, second])}`;
   const expiry = expiryOf(run, suspect.trail, first.sent, (check ?? second).received);
   if (expiry !== undefined) return [ran, `${expiry}, and ${again} at ${timeOf(run, second.sent)}.`];
+  const removal = removalText(suspect, [first, second]);
+  if (removal !== '') return [ran, `${again} ${later(run, first.sent, second.sent)}${removal}.`];
   return [
     ran,
     `${again} ${later(run, first.sent, second.sent)}` +

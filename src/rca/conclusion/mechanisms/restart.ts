@@ -1,6 +1,6 @@
 /** Compares what a node stored before a crash with what it read back. */
 import { type Call, isApplied, isSameData } from './calls.ts';
-import { contentOf, pathOf } from './files.ts';
+import { contentOf, erasureText, fileActions, pathOf } from './files.ts';
 import { cited, nameOf, replyOf, type Sentences, siteOf, timeOf } from './phrases.ts';
 import type { Crash, Recording } from './recording.ts';
 import type { Suspect } from './suspects.ts';
@@ -35,10 +35,17 @@ export function restoredState({ run, request, observer, trail }: Suspect): Sente
   if (!isRead && isTouched) return null;
   const again = after.find((call) => isApplied(call) && call.text === write.text && call.data === write.data);
   const clauses = [
-    isRead ? readBack(run, reads, write) : `did not read ${write.resource}`,
+    ...(reads.length > 0 ? [readBack(run, reads, write)] : []),
+    ...(isRead ? [] : [`did not read ${write.resource}`]),
     ...(again && write.change === 'replaces' ? [`wrote the same content again${siteOf(run, again)}`] : []),
   ];
-  return [`${stored}, ${crashed}`, `After its restart, it ${clauses.join(', and ')}.`];
+  const rename = fileActions(run, write.node, write.sent, crash.at).find(
+    ({ call, paths, error }) => call === 'rename' && paths[0] === pathOf(write) && error === undefined,
+  );
+  return [
+    `${stored}, ${rename ? `${erasureText(rename)}, ` : ''}${crashed}`,
+    `After its restart, it ${clauses.join(', and ')}.`,
+  ];
 }
 
 /** The first read of each file after the crash. */

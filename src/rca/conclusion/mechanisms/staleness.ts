@@ -1,5 +1,6 @@
 /** Recognizes a read that was answered from a cache, a replica or memory that lacked the write. */
 import { appliedAt, type Call, isApplied, isSameData, NEVER } from './calls.ts';
+import { reference } from './citations.ts';
 import {
   cited,
   crashText,
@@ -98,11 +99,43 @@ export function readElsewhere(suspect: Suspect): Sentences {
   const instead = failed
     ? `after its call to ${holder} ${failureOf(run, failed, observer.responded)}`
     : `without asking ${holder}`;
-  const from = query ? `${source}${siteOf(run, query)}` : 'its own state';
+  const origin = query
+    ? `queried ${source}${siteOf(run, query)}, ${instead}`
+    : localOrigin(suspect, writes, instead);
+  if (origin === undefined) return null;
   return [
     lateFill(suspect, writes) ?? acknowledgement(suspect, holder, source),
-    `${observer.node} answered a read at ${timeOf(run, observer.responded)} from ${from}, ${instead}.`,
+    `For a later read, ${observer.node} ${origin}.`,
   ];
+}
+
+/** A read without a query of its own may have waited for the reply to another request. */
+function localOrigin(
+  { run, observer }: Suspect,
+  writes: readonly Call[],
+  instead: string,
+): string | undefined {
+  const { node, index, received, responded } = observer;
+  const replies = run.calls.filter(
+    (call) =>
+      call.node === node &&
+      call.protocol !== 'file' &&
+      call.kind === 'read' &&
+      call.operation !== index &&
+      call.confirmed > received &&
+      call.confirmed < responded,
+  );
+  if (replies.length === 0) return `used its own state, ${instead}`;
+  const old = replies.findLast(
+    (call) =>
+      run.requestOf(call)?.key === observer.key &&
+      writes.some((write) => write.peer === call.peer && call.answered < appliedAt(write)),
+  );
+  if (old === undefined || observer.calls.some(({ protocol }) => protocol !== 'file')) return undefined;
+  return (
+    `sent no query, and responded after it got ${replyOf(old)} from another request's ${cited(run, old)}, ` +
+    `which ${old.peer} had answered before that write${reference(old.answered)}`
+  );
 }
 
 function acknowledgement({ run, request, observer }: Suspect, holder: string, source: string): string {

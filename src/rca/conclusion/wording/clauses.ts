@@ -13,6 +13,7 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
+const CRASHES = ['kill', 'power', 'crash-point', 'restart', 'lost-disk'];
 const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
@@ -21,12 +22,9 @@ const INVARIANT_PREFIX = /^(\S+) violated at ([\d.]+ s)( on [^:]*)?: /;
 /** A liveness invariant is dated at the end of the workload, and its message starts with the wait since. */
 const AFTER_SETTLING = /^even \d+ s later, /;
 
-export function clauseOf(
-  fact: Fact,
-  previous: Fact | undefined,
-  { history, nodes }: ConclusionInput,
-): string {
-  const when = whenText(fact, previous);
+export function clauseOf(fact: Fact, previous: Fact | undefined, input: ConclusionInput): string {
+  const { history, nodes } = input;
+  const when = whenText(fact, isUnrelated(fact, previous, input) ? undefined : previous);
   switch (fact.kind) {
     case 'fault':
       return faultText(fact, when, nodes);
@@ -65,6 +63,13 @@ export function messageText({ message }: Anomaly): string {
 /** A message or a command is known by its kind. */
 function abridged(json: string): string {
   return /"kind":("[^"]*")/.exec(json)?.[1] ?? (json.length > LOG_CHARS_MAX ? '{…}' : json);
+}
+
+/** "Later" suggests that a fault undid an operation, which only a crash of the operation's node can have done. */
+function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly }: ConclusionInput): boolean {
+  if (fact.kind !== 'fault' || previous?.kind !== 'operation') return false;
+  const isOnNode = fact.victims.includes(history.nodeOf(previous.op) ?? '');
+  return !isOnNode || !CRASHES.includes(fact.record.nemesis) || anomaly.type.startsWith('duplicate');
 }
 
 function whenText(fact: Fact, previous: Fact | undefined): string {

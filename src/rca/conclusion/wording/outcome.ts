@@ -6,11 +6,13 @@ import { clipped, moment, operationText, sentence, valueText } from './phrases.t
 
 const MESSAGE_CHARS_MAX = 260;
 
-export function outcomeSentence(story: Story, input: ConclusionInput): string {
+/** A mechanism has already said which nodes took part. */
+export function outcomeSentence(story: Story, input: ConclusionInput, hasMechanism: boolean): string {
   const { response } = story;
   const { anomaly, nodes } = input;
   const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
   if (response === undefined) return sentence(message, nodes);
+  if (hasMechanism) return sentence(oldValueText({ ...response, isLocal: false }, input) ?? message, nodes);
   return sentence(oldValueText(response, input) ?? message + servingNote(message, response, input), nodes);
 }
 

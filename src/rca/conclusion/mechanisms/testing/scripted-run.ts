@@ -4,7 +4,7 @@ import { History } from '../../../../core/history/history.ts';
 import { stepsOf } from '../../../steps/steps.ts';
 import { evidenceOf, mechanismOf } from '../mechanism.ts';
 
-const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'replica', 'redis', 'ledger'];
+const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'replica', 'redis', 'ledger', 'store'];
 
 const int = (value, bytes = 4) => Buffer.from(value.toString(16).padStart(2 * bytes, '0'), 'hex');
 const joined = (parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
@@ -33,6 +33,7 @@ const HTTP = {
   request: (text) => `${text} HTTP/1.1\r\n\r\n`,
   reply: (text) => `HTTP/1.1 ${text} X\r\ncontent-length: 0\r\n\r\n`,
 };
+const LINES = { request: (text) => `${text}\n`, reply: (text) => `${text}\n` };
 
 /** A request's handler, or a background task. */
 class Task {
@@ -63,7 +64,7 @@ class Task {
   /** Returns the further stages of the call. */
   send(peer, text, line) {
     const { node } = this;
-    const protocol = { db: SQL, replica: SQL, redis: REDIS }[peer] ?? HTTP;
+    const protocol = { db: SQL, replica: SQL, redis: REDIS, store: LINES }[peer] ?? HTTP;
     const isNew = !this.#connections.has(peer);
     if (isNew) this.#connections.set(peer, this.#run.actions.length);
     const connection = this.#connections.get(peer);
@@ -165,10 +166,14 @@ export class ScriptedRun {
   }
 
   partition(links) {
-    const [f, nodes, atMs] = ['start-partition', [...new Set(links.flat())], this.timeNs / 1e6];
+    this.inject('partition', { nodes: [...new Set(links.flat())], links });
+  }
+
+  inject(nemesis, value) {
+    const [f, atMs] = [`start-${nemesis}`, this.timeNs / 1e6];
     for (const type of ['invoke', 'info'])
-      this.#history.append({ process: 'nemesis', type, f, value: { nodes, links }, timeNs: this.timeNs });
-    this.faults.push({ nemesis: 'partition', f, nodes, atMs, untilMs: null, effectCount: 1 });
+      this.#history.append({ process: 'nemesis', type, f, value, timeNs: this.timeNs });
+    this.faults.push({ nemesis, f, nodes: value.nodes, atMs, untilMs: null, effectCount: 1 });
   }
 
   record(isMinimal = false) {

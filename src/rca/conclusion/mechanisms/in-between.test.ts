@@ -1,0 +1,256 @@
+/** The patterns whose cause is a step of another request, or of none, between a write and its observer. */
+import { describe, expect, it } from 'vitest';
+import { expectTrueMechanism } from '../../../../reports/testing/conclusion/mechanism/true-mechanism.ts';
+import { ScriptedRun } from './testing/scripted-run.ts';
+
+const SELECT = 'SELECT n FROM t WHERE id = 1';
+const PAGE = 'SELECT member FROM t WHERE list = 0 AND owner = 12345 AND created > 1700000000';
+const EVAL = 'EVAL once 2 k s 7';
+const start = (run, node = 'api') => run.add(node, { kind: 'lifecycle', what: { kind: 'started' } });
+
+function crashPoint(run, loss) {
+  run.inject('crash-point', { nodes: ['api'] });
+  run.cutPower('api', loss);
+  start(run);
+}
+
+/** Each script returns the type of its anomaly. `variant` changes the one fact on which the pattern rests. */
+const SCRIPTS = {
+  fragment(run, variant) {
+    run.task('api').write('log', 'abcde', 2);
+    crashPoint(run, { path: 'log', before: 'abcde', after: 'ab' });
+    const record = { offset: variant ? 0 : 2, data: Buffer.from('7') };
+    run.request('add', 7).file('write', ['log'], record, 2).file('fsync', ['log']).end();
+    crashPoint(run);
+    run.request('read').end();
+    return 'lost';
+  },
+  sharedReply(run, variant) {
+    run.inject('packet', { nodes: ['api', 'api2'], links: [['db', 'api']], shape: { jitterMs: 100 } });
+    const query = run.task('api').send('db', SELECT, 9);
+    query.deliver();
+    const arrive = query.answer('0');
+    if (variant) arrive();
+    run.request('add', 7).call('db', 'UPDATE t SET n = n + 7 WHERE id = 1', 'UPDATE 1').end();
+    const read = run.request('read');
+    if (!variant) arrive();
+    read.end();
+    return 'read-too-low';
+  },
+  deletion(run, variant) {
+    const submit = run.request('submit', 7).call('redis', EVAL, 'nil', 2);
+    submit.call('redis', variant ? 'DEL other' : 'DEL k', '1', 4).end('info');
+    run.request('submit', 7).call('redis', EVAL, 'nil', 2).end();
+    run.request('read').call('redis', 'LRANGE s 0 -1', ['7', '7']).end();
+    return 'duplicated-effect';
+  },
+  requeue(run, variant) {
+    run.request('enqueue', 7).call('redis', 'RPUSH ready 7', '1').end();
+    const first = run.request('dequeue').call('redis', 'RPOPLPUSH ready active', '7', 3);
+    run.kill('api2');
+    run.task('api2').call('redis', `RPOPLPUSH active ${variant ? 'dead' : 'ready'}`, '7', 1);
+    first.end();
+    run.request('dequeue').call('redis', 'RPOPLPUSH ready active', '7', 3).end();
+    return 'duplicated';
+  },
+  lateReply(run, variant) {
+    const add = run.request('add', 7).call('store', 'ADD b 7', 'done', 1).end();
+    const abandoned = run.request('read').useConnectionsOf(add);
+    const early = abandoned.send('store', 'GET a', 2);
+    early.deliver();
+    if (variant) early.answer('zero')();
+    abandoned.end('info');
+    const read = run.request('read').useConnectionsOf(add);
+    read.send('store', 'GET b', 2).deliver();
+    early.answer('zero')();
+    read.end();
+    return 'read-too-low';
+  },
+  eviction(run, variant) {
+    run.add('redis', { kind: 'native' });
+    run.add('redis', { kind: 'ready' });
+    run.request('generate').call('redis', 'INCR n', '1', 2).end();
+    if (variant) run.task('worker').call('redis', 'DEL n', '1');
+    run.task('redis').write('aof', '*2\r\n$3\r\nDEL\r\n$1\r\nn\r\n');
+    run.request('generate').call('redis', 'INCR n', '1', 2).end();
+    return 'duplicate-id';
+  },
+  intactRow(run, variant) {
+    run.request('add', 7).call('db', 'INSERT INTO t VALUES (7)', 'INSERT 0 1', 2).end();
+    if (variant) run.task('worker').call('db', 'TRUNCATE t', 'TRUNCATE TABLE');
+    run.request('read').call('db', 'SELECT member FROM t', '6', 5).call('db', PAGE, 'SELECT 0', 5).end();
+    return 'lost';
+  },
+};
+
+const SENTENCES = {
+  fragment: [
+    'api lost power at 0.004 s, which left only the first 2 of the 5 bytes of a write to log (app.js:2).',
+    'After its restart, it appended add 7 directly to that fragment (app.js:2); the failure needs the crash of api at 0.010 s.',
+  ],
+  sharedReply: [
+    'api stored add 7 in db and acknowledged it at 0.003 s.',
+    "For a later read, api sent no query, and responded after it got 0 from another request's `SELECT n FROM t WHERE id = 1` (app.js:9), which db had answered before that write; the failure needs the packet delay on db → api at 0.000 s.",
+  ],
+  deletion: [
+    'api ran `EVAL once 2 k s 7` (app.js:2) for submit 7 at 0.002 s.',
+    "api ran it again for the client's retry 3 ms later; in between, redis executed api's `DEL k` (app.js:4).",
+  ],
+  requeue: [
+    'api took enqueue 7 from redis with `RPOPLPUSH ready active` (app.js:3).',
+    'api2 put it back after its restart with `RPOPLPUSH active ready` (app.js:1), and api took it again.',
+  ],
+  lateReply: [
+    'For the read, api sent `GET a` (app.js:2), and gave up before store had replied.',
+    'The next reply on that connection, `zero`, arrived while the read was waiting for the reply to `GET b` (app.js:2).',
+  ],
+  eviction: [
+    'api ran `INCR n` (app.js:2) for the generate.',
+    'redis deleted the key `n` by itself at 0.003 s (an eviction or an expiry), and api got 1 from `INCR n` (app.js:2).',
+  ],
+  intactRow: [
+    'api stored add 7 with `INSERT INTO t VALUES (7)` (app.js:2), and no later statement updated or deleted a row.',
+    'The read got no rows from the last of its 2 queries of that table, `SELECT member FROM t WHERE list = 0 AND owner = 12345 AND created > 1700000000` (app.js:5).',
+  ],
+};
+
+function explained(name, variant = false) {
+  const run = new ScriptedRun();
+  const type = SCRIPTS[name](run, variant);
+  const detail = /lost|duplicated/.test(type) ? { id: 7 } : undefined;
+  const rejection = (text) => expect(() => expectTrueMechanism(text.split('\n'), run.record(true)));
+  return { text: run.explain(type, detail, true), steps: () => run.keySteps(type, detail), rejection };
+}
+
+describe.each([
+  [
+    'fragment',
+    'fragment',
+    'write log, fsync 7',
+    [
+      ['first 2', 'first 3'],
+      ['add 7', 'add 8'],
+      [/; the failure.*/, '.'],
+    ],
+  ],
+  [
+    'sharedReply',
+    'another request',
+    'SELECT',
+    [
+      [/sent no.*that write/, 'used its own state'],
+      ['got 0', 'got 7'],
+      ['delay', 'loss'],
+      ['db → api', 'api, api2'],
+    ],
+  ],
+  [
+    'deletion',
+    'in between',
+    'DEL k',
+    [
+      ["api's `DEL", "api2's `DEL"],
+      [/ran it again.* later;/, 'retried it 2 ms later;'],
+    ],
+  ],
+  [
+    'requeue',
+    'put it back',
+    'RPOPLPUSH active ready',
+    [
+      ['api2 put', 'api put'],
+      ['api took it', 'api2 took it'],
+    ],
+  ],
+  [
+    'lateReply',
+    'next reply',
+    'zero',
+    [
+      ['`zero`', '`done`'],
+      ['`GET b`', '`GET a`'],
+    ],
+  ],
+  [
+    'eviction',
+    'by itself',
+    'write aof DEL n',
+    [
+      ['key `n`', 'key `m`'],
+      ['got 1', 'got 2'],
+    ],
+  ],
+  [
+    'intactRow',
+    'no later statement',
+    'created > 1700000000',
+    [
+      ['2 queries', '3 queries'],
+      ['no rows', '6'],
+    ],
+  ],
+])('%s', (name, claim, main, falsehoods) => {
+  it('is described', () => {
+    expect(explained(name).text).toMatch(claim);
+    expect(explained(name).text.split('\n')).toEqual(SENTENCES[name]);
+  });
+
+  it('is not claimed without its evidence', () => {
+    expect(explained(name, true).text).not.toMatch(claim);
+  });
+
+  it('has its main step marked', () => {
+    const { title, body = '' } = explained(name)
+      .steps()
+      .find(({ emphasis }) => emphasis === 'main');
+    expect(`${title} ${body}`).toContain(main);
+  });
+
+  it.each(falsehoods)('is rejected by the oracle if %s becomes %s', (right, wrong) => {
+    const { text, rejection } = explained(name);
+    rejection(text.replace(right, wrong)).toThrow(/is false|is omitted/);
+  });
+});
+
+it('calls a torn write partly lost', () => {
+  const run = new ScriptedRun();
+  run.request('add', 7).write('log', 'add 7', 2).end();
+  run.cutPower('api', { path: 'log', before: 'add 7', after: 'ad' });
+  run.request('read').end();
+  const text = run.explain('lost', { id: 7 });
+  expect(text).toMatch(/that write was partly lost\.$/);
+  expect(() => expectTrueMechanism([text.replace('\n', ' ').replace('partly ', '')], run.record())).toThrow(
+    'is false',
+  );
+  expect(run.keySteps('lost', { id: 7 })[0].notes.join()).toMatch(/partly lost .* left 2 bytes of it$/);
+});
+
+it("does not say that a node retried a write while it was serving the client's retry", () => {
+  const run = new ScriptedRun();
+  const first = run.request('submit', 7).loseReply('redis', EVAL, 'nil', 2).end('info');
+  const second = run.request('submit', 7);
+  first.call('redis', EVAL, 'nil', 2);
+  second.end();
+  run.request('read').call('redis', 'LRANGE s 0 -1', ['7', '7']).end();
+  expect(run.explain('duplicated-effect', { id: 7 })).toContain('api ran it again');
+});
+
+it('shows a sync that began before the write', () => {
+  const run = new ScriptedRun();
+  const add = run.request('add', 7).file('write', ['log'], { offset: 0, data: Buffer.from('7'), changes: 2 });
+  run.task('api').file('fsync', ['log'], { changes: 2 });
+  add.end();
+  run.cutPower('api', { path: 'log', before: '7', after: '' });
+  run.request('read').end();
+  expect(run.keySteps('lost', { id: 7 })[1]).toMatchObject({
+    title: 'fsync log',
+    notes: [expect.stringContaining('began before the last write')],
+  });
+});
+
+it('has every message of the connection as a key step, also without a pattern', () => {
+  const bodies = explained('lateReply', true)
+    .steps()
+    .map(({ body }) => body);
+  expect(bodies).toEqual(['ADD b 7', 'done', 'GET a', 'zero', 'GET b', 'zero']);
+});
