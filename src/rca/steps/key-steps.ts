@@ -31,7 +31,9 @@ export function withKeyStepsMarked(
     const step = stepAt(steps, actions, reference);
     if (step !== undefined && !emphases.has(step)) emphases.set(step, emphasis);
   };
-  if (main !== undefined) mark(main, 'main');
+  // A prompt response has no step of its own.
+  const shown = main && [main, ...cited.toReversed()].find((each) => stepAt(steps, actions, each));
+  if (shown !== undefined) mark(shown, 'main');
   for (const reference of cited) mark(reference, 'cited');
   for (const reference of related) if (emphases.size < KEY_STEPS_MAX) mark(reference, 'related');
   return steps.map((step) => (emphases.has(step) ? { ...step, emphasis: emphases.get(step)! } : step));

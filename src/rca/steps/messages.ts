@@ -137,28 +137,34 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
   const out = sentBy(sent.after(dialogue?.out), opener, acceptor, node, peer);
   const requests = out.filter(({ role }) => role === 'request');
   const back = sentBy(returned.after(dialogue?.back), acceptor, opener, peer, node, requests);
-  back
-    .filter(({ role }) => role === 'response')
-    .slice(0, requests.length)
-    .forEach((response, i) => {
-      response.request = requests[i]!;
-      requests[i]!.response = response;
-      const owner = ownerOf(requests[i]!, response);
-      if (owner !== requests[i]!.operation) requests[i]!.stack = withoutWaitingLine(requests[i]!.stack);
-      response.operation = requests[i]!.operation = owner;
-    });
+  const responses = back.filter(({ role }) => role === 'response').slice(0, requests.length);
+  const senders = new Map<Receipt | undefined, Set<number | undefined>>();
+  for (const [i, { received }] of responses.entries())
+    senders.set(received, (senders.get(received) ?? new Set()).add(requests[i]!.operation));
+  responses.forEach((response, i) => {
+    response.request = requests[i]!;
+    requests[i]!.response = response;
+    const owner = ownerOf(requests[i]!, response, senders.get(response.received)!);
+    if (owner !== requests[i]!.operation) requests[i]!.stack = withoutWaitingLine(requests[i]!.stack);
+    response.operation = requests[i]!.operation = owner;
+  });
   return [...out, ...back];
 }
 
 /**
  * A pool with callbacks sends a waiting request in the turn of the operation that releases the connection.
- * The request belongs to the operation that has awaited its response.
+ * The request belongs to the operation that has awaited its response. `senders` are the operations whose
+ * responses arrived with this one; they were resumed by their own.
  */
-function ownerOf({ operation }: Message, { received }: Message): number | undefined {
+function ownerOf(
+  { operation }: Message,
+  { received }: Message,
+  senders: ReadonlySet<number | undefined>,
+): number | undefined {
   const resumed = received?.resumed ?? [];
   return resumed.includes(operation)
     ? operation
-    : (resumed.findLast((each) => each !== undefined) ?? operation);
+    : (resumed.findLast((each) => each !== undefined && !senders.has(each)) ?? operation);
 }
 
 /** The user's frames behind those of a package are those of the operation in whose turn the package ran. */

@@ -186,7 +186,7 @@ describe.each([
   ],
   [
     'rotation',
-    'renamed',
+    'did not read',
     'rename log to log.1',
     [
       ['to log.1', 'to log.2'],
@@ -204,7 +204,7 @@ describe.each([
   ],
   [
     'replay',
-    'it read',
+    'from log',
     'write log 7',
     [
       ['read `7`', 'read `8`'],

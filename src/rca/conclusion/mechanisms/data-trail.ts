@@ -64,7 +64,7 @@ function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]):
     ...syncsDuring(first),
     ...latestFirst(between.filter(({ kind }) => kind === 'write')),
     ...latestFirst(restored),
-    ...latestFirst(onConnections),
+    ...onConnections.toReversed().map(({ sent }) => ({ at: sent, resource: '' })),
     ...erasures.toReversed().map(({ at }) => ({ at, resource: '' })),
     ...latestFirst(own.filter((call) => isData(call) || call.isRejected)),
     ...latestFirst(others.filter(({ kind }) => kind !== 'read')),

@@ -126,7 +126,7 @@ describe.each([
   [
     'fragment',
     'fragment',
-    'write log, fsync 7',
+    'write log 7',
     [
       ['first 2', 'first 3'],
       ['add 7', 'add 8'],
@@ -253,4 +253,20 @@ it('has every message of the connection as a key step, also without a pattern', 
     .steps()
     .map(({ body }) => body);
   expect(bodies).toEqual(['ADD b 7', 'done', 'GET a', 'zero', 'GET b', 'zero']);
+});
+
+it('leaves an abandoned command to its request if its reply arrives with that of another', () => {
+  const run = new ScriptedRun();
+  const first = run.request('submit', 7);
+  const early = first.send('redis', EVAL, 2);
+  first.end('info');
+  const second = run.request('submit', 7).useConnectionsOf(first);
+  const calls = [early, second.send('redis', EVAL, 2)];
+  for (const call of calls) call.deliver();
+  calls.map((call) => call.answer('nil'))[0]();
+  const receipt = run.actions.at(-1);
+  Object.assign(receipt, { bytes: 2 * receipt.bytes, resumed: [second.operation] });
+  second.end();
+  run.request('read').call('redis', 'LRANGE s 0 -1', ['7', '7']).end();
+  expect(run.explain('duplicated-effect', { id: 7 })).toContain("again for the client's retry");
 });

@@ -9,7 +9,7 @@ const INSERT = 'INSERT INTO t VALUES (7)';
 const DONE = 'UPDATE jobs SET done = true WHERE id = 7';
 const set = (n, id = 1) => `UPDATE t SET n = ${n} WHERE id = ${id}`;
 /** No cause is named. */
-const NO_CLAIM = /^$|^The last write for /;
+const NO_CLAIM = /^$|^The last write for |, and no later statement updated /;
 
 const fromDb = (run) => run.request('read').call('db', SELECT, '0').end();
 const fromCache = (run) => run.request('read').call('redis', 'GET c', '0', 9).end();
@@ -627,7 +627,7 @@ describe('the oracle', () => {
     ['cache', 'got 0', 'got 7'],
     ['cache', /(`DEL c` \S+\))(.*)(`SET c 0` \S+\))/s, '$3$2$1'],
     ['replica', '0.002', '0.001'],
-    ['replica', 'from replica', 'from db'],
+    ['replica', 'queried replica', 'queried db'],
     ['replica', 'asking db', 'asking replica'],
   ])('rejects the sentences about the %s run if "%s" becomes "%s"', (name, right, wrong) => {
     const run = new ScriptedRun();

@@ -106,7 +106,7 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
     run.crashOf(node, first.sent, second.sent)
   )
     return null;
-  // A client library may send the command of the client's retry in the turn of the first attempt.
+  // Once the client's retry has arrived, the second write may be for that, whichever operation it is ascribed to.
   const isResubmitted = suspect.attempts.some(
     (each) => each.node === node && each.received > first.sent && each.received < second.sent,
   );
@@ -147,6 +147,7 @@ function isExecutedBefore(one: Call, other: Call): boolean {
 function redone(suspect: Suspect, [first, second]: Pair): Sentences {
   const { run, request, observer } = suspect;
   const { node } = first;
+  if (removalText(suspect, [first, second]) !== '') return null;
   const record = nextWrite(suspect, second, observer.responded);
   const crash = run.crashOf(node, first.sent, second.sent);
   const own = nextWrite(suspect, first, crash?.at ?? second.sent);
