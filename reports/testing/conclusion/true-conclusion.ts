@@ -245,9 +245,8 @@ function suggestsFalseLink(clause: string, previous: string, run: Run): boolean 
   const isFault =
     RULES.find(([each]) => each.test(clause)) === RULES.at(-1) && !clause.includes('(violating ');
   if (node === undefined || !isFault || !/s later|at that moment/.test(clause)) return false;
-  return (
-    !/killed|lost power|shut down|wiped/.test(clause) || !faults.some(({ nodes }) => nodes.includes(node))
-  );
+  const crashes = faults.filter(({ nemesis }) => /kill|power|crash|restart|lost-disk/.test(nemesis));
+  return !crashes.some(({ nodes, effectCount }) => effectCount > 0 && nodes.includes(node));
 }
 
 /** Throws at the first clause that is false, or that is out of time order. */

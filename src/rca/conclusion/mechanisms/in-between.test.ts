@@ -90,7 +90,9 @@ const SENTENCES = {
   ],
   sharedReply: [
     'api stored add 7 in db and acknowledged it at 0.003 s.',
-    "For a later read, api sent no query, and responded after it got 0 from another request's `SELECT n FROM t WHERE id = 1` (app.js:9), which db had answered before that write; the failure needs the packet delay on db → api at 0.000 s.",
+    "For a later read, api sent no query, and responded after it got 0 from another request's " +
+      '`SELECT n FROM t WHERE id = 1` (app.js:9), which db had answered before that write; ' +
+      'the failure needs the packet delay on db → api at 0.000 s.',
   ],
   deletion: [
     'api ran `EVAL once 2 k s 7` (app.js:2) for submit 7 at 0.002 s.',
@@ -110,7 +112,8 @@ const SENTENCES = {
   ],
   intactRow: [
     'api stored add 7 with `INSERT INTO t VALUES (7)` (app.js:2), and no later statement updated or deleted a row.',
-    'The read got no rows from the last of its 2 queries of that table, `SELECT member FROM t WHERE list = 0 AND owner = 12345 AND created > 1700000000` (app.js:5).',
+    'The read got no rows from the last of its 2 queries of that table, ' +
+      '`SELECT member FROM t WHERE list = 0 AND owner = 12345 AND created > 1700000000` (app.js:5).',
   ],
 };
 

@@ -5,7 +5,7 @@ import type { Suspect } from './suspects.ts';
 /** A larger run has abandoned requests that play no part in its anomaly. */
 const REQUESTS_MAX = 8;
 
-/** This applies only to the service's own protocols. The client of a database matches its replies correctly. */
+/** This applies only to the service's own protocols. A database's client matches replies correctly. */
 export function lateReply({ run, observer }: Suspect): Sentences {
   const own = observer.calls.find(({ node, protocol }) => node === observer.node && protocol === 'other');
   if (own?.connection === undefined || run.requests.length > REQUESTS_MAX) return null;

@@ -106,7 +106,7 @@ function retried(suspect: Suspect, [first, second]: Pair): Sentences {
     run.crashOf(node, first.sent, second.sent)
   )
     return null;
-  // Once the client's retry has arrived, the second write may be for that, whichever operation it is ascribed to.
+  // Once the client's retry has arrived, the second write may be for that retry.
   const isResubmitted = suspect.attempts.some(
     (each) => each.node === node && each.received > first.sent && each.received < second.sent,
   );

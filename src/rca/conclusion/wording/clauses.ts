@@ -65,10 +65,10 @@ function abridged(json: string): string {
   return /"kind":("[^"]*")/.exec(json)?.[1] ?? (json.length > LOG_CHARS_MAX ? '{…}' : json);
 }
 
-/** "Later" suggests that a fault undid an operation, which only a crash of the operation's node can have done. */
+/** "Later" suggests that a fault undid an operation, which only a crash of its node can have done. */
 function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly }: ConclusionInput): boolean {
   if (fact.kind !== 'fault' || previous?.kind !== 'operation') return false;
-  const isOnNode = fact.victims.includes(history.nodeOf(previous.op) ?? '');
+  const isOnNode = fact.record.effectCount > 0 && fact.victims.includes(history.nodeOf(previous.op) ?? '');
   return !isOnNode || !CRASHES.includes(fact.record.nemesis) || anomaly.type.startsWith('duplicate');
 }
 
