@@ -34,7 +34,7 @@ process order or real-time order has the suffix \`-process\` or \`-realtime\`. W
 const ORDER_SUFFIX = /-(process|realtime)$/;
 
 /** Where readers look for what several plug-ins share. Otherwise the first by name states it. */
-const ORIGINS = ['raft', 'mariadb', 'rollout', 'watch', 'partition'];
+const ORIGINS = ['raft', 'mariadb', 'effects', 'rollout', 'watch', 'partition'];
 const SHARED_ROWS_MIN = 2;
 
 interface Plugin {
