@@ -21,7 +21,7 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
   const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
   const advice =
     scenario.nodes === 1
-      ? 'also test with a --nemesis that leaves the only node running'
+      ? 'the system has one node, so also test with a --nemesis that does not stop it'
       : 'also test with fewer nemeses, fewer --nemesis-targets or a longer --nemesis-interval';
   return [...ofCheckers, ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${advice}`)];
 }

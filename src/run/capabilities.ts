@@ -92,7 +92,7 @@ function checkMaelstromDeployment(deployment: Deployment): void {
 const OF_TARGETS: Readonly<Partial<Record<Capability, string>>> = {
   'client.disconnect': 'whose nodes are servers with clients in the control process (client.disconnect)',
   membership: 'whose nodes can leave and join (membership)',
-  'disk.loss': 'whose nodes may lose their disks (disk.loss, which it declares by survivesLostDisks)',
+  'disk.loss': 'whose nodes may lose their disks (disk.loss; a target says so with survivesLostDisks)',
 };
 
 /** Rejects an unsupported nemesis before anything starts. */

@@ -107,7 +107,7 @@ function servedLines({ servedBy = [] }: Anomaly): string[] {
 function stepLines({ steps: given, edges = [], rulesOut = [] }: Anomaly): string[] {
   const steps = [
     ...(given ?? edges.map((edge) => edge.why)),
-    ...(rulesOut.length === 0 ? [] : [`So the system is not ${rulesOut.join(', and not ')}.`]),
+    ...(rulesOut.length === 0 ? [] : [`That rules out these consistency models: ${rulesOut.join(', ')}.`]),
   ];
   const lines = steps.slice(0, STEPS_MAX).flatMap((step, i) => {
     // The bar keeps a program's output from passing for faultline's.

@@ -85,7 +85,7 @@ function workersInStep(cluster: ObservedCluster<SchedulerNode>): Monitor {
           );
         else if (held !== expected)
           fail(
-            `the worker ${id} holds the job leases ${held || 'none'}, but the leader has assigned it ${expected || 'none'}`,
+            `the worker ${id} holds ${leasesText(held)}, but the leader has assigned it ${leasesText(expected)}`,
           );
         const { running, workers } = program.status();
         if (Number(running) > leased.length || workers !== tables.workers.size)
@@ -134,4 +134,11 @@ function miscountIn({ jobs, leases, tenants, workers }: Tables): string | undefi
   return (
     wrong && `the counters of ${wrong[0]} show ${wrong[1]}, but its jobs and leases add up to ${wrong[2]}`
   );
+}
+
+/** Takes the tokens of the leases, joined by commas. */
+function leasesText(tokens: string): string {
+  return tokens === ''
+    ? 'no job lease'
+    : `the job lease${tokens.includes(',') ? 's' : ''} #${tokens.replaceAll(',', ', #')}`;
 }

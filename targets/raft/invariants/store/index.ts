@@ -125,7 +125,7 @@ export class StoreModel implements InvariantMonitor<StoreServer, Message> {
     if (sessions !== replay.sessions.size)
       this.#fail(
         id,
-        `has ${counted(sessions!, 'client session')}, but its log yields ${replay.sessions.size}`,
+        `has ${counted(sessions!, 'client session')}, but applying its log should have created ${replay.sessions.size}`,
       );
     const found = audit(store, replay, pick);
     if (found !== '') this.#fail(id, found);
