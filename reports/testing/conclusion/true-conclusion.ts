@@ -17,7 +17,7 @@ interface Run extends ConclusionInput {
 /** Returns the times, in milliseconds, of the recorded events that the clause describes. */
 type Rule = readonly [pattern: RegExp, timesOf: (groups: string[], run: Run) => number[]];
 
-const OP = String.raw`("[^"]*"(?: \(op \d+\))?(?: on key \S+)?(?: at (?![\d.]+ s|that )\S+)?)`;
+const OP = String.raw`("[^"]*"(?: \(op \d+\))?(?: on key \S*[^\s,])?(?: at (?![\d.]+ s|that )\S+)?)`;
 const WHEN = new RegExp(`\\b(?:at|by|between) (\\d+\\.\\d{3}) s|(${DURATION}) later|at that moment`);
 const CAVEAT = / \((?:(?:among ([^)]*), )?not confirmed as the cause|also unconfirmed)\)/;
 /** Only a mechanism cites a statement or a source line, or names an operation without quotes. */
@@ -190,7 +190,7 @@ function quotes(text: string, { message }: Anomaly): boolean {
 
 function isTrueOutcome(text: string, run: Run): boolean {
   const old = new RegExp(
-    `^at (\\S+) s, (\\S+) answered ${OP} with the old value (.*?)(, without contacting another node)?$`,
+    `^at (\\S+) s, (\\S+) answered ${OP} with the old value (.*?)(, without reaching another node)?$`,
   ).exec(text);
   if (old === null) {
     const [, message, node, f, time] = /^(.*?)(?: \((\S+) served "(.*)" at (\S+) s\))?$/.exec(text)!;

@@ -65,13 +65,13 @@ describe('a deposed leader that serves a read', () => {
       'A partition cut the leader n2 off from the other nodes at 0.500 s.',
       'n1 was elected leader at 0.900 s while n2 stayed leader too, ' +
         'and n1 acknowledged "write 3" at 5.000 s.',
-      'At 6.000 s, n2 answered "read" with the old value 1, without contacting another node.',
+      'At 6.000 s, n2 answered "read" with the old value 1, without reaching another node.',
     ]);
   });
 
   it('is said to answer alone only if the messages prove it', () => {
     for (const messages of [undefined, [{ ...blocked, arrivesNs: 5996e6 }]])
-      expect(conclusionText({ ...input, messages })).not.toContain('without contacting');
+      expect(conclusionText({ ...input, messages })).not.toContain('without reaching');
   });
 
   it('points to its partition among many faults', () => {

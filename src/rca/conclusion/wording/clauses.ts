@@ -102,7 +102,9 @@ function completionText(
       ? `, but the "${missed.title}" message from ${missed.lanes[0]} had not reached ${missed.lanes[1]}`
       : '';
     const what = `${isRetried ? 'the retried ' : ''}${operationText(history, op)}`;
-    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${what} ${when}${gap}`;
+    // A comma keeps a key and a duration apart: "on key 0, 21 ms later".
+    const comma = history.keyAt(op) !== undefined && /^\d/.test(when) ? ',' : '';
+    return `${history.nodeOf(op) ?? 'the system'} acknowledged ${what}${comma} ${when}${gap}`;
   }
   const isTimeout = history.errorAt(history.pairOf(op)) === 'timeout';
   const end = outcome === 'fail' ? 'failed' : isTimeout ? 'timed out' : 'ended with an unknown outcome';
