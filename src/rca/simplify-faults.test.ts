@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../core/reproduction.ts';
-import { milderFaults } from './simplify-faults.ts';
+import { milderFaults, simplerFaults } from './simplify-faults.ts';
 
 function milder(value: object): unknown[] {
   const run = { plan: { version: 1, ops: [{ thread: -1, timeNs: 0, f: 'bump', value }] } };
@@ -14,4 +14,15 @@ it('a fault is tried at each power of ten below its strength, the mildest first'
   );
   expect(milder({ shape: { offsetMs: 10 } })).toEqual([{ shape: { offsetMs: 1 } }]);
   expect(milder({ ratio: 5 })).toEqual([]);
+});
+
+it('a fault is tried without the nodes that are on none of its links', () => {
+  const links = [['n3', 'n2']];
+  const simpler = (nodes: string[]) => {
+    const run = { plan: { ops: [{ thread: -1, timeNs: 0, f: 'cut', value: { nodes, links } }] } };
+    const candidates = simplerFaults(run as unknown as Reproduction, [{ begin: 'cut', end: 'heal' }]);
+    return [...candidates].map(({ plan }) => plan.ops[0]!.value);
+  };
+  expect(simpler(['n1', 'n2'])).toEqual([{ nodes: ['n2'], links }]);
+  expect(simpler(['n2'])).toEqual([]);
 });

@@ -41,4 +41,8 @@ function* simpler(value: unknown): Generator<Record<string, unknown>> {
   for (let size = list.length >> 1; size >= 1; size >>= 1) {
     for (let at = 0; at < list.length; at += size) yield { ...fields, [name]: list.toSpliced(at, size) };
   }
+  // Reports name a fault by its nodes, so those that have lost all their links are removed too.
+  if (name !== 'links' || !Array.isArray(fields.nodes)) return;
+  const nodes = fields.nodes.filter((node) => list.flat().includes(node));
+  if (nodes.length > 0 && nodes.length < fields.nodes.length) yield { ...fields, nodes };
 }

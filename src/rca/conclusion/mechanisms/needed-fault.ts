@@ -63,7 +63,7 @@ function faultName(fault: FaultRecord, run: Recording): string {
     nemesis === 'packet'
       ? `${packetFaultName(run, fault)} on`
       : (FAULTS.get(nemesis)?.[0] ?? `${nemesis} fault on`);
-  // Shrinking removes links, but leaves the nodes for which they were chosen.
+  // The links of a shrunk fault say more than its nodes.
   const links = run.linksOf(fault);
   if (links === undefined) return `the ${name} ${nodes.join(', ') || 'the cluster'} at ${moment(atMs)}`;
   const where =
