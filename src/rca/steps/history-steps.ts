@@ -68,15 +68,14 @@ export class HistorySteps {
   /** Shrinking removes links from a fault, but its heal still lists the nodes for which they were chosen. */
   #affected(index: number, nodes: readonly string[]): readonly string[] {
     const { history, injections } = this.#input;
-    if (injections.has(history.fAt(index))) return nodes;
-    const start = history.fAt(index).replace(/^stop-/, 'start-');
-    for (let i = index - 1; i >= 0 && start !== history.fAt(index); i--) {
-      if (history.typeAt(i) !== 'invoke' || history.fAt(i) !== start) continue;
-      const { nodes: chosen, links } = fieldsOf(history.valueAt(i));
-      if (Array.isArray(links) && `${chosen}` === `${nodes}`)
-        return nodes.filter((node) => links.flat().includes(node));
-    }
-    return nodes;
+    const f = history.fAt(index);
+    if (injections.has(f) || !f.startsWith('stop-')) return nodes;
+    const start = f.replace('stop-', 'start-');
+    const links = Array.from({ length: index }, (_, i) => i)
+      .filter((i) => history.typeAt(i) === 'invoke' && history.fAt(i) === start)
+      .map((i) => fieldsOf(history.valueAt(i)).links);
+    if (links.length === 0 || !links.every(Array.isArray)) return nodes;
+    return nodes.filter((node) => links.flat(2).includes(node));
   }
 
   #operation(index: number): Draft[] {
