@@ -62,6 +62,7 @@ export interface CrashState {
   readonly size: number;
   /** The sectors that a change has touched. */
   readonly sectors: readonly SectorState[];
+  /** The written bytes that are gone, or differ from what the program last saw. */
   readonly lostBytes: number;
   /** The number of leading changes that survive whole. */
   readonly intactCount: number;
@@ -147,14 +148,21 @@ export class CrashStates<Change extends FileChange = FileChange> {
       if (cut > start && cut < start + SECTOR_BYTES && version <= prefix && versions.includes(prefix + 1))
         bytes.set(this.#content(state, start, prefix + 1).subarray(0, cut - start));
       sectors.push({ start, bytes, isWritten: version > indexes[0]! });
+      const isLost = new Uint8Array(SECTOR_BYTES);
       for (const i of indexes) {
         const { offset, length } = changes[i]!;
         const survivingEnd = i >= version ? 0 : i >= kept ? state.size : Infinity;
-        const lost = Math.min(offset + length, start + SECTOR_BYTES) - Math.max(offset, start, survivingEnd);
-        if (lost <= 0) continue;
-        lostBytes += lost;
+        const [from, to] = [
+          Math.max(offset, start, survivingEnd),
+          Math.min(offset + length, start + SECTOR_BYTES),
+        ];
+        if (from >= to) continue;
+        isLost.fill(1, from - start, to - start);
         intactCount = Math.min(intactCount, i);
       }
+      const seen = this.#file.content.subarray(start, start + SECTOR_BYTES);
+      for (let at = 0; at < seen.length; at++)
+        if (isLost[at] === 1 && (start + at >= state.size || bytes[at] !== seen[at])) lostBytes++;
     }
     return { size: state.size, sectors, lostBytes, intactCount };
   }

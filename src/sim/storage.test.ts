@@ -9,6 +9,18 @@ const bytes = (value: string) => new TextEncoder().encode(value);
 const random = (seed: number) => new KeyedRandom(seed, 'crash').at(0);
 
 describe('a file after a crash', () => {
+  it('has lost only the bytes that differ, each once, although whole pages were written', () => {
+    const storage = Object.assign(new Storage(), { isStrict: true });
+    const inode = storage.fileOrNew('mapped');
+    const page = new Uint8Array(4096);
+    inode.write(0, page);
+    storage.keepAll();
+    inode.write(0, page.fill(1, 0, 8));
+    inode.write(0, page.fill(2, 1000, 1004));
+    inode.write(4096, new Uint8Array(3));
+    expect(storage.crash(random(0), 1)).toBe(8 + 4 + 3);
+  });
+
   it('always retains synced data', () => {
     fc.assert(
       fc.property(
