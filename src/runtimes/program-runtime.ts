@@ -66,6 +66,8 @@ export interface Refusal {
   readonly name: string;
   /** No earlier incarnation of the node has met it. */
   readonly isNew: boolean;
+  /** When the latest incarnation first met it, if it has. */
+  readonly metNs: number | undefined;
 }
 
 /** A runtime within one world. */

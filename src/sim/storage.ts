@@ -48,6 +48,8 @@ export class Storage {
   readonly root = new Directory();
   annex: Annex | null = null;
   readonly journal: Journal;
+  /** The open files of `O_TMPFILE` that can still get their first name. */
+  readonly linkable = new Set<Inode>();
   /** Whether a server's initial files have been written. A wipe resets it. */
   isInitialized = false;
   /**
@@ -279,6 +281,16 @@ export class Storage {
     this.#change(edits, entry instanceof Directory && from.directory !== to.directory);
   }
 
+  /** Two existing entries swap their names. Unlike a replacing rename, this starts no writeback on ext4. */
+  exchange(first: Slot, second: Slot): void {
+    const edits = [
+      { directory: first.directory, name: first.name, entry: second.directory.entries.get(second.name)! },
+      { directory: second.directory, name: second.name, entry: first.directory.entries.get(first.name)! },
+    ];
+    const movesDirectory = edits.some(({ entry }) => entry instanceof Directory);
+    this.#change(edits, movesDirectory && first.directory !== second.directory);
+  }
+
   /** The file is on this disk from now on. */
   adopt(inode: Inode): void {
     if (this.isStrict && !this.hasFormerRules) inode.writeback ??= new Writeback(this, inode.size);
@@ -340,7 +352,8 @@ export class Storage {
 
   /** Starts a sync of all files and names. The blocks of a failed sync are clean, so it leaves them out. */
   startDiskSync(): SyncEnd {
-    const dirty = new Set(this.#files().flatMap(([, inode]) => (inode.pendingCount > 0 ? inode : [])));
+    const inodes = [...this.#files().map(([, inode]) => inode), ...this.linkable];
+    const dirty = new Set(inodes.filter((inode) => inode.pendingCount > 0));
     const ends = [...dirty].map((inode) => this.startSync(inode, { isDataOnly: false, range: WHOLE_FILE }));
     const [mark, hasChanges] = [this.journal.startSync(), ends.length + this.journal.size > 0];
     return (random) => {
@@ -371,6 +384,7 @@ export class Storage {
 
   /** A power failure. A prefix of the journal may survive. Returns the number of bytes lost. */
   crash(random: Random, loseAllRatio: number): number {
+    this.linkable.clear();
     const named = this.isStrict ? this.#files() : [];
     this.#writeBackExpired();
     this.namesSynced(random.chance(loseAllRatio) ? 0 : random.int(this.journal.size + 1));

@@ -24,6 +24,7 @@ import type { Message } from '../../target/maelstrom/message.ts';
 import type { MaelstromTarget } from '../../target/maelstrom-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { exitReason } from '../server/exit-reason.ts';
+import { GapGuard } from '../sim/gap-guard.ts';
 import { gapHint } from '../sim/gap-hint.ts';
 import type { SimLateExits } from '../sim/late-exits.ts';
 import { Launchers, type LoadedRuntimes, NATIVE } from '../sim/runtimes.ts';
@@ -38,6 +39,7 @@ export class MaelstromSystem implements SimSystem {
   readonly guard: SliceGuard;
   readonly faults: Pick<Faults, 'net'>;
   readonly checkers: readonly Checker[];
+  readonly gaps: GapGuard;
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
   readonly #target: MaelstromTarget;
@@ -66,6 +68,7 @@ export class MaelstromSystem implements SimSystem {
     this.#command = commandOf(target.maelstrom, kernel.files);
     this.#launcher = new Launchers(kernel, runtimes);
     this.#runtime = this.#launcher.of(NODE_RUNTIME);
+    this.gaps = new GapGuard(world, this.#launcher);
     this.#session = new Session(spec, () => world.nowNs);
     this.guard = this.#runtime.turns;
     this.faults = { net: this.#session.network };
@@ -93,7 +96,10 @@ export class MaelstromSystem implements SimSystem {
     const host: BridgeEnv['host'] = {
       workload: this.#spec.workload,
       launch: (events) => this.#launch(process, events),
-      onReady: () => void this.#started.add(node),
+      onReady: () => {
+        this.#started.add(node);
+        this.gaps.onReady(node);
+      },
       onViolation: (type, what) => {
         // What a killed program prints before its stack has unwound never happened.
         if (!process.alive) return;
@@ -101,7 +107,9 @@ export class MaelstromSystem implements SimSystem {
         if (type === 'node-exit' && this.#mayExit(machine))
           throw new Error(exitReason(what, this.#session.logOf(node).takeTail()));
         const hint = type === 'node-exit' ? gapHint(this.#launcher, [machine], this.#world) : undefined;
-        const failure = this.#session.failureOf(node, type, hint === undefined ? what : `${what} (${hint})`);
+        const gap = type === 'node-exit' ? this.gaps.errorFor(node, what) : undefined;
+        const failure =
+          gap ?? this.#session.failureOf(node, type, hint === undefined ? what : `${what} (${hint})`);
         // The throw ends a loop that floods; the abort ends the run even if the program catches it.
         this.#runtime.turns.abort(failure);
         throw failure;

@@ -143,6 +143,10 @@ export class SimCluster implements Cluster {
     return this.#system.hostLookups?.() ?? [];
   }
 
+  simulatorGaps(): CheckResult | undefined {
+    return this.#system.gaps?.result;
+  }
+
   diskReach(): CheckResult | undefined {
     return this.#system.diskReach?.();
   }

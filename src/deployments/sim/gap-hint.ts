@@ -22,7 +22,7 @@ export function gapHint(
 }
 
 /** The latest come first, because they are nearest to the failure. */
-function listed(verb: string, kind: Refusal['kind'], refusals: readonly Refusal[]): string[] {
+export function listed(verb: string, kind: Refusal['kind'], refusals: readonly Refusal[]): string[] {
   const names = [...new Set(refusals.flatMap((each) => (each.kind === kind ? each.name : [])).reverse())];
   const more = names.length > LISTED_MAX ? ` and ${names.length - LISTED_MAX} more` : '';
   return names.length === 0 ? [] : [`${verb} ${names.slice(0, LISTED_MAX).join(', ')}${more}`];

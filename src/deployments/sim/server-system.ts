@@ -43,6 +43,7 @@ import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simClientLauncher } from './client-launcher.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
 import { diskReachResult } from './disk-reach.ts';
+import { GapGuard } from './gap-guard.ts';
 import { gapHint } from './gap-hint.ts';
 import { restorePrepared } from './prepared-disks.ts';
 import { logOutput } from './program-output.ts';
@@ -76,6 +77,7 @@ export class ServerSystem implements SimSystem {
     },
   };
   readonly versions: NodeVersions;
+  readonly gaps: GapGuard;
   supervisor: Supervisor | undefined;
   readonly #world: SimWorld;
   readonly #spec: ClusterSpec;
@@ -110,6 +112,7 @@ export class ServerSystem implements SimSystem {
     const launcher = new Launchers(this.#kernel, runtimes);
     this.#runtime = launcher.of(NODE_RUNTIME);
     this.guard = this.#runtime.turns;
+    this.gaps = new GapGuard(world, launcher, this.#crossCheckOn);
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = target.install?.from === undefined ? '' : path.resolve(target.install.from);
     this.#kernel.files.expose(installFolder);
@@ -164,9 +167,13 @@ export class ServerSystem implements SimSystem {
     });
   }
 
+  get #crossCheckOn(): string {
+    return serverTarget(this.#spec.target).privateRoot === true ? 'docker' : 'local';
+  }
+
   #gapHint(nodes: readonly NodeId[]): string | undefined {
     const machines = nodes.map((node) => this.#world.machine(node));
-    const crossCheckOn = serverTarget(this.#spec.target).privateRoot === true ? 'docker' : 'local';
+    const crossCheckOn = this.#crossCheckOn;
     return gapHint(this.#host.launcher, machines, { isFaultFree: this.#world.isFaultFree, crossCheckOn });
   }
 
@@ -245,8 +252,15 @@ export class ServerSystem implements SimSystem {
     return outcome!.value;
   }
 
-  health(time: Time): Promise<readonly NodeHealth[]> {
-    return this.#asControl(time, () => this.supervisor!.health());
+  async health(time: Time): Promise<readonly NodeHealth[]> {
+    const nodes = await this.#asControl(time, () => this.supervisor!.health());
+    for (const { node, problem } of nodes) {
+      // The exit of a node that is down has been examined already.
+      if (problem === undefined || this.#world.machine(node).process === null) continue;
+      const gap = this.gaps.errorFor(node, `did not recover: it ${problem}`);
+      if (gap !== undefined) throw gap;
+    }
+    return nodes;
   }
 
   async ready(time: Time): Promise<void> {
@@ -278,8 +292,12 @@ export class ServerSystem implements SimSystem {
         onExit: (reason: string, isFailure: boolean) => {
           const hint = this.#gapHint([node.id]);
           if (hint !== undefined) this.#hints.set(this.#world.exits.length, hint);
-          if (this.supervisor!.onExit(node.id, reason, isFailure))
-            this.#restarted.add(this.#world.exits.length);
+          const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure);
+          if (isRestarted) this.#restarted.add(this.#world.exits.length);
+          const { isFull, errors } = this.#world.machine(node.id).storage!;
+          const isExpected = isFull || errors !== null || (isRestarted && !isFailure);
+          const gap = isExpected ? undefined : this.gaps.errorFor(node.id, `exited: ${reason}`);
+          if (gap !== undefined) throw gap;
         },
       };
       const commands = this.versions.commandsOf(target, node);
@@ -314,6 +332,7 @@ export class ServerSystem implements SimSystem {
     });
     await this.supervisor.startAll();
     await this.#access.setUp();
+    for (const { id } of this.#nodes) if (this.#world.machine(id).process !== null) this.gaps.onReady(id);
     this.#world.actions?.add('', { kind: 'ready' }, []);
     this.#kernel.files.use.machines.clear();
   }
@@ -340,6 +359,7 @@ export class ServerSystem implements SimSystem {
         }
         await sleep(PORT_POLL_MS, clock);
       }
+      this.gaps.onStarted(id);
     };
     return {
       state: () => (machine.process === null ? 'down' : machine.process.paused ? 'paused' : 'up'),

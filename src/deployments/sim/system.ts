@@ -15,6 +15,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
+import type { GapGuard } from './gap-guard.ts';
 import type { SimLateExits } from './late-exits.ts';
 import type { SliceGuard } from './time.ts';
 
@@ -28,6 +29,8 @@ export interface SimSystem {
   /** Set for servers; the supervisor once the target's module has been loaded. */
   readonly recovery?: Recovery;
   readonly supervisor?: Supervisor | undefined;
+  /** Set if nodes can be native programs. */
+  readonly gaps?: GapGuard;
   /** Default: those of the world. */
   readonly exits?: readonly NodeExit[];
   /** Default: a node is healthy if it is running. */

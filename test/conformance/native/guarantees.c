@@ -25,6 +25,7 @@ CASE(share_port) {
     int fd = socket(AF_INET, SOCK_STREAM, 0);
     setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &(int){1}, 4);
     bind(fd, (void *)&address, sizeof address), listen(fd, 1);
+    address.sin_addr.s_addr = INADDR_ANY;
   }
 }
 
@@ -271,4 +272,42 @@ CASE(list) {
   for (struct dirent *entry; (entry = readdir(directory));)
     if (entry->d_name[0] != '.') printf("%s", entry->d_name);
   puts("");
+}
+
+static void exchange(int syncs_file, int syncs_directory) {
+  file_with("a", "old"), sync();
+  int fd = file_with("b", "new");
+  if (syncs_file) fsync(fd);
+  renameat2(AT_FDCWD, "b", AT_FDCWD, "a", RENAME_EXCHANGE), usleep(20000);
+  if (syncs_directory) fsync(open(".", O_RDONLY));
+  stay();
+}
+
+CASE(exchange_and_sync) { exchange(1, 1); }
+CASE(exchange_without_directory_sync) { exchange(1, 0); }
+CASE(exchange_without_file_sync) { exchange(0, 1); }
+
+static void link_unnamed(int (*sync_file)(int), int syncs_directory) {
+  int fd = open(".", O_TMPFILE | O_WRONLY, 0600);
+  write(fd, "new", 3);
+  if (sync_file) sync_file(fd);
+  linkat(fd, "", AT_FDCWD, "a", AT_EMPTY_PATH);
+  if (syncs_directory) fsync(open(".", O_RDONLY));
+  stay();
+}
+
+CASE(link_unnamed_after_fsync) { link_unnamed(fsync, 1); }
+CASE(link_unnamed_after_sync) { link_unnamed(syncfs, 1); }
+CASE(link_unnamed_without_file_sync) { link_unnamed(0, 1); }
+CASE(link_unnamed_without_directory_sync) { link_unnamed(fsync, 0); }
+
+CASE(refusals) {
+  int fd = file_with("a", "old");
+  renameat2(AT_FDCWD, "a", AT_FDCWD, "b", RENAME_WHITEOUT);
+  fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 1);
+  ioctl(fd, _IOR('f', 1, long), buffer), fcntl(memfd_create("m", 0), F_GET_SEALS), prctl(PR_GET_TID_ADDRESS, buffer);
+  socket(AF_UNIX, SOCK_SEQPACKET, 0), rename("a", "/tmp/a"), unshare(CLONE_NEWUSER);
+  // Linux fails these too.
+  isatty(fd), fallocate(fd, FALLOC_FL_PUNCH_HOLE, 0, 1), fcntl(fd, F_GET_SEALS);
+  listen(socket(AF_INET, SOCK_DGRAM, 0), 1), renameat2(AT_FDCWD, "a", AT_FDCWD, "b", 64);
 }

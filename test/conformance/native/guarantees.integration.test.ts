@@ -55,7 +55,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
   it.each([
     ['unsupported', {}, 'it uses the system call msgget'],
     ['no_fallback', {}, 'it exits for lack of the system call io_uring_setup'],
-    ['share_port', {}, 'it shares a port between sockets with SO_REUSEPORT'],
+    ['share_port', {}, 'it uses SO_REUSEPORT for UDP, or for listeners with different addresses'],
     ['share_udp_port', {}, 'it shares a UDP port between sockets with SO_REUSEADDR'],
     ['large_file', {}, 'it makes /tmp/large larger than 1 GiB'],
     ['spin', { FAULTLINE_HANG_TIMEOUT: '0.05' }, 'it has computed for 0.05 s without a system call'],
@@ -238,11 +238,35 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('a guest'), () => {
     ['replace_with_recycled', { ext4: 'xxx', posix: 'xxx' }],
     ['sync_overwrite_of_other', { ext4: 'old', posix: 'old' }],
     ['sync_new_block_of_other', { ext4: 'new', posix: 'old' }],
+    ['exchange_and_sync', { ext4: 'new', posix: 'new' }],
+    ['exchange_without_directory_sync', { ext4: 'old', posix: 'old' }],
+    ['exchange_without_file_sync', { ext4: '', posix: '' }],
+    ['link_unnamed_after_fsync', { ext4: 'new', posix: 'new' }],
+    ['link_unnamed_after_sync', { ext4: 'new', posix: 'new' }],
+    ['link_unnamed_without_file_sync', { ext4: '', posix: '' }],
+    ['link_unnamed_without_directory_sync', { ext4: undefined, posix: undefined }],
     ['zero_range', { ext4: 'o\0\0\0', posix: 'o\0\0\0' }],
     ['never_sync', { ext4: 'new', posix: undefined }],
   ])('has, after %s and a power failure, the content %j', (name, expected) => {
     const [ext4, posix] = ['ext4', 'posix'].map((disk) => contentAfter('crash', 'a', [name], { disk }));
     expect({ ext4, posix }).toEqual(expected);
+  });
+
+  it('has each refusal recorded with its flag, and none for an error that Linux gives too', () => {
+    inWorld({}, (guests) => {
+      guests.run([program, 'refusals']);
+      const refusals = guests.runtime.refusalsOf(guests.world.machine('n1'));
+      expect(refusals.filter(({ kind }) => kind === 'call').map(({ name }) => name)).toEqual([
+        'renameat2 with RENAME_WHITEOUT (EINVAL)',
+        'fallocate with FALLOC_FL_PUNCH_HOLE (ENOTSUP)',
+        'ioctl with request 0x80086601 (ENOTTY)',
+        'fcntl with F_GET_SEALS (EINVAL)',
+        'prctl with option 40 (EINVAL)',
+        'socket with type 5 (EPROTONOSUPPORT)',
+        'rename between file systems (EXDEV)',
+        'unshare (EPERM)',
+      ]);
+    });
   });
 
   it('syncs only the pages of a write with O_DSYNC', () => {

@@ -3,7 +3,7 @@
 import { Inode } from '../../../sim/inode.ts';
 import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
-import type { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
+import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { OPEN } from '../abi/constants.ts';
 import { checkFlags } from '../abi/flags.ts';
 import { ints, readLong, writeLong } from '../abi/words.ts';
@@ -17,8 +17,10 @@ import { TcpSocket } from '../descriptions/tcp-socket.ts';
 import { InputSignal } from '../guest/input-signal.ts';
 import { type FileLock, FLOCK_RANGE } from '../guest/locks.ts';
 import { Blocked, type Handlers, Notifier, type Outcome, unsupported } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { describeInterface } from './interfaces.ts';
+import { unknownRequest } from './unknown-request.ts';
 
 const F = {
   ...{ DUPFD: 0, GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, GETLK: 5, SETLK: 6, SETLKW: 7 },
@@ -208,7 +210,9 @@ function control(thread: Thread, fd: number, given: number, value: number): Outc
       return conduitOf(description).resize(value >>> 0);
     case F.ADD_SEALS:
     case F.GET_SEALS:
-      return new Errno('EINVAL');
+      return description instanceof OpenFile && description.volume === thread.process.files.vfs.tree.memory
+        ? new Refused('EINVAL', command === F.ADD_SEALS ? 'F_ADD_SEALS' : 'F_GET_SEALS')
+        : new Errno('EINVAL');
     default:
       return unsupported(`it uses the fcntl command ${command}`);
   }
@@ -260,12 +264,12 @@ export const DESCRIPTOR_CALLS: Handlers = {
       }
       default:
         if (description instanceof Socket) return describeInterface(thread, request | 0, address);
-        // As Linux answers for whatever is no terminal or device.
-        return new Errno('ENOTTY');
+        return unknownRequest(request | 0);
     }
   },
   flock(thread, fd, operation) {
-    const file = thread.process.files.fileOf(fd);
+    const file = thread.process.descriptors.get(fd);
+    if (!(file instanceof OpenFile)) return new Refused('EINVAL', 'a pipe or a socket');
     const modes: Record<number, FileLock['mode']> = {
       [FLOCK.SH]: 'shared',
       [FLOCK.EX]: 'exclusive',

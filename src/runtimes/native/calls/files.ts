@@ -6,16 +6,25 @@ import type { Description } from '../../../sim/kernel/descriptors.ts';
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { anonymousStat, type EntryType, type Stat, typeOf } from '../../../sim/kernel/fs/stat.ts';
+import { checkFlags } from '../abi/flags.ts';
 import { statBytes, statfsBytes } from '../abi/stat.ts';
 import { cString, longs, padded } from '../abi/words.ts';
 import { LinkHandle } from '../descriptions/link-handle.ts';
 import { PipeEnd } from '../descriptions/pipe.ts';
 import type { Stream } from '../descriptions/stream.ts';
 import type { Handlers, Outcome } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const SEEK = { SET: 0, CUR: 1, END: 2, DATA: 3, HOLE: 4 } as const;
 const FALLOC_FL = { KEEP_SIZE: 1, ZERO_RANGE: 0x10 } as const;
+/** The other modes that ext4 has. */
+const REFUSED_ALLOCATIONS: Readonly<Record<number, string>> = {
+  3: 'FALLOC_FL_PUNCH_HOLE',
+  8: 'FALLOC_FL_COLLAPSE_RANGE',
+  32: 'FALLOC_FL_INSERT_RANGE',
+};
+const SYNC_FILE_RANGE_ALL = 7;
 const DIRENT = { headBytes: 19, alignment: 8 } as const;
 const DIRENT_TYPES: Readonly<Record<EntryType, number>> = {
   fifo: 1,
@@ -93,6 +102,8 @@ function allocate(
 ): Outcome {
   files.fileOf(fd, 'ESPIPE');
   if (offset < 0 || length <= 0) return new Errno('EINVAL');
+  const refused = REFUSED_ALLOCATIONS[mode | 0];
+  if (refused !== undefined) return new Refused('ENOTSUP', refused);
   if ((mode & ~(FALLOC_FL.KEEP_SIZE | FALLOC_FL.ZERO_RANGE)) !== 0) return new Errno('ENOTSUP');
   const [keepsSize, zeroes] = [(mode & FALLOC_FL.KEEP_SIZE) !== 0, (mode & FALLOC_FL.ZERO_RANGE) !== 0];
   return files.allocate(fd | 0, { from: offset, to: offset + length }, { keepsSize, zeroes });
@@ -119,7 +130,11 @@ export const FILE_CALLS: Handlers = {
   sync: ({ process }) => process.files.syncDisk(),
   syncfs: ({ process }, fd) => process.files.syncDisk(fd | 0),
   fadvise64: hint,
-  sync_file_range: hint,
+  sync_file_range(thread, fd, offset, length, flags) {
+    thread.process.descriptors.get(fd);
+    checkFlags(flags, SYNC_FILE_RANGE_ALL);
+    return offset < 0 || length < 0 ? new Errno('EINVAL') : hint(thread, fd);
+  },
   readahead: hint,
   fchdir: ({ process: { files } }, fd) => files.changeDirectory(files.fileOf(fd, 'ENOTDIR')),
   fchmod: ({ process: { descriptors, files } }, fd, mode) =>

@@ -1,7 +1,8 @@
 /** The handlers of all system calls, by number. A call that has none ends the run. */
-import { Errno } from '../../../sim/kernel/errno.ts';
+
 import { numberOfCall } from '../abi/system-calls.ts';
 import type { CallTable, Handler, Handlers } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import { AIO_CALLS } from './aio.ts';
 import { COPY_CALLS } from './copying.ts';
 import { nameOfDescription } from './descriptor-names.ts';
@@ -34,7 +35,7 @@ const ABSENT: Handlers = Object.fromEntries(ABSENT_NAMES.split(' ').map((name) =
 function absent(name: string): Handler {
   return ({ process }) => {
     process.absentCalls.onCall(name);
-    return new Errno('ENOSYS');
+    return new Refused('ENOSYS');
   };
 }
 

@@ -1,10 +1,12 @@
 /** The requests of `ioctl` that describe network interfaces. Any socket takes them. */
-import { Errno, fail } from '../../../sim/kernel/errno.ts';
+
+import { fail } from '../../../sim/kernel/errno.ts';
 import { ints, padded } from '../abi/words.ts';
 import { FAMILY } from '../descriptions/socket.ts';
 import { interfacesOf, type NetworkInterface } from '../guest/interfaces.ts';
 import type { Outcome } from '../guest/outcome.ts';
 import type { Thread } from '../guest/thread.ts';
+import { unknownRequest } from './unknown-request.ts';
 
 const SIOCGIF = {
   ...{ NAME: 0x8910, CONF: 0x8912, FLAGS: 0x8913, ADDR: 0x8915, BRDADDR: 0x8919, NETMASK: 0x891b },
@@ -53,7 +55,7 @@ export function describeInterface(thread: Thread, request: number, at: number): 
     return memory.write(at, nameOf(all.find((each) => each.index === index) ?? fail('ENODEV')));
   }
   const valueFor = VALUES[request];
-  if (valueFor === undefined) return new Errno('ENOTTY');
+  if (valueFor === undefined) return unknownRequest(request);
   const [name] = memory.read(at, REQUEST.nameBytes).toString().split('\0');
   const found = all.find((each) => each.name === name) ?? fail('ENODEV');
   return memory.write(at + REQUEST.nameBytes, valueFor(found));

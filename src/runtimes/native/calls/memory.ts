@@ -11,6 +11,7 @@ import { ints, longs, PAGE_BYTES, padded, roundedToPages } from '../abi/words.ts
 import { type Segment, SharedMemory } from '../guest/address-space.ts';
 import { always, type Handlers, type Outcome, PASS, type Result, unsupported } from '../guest/outcome.ts';
 import { seedRandomDevice } from '../guest/random-device.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { hostRefuses } from '../tracer/host.ts';
 import { pathOfOwn } from '../tracer/shared-area.ts';
@@ -216,7 +217,9 @@ export const MEMORY_CALLS: Handlers = {
         );
       }
       default:
-        return (command & IPC.COMMAND) === IPC.SET ? 0 : new Errno('EINVAL');
+        return (command & IPC.COMMAND) === IPC.SET
+          ? 0
+          : new Refused('EINVAL', `command ${command & IPC.COMMAND}`);
     }
   },
 };

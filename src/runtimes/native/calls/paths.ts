@@ -11,13 +11,14 @@ import { statBytes, statfsBytes, statxBytes } from '../abi/stat.ts';
 import { cString, readLong } from '../abi/words.ts';
 import { orFail, STANDARD_STREAMS } from '../guest/guest-files.ts';
 import { always, type Handlers, type Outcome } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { finishOpen } from './fifos.ts';
 import { statOfDescription } from './files.ts';
 
 const CWD = AT.FDCWD;
 const ACCESS = { EXECUTE: 1, ALL: 7 } as const;
-const RENAME_NOREPLACE = 1;
+const RENAME = { NOREPLACE: 1, EXCHANGE: 2, WHITEOUT: 4 } as const;
 const UTIME = { NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2 } as const;
 
 function pathAt({ process, memory }: Thread, directory: number, name: number): string {
@@ -81,10 +82,12 @@ function remove(thread: Thread, directory: number, name: number, flags: number):
 
 function rename(thread: Thread, from: string, to: string, flags = 0): Outcome {
   const { vfs, paths } = thread.process.files;
+  if (flags === RENAME.EXCHANGE) return paths.exchange(from, to);
+  if ((flags & ~RENAME.NOREPLACE) === RENAME.WHITEOUT) return new Refused('EINVAL', 'RENAME_WHITEOUT');
   const exists = (path: string): boolean => vfs.locateName(path).entry !== undefined;
   const isNamed = (path: string): boolean => !vfs.locateName(path).isUnnamed;
   if (
-    checkFlags(flags, RENAME_NOREPLACE) !== 0 &&
+    checkFlags(flags, RENAME.NOREPLACE) !== 0 &&
     isNamed(from) &&
     exists(to) &&
     (exists(from) || !isNamed(to))
@@ -101,12 +104,18 @@ function link(
   to: number,
   flags = 0,
 ): Outcome {
-  const { paths } = thread.process.files;
-  const existing = pathAt(thread, fromDirectory, from);
-  return paths.link(
-    (flags & AT.SYMLINK_FOLLOW) === 0 ? existing : orFail(paths.realpath(existing)),
-    pathAt(thread, toDirectory, to),
-  );
+  const existing = linkSource(thread, fromDirectory, from, flags);
+  return thread.process.files.paths.link(existing, pathAt(thread, toDirectory, to));
+}
+
+function linkSource(thread: Thread, directory: number, name: number, flags: number): string | OpenFile {
+  const { files } = thread.process;
+  if ((flags & AT.EMPTY_PATH) !== 0 && thread.memory.string(name) === '')
+    return files.fileOf(directory, 'EXDEV');
+  const path = pathAt(thread, directory, name);
+  if ((flags & AT.SYMLINK_FOLLOW) === 0) return path;
+  const file = files.descriptionAt(path);
+  return file instanceof OpenFile ? file : orFail(files.paths.realpath(path));
 }
 
 function symlink(thread: Thread, target: number, directory: number, name: number): Outcome {
@@ -211,8 +220,8 @@ export const PATH_CALLS: Handlers = {
     return process.files.paths.setAttributes('utime', pathAt(thread, CWD, name), change);
   },
   futimesat: (thread, directory, name, times) => changeTimes(thread, directory, name, times, 1000),
-  ...always(new Errno('ENOTSUP'), 'getxattr lgetxattr fgetxattr setxattr lsetxattr fsetxattr'),
-  ...always(new Errno('ENOTSUP'), 'listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr'),
+  ...always(new Refused('ENOTSUP'), 'getxattr lgetxattr fgetxattr setxattr lsetxattr fsetxattr'),
+  ...always(new Refused('ENOTSUP'), 'listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr'),
 
   umask({ process: { task } }, mask) {
     const previous = task.umask;

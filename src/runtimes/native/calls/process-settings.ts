@@ -1,8 +1,10 @@
 /** `prctl`: the settings of a process and of its threads. */
+
 import { Errno } from '../../../sim/kernel/errno.ts';
 import { cString, ints, padded } from '../abi/words.ts';
 import type { Handlers, Outcome } from '../guest/outcome.ts';
 import type { GuestProcess } from '../guest/process.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 
 const PR = {
@@ -15,6 +17,8 @@ const PR = {
     GET_CHILD_SUBREAPER: 37,
   },
 } as const;
+/** Allocators try it on their mappings, and many kernels are built without it. */
+const PR_SET_VMA = 0x53564d41;
 const NAME_BYTES = 16;
 const LAST_CAPABILITY = 40;
 /** These are stored, and have no effect. */
@@ -28,7 +32,8 @@ const STORED = [
 
 function exchangeStored({ settings }: GuestProcess, option: number, value: number): Outcome {
   const stored = STORED.find(({ set, get }) => option === set || option === get);
-  if (stored === undefined) return new Errno('EINVAL');
+  if (option === PR_SET_VMA) return new Errno('EINVAL');
+  if (stored === undefined) return new Refused('EINVAL', `option ${option}`);
   if (option === stored.get) return settings.get(stored.name) ?? stored.initial;
   settings.set(stored.name, value | 0);
   return 0;

@@ -7,6 +7,7 @@ import { ints, longs } from '../abi/words.ts';
 import { exec } from '../guest/exec.ts';
 import { Blocked, type Handlers, type Outcome, type Result, unsupported, until } from '../guest/outcome.ts';
 import { GuestProcess } from '../guest/process.ts';
+import { Refused } from '../guest/refusals.ts';
 import { abandonMutexes, robustListOf, setRobustList } from '../guest/robust-mutexes.ts';
 import { infoBytes, SIGINFO_BYTES } from '../guest/signals.ts';
 import { Thread } from '../guest/thread.ts';
@@ -17,8 +18,14 @@ import { RUSAGE_BYTES } from './time.ts';
 
 /** The real kernel does only this much. Ids and the wait of `vfork` are emulated. */
 const REAL_FLAGS = CLONE.VM | CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.THREAD | CLONE.SETTLS;
-const WAIT = { NOHANG: 0x1, EXITED: 0x4, NOWAIT: 0x100_0000, OF_WAIT4: 0xe000_000b } as const;
-const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2 } as const;
+const WAIT = {
+  NOHANG: 0x1,
+  EXITED: 0x4,
+  ANY_CHANGE: 0xe,
+  NOWAIT: 0x100_0000,
+  OF_WAIT4: 0xe000_000b,
+} as const;
+const ID_TYPE = { ALL: 0, PID: 1, GROUP: 2, PIDFD: 3 } as const;
 const ROBUST_HEAD_BYTES = 24;
 
 interface CloneRequest {
@@ -35,8 +42,8 @@ function clone(thread: Thread, request: CloneRequest): Outcome {
   const { machine } = process;
   const has = (flag: number): boolean => (flags & flag) !== 0;
   // Callers test for these, as containers refuse them too.
-  if (has(CLONE.PIDFD)) return new Errno('EINVAL');
-  if (has(CLONE.NAMESPACES)) return new Errno('EPERM');
+  if (has(CLONE.PIDFD)) return new Refused('EINVAL', 'CLONE_PIDFD');
+  if (has(CLONE.NAMESPACES)) return new Refused('EPERM', 'a new namespace');
   if (!has(CLONE.THREAD) && has(CLONE.FS | CLONE.FILES | CLONE.SIGHAND | CLONE.PARENT))
     unsupported('it creates a process that shares its descriptors, directory, handlers or parent');
   const mask = thread.tracee.signalMask;
@@ -148,7 +155,9 @@ export const PROCESS_CALLS: Handlers = {
     }),
   waitid(thread, type, id, info, options, usage) {
     const pid = { [ID_TYPE.ALL]: -1, [ID_TYPE.PID]: id | 0, [ID_TYPE.GROUP]: -(id | 0) }[type | 0];
-    if (pid === undefined || (options & WAIT.EXITED) === 0) return new Errno('EINVAL');
+    if ((type | 0) === ID_TYPE.PIDFD) return new Refused('EINVAL', 'P_PIDFD');
+    if (pid === undefined || (options & WAIT.ANY_CHANGE) === 0) return new Errno('EINVAL');
+    if ((options & WAIT.EXITED) === 0) return new Refused('EINVAL', 'only WSTOPPED or WCONTINUED');
     return waitForChild(thread, pid, options, (child) => {
       thread.memory.writeOptional(info, child ? infoBytes(child.endInfo) : Buffer.alloc(SIGINFO_BYTES));
       thread.memory.writeOptional(usage, Buffer.alloc(RUSAGE_BYTES));

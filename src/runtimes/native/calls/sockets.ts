@@ -26,6 +26,7 @@ import {
   type Result,
   unsupported,
 } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { onStream, wouldBlock } from './transfer.ts';
 
@@ -98,20 +99,23 @@ export function writeSized({ memory }: Thread, at: number, lengthAt: number, val
 
 function create({ process }: Thread, given: number, type: number, protocol: number): Outcome {
   const [family, kind] = [given | 0, type & SOCKET_TYPE.MASK];
-  if (!FAMILIES.includes(family)) return new Errno('EAFNOSUPPORT');
+  if (!FAMILIES.includes(family)) return new Refused('EAFNOSUPPORT', `family ${family}`);
   if (family === FAMILY.NETLINK) {
-    if ((protocol | 0) !== NETLINK_ROUTE) return new Errno('EPROTONOSUPPORT');
+    if ((protocol | 0) !== NETLINK_ROUTE)
+      return new Refused('EPROTONOSUPPORT', `netlink protocol ${protocol | 0}`);
     const socket = new NetlinkSocket(interfacesOf(process.machine.stack), process.pid, type);
+    socket.onRefused = (request) =>
+      process.machine.refusals.onRefused('netlink', new Refused('ENOTSUP', `request ${request}`));
     return process.descriptors.install(socket, type);
   }
   // Go asks for multipath TCP first.
   if (![0, kind === SOCKET_TYPE.STREAM ? LEVEL.TCP : LEVEL.UDP].includes(protocol | 0))
-    return new Errno('EPROTONOSUPPORT');
+    return new Refused('EPROTONOSUPPORT', `protocol ${protocol | 0}`);
   if (kind === SOCKET_TYPE.DGRAM && family === FAMILY.UNIX)
     return process.descriptors.install(new UnixDatagramSocket(process.machine.stack, type), type);
   const isUdp = kind === SOCKET_TYPE.DGRAM;
   // Only a pair of Unix sockets can have the type SOCK_SEQPACKET.
-  if (!isUdp && kind !== SOCKET_TYPE.STREAM) return new Errno('EPROTONOSUPPORT');
+  if (!isUdp && kind !== SOCKET_TYPE.STREAM) return new Refused('EPROTONOSUPPORT', `type ${kind}`);
   const { stack } = process.machine;
   const Kind = family === FAMILY.UNIX ? UnixSocket : TcpSocket;
   const socket = isUdp ? new UdpSocket(stack, family, type) : new Kind(new StreamSocket(stack), family, type);
@@ -121,7 +125,7 @@ function create({ process }: Thread, given: number, type: number, protocol: numb
 function unlessSharing(socket: Socket, error: Errno | undefined): Errno | undefined {
   if (error?.code !== 'EADDRINUSE') return error;
   if (socket.option(OPTION.REUSEPORT) !== 0)
-    unsupported('it shares a port between sockets with SO_REUSEPORT');
+    unsupported('it uses SO_REUSEPORT for UDP, or for listeners with different addresses');
   if (socket instanceof UdpSocket && socket.option(OPTION.REUSEADDR) !== 0)
     unsupported('it shares a UDP port between sockets with SO_REUSEADDR');
   return error;
@@ -192,7 +196,8 @@ function tcpState(socket: Socket): number {
 
 /** As on a kernel without segmentation offload, which a program would otherwise use for its datagrams. */
 function keyOf(level: number, name: number): number {
-  return (level | 0) === LEVEL.UDP ? fail('ENOPROTOOPT') : optionKey(level, name);
+  if ((level | 0) === LEVEL.UDP) throw new Refused('ENOPROTOOPT', `UDP option ${name | 0}`);
+  return optionKey(level, name);
 }
 
 function optionOf({ process }: Thread, socket: Socket, key: number): Buffer {
@@ -241,11 +246,17 @@ export const SOCKET_CALLS: Handlers = {
   bind(thread, fd, at, length) {
     const socket = socketOf(thread, fd);
     const local = addressAt(thread, socket, at, length);
+    if (socket instanceof TcpSocket) return socket.bind(local);
     if (!isNamedByFile(local)) return unlessSharing(socket, socket.bind(local));
     const name = givenAddress(thread, socket, at, length);
     const files = new SocketFiles(thread.process.files.vfs);
     if (socket.local !== undefined && !files.exists(local.address)) return new Errno('EINVAL');
-    return files.create(local.address) ?? socket.bind(local, name);
+    const notCreated = files.create(local.address);
+    if (notCreated) return notCreated;
+    const error = socket.bind(local, name);
+    return error?.code === 'EADDRINUSE'
+      ? new Refused(error.code, 'the unlinked path of an open socket')
+      : error;
   },
   listen(thread, fd) {
     const socket = connectionOf(thread, fd);

@@ -1,10 +1,12 @@
 /** The system calls that describe the machine and the user: one CPU, and one user without privileges. */
+
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MEMORY_BYTES } from '../../../sim/kernel/kernel.ts';
 import { USER_ID } from '../../../sim/kernel/task.ts';
 import { KERNEL, NS_PER_S } from '../abi/constants.ts';
 import { ints, longs, padded, readLong } from '../abi/words.ts';
 import { always, type Handler, type Handlers } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { processOf } from './processes.ts';
 
@@ -51,10 +53,10 @@ function exchangeLimit(thread: Thread, resource: number, next: number, previous:
 export const SYSTEM_CALLS: Handlers = {
   ...always(USER_ID, 'getuid geteuid getgid getegid setfsuid setfsgid'),
   ...always(0, 'getgroups'),
-  ...always(new Errno('EPERM'), 'setgroups capset chroot mount unshare setns sethostname ptrace syslog'),
-  ...always(new Errno('EPERM'), 'umount2 pivot_root swapon swapoff reboot setdomainname acct iopl ioperm'),
+  ...always(new Refused('EPERM'), 'setgroups capset chroot mount unshare setns sethostname ptrace syslog'),
+  ...always(new Refused('EPERM'), 'umount2 pivot_root swapon swapoff reboot setdomainname acct iopl ioperm'),
   ...always(
-    new Errno('EPERM'),
+    new Refused('EPERM'),
     'vhangup init_module finit_module delete_module fanotify_init open_by_handle_at',
   ),
   getresuid: getIds,
@@ -83,7 +85,8 @@ export const SYSTEM_CALLS: Handlers = {
   // All other threads are stopped, so they have passed a barrier.
   membarrier(_, command) {
     if ((command | 0) === 0) return BARRIER_COMMANDS;
-    return (command & (command - 1)) === 0 && (command & BARRIER_COMMANDS) !== 0 ? 0 : new Errno('EINVAL');
+    if ((command & (command - 1)) !== 0) return new Errno('EINVAL');
+    return (command & BARRIER_COMMANDS) !== 0 ? 0 : new Refused('EINVAL', `command ${command | 0}`);
   },
   sched_getaffinity({ memory }, _pid, _size, result) {
     memory.write(result, longs(1));

@@ -1,4 +1,5 @@
 /** The system calls that read clocks, sleep and set timers. */
+
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { CLOCK, NS_PER_S, NS_PER_US, SENT_BY, SIG, TICK_NS } from '../abi/constants.ts';
 import { ints, longs, padded } from '../abi/words.ts';
@@ -6,6 +7,7 @@ import { TimerFd } from '../descriptions/events.ts';
 import { type Deadline, EPOCH_S, isWallClock, timeBytes } from '../guest/clock.ts';
 import type { CpuClock } from '../guest/cpu-clock.ts';
 import { always, Blocked, type Handlers, type Outcome } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import { Timer } from '../guest/timer.ts';
 
@@ -150,7 +152,7 @@ export const TIME_CALLS: Handlers = {
       (who | 0) === RUSAGE.CHILDREN ? 0 : ((who | 0) === RUSAGE.THREAD ? cpu : process.cpu).nowNs();
     memory.write(result, padded(RUSAGE_BYTES, timeBytes(cpuNs, NS_PER_US)));
   },
-  ...always(new Errno('EPERM'), 'clock_settime settimeofday adjtimex clock_adjtime'),
+  ...always(new Refused('EPERM'), 'clock_settime settimeofday adjtimex clock_adjtime'),
 
   nanosleep: sleepFor,
   clock_nanosleep(thread, clock, flags, time, remainder) {

@@ -1,10 +1,12 @@
 /** The system calls that read and write, on any kind of descriptor. */
+
 import { Errno, fail } from '../../../sim/kernel/errno.ts';
 import { MSG, SENT_BY, SIG } from '../abi/constants.ts';
 import { Socket } from '../descriptions/socket.ts';
 import { AGAIN, type OnPassed, Stream } from '../descriptions/stream.ts';
 import type { Deadline } from '../guest/clock.ts';
 import { Blocked, type Handlers, interrupted, type Result, type Wait } from '../guest/outcome.ts';
+import { Refused } from '../guest/refusals.ts';
 import type { Thread } from '../guest/thread.ts';
 import type { Span } from '../tracer/guest-memory.ts';
 
@@ -146,7 +148,7 @@ const IN_PLACE: Placement = { position: null, flags: 0 };
 
 /** For `preadv2` and `pwritev2`. */
 export function placementOf(position: number, flags: number): Placement {
-  if ((flags & ~RWF_ALL) !== 0) fail('ENOTSUP');
+  if ((flags & ~RWF_ALL) !== 0) throw new Refused('ENOTSUP', `flags 0x${(flags & ~RWF_ALL).toString(16)}`);
   return { position: position === -1 ? null : position, flags };
 }
 

@@ -52,6 +52,8 @@ export class NetlinkSocket extends Socket {
   readonly remote = KERNEL;
   override latestSender = KERNEL;
   readonly #interfaces: readonly NetworkInterface[];
+  /** Called with the type of a request that is not simulated. */
+  onRefused: ((type: number) => void) | undefined;
   readonly #replies: Buffer[] = [];
 
   constructor(interfaces: readonly NetworkInterface[], pid: number, type: number) {
@@ -100,8 +102,10 @@ export class NetlinkSocket extends Socket {
     const isDump = (request.readUInt16LE(HEADER.flags) & FLAG.DUMP) !== 0;
     if (isDump && type === MESSAGE.GETLINK) return dump(MESSAGE.NEWLINK, this.#interfaces.map(linkRecord));
     // Such as for routes. etcd asks for them, and copes as it does on a host without netlink.
-    if (!isDump || type !== MESSAGE.GETADDR)
+    if (!isDump || type !== MESSAGE.GETADDR) {
+      this.onRefused?.(type);
       return [message(MESSAGE.ERROR, 0, Buffer.concat([ints(-errnoNumber('ENOTSUP')), request]))];
+    }
     const families = [FAMILY.INET, FAMILY.INET6].filter((each) => [0, each].includes(request[HEADER.bytes]!));
     return dump(
       MESSAGE.NEWADDR,

@@ -141,7 +141,8 @@ export class GuestFiles {
     const own = this.descriptionAt(path);
     if (own instanceof OpenFile) return this.#reopen(own, flags);
     if (own !== undefined) return descriptors.install(own, flags);
-    if ((flags & OPEN.O_TMPFILE) !== 0) fail('ENOTSUP');
+    if ((flags & (OPEN.O_TMPFILE | OPEN.O_PATH)) === OPEN.O_TMPFILE)
+      return descriptors.adopt(orFail(this.calls.openUnnamed(path, flags, mode)), flags);
     if (isProcPath(path)) return this.#openInProc(path, flags);
     if ((flags & CHANGING) === 0) {
       const found = this.find(path, (flags & OPEN.O_NOFOLLOW) === 0);
@@ -271,6 +272,7 @@ export class GuestFiles {
   onClose({ entry, volume, isOpen, flags }: OpenFile): void {
     if (!isOpen)
       this.vfs.announce(entry, (flags & OPEN.O_ACCMODE) === OPEN.O_RDONLY ? 'close' : 'close-write');
+    if (!isOpen && (flags & OPEN.O_TMPFILE) !== 0) volume.storage.linkable.delete(entry as Inode);
     if (!isOpen && entry instanceof Inode && EMPTIED.delete(entry)) volume.storage.allocateDelayed(entry);
   }
 

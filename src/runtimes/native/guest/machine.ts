@@ -38,7 +38,7 @@ export class GuestMachine {
     this.locks = shared.locks;
     this.mirrors = shared.mirrors;
     this.ipc = shared.ipcOf(incarnation.machine);
-    this.refusals = shared.refusals.get(incarnation.machine) ?? new Refusals();
+    this.refusals = shared.refusals.get(incarnation.machine) ?? new Refusals(() => kernel.world.nowNs);
     shared.refusals.set(incarnation.machine, this.refusals);
     this.refusals.onIncarnation();
     this.shared = shared;

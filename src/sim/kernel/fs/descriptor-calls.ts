@@ -103,6 +103,25 @@ export class DescriptorCalls {
     return (flags & (O_CREAT | O_TRUNC)) === 0 ? vfs.query(open) : vfs.change(open);
   }
 
+  /** `O_TMPFILE`: a new file without a name, on the disk of a directory. */
+  openUnnamed(directory: string, flags: number, mode: number): number | Errno {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      if ((flags & (O_DIRECTORY | O_CREAT)) !== O_DIRECTORY || (flags & (O_WRONLY | O_RDWR)) === 0)
+        fail('EINVAL');
+      if (!(vfs.find(directory, (flags & O_NOFOLLOW) === 0).entry instanceof Directory)) fail('ENOTDIR');
+      const inode = new Inode();
+      // Linux shows such a file under this name.
+      const location = vfs.locate(`${directory}/#${vfs.tree.attributes(inode).ino}`, false);
+      const volume = vfs.opened(location, inode, true);
+      volume.storage.adopt(inode);
+      if ((flags & O_EXCL) === 0) volume.storage.linkable.add(inode);
+      vfs.initialize(inode, mode);
+      vfs.trace('create', location.path);
+      return this.#table.install(new OpenFile(inode, volume, location.path, flags));
+    });
+  }
+
   #create(location: Location, flags: number, mode: number): Inode {
     if ((flags & O_CREAT) === 0) fail('ENOENT');
     const inode = this.#vfs.create(location, new Inode(), mode);

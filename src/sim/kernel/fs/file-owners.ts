@@ -105,7 +105,7 @@ export class FileOwners {
    * Call just before the names change, with the entry that is created, removed, linked or moved. Returns the
    * storage that must make the change.
    */
-  onNameChange(machine: Machine, locations: readonly Location[], entry: Entry): Storage {
+  onNameChange(machine: Machine, locations: readonly Location[], entry: Entry, mayReplace = true): Storage {
     const last = locations.at(-1)!;
     if (!this.#isInRoot(last)) return last.volume.storage;
     const isOfDirectory = entry instanceof Directory;
@@ -125,7 +125,7 @@ export class FileOwners {
     if (!isOwn) return this.#shared.storage;
     const { storage } = last.volume;
     // A rename does this first, and its own change must be the next in the journal.
-    if (entry instanceof Inode && locations.length > 1 && last.entry !== undefined)
+    if (mayReplace && entry instanceof Inode && locations.length > 1 && last.entry !== undefined)
       storage.allocateDelayed(entry);
     for (const location of locations) {
       const names = this.#namesOf(location.directory);
@@ -135,6 +135,13 @@ export class FileOwners {
       if (location.entry !== undefined) this.#claim(location, location.entry);
     }
     return storage;
+  }
+
+  /** As `onNameChange`, for two entries that swap their names. If either is shared, so is the change. */
+  onExchange(machine: Machine, first: Location, second: Location): Storage {
+    const forth = this.onNameChange(machine, [first, second], first.entry!, false);
+    const back = this.onNameChange(machine, [second, first], second.entry!, false);
+    return forth === back ? forth : this.#shared.storage;
   }
 
   /** The part of a node's disk that is outside its data directory. `rootOf` returns the node's root. */

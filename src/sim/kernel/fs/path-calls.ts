@@ -1,6 +1,8 @@
 /** The system calls that take paths. Each is atomic, and fails with the error that Linux gives. */
 import { Directory, Symlink } from '../../directory.ts';
+import type { Inode } from '../../inode.ts';
 import { type Errno, fail, type Outcome } from '../errno.ts';
+import type { OpenFile } from './descriptor-calls.ts';
 import type { FileEvent } from './file-tree.ts';
 import type { Location } from './resolve.ts';
 import { type EntryType, type Stat, statOf, typeOf } from './stat.ts';
@@ -121,13 +123,15 @@ export class PathCalls {
     });
   }
 
-  link(existing: string, path: string): Outcome {
+  link(existing: string | OpenFile, path: string): Outcome {
     const vfs = this.#vfs;
     return vfs.change(() => {
-      const from = vfs.find(existing, false);
+      const from = typeof existing === 'string' ? vfs.find(existing, false) : existing;
       const to = this.#vacant(path);
       if (from.volume.deviceNumber !== to.volume.deviceNumber) fail('EXDEV');
       if (from.entry instanceof Directory) fail('EPERM');
+      const isNameless = from === existing && from.entry.links === 0;
+      if (isNameless && !from.volume.storage.linkable.delete(from.entry as Inode)) fail('ENOENT');
       vfs.crashPoint('create', to);
       vfs.storageFor(from.entry, to).link(to, from.entry);
       vfs.nameChanged(to, 'create', from.entry);
@@ -196,6 +200,34 @@ export class PathCalls {
       vfs.tree.notify(from.entry, 'move-self', null, from.entry);
       if (to.entry !== undefined) vfs.unlinked(to.entry);
       vfs.record('rename', from.path, to.path);
+    });
+  }
+
+  /** `RENAME_EXCHANGE`: two existing entries of any types swap their names. */
+  exchange(firstPath: string, secondPath: string): Outcome {
+    const vfs = this.#vfs;
+    return vfs.change(() => {
+      const [first, second] = [vfs.locateName(firstPath), vfs.locateName(secondPath)];
+      const moves = [
+        [first, second],
+        [second, first],
+      ] as const;
+      for (const [each] of moves) if (each.isUnnamed || vfs.tree.mountedAt(each.entry)) fail('EBUSY');
+      if (first.volume.deviceNumber !== second.volume.deviceNumber) fail('EXDEV');
+      if (first.entry === undefined || second.entry === undefined) fail('ENOENT');
+      for (const [from, to] of moves) {
+        if (from.hasTrailingSlash && !(from.entry instanceof Directory)) fail('ENOTDIR');
+        if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL');
+      }
+      if (first.entry === second.entry) return;
+      vfs.crashPoint('rename', second);
+      vfs.storageForExchange(first, second).exchange(first, second);
+      for (const [from, to] of moves) {
+        vfs.nameChanged(from, 'move-from', from.entry!);
+        vfs.nameChanged(to, 'move-to', from.entry!);
+        vfs.tree.notify(from.entry!, 'move-self', null, from.entry!);
+      }
+      vfs.record('exchange', first.path, second.path);
     });
   }
 

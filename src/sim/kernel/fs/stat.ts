@@ -37,6 +37,7 @@ export function typeOf(tree: FileTree, entry: Entry): EntryType {
 export function statOf(tree: FileTree, { entry, volume }: { entry: Entry; volume: Volume }): Stat {
   const { mode, uid, gid, ino, unread, atimeMs, mtimeMs, ctimeMs, birthtimeMs } = tree.attributes(entry);
   const size = unread?.size ?? sizeOf(entry);
+  const allocated = Math.max(size, entry instanceof Inode ? entry.reservedEnd : 0);
   return {
     dev: volume.deviceNumber,
     mode: TYPE_BITS[typeOf(tree, entry)] | mode,
@@ -47,7 +48,7 @@ export function statOf(tree: FileTree, { entry, volume }: { entry: Entry; volume
     blksize: BLOCK_BYTES,
     ino,
     size,
-    blocks: Math.ceil(size / BLOCK_BYTES) * (BLOCK_BYTES / SECTOR_BYTES),
+    blocks: Math.ceil(allocated / BLOCK_BYTES) * (BLOCK_BYTES / SECTOR_BYTES),
     atimeMs,
     mtimeMs,
     ctimeMs,

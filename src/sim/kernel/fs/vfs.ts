@@ -89,6 +89,12 @@ export class Vfs {
     return this.tree.owners.onNameChange(this.task.process.machine, locations, entry);
   }
 
+  /** As `storageFor`, for two entries that swap their names. */
+  storageForExchange(first: Location, second: Location): Storage {
+    this.tree.nameChangeCount++;
+    return this.tree.owners.onExchange(this.task.process.machine, first, second);
+  }
+
   /** For calls that create, rename or remove the last component: a trailing slash does not resolve it. */
   locateName(path: string): Location {
     const bare = path.replace(/(?<=[^/])\/+$/, '');
@@ -104,11 +110,16 @@ export class Vfs {
   create<T extends Entry>(location: Location, entry: T, mode: number): T {
     this.crashPoint('create', location);
     this.storageFor(entry, location).link(location, entry);
+    this.initialize(entry, mode);
+    this.nameChanged(location, 'create', entry);
+    return entry;
+  }
+
+  /** Gives a new entry its mode and times. */
+  initialize(entry: Entry, mode: number): void {
     const nowMs = this.task.program.wallMs();
     const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
     Object.assign(this.tree.attributes(entry), times, { mode: mode & 0o7777 & ~this.task.umask });
-    this.nameChanged(location, 'create', entry);
-    return entry;
   }
 
   /** `subject` got this name, or lost it. */

@@ -10,10 +10,11 @@ import { LOST, type Packet } from '../../network.ts';
 import { type Machine, Process } from '../../process.ts';
 import type { SimWorld } from '../../world.ts';
 import { addressOf, isLoopback, type SocketAddress } from './addresses.ts';
+import type { ListenerGroup } from './listener-group.ts';
 import { Middlebox } from './middlebox.ts';
 import { PortTable } from './port-table.ts';
 import { Resolver } from './resolver.ts';
-import type { Acceptor, Endpoint } from './tcp.ts';
+import type { Endpoint } from './tcp.ts';
 import { TcpPorts } from './tcp-ports.ts';
 
 /** A packet that knows what happens when it arrives. No program code may run then. */
@@ -32,7 +33,7 @@ export class NetworkStack {
   readonly address: string;
   readonly random: Random;
   /** TCP ports and Unix socket paths. */
-  readonly listeners: PortTable<Acceptor>;
+  readonly listeners: PortTable<ListenerGroup>;
   readonly tcpPorts: TcpPorts = new TcpPorts(() => this.world.nowNs);
   readonly udp: PortTable<DatagramReceiver>;
   /** The endpoints that wait to retransmit a lost segment. */

@@ -1,8 +1,10 @@
 /** A TCP or Unix stream socket: unconnected at first, and then a listener or one end of a connection. */
+
 import { Channel } from '../descriptors.ts';
 import { Errno, type ErrnoCode } from '../errno.ts';
 import { destinationOf, type SocketAddress, UNIX_PORT } from './addresses.ts';
 import type { Attachments } from './attachments.ts';
+import { ListenerGroup } from './listener-group.ts';
 import type { NetworkStack } from './stack.ts';
 import { Endpoint, type Probing } from './tcp.ts';
 import type { PortClaim, Reuse } from './tcp-ports.ts';
@@ -17,8 +19,8 @@ export class StreamSocket extends Channel {
   name: SocketAddress | undefined;
   readonly #stack: NetworkStack;
   #claim: PortClaim | null = null;
-  /** Whether the stack gives it new connections. */
-  #isAccepting = false;
+  /** Set while the stack gives it new connections. */
+  #stopAccepting: (() => void) | undefined;
   #endpoint: Endpoint | null = null;
   #listening: { readonly address: SocketAddress; readonly backlog: Endpoint[] } | null = null;
 
@@ -133,22 +135,28 @@ export class StreamSocket extends Channel {
     const claim = at?.port === UNIX_PORT ? at : this.#claimToListen(at);
     if (claim instanceof Errno) return claim;
     const backlog: Endpoint[] = [];
-    const address = this.#stack.listeners.bind(claim, {
-      isDualStack: claim.address === '::',
-      accept: (endpoint) => {
-        endpoint.name = this.name;
-        endpoint.claimPort(this.reuse);
-        backlog.push(endpoint);
-        this.notify('input');
-      },
-    });
+    const { listeners, random } = this.#stack;
+    const shared = this.reuse.port ? listeners.find(claim) : undefined;
+    const group = shared?.address === claim.address ? shared : new ListenerGroup(claim.address, random);
+    const address =
+      group === shared ? { address: claim.address, port: claim.port } : listeners.bind(claim, group);
     if (address instanceof Errno) return address;
+    const accept = (endpoint: Endpoint): void => {
+      endpoint.name = this.name;
+      endpoint.claimPort(this.reuse);
+      backlog.push(endpoint);
+      this.notify('input');
+    };
+    group.members.add(accept);
     this.#listening = { address, backlog };
-    this.#isAccepting = true;
+    this.#stopAccepting = () => {
+      group.members.delete(accept);
+      if (group.members.size === 0) listeners.unbind(address);
+    };
     return address;
   }
 
-  /** Sockets that may share an address can all bind it, but only one can listen. */
+  /** Sockets with `SO_REUSEADDR` can all bind an address, but only one can listen. */
   #claimToListen(at: SocketAddress | undefined): SocketAddress | Errno {
     const bound = at && this.bind(at);
     if (bound instanceof Errno) return bound;
@@ -222,8 +230,8 @@ export class StreamSocket extends Channel {
   /** Ends the receiving side. A listener refuses further connections, and keeps those that it has. */
   shutdownInput(): void {
     this.#endpoint?.shutdownInput();
-    if (this.#isAccepting) this.#stack.listeners.unbind(this.#listening!.address);
-    this.#isAccepting = false;
+    this.#stopAccepting?.();
+    this.#stopAccepting = undefined;
   }
 
   setCork(isCorked: boolean): void {

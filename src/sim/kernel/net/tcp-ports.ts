@@ -26,14 +26,14 @@ export class TcpPorts {
     this.#nowNs = nowNs;
   }
 
-  /** Two sockets can share an address only if both have the same option, and the other does not listen. */
+  /** Two sockets share an address only with the same option, and with a listener only by `SO_REUSEPORT`. */
   isBlocked(claim: PortClaim): boolean {
     const { address, port, reuse } = claim;
     for (const [other, endNs] of this.#claims.get(port) ?? []) {
       if (other === claim || endNs <= this.#nowNs()) continue;
       if (!covers(other.address, address) && !covers(address, other.address)) continue;
-      const isShared = (reuse.address && other.reuse.address) || (reuse.port && other.reuse.port);
-      if (other.isListening || !isShared) return true;
+      if (reuse.port && other.reuse.port) continue;
+      if (other.isListening || !reuse.address || !other.reuse.address) return true;
     }
     return false;
   }

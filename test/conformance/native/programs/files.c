@@ -241,3 +241,39 @@ CASE(devices) {
   SHOW(lstat("/proc/self/exe", &link)), SHOW(S_ISLNK(link.st_mode));
   SHOW(readlink("/proc/meminfo", buffer, 1000));
 }
+
+CASE(exchange) {
+  file_with("a", "1"), file_with("b", "22"), mkdir("d", 0777), file_with("d/c", "333"), link("a", "same");
+#define EXCHANGE(from, to) renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_EXCHANGE)
+  SHOW(EXCHANGE("a", "x")), SHOW(EXCHANGE("x", "a")), SHOW(EXCHANGE("a", "same")), SHOW(EXCHANGE("a", "."));
+  SHOW(EXCHANGE("d", "d/c")), SHOW(EXCHANGE("d/c", "d")), SHOW(EXCHANGE("a/", "d")), SHOW(EXCHANGE("d", "a/"));
+  SHOW(renameat2(AT_FDCWD, "a", AT_FDCWD, "b", RENAME_EXCHANGE | RENAME_NOREPLACE));
+  SHOW(EXCHANGE("a", "d/c")), describe("a"), describe("d/c");
+  int directory = open("d", O_RDONLY);
+  SHOW(EXCHANGE("b", "d/")), describe("d"), describe("b/c"), SHOW(faccessat(directory, "c", F_OK, 0));
+}
+
+static int name_file(int fd, const char *name) {
+  sprintf(buffer, "/proc/self/fd/%d", fd);
+  return linkat(AT_FDCWD, buffer, AT_FDCWD, name, AT_SYMLINK_FOLLOW);
+}
+
+CASE(unnamed_file) {
+  int named = file_with("a", ""), fd = open(".", O_TMPFILE | O_RDWR, 0666);
+  SHOW(open(".", O_TMPFILE | O_RDONLY, 0600)), SHOW(open(".", O_TMPFILE | O_RDWR | O_CREAT, 0600));
+  SHOW(open("a", O_TMPFILE | O_RDWR, 0600)), SHOW(open("x", O_TMPFILE | O_RDWR, 0600));
+  SHOW(write(fd, "abc", 3)), SHOW(fsync(fd)), SHOW((fstat(fd, &status), status.st_nlink));
+  SHOW(name_file(fd, "a")), SHOW(name_file(fd, "b")), SHOW(name_file(fd, "c")), describe("b");
+  READ(read(open("b", O_RDONLY), buffer, 9));
+  unlink("b"), unlink("c"), unlink("a");
+  SHOW(name_file(fd, "b")), SHOW(name_file(named, "b"));
+  SHOW(name_file(open(".", O_TMPFILE | O_RDWR | O_EXCL, 0600), "b"));
+}
+
+CASE(reservation_and_range_sync) {
+  int fd = file_with("a", "");
+  SHOW(fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, 1 << 20));
+  fstat(fd, &status), SHOW(status.st_size), SHOW(status.st_blocks >= 2048);
+  SHOW(sync_file_range(fd, 0, 0, 7)), SHOW(sync_file_range(fd, 0, 0, 64)), SHOW(sync_file_range(fd, -1, 0, 0));
+  SHOW(sync_file_range(99, 0, 0, 64));
+}

@@ -220,3 +220,31 @@ CASE(edge_after_short_sendfile) {
   while (offset < size) epoll_wait(epoll, &event, 1, -1), sendfile(server, file, &offset, size - offset);
   show_end("reader", child);
 }
+
+static int sharing(void) {
+  int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+  return set(fd, SOL_SOCKET, SO_REUSEPORT, 1), fd;
+}
+
+// Returns a bit for each of the two listeners that has accepted any of 64 connections.
+static int accepting(int first, int second) {
+  int mask = 0;
+  for (int i = 0; i < 64; i++) {
+    struct pollfd both[] = {{first, POLLIN}, {second, POLLIN}};
+    if (connect(client = socket(AF_INET, SOCK_STREAM, 0), AT(address)) == -1) return -1;
+    poll(both, 2, -1), mask |= both[0].revents ? 1 : 2;
+    close(accept(both[0].revents ? first : second, 0, 0)), close(client);
+  }
+  return mask;
+}
+
+CASE(shared_port) {
+  int first = sharing(), second = sharing();
+  address = (struct sockaddr_in){AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+  bind(first, AT(address)), getsockname(first, INTO(address)), listen(first, 8);
+  SHOW(bind(socket(AF_INET, SOCK_STREAM, 0), AT(address)));
+  SHOW(bind(second, AT(address))), SHOW(listen(second, 8)), SHOW(accepting(first, second));
+  close(first), SHOW(accepting(-1, second));
+  close(second), SHOW(accepting(-1, -1));
+  listen(bound(SOCK_STREAM), 8), SHOW(bind(sharing(), AT(address)));
+}
