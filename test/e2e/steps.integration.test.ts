@@ -40,6 +40,8 @@ describe.runIf(hasBrowser())('the step viewer', () => {
   it.each(WIDTHS)('steps through a run at a width of %i', async (width) => {
     const { page, text, rows } = await open(run, width);
     const selected = () => text('.step-list [aria-selected]');
+    expect(await selected()).toContain('rename values.tmp to values.json');
+    await page.locator('.step-list').press('ArrowLeft');
     expect(await selected()).toContain('write key 0 7');
     await page.locator('.step-list').press('ArrowDown');
     expect(await text('.step-details dl')).toContain('{"put":"0","value":7}');
