@@ -67,8 +67,11 @@ export function expectCompatibleJson(json: unknown, { values, shape }: RecordedJ
       0,
       field.startsWith('anomalies.*') ? values[field]!.length || undefined : undefined,
     );
-  expect(Object.fromEntries(Object.keys(values).map((field) => [field, present(field)]))).toMatchObject(
-    values,
-  );
+  // A later shrinker may reach another run that is just as small, but whose latencies differ.
+  const size = values.size?.map((each) => ({ ...(each as object), lengthMs: expect.any(Number) }));
+  expect(Object.fromEntries(Object.keys(values).map((field) => [field, present(field)]))).toMatchObject({
+    ...values,
+    ...(size && { size }),
+  });
   expect(shapeViolations(shape, [json])).toEqual([]);
 }
