@@ -40,6 +40,7 @@ import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
+import { ShortRecovery } from './run/short-recovery.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
 import { traitsOf } from './target/kinds.ts';
@@ -114,6 +115,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
   readonly durationMs: number;
   /** The watchdog ended it because virtual time crawled. `evidence.incomplete` has the details. */
   readonly isTooSlow?: true;
+  /** When the load ended, if `--short-recovery` has cut the recovery period short. */
+  readonly shortRecoveryEndNs?: number;
 }
 
 export async function run(request: RunRequest): Promise<RunOutcome> {
@@ -157,7 +160,9 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   const watched = request.recorder === undefined ? request : { ...request, onNodeEvent };
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
-  const stage = { request, parts, cluster, history, activity, userErrors };
+  const shortRecovery =
+    scenario.shortRecovery && new ShortRecovery(scenario, () => cluster.trace?.length ?? 0);
+  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
@@ -200,6 +205,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     ...(request.recorder && { outages: outages.before(durationMs) }),
     ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
+    ...(shortRecovery?.endedAtNs !== undefined && { shortRecoveryEndNs: shortRecovery.endedAtNs }),
   };
   return { ...record, ...verdictOfRun(record), ...ran };
 }
@@ -311,6 +317,7 @@ interface Stage {
   readonly cluster: Cluster;
   readonly history: History;
   readonly activity: Activity | undefined;
+  readonly shortRecovery: ShortRecovery | undefined;
   readonly userErrors: UserErrors;
 }
 
@@ -321,6 +328,7 @@ async function drive({
   cluster,
   history,
   activity,
+  shortRecovery,
   userErrors,
 }: Stage): Promise<FaultlineError | undefined> {
   const { scenario, plan, recorder } = request;
@@ -330,7 +338,7 @@ async function drive({
   const interpreter = new Interpreter({
     generator:
       plan === undefined
-        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor })
+        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor, shortRecovery })
         : plannedSchedule(plan, request.load, parts),
     concurrency: scenario.concurrency,
     cluster,

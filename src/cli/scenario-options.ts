@@ -64,6 +64,9 @@ export const LOAD_OPTIONS = {
     doc: `Time that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS}s)`,
   },
   'recovery-rate': { takes: 'N', doc: 'Operations per second after the time limit (default: as --rate)' },
+  'short-recovery': {
+    doc: 'End the recovery period once the system has recovered, as a simulated soak of a server does',
+  },
   'op-timeout': {
     takes: 'TIME',
     doc: `Time that a client waits for a response (default: ${DEFAULTS.opTimeoutS}s)`,
@@ -171,6 +174,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     timeLimitS: options.duration('time-limit'),
     recoveryS: options.duration('recovery'),
     recoveryRate: options.number('recovery-rate'),
+    shortRecovery: options.flag('short-recovery') || undefined,
     opTimeoutS: options.duration('op-timeout'),
     startTimeoutS: options.duration('start-timeout'),
     opsPerKey: options.number('ops-per-key'),

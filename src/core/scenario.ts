@@ -66,6 +66,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly timeLimitS: number;
   /** Seconds after the last heal within which the system must respond again. */
   readonly recoveryS: number;
+  /** Set if the load of a recovery period ends once the system has recovered. */
+  readonly shortRecovery?: true;
   readonly opTimeoutS: number;
   /** Seconds for a node to start and get ready, in place of the target's limits and the defaults. */
   readonly startTimeoutS?: number;
@@ -95,6 +97,11 @@ export function nodeIds(count: number): NodeId[] {
 /** Length of the load in milliseconds of run time, excluding final reads. */
 export function loadMsOf({ timeLimitS, recoveryS, nemeses }: Scenario): number {
   return (timeLimitS + (nemeses.length === 0 ? 0 : recoveryS)) * 1000;
+}
+
+/** For a run whose verdict no longer run will confirm. */
+export function withWholeRecovery({ shortRecovery: _, ...scenario }: Scenario): Scenario {
+  return scenario;
 }
 
 /** The name of the deterministic deployment. */

@@ -6,7 +6,7 @@ import { NEMESIS_THREAD } from '../core/context.ts';
 import type { Plan, PlannedLoad } from '../core/plan.ts';
 import { KeyedRandom } from '../core/random.ts';
 import type { FamilyName, Reproduction } from '../core/reproduction.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { type Scenario, withWholeRecovery } from '../core/scenario.ts';
 
 export interface Variant {
   readonly scenario: Scenario;
@@ -114,7 +114,7 @@ function loaded(shrunk: Shrunk, index: number, lateNs = 0): Variant {
 
 /** The whole scenario with another seed, which assumes nothing about timing. */
 export function reseeded({ forks: _, ...scenario }: Scenario, index: number): Variant {
-  return { scenario: { ...scenario, seed: FIRST_SEED + index } };
+  return { scenario: { ...withWholeRecovery(scenario), seed: FIRST_SEED + index } };
 }
 
 /** The scenario of a shrunk run, which has only the nemeses that the failure needs, for the generators. */

@@ -18,6 +18,7 @@ import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { synchronize } from '../core/generators/synchronize.ts';
 import type { Op } from '../core/history/op.ts';
+import type { ShortRecovery } from './short-recovery.ts';
 import { UnprovenNemeses } from './unproven-nemeses.ts';
 
 /** Make-up faults per nemesis. If none takes effect either, the verdict is unknown. */
@@ -33,6 +34,8 @@ export interface MainPhaseOptions {
   readonly recoveryNs: number;
   /** Real nodes take time to start, so the load continues for a whole recovery period after the last heal. */
   readonly waitsForHeals: boolean;
+  /** Set if a recovery period ends once the system has recovered. */
+  readonly short?: ShortRecovery | undefined;
   /** The nemeses that get make-up faults while they are unproven. */
   readonly required: readonly Nemesis[];
   /** A pause, a skew or a disk fault that is shorter proves nothing. A make-up fault must be longer. */
@@ -67,8 +70,15 @@ class MainPhase extends Combinator {
   }
 
   op(context: Context): Step | NoStep {
-    const load = this.#nextLoad(context);
+    let load = this.#nextLoad(context);
     const fault = this.#state.faults?.op(context) ?? null;
+    const { short } = this.#options;
+    if (fault === null && short !== undefined && this.#isRecovering(context)) {
+      if (short.hasRecovered && this.#nextAttempt() !== -1) return this.#extend(context);
+      const next = short.next(context.timeNs, this.#regularEndNs(context));
+      if (next !== 'load') return next === 'end' ? null : next;
+      load ??= this.#nextLoad(context);
+    }
     // After the regular stage, the load lasts exactly as long as the faults do.
     if (fault === null && (load === null || this.#state.stage !== 'regular')) return this.#extend(context);
     if (isStep(load) && (!isStep(fault) || isFirst(load, fault, context)))
@@ -85,18 +95,27 @@ class MainPhase extends Combinator {
     const faults = state.faults?.update(context, event) ?? null;
     if (op.process === 'nemesis') {
       const unproven = state.unproven.after(op);
-      return this.#with({
-        load,
-        faults,
-        unproven,
-        healedNs: Math.max(state.healedNs, effectEndNs(op)),
-        hasRecovered: false,
-      });
+      const healedNs = Math.max(state.healedNs, effectEndNs(op));
+      this.#options.short?.restart(healedNs);
+      return this.#with({ load, faults, unproven, healedNs, hasRecovered: false });
     }
+    this.#options.short?.observe(event);
     const hasRecovered = state.hasRecovered || op.type === 'ok';
     if (faults !== state.faults || hasRecovered !== state.hasRecovered)
       return this.#with({ load, faults, hasRecovered });
     return load === state.load ? this : this.#withLoad(load, state.loadEndNs);
+  }
+
+  /** Whether the time limit has passed, given that no fault is left to inject or heal. */
+  #isRecovering(context: Context): boolean {
+    const { stage, loadEndNs, hasRecovered } = this.#state;
+    const isDue = context.timeNs >= loadEndNs - this.#options.recoveryNs;
+    return stage === 'regular' && isDue && hasRecovered && context.isFree(NEMESIS_THREAD);
+  }
+
+  #nextAttempt(): number {
+    const { attempts, unproven } = this.#state;
+    return attempts.findIndex((nemesis) => unproven.has(nemesis));
   }
 
   /** Applies the time limit here, not with `timeLimit`, which would discard the workload's state. */
@@ -111,10 +130,11 @@ class MainPhase extends Combinator {
 
   #regularEndNs(context: Context): number {
     const { loadEndNs, healedNs } = this.#state;
-    const { recoveryNs, waitsForHeals } = this.#options;
-    if (!waitsForHeals) return loadEndNs;
+    const { recoveryNs, waitsForHeals, short } = this.#options;
+    const endNs = short === undefined ? loadEndNs : Math.max(loadEndNs, short.loadEndNs);
+    if (!waitsForHeals) return endNs;
     return Math.max(
-      loadEndNs,
+      endNs,
       Math.max(healedNs, context.isFree(NEMESIS_THREAD) ? 0 : context.timeNs) + recoveryNs,
     );
   }
@@ -127,9 +147,9 @@ class MainPhase extends Combinator {
 
   /** The current stage has no operation left: continues with a make-up fault or the last recovery period. */
   #extend(context: Context): Step | NoStep {
-    const { stage, unproven, attempts, healedNs, hasRecovered } = this.#state;
-    const { recoveryNs, makeUpFault } = this.#options;
-    const index = attempts.findIndex((nemesis) => unproven.has(nemesis));
+    const { stage, attempts, healedNs, hasRecovered } = this.#state;
+    const { recoveryNs, makeUpFault, short } = this.#options;
+    const index = this.#nextAttempt();
     if (stage === 'recovery' || (stage === 'regular' && index === -1)) return null;
     // The heal that is still in flight may bring the proof.
     if (!context.isFree(NEMESIS_THREAD)) return 'pending';
@@ -137,9 +157,17 @@ class MainPhase extends Combinator {
       // More faults prove nothing about a system that is already down.
       if (!hasRecovered && recoveryNs > 0) return null;
       // Healing takes time. The liveness check needs a full recovery period before the next fault.
-      const restNs = Math.max(0, healedNs + recoveryNs - context.timeNs);
+      const restNs = short?.hasRecovered ? 0 : Math.max(0, healedNs + recoveryNs - context.timeNs);
       return this.#start(sleep(restNs), { stage: 'make-up' }, context);
     }
+    // A sleep cannot be cut short, so a short recovery period is a regular stage without faults.
+    if (index === -1 && short !== undefined)
+      return this.#with({
+        stage: 'regular',
+        faults: null,
+        attempts: [],
+        loadEndNs: healedNs + recoveryNs,
+      }).op(context);
     if (index === -1)
       return this.#start(
         sleep(recoveryNs + Math.max(0, healedNs - context.timeNs)),

@@ -35,6 +35,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
   option('recovery', scenario.recoveryS, DEFAULTS.recoveryS);
   option('recovery-rate', scenario.recoveryRate ?? '');
+  if (scenario.shortRecovery === true) words.push('--short-recovery');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
   option('start-timeout', scenario.startTimeoutS ?? '');
   option('ops-per-key', scenario.opsPerKey, DEFAULTS.opsPerKey);

@@ -164,6 +164,11 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   });
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.deterministic === true;
+  if (input.shortRecovery === true && !isSimulated)
+    throw new BadInputError(
+      'bad-option',
+      `--short-recovery works only in the simulator, not with --on ${deployment.name}`,
+    );
   const settings = resolveSettings(target.plugin, {
     given: input.settings ?? {},
     seed,
@@ -209,6 +214,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     }),
     timeLimitS,
     recoveryS,
+    ...(input.shortRecovery === true && { shortRecovery: true }),
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),

@@ -35,6 +35,7 @@ import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { selectorsAmong } from './node-targets.ts';
 import { type Round, roundsOf } from './rounds.ts';
 import { firstFault, type OptionsOf, scheduledFaults } from './scheduled-faults.ts';
+import type { ShortRecovery } from './short-recovery.ts';
 import { triggeredFaults } from './triggered-faults.ts';
 
 const NS_PER_S = 1e9;
@@ -52,6 +53,7 @@ export interface LiveRun {
   readonly activity?: Activity | undefined;
   /** Receives the name of each nemesis for which the run is extended. */
   readonly extendedFor?: Set<string>;
+  readonly shortRecovery?: ShortRecovery | undefined;
 }
 
 export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
@@ -84,6 +86,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
     waitsForHeals: parts.deployment.deterministic !== true || traitsOf(parts.target.plugin).isExternal,
+    short: recoveryS > 0 ? live.shortRecovery : undefined,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
     faultMsMin: (1000 * attemptSOf(scenario)) / 2,

@@ -90,6 +90,7 @@ const scenario = v.object({
   invariants: v.optional(v.literal(false)),
   triggers: v.optional(strings),
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
+  shortRecovery: v.optional(v.literal(true)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,

@@ -14,9 +14,10 @@ const FINAL_UNDER_LOAD: readonly string[] = ['assertions', STATE_INVARIANTS];
 const NS_PER_MS = 1e6;
 
 export async function finalAnomaliesOf(outcome: RunOutcome, catalog: Catalog): Promise<CheckerAnomaly[]> {
-  const { scenario, results, durationMs } = outcome;
+  const { scenario, results, durationMs, shortRecoveryEndNs = Infinity } = outcome;
   const checkers = await checkersOf(scenario, catalog);
-  const loadEndNs = Math.floor(Math.min(loadMsOf(scenario), durationMs)) * NS_PER_MS;
+  const loadEndMs = Math.min(loadMsOf(scenario), durationMs, shortRecoveryEndNs / NS_PER_MS);
+  const loadEndNs = Math.floor(loadEndMs) * NS_PER_MS;
   return anomaliesOf(results).filter(({ checker, type, atNs = Infinity }) => {
     if (ALWAYS_FINAL.includes(checker)) return true;
     if (FINAL_UNDER_LOAD.includes(checker)) return atNs < loadEndNs;

@@ -2,7 +2,7 @@
 import type { Catalog } from '../../catalog.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { type Scenario, withWholeRecovery } from '../../core/scenario.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
@@ -19,8 +19,15 @@ import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
+import { finalAnomaliesOf } from './final-anomalies.ts';
 import { shorterRun } from './shorter-run.ts';
-import { isRecoveryOpen, longerRecoveries, mayPassLater, withCheapRecovery } from './slow-recovery.ts';
+import {
+  hasDoubtfulAnomalies,
+  isRecoveryOpen,
+  longerRecoveries,
+  mayPassLater,
+  withCheapRecovery,
+} from './slow-recovery.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
 import { swarm } from './swarm.ts';
 
@@ -90,8 +97,9 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const recordTrace = isSampled && spec.seed % VERIFY_EVERY === 0;
   const request = { scenario, ...plan, catalog, signal, ...(recorder && { recorder }), recordTrace };
   const mayExtend = 'input' in spec ? isSampled && isRecoveryOpen(spec.input) : spec.isRecoveryOpen;
-  const steps = mayExtend ? await longerRecoveries(scenario, catalog) : [];
-  const longest = steps.at(-1) ?? scenario;
+  const longer = mayExtend ? await longerRecoveries(scenario, catalog) : [];
+  const whole = withWholeRecovery(scenario);
+  const longest = longer.at(-1) ?? whole;
   const announce = (result: SeedResult, { valid }: RunOutcome): SeedResult => {
     options.onProvisional?.({ result: { ...result, seed }, hasFailed: valid === false });
     return { ...result, seed };
@@ -103,12 +111,19 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     announce(unconfirmed(outcome, longest), outcome);
     outcome = await run(request);
   }
+  const first = outcome;
+  const steps = longer.length === 0 && first.shortRecoveryEndNs !== undefined ? [whole] : longer;
   for (const step of steps) {
     if (!(await mayPassLater(outcome, catalog))) break;
     const provisional = announce(unconfirmed(outcome, longest), outcome);
     if (signal.aborted) return provisional;
     outcome = await run({ ...request, scenario: step });
     if (outcome.evidence.interrupted) return provisional;
+  }
+  if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
+    announce(seedResultOf(scenario, first, null), first);
+    const again = await run({ ...request, scenario: whole });
+    if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
   }
   const last = { ...request, scenario: outcome.scenario };
   if (outcome.valid !== false)

@@ -1,15 +1,17 @@
 /**
  * After some faults a correct system may need minutes to recover. Most need a second, and waiting for minutes
- * would be most of a seed's cost. So such a seed runs with the default recovery period first. If it does not
- * pass, and waiting may change that, it runs again with longer ones. Only the last verdict counts.
+ * would be most of a seed's cost. So a seed runs with the default recovery period first, which for a server
+ * ends once it has recovered. If the seed does not pass, and waiting may change that, it runs again with
+ * longer periods. Only the last verdict counts.
  */
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { isSimulated, type Scenario, withWholeRecovery } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
+import { anomaliesOf } from '../../views/seed.ts';
 import { areOpen, LONG_PACES } from '../search/strategies.ts';
 import { finalAnomaliesOf } from './final-anomalies.ts';
 
@@ -24,7 +26,8 @@ const BACKOFF_RECOVERIES = [
 /** A system that narrowly missed the default period passes with this one, at a fraction of the cost. */
 const FIRST_STEP_S = 20;
 /** Keeps a long recovery period cheap. */
-const RECOVERY_RATE_MAX = 5;
+const LONG_RECOVERY_RATE_MAX = 5;
+const SHORT_RECOVERY_RATE_MAX = 25;
 
 /** Rounds and schedules have their own fault-free periods, which must fit the bound. */
 export function isRecoveryOpen({
@@ -48,11 +51,17 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 
-/** Lowers the load after the time limit, if the recovery period may have to be extended. */
+/** Shortens the recovery period of a server, and lowers its load if the period may have to be extended. */
 export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): Promise<Scenario> {
-  const isCheap = (scenario.recoveryRate ?? scenario.rate) <= RECOVERY_RATE_MAX;
-  if (isCheap || (await longRecoveryS(scenario, catalog)) <= scenario.recoveryS) return scenario;
-  return { ...scenario, recoveryRate: RECOVERY_RATE_MAX };
+  const { plugin: target } = await catalog.target(scenario.target);
+  const isShort = isServer(target) && isSimulated(scenario) && scenario.nemeses.length > 0;
+  const mayBeLong = (await longRecoveryS(scenario, catalog)) > scenario.recoveryS;
+  const rateMax = mayBeLong ? LONG_RECOVERY_RATE_MAX : isShort ? SHORT_RECOVERY_RATE_MAX : Infinity;
+  return {
+    ...scenario,
+    ...(isShort && { shortRecovery: true }),
+    ...((scenario.recoveryRate ?? scenario.rate) > rateMax && { recoveryRate: rateMax }),
+  };
 }
 
 /** The scenario with each longer recovery period that its faults justify, the shortest first. */
@@ -60,7 +69,13 @@ export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Pr
   const longestS = await longRecoveryS(scenario, catalog);
   return [FIRST_STEP_S, longestS]
     .filter((recoveryS) => recoveryS > scenario.recoveryS && recoveryS <= longestS)
-    .map((recoveryS) => ({ ...scenario, recoveryS }));
+    .map((recoveryS) => ({ ...withWholeRecovery(scenario), recoveryS }));
+}
+
+/** A final anomaly stands, but the curable ones beside it may be due to the short period alone. */
+export async function hasDoubtfulAnomalies(outcome: RunOutcome, catalog: Catalog): Promise<boolean> {
+  if (outcome.shortRecoveryEndNs === undefined) return false;
+  return (await finalAnomaliesOf(outcome, catalog)).length < anomaliesOf(outcome.results).length;
 }
 
 /** Whether the run has not passed, but might with a longer recovery period. */

@@ -1,0 +1,107 @@
+/**
+ * Ends a recovery period of a simulated run once the system has recovered (`--short-recovery`):
+ *
+ * 1. The load continues until every client node and every function has answered, with no failure between.
+ * 2. The clients pause, so that leases and timeouts can expire at little cost. The pause lasts until the end
+ *    of the period, unless the system is so busy by itself that waiting would be most of the run's cost.
+ * 3. The load resumes until the system has answered in the same way again.
+ */
+import type { ThreadId } from '../core/context.ts';
+import { isRejection } from '../core/errors.ts';
+import type { GeneratorEvent } from '../core/generator.ts';
+import { KeyedRandom } from '../core/random.ts';
+import type { Scenario } from '../core/scenario.ts';
+
+/** Each client node must give this many answers in a row, and all nodes together at least `ANSWERS_MIN`. */
+const NODE_ANSWERS_MIN = 2;
+const ANSWERS_MIN = 5;
+/** The node declined on purpose, as `partial-outages` also assumes. */
+const DECLINED: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
+/** The pause may add this share to the simulated events of the run. */
+const PAUSE_EVENTS_RATIO = 0.25;
+/** This share of the seeds pauses until the end of the period at any cost, to show late anomalies. */
+const WHOLE_PAUSE_RATIO = 0.25;
+const PAUSE_STEP_NS = 250e6;
+
+/** Watches the client operations for evidence of recovery. It is shared by all states of the main phase. */
+export class ShortRecovery {
+  /** When the load ended, if the clients have paused. */
+  endedAtNs: number | undefined;
+  readonly #recoveryNs: number;
+  readonly #nodeCount: number;
+  readonly #eventCount: () => number;
+  readonly #isPauseWhole: boolean;
+  /** The functions that have been served at any time. */
+  readonly #working = new Set<string>();
+  /** When each thread invoked its latest operation. */
+  readonly #invokedNs = new Map<ThreadId, number>();
+  /** The evidence comes from the operations that were invoked from this time on. */
+  #sinceNs = 0;
+  readonly #answersByNode: number[];
+  readonly #served = new Set<string>();
+  #pause: { readonly eventsMax: number; untilNs: number } | undefined;
+  #resumedNs = -Infinity;
+
+  constructor({ seed, nodes, clientNodes, concurrency, recoveryS }: Scenario, eventCount: () => number) {
+    this.#recoveryNs = recoveryS * 1e9;
+    this.#nodeCount = clientNodes?.length ?? nodes;
+    this.#answersByNode = new Array<number>(Math.min(this.#nodeCount, concurrency)).fill(0);
+    this.#eventCount = eventCount;
+    this.#isPauseWhole = new KeyedRandom(seed, 'short-recovery').at(0).chance(WHOLE_PAUSE_RATIO);
+  }
+
+  /** Discards the evidence so far. */
+  restart(sinceNs: number): void {
+    this.#sinceNs = Math.max(this.#sinceNs, sinceNs);
+    this.#answersByNode.fill(0);
+    this.#served.clear();
+  }
+
+  observe({ op, thread }: GeneratorEvent): void {
+    if (op.type === 'invoke') {
+      this.#invokedNs.set(thread, op.timeNs);
+      return;
+    }
+    const isServed = op.type === 'ok' || isRejection(op.error);
+    if (isServed) this.#working.add(op.f);
+    if (this.#invokedNs.get(thread)! < this.#sinceNs) return;
+    if (isServed || DECLINED.includes(op.error)) this.#answersByNode[thread % this.#nodeCount]!++;
+    else this.restart(op.timeNs);
+    if (isServed) this.#served.add(op.f);
+  }
+
+  get hasRecovered(): boolean {
+    const answers = this.#answersByNode;
+    return (
+      this.#served.size > 0 &&
+      this.#served.size === this.#working.size &&
+      answers.every((count) => count >= NODE_ANSWERS_MIN) &&
+      answers.reduce((sum, count) => sum + count) >= ANSWERS_MIN
+    );
+  }
+
+  /** The load may last beyond the period, to show that the system still answers after the pause. */
+  get loadEndNs(): number {
+    return this.#resumedNs + this.#recoveryNs;
+  }
+
+  /** Called in the last recovery period. A time means that the clients pause at least until then. */
+  next(nowNs: number, periodEndNs: number): 'load' | 'end' | number {
+    if (this.#pause === undefined) {
+      if (!this.hasRecovered) return 'load';
+      const eventsMax = this.#isPauseWhole ? Infinity : this.#eventCount() * (1 + PAUSE_EVENTS_RATIO);
+      this.#pause = { eventsMax, untilNs: nowNs };
+    }
+    this.endedAtNs = nowNs;
+    if (this.#resumedNs !== -Infinity) return this.hasRecovered ? 'end' : 'load';
+    const pause = this.#pause;
+    if (nowNs < pause.untilNs) return pause.untilNs;
+    if (nowNs < periodEndNs && this.#eventCount() <= pause.eventsMax) {
+      pause.untilNs = Math.min(periodEndNs, nowNs + PAUSE_STEP_NS);
+      return pause.untilNs;
+    }
+    this.#resumedNs = nowNs;
+    this.restart(nowNs);
+    return 'load';
+  }
+}
