@@ -81,7 +81,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
   const faults = (startNs: number) =>
     onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, postponesHeals }, startNs));
   const main = mainPhase({
-    load: loadOf(scenario, workload.generator(workloadOptions), activity),
+    load: loadOf(scenario, workload.generator(workloadOptions), live),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
@@ -110,21 +110,27 @@ export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts
   return any(planGenerator(plan), clients(between(load, generated)));
 }
 
-function loadOf(scenario: Scenario, load: GeneratorLike, activity: Activity | undefined): GeneratorLike {
+function loadOf(scenario: Scenario, load: GeneratorLike, live: LiveRun): GeneratorLike {
+  const { activity, shortRecovery } = live;
   if (activity === undefined && scenario.recoveryRate === undefined) return paced(scenario, Infinity, load);
   // The time limit counts from the first operation, which waits until the servers are ready.
   return lazy(({ timeNs, random }) => {
     const endNs = timeNs + scenario.timeLimitS * NS_PER_S;
-    const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest);
+    const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest, shortRecovery);
     if (activity === undefined) return paceRest(load);
     return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load, random);
   });
 }
 
-function paced({ rate, recoveryRate }: Scenario, endNs: number, load: GeneratorLike): GeneratorLike {
+function paced(
+  { rate, recoveryRate }: Scenario,
+  endNs: number,
+  load: GeneratorLike,
+  short?: ShortRecovery,
+): GeneratorLike {
   if (recoveryRate === undefined) return stagger(NS_PER_S / rate, load);
   const gapNs: Gap = (random, { timeNs }) =>
-    random.int((2 * NS_PER_S) / (timeNs < endNs ? rate : recoveryRate));
+    random.int((2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, short?.rateMin ?? 0)));
   return spaced({ firstNs: 0, gapNs }, load);
 }
 

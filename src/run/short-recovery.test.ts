@@ -20,7 +20,7 @@ function secondsWithLoad({ fails = () => false, eventsPerS = 0, seed = THRIFTY, 
     faults: [{ begin: 'kill', end: 'start' }],
     invoke: () => ({ count: kills++ < 2 * idleKills ? 0 : 1, evidence: {} }),
   };
-  const scenario = { seed, nodes: 2, concurrency: 2, recoveryS: 10 };
+  const scenario = { seed, nodes: 2, concurrency: 2, rate: 100, recoveryS: 10 };
   const short = new ShortRecovery(scenario, () => 1000 + (eventsPerS * nowNs) / S);
   const phase = mainPhase({
     load: stagger(S / 100, cycle([{ f: 'read' }, { f: 'write' }])),

@@ -17,6 +17,8 @@ const NODE_ANSWERS_MIN = 2;
 const ANSWERS_MIN = 5;
 /** The node declined on purpose, as `partial-outages` also assumes. */
 const DECLINED: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
+/** From the first answer to this many in a row, the load has up to this rate. */
+const HURRIED = { answersMax: 100, rateMax: 50 } as const;
 /** The pause may add this share to the simulated events of the run. */
 const PAUSE_EVENTS_RATIO = 0.25;
 /** This share of the seeds pauses until the end of the period at any cost, to show late anomalies. */
@@ -28,6 +30,7 @@ export class ShortRecovery {
   /** When the load ended, if the clients have paused. */
   endedAtNs: number | undefined;
   readonly #recoveryNs: number;
+  readonly #hurriedRate: number;
   readonly #nodeCount: number;
   readonly #eventCount: () => number;
   readonly #isPauseWhole: boolean;
@@ -42,7 +45,9 @@ export class ShortRecovery {
   #pause: { readonly eventsMax: number; untilNs: number } | undefined;
   #resumedNs = -Infinity;
 
-  constructor({ seed, nodes, clientNodes, concurrency, recoveryS }: Scenario, eventCount: () => number) {
+  constructor(scenario: Scenario, eventCount: () => number) {
+    const { seed, nodes, clientNodes, concurrency, rate, recoveryS } = scenario;
+    this.#hurriedRate = Math.min(rate, HURRIED.rateMax);
     this.#recoveryNs = recoveryS * 1e9;
     this.#nodeCount = clientNodes?.length ?? nodes;
     this.#answersByNode = new Array<number>(Math.min(this.#nodeCount, concurrency)).fill(0);
@@ -70,13 +75,22 @@ export class ShortRecovery {
     if (isServed) this.#served.add(op.f);
   }
 
+  /** At a low `--recovery-rate`, the evidence would take seconds, which a busy system makes expensive. */
+  get rateMin(): number {
+    const answerCount = this.#answerCount;
+    return answerCount > 0 && answerCount < HURRIED.answersMax ? this.#hurriedRate : 0;
+  }
+
+  get #answerCount(): number {
+    return this.#answersByNode.reduce((sum, count) => sum + count);
+  }
+
   get hasRecovered(): boolean {
-    const answers = this.#answersByNode;
     return (
       this.#served.size > 0 &&
       this.#served.size === this.#working.size &&
-      answers.every((count) => count >= NODE_ANSWERS_MIN) &&
-      answers.reduce((sum, count) => sum + count) >= ANSWERS_MIN
+      this.#answersByNode.every((count) => count >= NODE_ANSWERS_MIN) &&
+      this.#answerCount >= ANSWERS_MIN
     );
   }
 
