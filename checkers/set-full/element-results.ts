@@ -45,20 +45,42 @@ export function lostElement(history: History, elementResult: ElementResult): Exp
 
 export function staleElement(history: History, elementResult: ElementResult): Explained {
   const { proof, absent, present } = elementResult;
-  const describer = new ElementDescriber(history, elementResult);
+  const again = restoringAdd(history, elementResult);
+  const describer = new ElementDescriber(history, elementResult, again);
+  const shown = `Operation ${present}, a read that began at ${describer.at(present)}, shows it`;
+  const missing = `${describer.missingFrom('a read')}, before that read began`;
+  const ending =
+    again === NONE
+      ? [`${shown}, so the element was missing only temporarily.`]
+      : [
+          `Operation ${again}, which began at ${describer.at(again)}, added it again.`,
+          `${shown}, but that add accounts for it, so the element may have been lost and not merely late.`,
+        ];
   return {
-    message: `${describer.missingFrom('a read')}, before that read began`,
+    message: again === NONE ? missing : `${missing}; it came back only after it was added again`,
     steps: [
       describer.proven(),
       `Operation ${absent}, a read, began at ${describer.at(absent)}, and does not show it.`,
-      `Operation ${present}, a read that began at ${describer.at(present)}, shows it, so the element was missing only temporarily.`,
+      ...ending,
     ],
     ops: inOrder([proof, absent]),
     ...describer.key(),
     edges: describer.edges(),
     rulesOut: ['linearizable'],
-    detail: { element: describer.value, staleMs: msOf(latencyNs(history, elementResult)) },
+    detail: {
+      element: describer.value,
+      staleMs: msOf(latencyNs(history, elementResult)),
+      ...(again !== NONE && { addedAgainBy: again }),
+    },
   };
+}
+
+/** A later add that can have taken effect between the last read without the element and the next, or NONE. */
+function restoringAdd(history: History, { part, code, proof, absent }: ElementResult): number {
+  const nextRead = part.reads[part.reads.indexOf(absent) + 1]!;
+  const isBetween = (add: number): boolean =>
+    add < history.pairOf(nextRead) && (history.outcomeOf(add) !== 'ok' || history.pairOf(add) > absent);
+  return part.repeatedAdds.get(code)?.find((add) => add > history.pairOf(proof) && isBetween(add)) ?? NONE;
 }
 
 /** Wording shared by both anomaly types. */
@@ -68,12 +90,12 @@ class ElementDescriber {
   readonly #history: History;
   readonly #result: ElementResult;
 
-  constructor(history: History, elementResult: ElementResult) {
+  constructor(history: History, elementResult: ElementResult, again: number = NONE) {
     const { part, code, proof, absent, present } = elementResult;
     this.#history = history;
     this.#result = elementResult;
     this.value = part.elements.values[code];
-    const events = [history.pairOf(proof), absent, ...(present === NONE ? [] : [present])];
+    const events = [history.pairOf(proof), absent, present, again].filter((index) => index !== NONE);
     this.at = timesOf(history, events);
   }
 

@@ -93,6 +93,19 @@ describe('set-full', () => {
     ]);
   });
 
+  it('says that a missing element came back only after it was added again', () => {
+    const witness = (againMs: number) => {
+      const specs = [op('add', 1, 0), op('read', [], 20), op('read', [1], 40), op('read', [1], 60)];
+      return check([...specs, op('add', 1, againMs)], { linearizable: true }).anomalies[0];
+    };
+    expect(witness(30).message).toMatch(/; it came back only after it was added again$/);
+    expect(witness(30).steps.slice(2)).toEqual([
+      'Operation 4, which began at 0.03 s, added it again.',
+      expect.stringContaining('may have been lost'),
+    ]);
+    for (const againMs of [10, 50]) expect(witness(againMs).steps.at(-1)).toContain('only temporarily');
+  });
+
   it('treats an element as known from its first read, whatever the outcome of its add', () => {
     const specs = [op('add', 1, 0, { outcome: 'info' }), op('read', [1], 10), op('read', [], 20)];
     const { anomalies } = check(specs);

@@ -18,6 +18,8 @@ export class SetPart {
   /** Invocation of the add that succeeded first. */
   readonly okAdd: number[] = [];
   readonly failedAdd: number[] = [];
+  /** Invocations of the further adds that may have taken effect. Few elements have any. */
+  readonly repeatedAdds = new Map<number, number[]>();
   /** Invocations of the successful reads, in order. */
   readonly reads: number[] = [];
 
@@ -38,6 +40,8 @@ export class SetPart {
       return;
     }
     if (this.firstAdd[code] === NONE) this.firstAdd[code] = index;
+    else if (this.repeatedAdds.has(code)) this.repeatedAdds.get(code)!.push(index);
+    else this.repeatedAdds.set(code, [index]);
     if (outcome === 'info') return;
     const done = history.pairOf(index);
     const before = this.okAdd[code]!;
