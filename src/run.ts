@@ -192,8 +192,9 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   }
   results.push(...observed);
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));
-  const gaps = results.some(({ valid }) => valid === false) ? cluster.simulatorGaps?.() : undefined;
-  if (gaps !== undefined) results.push(gaps);
+  const isInvalid = results.some(({ valid }) => valid === false);
+  const caveat = isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();
+  if (caveat !== undefined) results.push(caveat);
   const record = { scenario, history, faults, results, evidence };
   const code = cluster.codeCoverage?.() ?? [];
   const nativeFiles = cluster.nativeFiles?.() ?? [];

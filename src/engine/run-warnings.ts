@@ -1,6 +1,6 @@
 /** The warnings of a run or a suite's cell: those of the checkers, and one if the system was mostly down. */
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { checkerWarnings } from '../core/verdict/warnings.ts';
+import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { outageWarnings, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
@@ -13,7 +13,7 @@ type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings'> & {
 
 export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>): string[] {
   const { scenario, history, faults, results } = run;
-  const ofCheckers = checkerWarnings(valid, results);
+  const ofCheckers = [...checkerWarnings(valid, results), ...singleRunWarnings(valid, results)];
   // A shrunk run has too little load to show whether the system was up.
   if (valid === false || faults.length === 0 || history.length === 0 || scenario.file !== undefined)
     return ofCheckers;

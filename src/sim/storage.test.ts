@@ -155,3 +155,23 @@ describe('directory entries after a crash', () => {
     }
   });
 });
+
+it('a write to reserved space is not one that a full disk could have affected', () => {
+  const storage = new Storage(() => 7);
+  const inode = storage.fileOrNew('log');
+  inode.reservedEnd = 4096;
+  storage.roomFor(inode, 4096);
+  expect(storage.writtenNs).toBe(-Infinity);
+  storage.roomFor(inode, 4097);
+  expect(storage.writtenNs).toBe(7);
+});
+
+it.each([true, false])('a crash records whether it has found unsynced data; synced: %s', (isSynced) => {
+  const storage = new Storage();
+  const inode = storage.fileOrNew('log');
+  storage.keepAll();
+  inode.write(0, bytes('record'));
+  if (isSynced) storage.keepAll();
+  storage.crash(random(1), 0);
+  expect(storage).toMatchObject({ crashCount: 1, hasCrashedUnsynced: !isSynced });
+});

@@ -87,6 +87,9 @@ export class Storage {
   syncedNs = -Infinity;
   /** The total over all crashes. */
   lostBytes = 0;
+  crashCount = 0;
+  /** Whether a crash has found anything that it could lose. */
+  hasCrashedUnsynced = false;
   readonly #nowNs: () => number;
 
   constructor(nowNs: () => number = () => 0) {
@@ -150,9 +153,10 @@ export class Storage {
 
   /** How far the file can grow with a write that ends at `end`. */
   roomFor(inode: Inode, end: number): number {
-    this.writtenNs = this.#nowNs();
-    if (!this.isFull) return end;
     const reservedEnd = this.hasFormerRules || inode.reservedEnd <= inode.size ? 0 : inode.reservedEnd;
+    // No full disk refuses a write to reserved space, not even with copy on write.
+    if (reservedEnd === 0 || end > reservedEnd) this.writtenNs = this.#nowNs();
+    if (!this.isFull) return end;
     const allocated = Math.max(this.isCopyOnWrite ? 0 : inode.size, reservedEnd);
     const room = Math.ceil(allocated / BLOCK_BYTES) * BLOCK_BYTES;
     if (room >= end) return end;
@@ -387,6 +391,8 @@ export class Storage {
     this.linkable.clear();
     const named = this.isStrict ? this.#files() : [];
     this.#writeBackExpired();
+    this.crashCount++;
+    this.hasCrashedUnsynced ||= this.journal.size > 0;
     this.namesSynced(random.chance(loseAllRatio) ? 0 : random.int(this.journal.size + 1));
     for (const directory of this.journal.editedDirectories) revert(directory);
     const entries = entriesBelow(this.root, '', this.annex?.entries());
@@ -398,6 +404,7 @@ export class Storage {
     for (const inode of nameless) lost += inode.size;
     for (const inode of survivors.values()) {
       this.#writeBackExpired(inode);
+      this.hasCrashedUnsynced ||= inode.pendingCount > 0;
       const bytes =
         inode.writeback === null
           ? inode.crash(random, loseAllRatio, this.isStrict)

@@ -109,3 +109,26 @@ it('a scheduled disk-full that refuses no write proves nothing', async () => {
     stdout: expect.stringContaining('none is proven to have taken effect'),
   });
 });
+
+it('a valid run warns if the server wrote files under power failures and never synced', async () => {
+  // The server has no state that a client could miss.
+  const stateless = `import fs from 'node:fs';
+    import { createServer } from 'node:http';
+    createServer((request, response) => {
+      fs.appendFileSync('ids', 'x');
+      response.end(crypto.randomUUID());
+    }).listen(80);`;
+  const target = `export default {
+    name: 'ids', summary: 'ids', nodeCount: 1, ports: [80],
+    command: () => ({ run: ['node', new URL('./server.mjs', import.meta.url).pathname] }),
+    clients: { 'unique-ids': ({ host }) => ({
+      invoke: async () => ({ type: 'ok', value: await (await fetch('http://' + host)).text() }),
+    }) },
+  };`;
+  const user = new InProcessUser({ 'server.mjs': stateless, 'ids.ts': target });
+  const { exitCode, stdout } = await user.run(
+    'test ./ids.ts --on sim --no-report --nemesis power --nemesis-interval 1 -t 2 --recovery 3 -r 10 --seed 1',
+  );
+  expect(exitCode, stdout).toBe(0);
+  expect(stdout).toMatch(/warning: the nodes wrote files but never synced one.*--nemesis-interval/);
+});

@@ -4,6 +4,9 @@ import type { CheckResult, Verdict } from './verdict.ts';
 /** A warning with this phrase also qualifies the headline. Stored runs contain the phrase. */
 export const LIVENESS_ONLY = 'only liveness was checked';
 
+/** The name of the result that says when simulated power failures have tested little. */
+export const UNSYNCED_DATA = 'unsynced-data';
+
 export function isLivenessOnly(warnings: readonly string[] = []): boolean {
   return warnings.some((warning) => warning.includes(LIVENESS_ONLY));
 }
@@ -11,4 +14,10 @@ export function isLivenessOnly(warnings: readonly string[] = []): boolean {
 /** An invalid verdict has no warnings, because a weak test does not weaken a proven anomaly. */
 export function checkerWarnings(valid: Verdict, results: readonly CheckResult[]): string[] {
   return valid === false ? [] : [...new Set(results.flatMap(({ warnings = [] }) => warnings))];
+}
+
+/** The warnings that the other seeds of a soak would make up for. */
+export function singleRunWarnings(valid: Verdict, results: readonly CheckResult[]): string[] {
+  const warning = results.find(({ checker }) => checker === UNSYNCED_DATA)?.stats?.singleRunWarning;
+  return valid !== false && typeof warning === 'string' ? [warning] : [];
 }

@@ -151,6 +151,10 @@ export class SimCluster implements Cluster {
     return this.#system.diskReach?.();
   }
 
+  unsyncedData(): CheckResult | undefined {
+    return this.#system.supervisor === undefined ? undefined : this.faults.disk.unsyncedData();
+  }
+
   lastWords(): readonly string[] {
     return this.#system.lastWords?.() ?? [];
   }

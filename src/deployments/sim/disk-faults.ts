@@ -15,8 +15,10 @@ import type {
 } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
+import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { Storage } from '../../sim/storage.ts';
 import type { SimWorld } from '../../sim/world.ts';
+import { unsyncedDataResult } from './unsynced-data.ts';
 
 /** A system that has not written, or synced, for this long does not need to for its load. */
 const UNUSED_NS = 5e9;
@@ -49,6 +51,12 @@ export class SimDiskFaults implements Required<DiskFaults> {
   /** What nodes write when they first start says nothing about their use of the disks under load. */
   onOperation(): void {
     this.#loadStartNs ??= this.#world.nowNs;
+  }
+
+  unsyncedData(): CheckResult | undefined {
+    if (this.#loadStartNs === undefined) return undefined;
+    const disks = this.#world.nodes.map((node) => this.#disk(node));
+    return unsyncedDataResult(disks, this.#loadStartNs);
   }
 
   #isUnused(last: 'writtenNs' | 'syncedNs'): boolean {
