@@ -79,6 +79,9 @@ install_nightly_programs() {
   install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
   install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'
+  if ! { can_install && install_packages beanstalkd influxdb mosquitto strace; }; then
+    echo '!!! beanstalkd, InfluxDB and Mosquitto may be missing: their findings are then NOT TESTED'
+  fi
   if can_install && install_packages nats-server redis-sentinel; then return; fi
   echo '!!! NATS and Redis Sentinel may be missing: they are then NOT TESTED in the simulator'
 }

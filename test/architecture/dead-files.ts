@@ -17,7 +17,7 @@ const ENTRIES = [
   /\.test\.ts$/,
   /^tools\/bench\/[^/]+\.ts$/,
   /^tools\/(docs|mutation|plans)\/main\.ts$/,
-  /^examples\/(npm\/)?[^/]+\/[^/]+\.ts$/,
+  /^examples\/((npm|servers)\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
   /^checkers\/.*\/testing\/[^/]+\.fuzz\.ts$/,
   /^vitest\.config\.ts$/,

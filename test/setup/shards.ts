@@ -13,7 +13,7 @@ export const SHARDS: readonly (readonly RegExp[])[] = [
     /^test\/contract\//,
     /^test\/e2e\/(cut-runs|liveness|search)\./,
   ],
-  [/^examples\/npm\//, /^test\/node-simulation\/libraries\./],
+  [/^examples\/(npm|servers)\//, /^test\/node-simulation\/libraries\./],
   [/^test\/e2e\/simulated-findings\./, /^test\/(conformance\/native|native-simulation)\//],
   [/^test\/e2e\/findings\./, /^test\/(cluster|kubernetes)\//],
   [/^test\/(compose|deployments)\//],
