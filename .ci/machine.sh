@@ -40,6 +40,12 @@ install_postgres() {
   echo '!!! NO POSTGRESQL: a service with its database is NOT TESTED'
 }
 
+install_psycopg() {
+  if /usr/bin/python3 -c 'import psycopg2' 2>/dev/null; then return; fi
+  if can_install && install_packages python3-psycopg2; then return; fi
+  echo '!!! NO PSYCOPG2: a Python service with its database is NOT TESTED'
+}
+
 # For the browser tests; Chrome works too.
 install_browser() {
   if command -v chromium >/dev/null || command -v google-chrome >/dev/null; then return; fi

@@ -7,13 +7,20 @@ import { it } from 'vitest';
 export const APPLICATIONS = fileURLToPath(new URL('../fixtures/database-services', import.meta.url));
 const TRACER = new URL('../../dist/src/runtimes/native/tracer/tracer.node', import.meta.url);
 
+/** A program is a name, a path or a glob pattern. */
 function isInstalled(program: string): boolean {
-  const script = 'for each in $0; do command -v "$each" || test -e "$each" && exit; done; exit 1';
-  return spawnSync('sh', ['-c', script, program]).status === 0;
+  return spawnSync('sh', ['-c', 'set -- $0; command -v "$1"', program]).status === 0;
+}
+
+/** Debian installs the module of python3-NAME as NAME. */
+function hasModule(debianPackage: string): boolean {
+  const [, name] = /^python3-(.*)/.exec(debianPackage) ?? [];
+  return name === undefined || existsSync(`/usr/lib/python3/dist-packages/${name}`);
 }
 
 export function itWithServers({ install }, name: string, test: () => Promise<void>): void {
-  const canRun = process.arch === 'x64' && existsSync(TRACER) && install.programs.every(isInstalled);
+  const hasAll = install.programs.every(isInstalled) && install.packages.every(hasModule);
+  const canRun = process.arch === 'x64' && existsSync(TRACER) && hasAll;
   const needs = `${install.packages.join(', ')} and a C compiler on Linux x86-64`;
   it.runIf(canRun)(canRun ? name : `${name}: NOT TESTED, needs ${needs}`, { timeout: 600_000 }, test);
 }
