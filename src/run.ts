@@ -11,6 +11,7 @@ import type { FileCoverage } from './core/code-coverage.ts';
 import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
 import type { HostLookup } from './core/fingerprint.ts';
+import type { FunctionWatch } from './core/function-watch.ts';
 import { HangError, TOO_SLOW } from './core/hang-error.ts';
 import { History, type NewOp } from './core/history/history.ts';
 import { Interpreter } from './core/interpreter.ts';
@@ -83,6 +84,8 @@ export interface RunRequest {
   readonly onNodeEvent?: (event: NodeEvent) => void;
   /** Called for what programs do through the simulated kernel. It slows the run down. */
   readonly onAction?: (action: ProgramAction) => void;
+  /** Records the functions of native programs that run; simulated runs only. */
+  readonly watch?: FunctionWatch | undefined;
   /** Called once, before the nodes are ready. */
   onCluster?(cluster: Cluster): void;
   /** Called once when the workload starts. */
@@ -297,6 +300,7 @@ async function startCluster(
     wrapInvariants: request.wrapInvariants,
     onNodeEvent: request.onNodeEvent,
     onAction: request.onAction,
+    watch: request.watch,
     needs: usedCapabilities(parts),
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,

@@ -157,6 +157,10 @@ const soak: CommandSpec = {
     'Run:': {
       'no-report': { doc: 'Skip the HTML report of a failure' },
       lcov: { takes: 'FILE', doc: 'Write the code coverage of a simulated Node program, as lcov' },
+      'functions-of': {
+        takes: 'NAMES',
+        doc: 'The native programs whose unused functions are listed, or none (default: those that you built)',
+      },
       ...RESULTS_OPTION,
       ...CONFIG_OPTION,
       ...RUNS_OPTION,

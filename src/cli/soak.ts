@@ -27,6 +27,7 @@ export const soak: Command = async (options, session) => {
       firstSeed: options.whole('first-seed', 0) ?? 0,
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),
+      functionsOf: options.list('functions-of')?.filter((name) => name !== 'none'),
       recording: recordingOf(options),
       onStart(subject) {
         if (lcov !== undefined) openLcov(lcov, subject);

@@ -2,6 +2,7 @@
 
 import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { TriggerSpec } from '../core/faults/trigger.ts';
+import type { FunctionWatch } from '../core/function-watch.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
@@ -55,6 +56,8 @@ export interface ClusterSpec {
   readonly onNodeEvent?: ((event: NodeEvent) => void) | undefined;
   /** Simulated runs: receives what programs do through the kernel. */
   readonly onAction?: ((action: ProgramAction) => void) | undefined;
+  /** Simulated runs: records the functions of native programs that run. */
+  readonly watch?: FunctionWatch | undefined;
   /** Receives each send and receipt, if the deployment routes the messages itself. */
   readonly onMessage?: ((event: MessageEvent) => void) | undefined;
   /** The faults that will be injected. A deployment prepares only for these. */

@@ -29,7 +29,10 @@ export async function checkReplay(outcome: RunOutcome, request: Request): Promis
   const second = await run({ ...request, plan });
   if (request.signal?.aborted) return null;
   if (second.trace?.hash === outcome.trace?.hash) return { same: true };
-  return compareTraces(await run({ ...request, recordTrace: true }), { ...request, plan });
+  const third = await run({ ...request, recordTrace: true });
+  const replayed = await compareTraces(third, { ...request, plan });
+  // Later runs that agree only with each other do not confirm the first.
+  return replayed?.same && third.trace?.hash !== outcome.trace?.hash ? { same: false } : replayed;
 }
 
 async function compareTraces(recorded: RunOutcome, request: Request): Promise<Replayed | null> {

@@ -49,6 +49,8 @@ export interface SoakRequest {
   readonly workers?: number | undefined;
   /** Continue after an invalid seed. */
   readonly keepGoing: boolean;
+  /** The file names of the native programs whose functions are watched. Default: the user's own programs. */
+  readonly functionsOf?: readonly string[] | undefined;
   readonly recording: Recording;
   /** Called once the request has been validated. */
   onStart?(subject: SoakSubject): void;
@@ -71,10 +73,11 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed)) : null;
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
+  const jobs = search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds);
   let isAbandoned = false;
   await runSeeds(
     {
-      jobs: search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds),
+      jobs: subject.hasCodeCoverage ? coverage.programs.watching(jobs, request.functionsOf) : jobs,
       execution,
       shortens: open === 'sampled' && isTimeLimitOpen(input),
       ...(tracker && { tracker }),
@@ -103,6 +106,8 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
     context,
   ).finally(() => tracker?.end());
 
+  for (const name of coverage.programs.missing(request.functionsOf ?? []))
+    observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
   const invalid = firstInvalid();
   for (const { error } of errors) {
     if (invalid === undefined) throw error;

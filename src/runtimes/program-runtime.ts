@@ -1,4 +1,5 @@
 /** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
+import type { FunctionWatch } from '../core/function-watch.ts';
 import type { Kernel } from '../sim/kernel/kernel.ts';
 import type { ExitStatus } from '../sim/kernel/signals.ts';
 import type { Machine, Process } from '../sim/process.ts';
@@ -74,6 +75,8 @@ export interface Refusal {
 export interface Launcher {
   /** The real files whose machine code has run. */
   readonly nativeFiles?: Iterable<string>;
+  /** Call before the first command. `projects` are the real directories of the user's own files. */
+  watchFunctions?(watch: FunctionWatch, projects: readonly string[]): void;
   /** The latest last. Undefined unless a native program has run on the machine. */
   refusalsOf?(machine: Machine): readonly Refusal[] | undefined;
   /** Starts the command in the next event of `process`. It is killed when that ends. */

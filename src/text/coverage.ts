@@ -1,11 +1,15 @@
 /** The console text and the JSON of what a soak covered. */
-import { neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
+import { type CoveredProgram, neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
 import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
 import { outageText } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
+const WHY = {
+  disturbed: 'a seed ran differently with breakpoints, as when a program reads its own code',
+  'no-functions': 'no table of its functions could be read',
+} as const;
 
 export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean, isProbing = false): string[] {
   return [
@@ -15,6 +19,7 @@ export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean, isP
     ...(isProbing ? [] : outageLines(coverage, isSingleNode)),
     ...codeLines(coverage, 'functions', 'functions'),
     ...codeLines(coverage, 'catches', 'catch blocks'),
+    ...(coverage.programs ?? []).flatMap(programLines),
   ];
 }
 
@@ -56,6 +61,21 @@ function codeLines({ files }: SoakCoverage, kind: 'functions' | 'catches', label
     `${grouped(sites.length)} of ${grouped(total)} never ran:`,
     firstOf(sites.map(textOf)),
   );
+}
+
+function programLines({ file, total, ran, neverRan: named, unmeasured }: CoveredProgram): string[] {
+  const program = displayPath(file);
+  if (unmeasured !== undefined)
+    return [labelled('functions', `not measured in ${program}: ${WHY[unmeasured]}`)];
+  if (ran === total)
+    return [labelled('functions', `${grouped(total)} of ${grouped(total)} ran in ${program}`)];
+  const text = `${grouped(total - ran)} of ${grouped(total)} in ${program} never ran`;
+  if (named.length === 0) return [labelled('functions', `${text}; build it with symbols to see their names`)];
+  // The path of a Go package would leave no room for the function.
+  const names = firstOf(named.map(({ name }) => displayName(name.replace(/^[\w.~/%-]*\//, ''))));
+  const unnamed = total - ran - named.length;
+  const items = unnamed === 0 ? names : [...names, `and ${grouped(unnamed)} without a name`];
+  return listed('functions', `${text}, except where inlined:`, items);
 }
 
 function firstOf(items: readonly string[]): readonly string[] {

@@ -160,7 +160,7 @@ export function nextStepLines(
 ): string[] {
   const replay = replayed?.same
     ? `same trace hash ${result.traceHash}`
-    : `NOT the same: ${replayed?.difference}`;
+    : `NOT the same: ${replayed?.difference ?? 'the first run differs from the later ones'}`;
   return [
     ...(replayed === null ? [] : [labelled('replayed', replay)]),
     labelled('reproduce', result.reproduce),

@@ -1,5 +1,6 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
 import type { FileCoverage } from '../core/code-coverage.ts';
+import type { ProgramCoverage } from '../core/function-watch.ts';
 
 export interface NemesisCoverage {
   readonly name: string;
@@ -27,6 +28,8 @@ export interface SeedCoverage extends FaultCoverage {
   readonly checkers?: readonly string[];
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];
+  /** Set for the native programs that a soak watches. */
+  readonly programs?: readonly ProgramCoverage[];
 }
 
 /** A function or a `catch` block, with the number of seeds in which it ran. */
@@ -45,6 +48,18 @@ export interface CoveredFile {
   readonly lines: readonly (readonly [line: number, seeds: number])[];
 }
 
+/** A native program, with the number of its functions and of those that ran in any seed. */
+export interface CoveredProgram {
+  /** Absolute. */
+  readonly file: string;
+  readonly total: number;
+  readonly ran: number;
+  /** The other functions, as far as they have names. */
+  readonly neverRan: readonly { readonly name: string; readonly file?: string; readonly line?: number }[];
+  /** Why the numbers are 0: a seed ran differently with breakpoints, or the file lists no functions. */
+  readonly unmeasured?: 'disturbed' | 'no-functions';
+}
+
 export interface SoakCoverage extends FaultCoverage {
   /** The nemeses that the soak samples from, and that no seed had. */
   readonly untried: readonly string[];
@@ -54,6 +69,8 @@ export interface SoakCoverage extends FaultCoverage {
   readonly isMostlyDown: boolean;
   /** In the order of their paths; empty unless Node programs were simulated. */
   readonly files: readonly CoveredFile[];
+  /** In the order of their paths; omitted unless native programs were watched. */
+  readonly programs?: readonly CoveredProgram[];
 }
 
 export interface UnreachedSite {

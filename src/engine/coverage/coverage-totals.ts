@@ -9,6 +9,7 @@ import {
   type SoakCoverage,
 } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
+import { ProgramTotals } from './program-totals.ts';
 
 interface Counted {
   readonly sites: FileSites;
@@ -17,6 +18,7 @@ interface Counted {
 }
 
 export class CoverageTotals {
+  readonly programs = new ProgramTotals();
   readonly #nemeses = new Map<string, NemesisCoverage>();
   readonly #pairs = new Set<string>();
   /** By `id`. A file has several entries if programs compile it differently. */
@@ -36,7 +38,7 @@ export class CoverageTotals {
     return result;
   }
 
-  add({ nemeses, pairs, underFaultsMs, downMs, code = [] }: SeedCoverage): void {
+  add({ nemeses, pairs, underFaultsMs, downMs, code = [], programs = [] }: SeedCoverage): void {
     for (const { name, faults, ok } of nemeses) {
       const before = this.#nemeses.get(name) ?? { faults: 0, ok: 0 };
       this.#nemeses.set(name, { name, faults: before.faults + faults, ok: before.ok + ok });
@@ -45,6 +47,7 @@ export class CoverageTotals {
     this.#underFaultsMs += underFaultsMs;
     this.#downMs += downMs;
     for (const file of code) this.#addFile(file);
+    for (const program of programs) this.programs.add(program);
   }
 
   #addFile({ firstRunNs, ...sites }: FileCoverage): void {
@@ -58,6 +61,7 @@ export class CoverageTotals {
     const names = [...this.#nemeses.keys()].sort();
     const pairs = pairsOf(names);
     const counted = [...this.#files.values()];
+    const programs = this.programs.summary;
     const paths = [...new Set(counted.map(({ sites }) => sites.file))].sort();
     return {
       nemeses: names.map((name) => this.#nemeses.get(name)!),
@@ -68,6 +72,7 @@ export class CoverageTotals {
       downMs: this.#downMs,
       isMostlyDown: isMostlyDown({ downMs: this.#downMs, underFaultsMs: this.#underFaultsMs }),
       files: paths.map((file) => coveredFile(counted.filter(({ sites }) => sites.file === file))),
+      ...(programs.length > 0 && { programs }),
     };
   }
 }

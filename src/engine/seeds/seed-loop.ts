@@ -10,12 +10,13 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position, SeedTracker } from '../context.ts';
+import { runWatched } from '../coverage/watched-seed.ts';
 import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, recordedRun, storeFailure } from '../recorded-run.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
-import { type Provisional, runUnrecorded, type SeedSpec, scenarioOf, type UnrecordedSeed } from './seed.ts';
+import { type Provisional, type SeedSpec, scenarioOf, type UnrecordedSeed } from './seed.ts';
 import type { ReachedState } from './state-coverage.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -136,7 +137,7 @@ async function runHere(
   const { spec, position } = job;
   const { catalog, signal } = context;
   try {
-    if (recording === null) return await runUnrecorded(job, { catalog, signal, onProvisional });
+    if (recording === null) return await runWatched(job, { catalog, signal, onProvisional });
     const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
     const { seed, ...run } = await recordedRun({ ...subject, ...recording, position }, context);
     return { result: seed, run };

@@ -2,9 +2,10 @@
 import { Catalog } from '../../catalog.ts';
 import { HANG } from '../../core/hang-error.ts';
 import { quietContext } from '../context.ts';
+import { runWatched } from '../coverage/watched-seed.ts';
 import { serializeError } from '../pool/serialized-error.ts';
 import type { JobHandler } from '../pool/worker.ts';
-import { type Provisional, runUnrecorded } from './seed.ts';
+import type { Provisional } from './seed.ts';
 import type { SeedJob, StoreJob, StoreOutcome, WorkerOutcome } from './seed-loop.ts';
 
 export const sendsHeartbeats = true;
@@ -24,7 +25,7 @@ async function handle(
 ): Promise<WorkerOutcome> {
   try {
     if ('store' in job) return await store(job, catalog, signal);
-    const outcome = await runUnrecorded(job, { catalog, deadline: signal, onProvisional });
+    const outcome = await runWatched(job, { catalog, deadline: signal, onProvisional });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);
     if (result.causes?.some(({ code }) => code === 'interrupted') && !isHung) return null;

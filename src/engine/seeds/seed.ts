@@ -1,5 +1,6 @@
 /** Runs one seed without storing it, and summarizes a run as a seed. */
 import type { Catalog } from '../../catalog.ts';
+import type { WatchRequest } from '../../core/function-watch.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
 import { type Scenario, withWholeRecovery } from '../../core/scenario.ts';
@@ -76,7 +77,7 @@ export interface Provisional {
   readonly hasFailed: boolean;
 }
 
-export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder'> {
+export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder' | 'watch'> {
   readonly catalog: Catalog;
   /** Cuts off the first run. A seed that has failed by then continues until its verdict is confirmed. */
   readonly deadline?: AbortSignal;
@@ -105,7 +106,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     return { ...result, seed };
   };
 
-  let outcome = await run({ ...request, signal: withinBudget });
+  let outcome = await run({ ...request, signal: withinBudget, watch: options.watch });
   // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
   if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
     announce(unconfirmed(outcome, longest), outcome);
@@ -117,7 +118,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     if (!(await mayPassLater(outcome, catalog))) break;
     const provisional = announce(unconfirmed(outcome, longest), outcome);
     if (signal.aborted) return provisional;
-    outcome = await run({ ...request, scenario: step });
+    outcome = await run({ ...request, scenario: step, watch: options.watch });
     if (outcome.evidence.interrupted) return provisional;
   }
   if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
@@ -172,6 +173,8 @@ export interface UnrecordedSeed extends Pick<SeedOptions, 'shortens'> {
   readonly spec: SeedSpec;
   /** Collect the states that the run reaches. */
   readonly coverage?: boolean;
+  /** The functions of native programs that `runWatched` watches. */
+  readonly watch?: WatchRequest;
 }
 
 export async function runUnrecorded(

@@ -1,10 +1,12 @@
 /** Runs unmodified Linux programs on the simulated kernel. See docs/reference/native-simulation.md. */
 import { getSystemErrorName } from 'node:util';
+import type { FunctionWatch } from '../../core/function-watch.ts';
 import { attempt, Errno } from '../../sim/kernel/errno.ts';
 import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { CommandOptions, Launcher, Refusal, RunningCommand } from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
+import { Breakpoints } from './coverage/breakpoints.ts';
 import { InputPipe } from './descriptions/input-pipe.ts';
 import { exec } from './guest/exec.ts';
 import { GuestMachine } from './guest/machine.ts';
@@ -31,6 +33,10 @@ export class NativeRuntime implements Launcher {
 
   get nativeFiles(): ReadonlySet<string> {
     return this.#shared.codeFiles;
+  }
+
+  watchFunctions(watch: FunctionWatch, projects: readonly string[]): void {
+    this.#shared.breakpoints = new Breakpoints(watch, projects);
   }
 
   refusalsOf(machine: Machine): readonly Refusal[] | undefined {

@@ -57,6 +57,8 @@ export const CLONE = {
 } as const;
 
 export const SIG = {
+  ILL: 4,
+  TRAP: 5,
   ABRT: 6,
   KILL: 9,
   SEGV: 11,

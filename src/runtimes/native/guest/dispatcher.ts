@@ -87,7 +87,7 @@ export class Dispatcher {
 
   /** False if the thread has ended, or has stopped for another reason that counts as a call. */
   #reachCall(thread: Thread): boolean {
-    const { clock, host } = this.#machine;
+    const { clock, host, shared } = this.#machine;
     const page = host.area.clock;
     this.#check.that(thread.wait === null, 'a thread continues only when its call has a result');
     this.#check.that(thread.process.task.isAlive, 'no thread outlives its process');
@@ -100,7 +100,9 @@ export class Dispatcher {
       page[CLOCK_PAGE.epochS] = EPOCH_S;
       page[CLOCK_PAGE.readNs] = CLOCK_READ_NS;
       page[CLOCK_PAGE.readsLeft] = CLOCK_READS_MAX;
-      const status = thread.tracee.resume(signal, this.#onTick);
+      let status = thread.tracee.resume(signal, this.#onTick);
+      while (status === STOP.trap && shared.breakpoints?.onTrap(thread))
+        status = thread.tracee.resume(0, this.#onTick);
       clock.monotonicNs = page[CLOCK_PAGE.monotonicNs]! + CALL_NS;
       if (status === STOP.call) return true;
       if (hasEnded(status))

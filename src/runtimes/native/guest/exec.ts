@@ -82,8 +82,9 @@ function replaceImage(thread: Thread, file: string, invocation: Invocation): Res
   process.task.entropy.fill(random);
   const { tracee } = thread;
   // A pending signal must not interrupt the calls that prepare the image.
-  thread.withSignalsBlocked(() => prepareImage(tracee, random));
+  const entry = thread.withSignalsBlocked(() => prepareImage(tracee, random));
   process.image = { file, argv, environment };
+  process.machine.shared.breakpoints?.onExec(process, invocation.file, entry);
   thread.rename(script.slice(script.lastIndexOf('/') + 1));
   process.space.leave();
   process.space = new AddressSpace();

@@ -108,6 +108,7 @@ export class GuestProcess implements TaskProgram {
       this.space = origin.sharesMemory ? origin.parent.space.share() : origin.parent.space.copy();
       this.parent = origin.parent;
       origin.parent.children.add(this);
+      machine.shared.breakpoints?.onFork(origin.parent, this);
     } else this.space = new AddressSpace();
     this.startNs = machine.clock.monotonicNs;
     this.settings = new Map(parent?.settings);
@@ -178,6 +179,7 @@ export class GuestProcess implements TaskProgram {
     }
     leader.reap();
     machine.host.removeGuest();
+    machine.shared.breakpoints?.onEnd(this);
     for (const alarm of this.alarms) alarm.stop();
     this.stopTimers();
     this.space.leave();

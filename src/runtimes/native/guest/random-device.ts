@@ -2,7 +2,7 @@
  * C++'s `std::random_device` executes `RDSEED` or `RDRAND`, which cannot be trapped, and no variable turns
  * that off. So wherever a guest maps libstdc++, the function that returns a value is replaced.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { type FileRange, findFunction } from '../abi/elf.ts';
 import { hostRefuses } from '../tracer/host.ts';
 import { PTRACE, type Tracee } from '../tracer/tracee.ts';
@@ -32,7 +32,7 @@ const FOUND = new Map<string, FileRange | undefined>();
 export function seedRandomDevice(tracee: Tracee, file: string, mapped: FileRange, address: number): void {
   if (!LIBRARY.test(file)) return;
   const key = `${statSync(file).mtimeMs} ${file}`;
-  if (!FOUND.has(key)) FOUND.set(key, findFunction(readFileSync(file), FUNCTION));
+  if (!FOUND.has(key)) FOUND.set(key, findFunction(file, FUNCTION));
   const code = FOUND.get(key);
   if (code === undefined || code.length < REPLACEMENT.length) return;
   const start = code.offset - mapped.offset;

@@ -1,6 +1,7 @@
 /** What the native programs of a world share beyond one incarnation of a node. */
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine } from '../../../sim/process.ts';
+import type { Breakpoints } from '../coverage/breakpoints.ts';
 import type { Segment } from './address-space.ts';
 import { FileLocks } from './locks.ts';
 import { FileMirrors } from './mirrors.ts';
@@ -31,6 +32,8 @@ export class SharedState {
   readonly refusals = new Map<Machine, Refusals>();
   /** Set during its turn. */
   runningThread: Thread | undefined;
+  /** Set if functions are watched. */
+  breakpoints: Breakpoints | undefined;
   readonly #kernel: Kernel;
   readonly #ipc = new Map<Machine, { readonly objects: IpcObjects; readonly powerFailures: number }>();
 

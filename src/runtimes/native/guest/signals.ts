@@ -118,6 +118,21 @@ export class Signals {
     this.#mayHaveLostHandler = true;
   }
 
+  /**
+   * A breakpoint has trapped. If the thread had blocked or ignored `SIGTRAP`, the real kernel has unblocked it
+   * and reset its action. Only a lost handler proves a block; otherwise `SIGILL` shows that all were blocked.
+   */
+  onHiddenTrap(thread: Thread): void {
+    const { tracee } = thread;
+    const handler = this.#handler(SIG.TRAP);
+    const hasHandler = handler !== HANDLER.DEFAULT && handler !== HANDLER.IGNORE;
+    if (hasHandler && hasRealHandler(thread, SIG.TRAP)) return;
+    const mask = tracee.signalMask;
+    if (hasHandler || isIn(mask, SIG.ILL)) tracee.signalMask = mask | setOf([SIG.TRAP]).readBigUInt64LE();
+    if (handler !== HANDLER.DEFAULT)
+      thread.inject('rt_sigaction', SIG.TRAP, this.#actions.get(SIG.TRAP)!, 0, SIGSET_BYTES);
+  }
+
   /** Returns whether the action may have been lost. */
   restoreFaultAction(thread: Thread): boolean {
     const action = this.#mayHaveLostHandler ? this.#actions.get(SIG.SEGV) : undefined;

@@ -13,7 +13,7 @@ const TRACE_OPTIONS = 0x10_009f;
 const ADDR_NO_RANDOMIZE = 0x4_0000;
 const PR = { SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38 } as const;
 const SECCOMP_SET_MODE_FILTER = 1;
-const AUX = { NULL: 0, UID: 11, EGID: 14, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
+const AUX = { NULL: 0, ENTRY: 9, UID: 11, EGID: 14, RANDOM: 25, SYSINFO_EHDR: 33 } as const;
 /** The only real descriptor that a guest keeps. */
 const AREA_FD = 0;
 const SYSCALL_INSTRUCTION = 0x050f;
@@ -62,21 +62,27 @@ function confine(tracee: Tracee): void {
   );
 }
 
-/** Call after an injected `execve` has succeeded. `random` has the 16 bytes of `AT_RANDOM`. */
-export function prepareImage(tracee: Tracee, random: Uint8Array): void {
+/**
+ * Call after an injected `execve` has succeeded. `random` has the 16 bytes of `AT_RANDOM`. Returns the address
+ * of the program's entry point.
+ */
+export function prepareImage(tracee: Tracee, random: Uint8Array): number {
   const { memory, registers } = tracee;
   tracee.finishExec();
   mapArea(tracee);
+  let entry = 0;
   let at = registers.get(REGISTER.rsp);
   at += 8 * (memory.long(at) + 2);
   while (memory.long(at) !== 0) at += 8;
   for (at += 8; memory.long(at) !== AUX.NULL; at += 16) {
     const type = memory.long(at);
     if (type === AUX.SYSINFO_EHDR) memory.write(at + 8, longs(AREA.address));
+    else if (type === AUX.ENTRY) entry = memory.long(at + 8);
     else if (type === AUX.RANDOM) memory.write(memory.long(at + 8), random);
     else if (type >= AUX.UID && type <= AUX.EGID) memory.write(at + 8, longs(USER_ID));
   }
   registers.setResult(0);
+  return entry;
 }
 
 function mapArea(tracee: Tracee): void {

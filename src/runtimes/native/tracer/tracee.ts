@@ -20,7 +20,7 @@ export const PTRACE = {
 } as const;
 
 /** Wait statuses. */
-export const STOP = { call: 0x7_057f, exec: 0x4_057f, entryOrExit: 0x857f } as const;
+export const STOP = { call: 0x7_057f, exec: 0x4_057f, entryOrExit: 0x857f, trap: 0x57f } as const;
 
 const INTERRUPTED = -errnoNumber('EINTR');
 const PTRACE_CALL = numberOfCall('ptrace');
