@@ -136,11 +136,11 @@ function check(
 
 /** Such a run cannot find a bug that a fault triggers during a delivery. */
 function dequeuesOnlyAfter(history: History, faults: CheckContext['faults']): boolean {
-  const last = faults.findLast(({ effectCount }) => effectCount > 0);
-  if (last === undefined) return false;
+  const effective = faults.filter(({ effectCount }) => effectCount > 0);
+  if (effective.length === 0) return false;
+  const healedMs = effective.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), 0);
   for (const { type, f, timeNs } of history)
-    if (type === 'invoke' && (f === 'dequeue' || f === 'drain'))
-      return timeNs > (last.untilMs ?? last.atMs) * NS_PER_MS;
+    if (type === 'invoke' && (f === 'dequeue' || f === 'drain')) return timeNs > healedMs * NS_PER_MS;
   return false;
 }
 

@@ -48,7 +48,7 @@ describe('total-queue', () => {
 
   it('says so if no dequeue ran before the last fault was healed', () => {
     const specs = [enqueue(1, [0, 10]), dequeue(1, [100, 110]), empty([120, 130])];
-    const summaryWith = (untilMs, effectCount = 1) => {
+    const summaryWith = (untilMs, effectCount = 1, later = []) => {
       const kill = {
         nemesis: 'kill',
         f: 'kill',
@@ -58,7 +58,7 @@ describe('total-queue', () => {
         effectCount,
         evidence: {},
       };
-      return check(specs, {}, { faults: [kill] }).summary;
+      return check(specs, {}, { faults: [kill, ...later.map((each) => ({ ...kill, ...each }))] }).summary;
     };
     const passed = '1 value enqueued: all were dequeued';
     expect(summaryWith(50)).toBe(
@@ -66,6 +66,8 @@ describe('total-queue', () => {
     );
     expect(summaryWith(105)).toBe(passed);
     expect(summaryWith(50, 0)).toBe(passed);
+    expect(summaryWith(null)).toBe(passed);
+    expect(summaryWith(105, 1, [{ atMs: 30, untilMs: 40 }])).toBe(passed);
   });
 
   it('counts recovered values of indeterminate enqueues', () => {
