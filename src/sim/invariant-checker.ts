@@ -11,6 +11,7 @@ import {
   STATE_INVARIANTS,
   type StateInvariants,
 } from '../core/state-invariant.ts';
+import { datedText, invariantTime } from '../core/verdict/invariant-message.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import type { LogEvent } from '../env/env.ts';
 import type { Machine } from './process.ts';
@@ -192,13 +193,12 @@ export class InvariantChecker implements WorldObserver {
     const { actor, eventCount } = this.#world;
     const { invariant, message, nodes = this.#world.nodes.filter((id) => id === actor) } = violation;
     const involved = [...new Set(nodes)];
-    const where = involved.length === 0 ? '' : ` on ${involved.join(', ')}`;
     this.#violations.set(invariant, {
       type: invariant,
-      message: `${invariant} violated at ${(atNs / 1e9).toFixed(3)} s${where}: ${message}`,
+      message: `${invariant} violated ${datedText({ text: message, time: invariantTime(atNs), nodes: involved })}`,
       ops: [],
       atNs,
-      detail: { nodes: involved, turn: eventCount, ...this.#received() },
+      detail: { invariantText: message, nodes: involved, turn: eventCount, ...this.#received() },
     });
   }
 

@@ -6,6 +6,7 @@
 import { quoted } from '../core/escaping/shell-word.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { isFinding } from '../core/verdict/reason.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
@@ -77,7 +78,9 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
   const anomalies = [...new Set([...firsts, ...ranked])];
   const shownCount = Math.min(anomalies.length, Math.max(ANOMALIES_MAX, firsts.length));
   const lines = anomalies.slice(0, shownCount).flatMap((anomaly, i) => {
-    const line = `      ${paint.in(anomaly.type, 'red')}: ${withoutRepeatedType(anomaly)}`;
+    const parts = invariantParts(anomaly);
+    const text = parts === undefined ? anomaly.message : `violated ${datedText(parts)}`;
+    const line = `      ${paint.in(anomaly.type, 'red')}: ${text}`;
     return i === 0 ? [line, ...stepLines(anomaly), ...servedLines(anomaly)] : [line];
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
@@ -87,12 +90,6 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
     : counts.reduce((sum, { count }) => sum + count, 0);
   const left = total - shownCount;
   return left > 0 ? [...lines, `      … and ${grouped(left)} more`] : lines;
-}
-
-/** The message of a violated invariant starts with the invariant's name, which is also the anomaly's type. */
-function withoutRepeatedType({ type, message }: Anomaly): string {
-  const text = String(message);
-  return text.startsWith(`${type} violated at `) ? text.slice(type.length + 1) : text;
 }
 
 /** One line for each node, with the operations of the witness that it served. */

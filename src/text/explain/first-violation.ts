@@ -1,5 +1,6 @@
 /** The first violated assertion or invariant, or the first crash, as `explain` shows it. */
 import { firstViolation } from '../../core/verdict/first-violation.ts';
+import { datedText, invariantParts } from '../../core/verdict/invariant-message.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { FirstViolation } from '../../views/report.ts';
 
@@ -14,12 +15,10 @@ export function firstViolationOf(results: readonly CheckResult[]): FirstViolatio
 export function violationLines(violation: FirstViolation | null, conclusion: readonly string[]): string[] {
   if (violation === null) return [];
   const { kind, type, message, steps } = violation;
-  const prefix = `${type} violated `;
-  if (kind === 'invariant' && message.startsWith(prefix)) {
-    const dated = message.slice(prefix.length);
-    const what = dated.slice(dated.indexOf(': ') + 2);
-    const isQuoted = conclusion.some((each) => each.includes(`${what} (violating ${type}`));
-    return isQuoted ? [] : [`First violated invariant, ${type}, ${dated}`];
+  const parts = kind === 'invariant' ? invariantParts(violation) : undefined;
+  if (parts !== undefined) {
+    const isQuoted = conclusion.some((each) => each.includes(`${parts.text} (violating ${type}`));
+    return isQuoted ? [] : [`First violated invariant, ${type}, ${datedText(parts)}`];
   }
   const heading = kind === 'crash' ? 'First crash' : `First violated ${kind}`;
   return [`${heading}: ${message}`, ...steps.map((step) => `  ${step}`)];

@@ -1,5 +1,6 @@
 /** Words each fact as a clause. */
 import type { History } from '../../../core/history/history.ts';
+import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import {
   type ConclusionInput,
@@ -17,7 +18,6 @@ const CRASHES = ['kill', 'power', 'crash-point', 'restart', 'lost-disk'];
 const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
-const INVARIANT_PREFIX = /^(\S+) violated at ([\d.]+ s)( on [^:]*)?: /;
 
 /** A liveness invariant is dated at the end of the workload, and its message starts with the wait since. */
 const AFTER_SETTLING = /^even \d+ s later, /;
@@ -51,13 +51,14 @@ export function clauseOf(fact: Fact, previous: Fact | undefined, input: Conclusi
 }
 
 /** The message of an anomaly. That of an invariant is reordered, so that it starts with what happened. */
-export function messageText({ message }: Anomaly): string {
-  const [prefix, name, time, where = ''] = INVARIANT_PREFIX.exec(message) ?? [];
-  if (prefix === undefined) return String(message);
-  const what = message.slice(prefix.length).replace(JSON_OBJECT, abridged);
-  const isNodeNamed = what.includes(where.split(' ').at(-1)!);
+export function messageText(anomaly: Anomaly): string {
+  const parts = invariantParts(anomaly);
+  if (parts === undefined) return String(anomaly.message);
+  const { text, time, nodes } = parts;
+  const what = text.replace(JSON_OBJECT, abridged);
+  const where = what.includes(nodes.at(-1) ?? '') ? '' : ` on ${nodes.join(', ')}`;
   const when = AFTER_SETTLING.test(what) ? `the workload ended at ${time}, but` : `at ${time},`;
-  return `${when} ${what} (violating ${name}${isNodeNamed ? '' : where})`;
+  return `${when} ${what} (violating ${anomaly.type}${where})`;
 }
 
 /** A message or a command is known by its kind. */

@@ -1,0 +1,36 @@
+/** The message of a violated invariant, and the parts from which the console and conclusions word their own. */
+import type { Anomaly } from './verdict.ts';
+
+export interface InvariantParts {
+  /** What the monitor has reported. */
+  readonly text: string;
+  /** Such as `0.010 s`. */
+  readonly time: string;
+  readonly nodes: readonly string[];
+}
+
+/** Earlier releases stored only the whole message. */
+const STORED = /^([\d.]+ s)(?: on ([^:]*))?: (.*)$/s;
+
+export function invariantTime(atNs: number): string {
+  return `${(atNs / 1e9).toFixed(3)} s`;
+}
+
+/** Such as `at 0.010 s on n1: 4 requests`. */
+export function datedText({ text, time, nodes }: InvariantParts): string {
+  return `at ${time}${nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`}: ${text}`;
+}
+
+/** Undefined for any other anomaly. */
+export function invariantParts(
+  anomaly: Pick<Anomaly, 'type' | 'message' | 'atNs' | 'detail'>,
+): InvariantParts | undefined {
+  const { invariantText: text, nodes } = (anomaly.detail ?? {}) as Record<string, unknown>;
+  if (typeof text === 'string' && Array.isArray(nodes) && anomaly.atNs !== undefined)
+    return { text, time: invariantTime(anomaly.atNs), nodes };
+  const [message, prefix] = [String(anomaly.message), `${anomaly.type} violated at `];
+  const stored = message.startsWith(prefix) ? STORED.exec(message.slice(prefix.length)) : null;
+  return stored === null
+    ? undefined
+    : { text: stored[3]!, time: stored[1]!, nodes: stored[2]?.split(', ') ?? [] };
+}
