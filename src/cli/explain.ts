@@ -121,7 +121,6 @@ async function explainReal(
   });
   if (search.found !== null) {
     const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
-    await storeCause(stored, { ...cause, simulatedRun }, context);
     const simulated = { ...request, stored: readRun(search.found) };
     const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs, spentMs: 0 }, session);
     const { conclusion: simulatedConclusion } = explained.cause;
