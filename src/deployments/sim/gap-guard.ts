@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { Launcher, Refusal } from '../../runtimes/program-runtime.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { listed } from './gap-hint.ts';
+import { crossCheckAdvice, listed } from './gap-hint.ts';
 
 /** A started node that runs for this long after a refusal has survived it. */
 const SURVIVAL_NS = 1e9;
@@ -64,7 +64,7 @@ export class GapGuard {
     );
     const [refused] = listed('refused', 'call', all);
     if (refused === undefined) return undefined;
-    const advice = `programs usually fall back; to rule it out as the cause, cross-check with --on ${this.#crossCheckOn}`;
+    const advice = `programs usually fall back; ${crossCheckAdvice(this.#crossCheckOn)}`;
     return {
       checker: 'simulator-gaps',
       valid: true,

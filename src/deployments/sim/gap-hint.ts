@@ -18,7 +18,11 @@ export function gapHint(
   if (lists.length === 0 || (!isFaultFree && refusals.length === 0)) return undefined;
   const gaps = [...listed('refused', 'call', refusals), ...listed('lacks', 'path', refusals)];
   const what = gaps.length === 0 ? 'refused no call and no path in /proc or /sys' : gaps.join(', and ');
-  return `the simulator ${what}; to rule it out as the cause, cross-check with --on ${crossCheckOn}`;
+  return `the simulator ${what}; ${crossCheckAdvice(crossCheckOn)}`;
+}
+
+export function crossCheckAdvice(deployment: string): string {
+  return `to rule it out as the cause, cross-check with --on ${deployment}`;
 }
 
 /** The latest come first, because they are nearest to the failure. */

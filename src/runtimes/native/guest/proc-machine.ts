@@ -6,15 +6,8 @@ import { ints } from '../abi/words.ts';
 import { EPOCH_S } from './clock.ts';
 import { interfacesOf } from './interfaces.ts';
 import type { GuestMachine } from './machine.ts';
-import {
-  constants,
-  directory,
-  file,
-  lines,
-  link,
-  type ProcDirectory,
-  type ProcEntries,
-} from './proc-nodes.ts';
+import type { ProcDirectory, ProcEntries } from './proc-nodes.ts';
+import { constants, directory, file, lines, link } from './proc-nodes.ts';
 import { processDirectory, threadDirectory } from './proc-process.ts';
 import type { GuestProcess } from './process.ts';
 
