@@ -133,8 +133,9 @@ function isBinary(data: Uint8Array): boolean {
 }
 
 function callText({ call, paths, bytes, error }: FileCall, known?: string): string {
-  const on = paths.length === 1 && paths[0] === known ? '' : ` ${paths.map(pathText).join(' to ')}`;
-  return `${call}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
+  const [verb, link] = call === 'exchange' ? ['swap the names of', ' and '] : [call, ' to '];
+  const on = paths.length === 1 && paths[0] === known ? '' : ` ${paths.map(pathText).join(link)}`;
+  return `${verb}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
 }
 
 function pathText(path: string): string {

@@ -66,7 +66,7 @@ export function appendedToFragment(suspect: Suspect): Sentences {
       ({ at, call, paths, bytes }) =>
         at > lost!.order &&
         paths.includes(path) &&
-        (/^(write|rename|unlink)$/.test(call) || bytes !== undefined),
+        (/^(write|rename|exchange|unlink)$/.test(call) || bytes !== undefined),
     );
     const call = trail.find((each) => each.sent === next?.at && isApplied(each));
     const crash = run.crashes.find((each) => each.node === node && each.at > order);
