@@ -67,7 +67,7 @@ export class WatchModel implements InvariantMonitor<OperatorNode, Message> {
     if (result.kind !== 'events') return null;
     const { events, next } = result;
     if (next < watch.from || next > Math.max(revision, watch.from))
-      return `was told to resume at revision ${next}, although the API server is at revision ${revision}`;
+      return `received a response that resumes at revision ${next}, although the API server is at revision ${revision}`;
     const known = this.#changes.events;
     const actual = events.map(({ object }) => revisionOf(object)).filter((each) => known.has(each));
     const expected = this.#revisions(watch, watch.from, next);

@@ -25,7 +25,7 @@ export function exportRules<P>(cluster: ObservedCluster<P>, models: Models): Inv
         if (saved?.checkpoint !== savepoint.checkpoint || saved.version !== savepoint.version)
           fail(
             'savepoints',
-            `was told of a savepoint at checkpoint ${savepoint.checkpoint} (job ` +
+            `received a savepoint at checkpoint ${savepoint.checkpoint} (job ` +
               `version ${savepoint.version}), but no such savepoint was committed`,
           );
       }
