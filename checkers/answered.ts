@@ -130,5 +130,9 @@ function check(history: History, { faults }: CheckContext, isStrict: boolean): C
   }
   if (findings.count > 0) return findings.result({ checker: NAME, scope: 'a run without faults', stats: {} });
   if (!hasSuccess) return unknownResult(NAME, 'no operation succeeded');
-  return passed(faults.length > 0 ? 'timeouts are expected under faults' : 'few or no operations timed out');
+  return passed(
+    faults.length > 0
+      ? 'this run had faults, which may cause timeouts, so its timeouts were not checked'
+      : 'few or no operations timed out',
+  );
 }

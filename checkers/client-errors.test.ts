@@ -59,3 +59,14 @@ it('without strict, only many errors matter', () => {
   expect(check(6)).toMatchObject({ valid: true, summary: expect.stringContaining('6 × boom') });
   expect(check(7)).toMatchObject({ valid: 'unknown', anomalies: [] });
 });
+
+it('says why it passes despite errors', () => {
+  const declared = Array(3).fill({ type: 'fail', error: 'unavailable' });
+  const summaryOf = (errors) =>
+    clientErrors({ strict: false }).check(historyOf([OK, OK, ...errors]), contextOf()).summary;
+  expect(summaryOf(declared)).toContain(
+    'passes because the client reported all of them with a known error code',
+  );
+  expect(summaryOf([...declared, thrown('boom')])).toContain('reported all but 1 with a known error code');
+  expect(summaryOf([thrown('boom')])).toContain('too few to fail this check: 1 × boom');
+});

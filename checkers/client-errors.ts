@@ -145,8 +145,15 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
   if (groups.length > shown.length)
     shown.push(`and ${counted(groups.length - shown.length, 'other message')}`);
   const isTolerated = unexpected <= Math.max(TOLERATED.count, TOLERATED.ratio * operations);
-  const summary = `${found}${isTolerated ? '' : ', too many for a valid run'}: ${shown.join('; ')}`;
+  const verdict = isTolerated ? toleranceText(errors, unexpected) : ', too many for a valid run';
+  const summary = `${found}${verdict}: ${shown.join('; ')}`;
   return { checker: NAME, valid: isTolerated || 'unknown', summary, anomalies: [], stats };
+}
+
+function toleranceText(errors: number, unexpected: number): string {
+  if (unexpected === errors) return ', too few to fail this check';
+  const which = unexpected === 0 ? 'all of them' : `all but ${unexpected}`;
+  return `; this check passes because the client reported ${which} with a known error code`;
 }
 
 function anomalyOf({ message, fs, count, ops }: Group): Anomaly {
