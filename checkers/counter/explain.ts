@@ -87,8 +87,9 @@ export function explainInterval(
   }
   return {
     message:
-      `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before}, ` +
-      `and no combination of adds accounts for the difference`,
+      `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before} ` +
+      `and ${totalText(between, when)}, ` +
+      `which leaves a change of ${remainder} that no other adds explain`,
     steps,
     ops: inOrder(
       [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),
@@ -97,6 +98,12 @@ export function explainInterval(
     rulesOut: ['linearizable'],
     detail: { read: later.value, earlier: earlier.value, remainder, adds: adds.length },
   };
+}
+
+function totalText(acknowledged: readonly Add[], when: string): string {
+  return acknowledged.length === 0
+    ? `no acknowledged add ran entirely ${when}`
+    : `the acknowledged adds ${when} total ${sumOf(acknowledged)}`;
 }
 
 function resultOf(history: History, read: number): string {
