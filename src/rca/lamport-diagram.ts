@@ -91,11 +91,11 @@ interface Invoked {
   readonly value?: unknown;
 }
 
-/** An invocation: `write key 3 21`. */
+/** An invocation: `read key 3`, or `write 21 on key 3`. */
 export function invocationText(
   { f, key, value }: Invoked,
   format: (value: unknown) => string = JSON.stringify,
 ): string {
-  const on = key === undefined ? '' : ` key ${key}`;
-  return `${f}${on}${value === undefined || value === null ? '' : ` ${format(value)}`}`;
+  if (value === undefined || value === null) return key === undefined ? f : `${f} key ${key}`;
+  return `${f} ${format(value)}${key === undefined ? '' : ` on key ${key}`}`;
 }

@@ -28,7 +28,7 @@ it('lists the operations of an anomaly, and the faults and log lines around them
   expect(rows.map(({ text }) => text)).toEqual([
     'kill',
     'leads term 2',
-    'write key 1 7',
+    'write 7 on key 1',
     'ok 7',
     'read key 1 on n3',
     'end of kill',

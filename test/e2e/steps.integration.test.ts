@@ -42,7 +42,7 @@ describe.runIf(hasBrowser())('the step viewer', () => {
     const selected = () => text('.step-list [aria-selected]');
     expect(await selected()).toContain('rename values.tmp to values.json');
     await page.locator('.step-list').press('ArrowLeft');
-    expect(await selected()).toContain('write key 0 7');
+    expect(await selected()).toContain('write 7 on key 0');
     await page.locator('.step-list').press('ArrowDown');
     expect(await text('.step-details dl')).toContain('{"put":"0","value":7}');
     expect(await text('.excerpt mark')).toContain('ask({ put: key');

@@ -87,7 +87,7 @@ it('name the packets of counterfactuals, and are the rows of both runs of the di
     catalog,
   );
   const results = ({ rows }) => rows.filter(({ kind }) => kind === 'result').map(({ text }) => text);
-  expect(results(story)).toEqual(['write key 0 7: ok', 'read key 0: ok null']);
+  expect(results(story)).toEqual(['write 7 on key 0: ok', 'read key 0: ok null']);
   expect(results(twin)).toEqual(['read key 0: ok 7']);
 
   const shrunk = { smallest: reproduction, pairs: [] };
