@@ -138,14 +138,15 @@ function checkCounter(history: History, operations: Operations, findings: Findin
     const expected =
       low === high
         ? `the adds total ${certain}`
-        : `the acknowledged adds total ${certain}, and those of unknown outcome cannot make up the difference of ${value - certain}`;
+        : `the acknowledged adds total ${certain}, ` +
+          `and no combination of those of unknown outcome totals the other ${value - certain}`;
     findings.add('wrong-sum', () => ({
       message: `the final read ${completionsOf(history, [read])(read)} returned ${value}, but ${expected}`,
       steps: [
         `The sum of ${counted(acknowledged.length, 'acknowledged add')} is ${certain}.`,
         amounts.length === 0
           ? 'No add is indeterminate.'
-          : `No subset of the indeterminate adds, ${formatValue(amounts)}, sums to the difference of ${value - certain}.`,
+          : `No subset of the indeterminate adds, ${formatValue(amounts)}, totals ${value - certain}, which is ${value} minus ${certain}.`,
       ],
       ops: [...(adds.length <= LISTED_ADDS_MAX ? adds.sort((a, b) => a - b) : []), read],
       detail: { value, low, high },

@@ -69,7 +69,7 @@ export function explainImpossible(
     ops: [read, ...[...may, ...must].slice(0, LISTED_MAX)],
     claim:
       `a read ${at(read)} returned ${read.value}, but the acknowledged updates total ${acknowledged}, ` +
-      `and those of unknown outcome cannot make up the difference of ${rest}`,
+      `and no combination of those of unknown outcome totals the other ${rest}`,
     steps: [
       ...(last === undefined
         ? []
