@@ -51,10 +51,13 @@ it('credits a start to the fault that stopped the node', () => {
   const summaries = faultSummaries([
     fault('power', 1, 5, { cut: ['n1'], started: [] }),
     fault('kill', 2, 3, { killed: ['n2'], started: ['n1', 'n2'] }),
+    // The heal of `kill` that started this node had no fault to end.
     fault('power', 6, 7, { cut: ['n1'], started: [] }),
+    fault('power', 8, 9, { cut: ['n1'], started: [], failed: ['n1'] }),
+    fault('power', 10, null, { cut: ['n2'] }),
   ]);
   expect(summaries.map(({ text }) => text.split('; ')[1])).toEqual([
-    'cut 2, started 1',
+    'cut 4, started 2, failed 1',
     'killed 1, started 1',
   ]);
 });

@@ -20,3 +20,8 @@ test("a clock's skews at the injection and at the heal give one maximum", () => 
   const evidence = { skewsMs: { n1: 0 }, 'reset.lastSkewsMs': { n1: -9748 } };
   expect(evidenceTotals([{ evidence }])).toEqual([{ what: 'skews up to', value: 9748, unit: 'ms' }]);
 });
+
+it('says what a late crash is', () => {
+  const totals = evidenceTotals([{ evidence: { crashed: ['n1'], crashedLate: ['n2'] } }]);
+  expect(totals.map(({ what }) => what)).toEqual(['crashed', 'crashed without reaching the crash point']);
+});

@@ -51,8 +51,13 @@ export function withStartsCredited(faults: readonly FaultRecord[]): FaultRecord[
     if (!Array.isArray(stopped) || !Array.isArray(evidence.started)) return fault;
     const healsMeanwhile = (other: FaultRecord): boolean =>
       other.untilMs !== null && other.untilMs > atMs && other.untilMs <= (untilMs ?? Infinity);
+    // A complete heal leaves out only the nodes that have been started since, even by a heal of no fault.
+    const isComplete = untilMs !== null && !Object.keys(evidence).some((name) => /(^|\.)failed$/.test(name));
     const started = stopped.filter(
-      (node) => starts(fault, node) || faults.some((other) => healsMeanwhile(other) && starts(other, node)),
+      (node) =>
+        isComplete ||
+        starts(fault, node) ||
+        faults.some((other) => healsMeanwhile(other) && starts(other, node)),
     );
     const others = Object.entries(evidence).filter(([name]) => name === 'started' || !isStart(name));
     return {
@@ -92,6 +97,8 @@ export function obstaclesOf(faults: readonly Pick<FaultRecord, 'evidence'>[]): s
 
 /** `messagesStopped` becomes `messages stopped`. */
 export function nameInWords(name: string): string {
+  // Stored runs have this name, which means nothing to a reader.
+  if (name === 'crashedLate') return 'crashed without reaching the crash point';
   return name.replace(
     /([a-z0-9])([A-Z])/g,
     (_, end: string, start: string) => `${end} ${start.toLowerCase()}`,
