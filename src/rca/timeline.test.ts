@@ -30,7 +30,7 @@ it('lists the operations of an anomaly, and the faults and log lines around them
     'leads term 2',
     'write 7 on key 1',
     'ok 7',
-    'read key 1 on n3',
+    'read key 1 at n3',
     'end of kill',
     'ok null',
   ]);

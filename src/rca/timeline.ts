@@ -71,7 +71,7 @@ function operationRows(history: History, invocation: number): DiagramRow[] {
     value: history.valueAt(invocation),
   };
   const node = history.nodeOf(invocation);
-  const text = `${invocationText(invoked, valueText)}${node === undefined ? '' : ` on ${node}`}`;
+  const text = `${invocationText(invoked, valueText)}${node === undefined ? '' : ` at ${node}`}`;
   const rows = [row('operation', history.timeNsAt(invocation) / 1e6, lanes, text)];
   const completion = history.pairOf(invocation);
   if (completion !== NONE) {
