@@ -165,7 +165,7 @@ describe('a counter with indeterminate updates', () => {
   ])('is invalid if an acknowledged update was %s', (_, value) => {
     const type = 'impossible-count';
     expect(anomaliesOf([...updates, op(1, 'read', value, 200)])).toEqual([
-      expect.stringMatching(`^${type}: .* total 10, and .* the difference of ${value - 10}$`),
+      expect.stringMatching(`^${type}: .* total 10, and .* totals the other ${value - 10}$`),
     ]);
   });
 

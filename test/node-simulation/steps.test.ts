@@ -30,7 +30,7 @@ it('are recorded without changing the run', async () => {
 });
 
 it('show an operation with its node, request and response, but no credentials', () => {
-  const [invoked, result] = shown().filter(({ title }) => title.startsWith('write key 0'));
+  const [invoked, result] = shown().filter(({ title }) => /^write \d+ on key 0/.test(title));
   expect(invoked).toMatchObject({
     lanes: ['process 0', 'gateway-1'],
     body: 'PUT /keys/0 {"value":7}',

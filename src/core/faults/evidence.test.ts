@@ -21,7 +21,7 @@ test("a clock's skews at the injection and at the heal give one maximum", () => 
   expect(evidenceTotals([{ evidence }])).toEqual([{ what: 'skews up to', value: 9748, unit: 'ms' }]);
 });
 
-it('says what a late crash is', () => {
+test('says what a late crash is', () => {
   const totals = evidenceTotals([{ evidence: { crashed: ['n1'], crashedLate: ['n2'] } }]);
   expect(totals.map(({ what }) => what)).toEqual(['crashed', 'crashed without reaching the crash point']);
 });

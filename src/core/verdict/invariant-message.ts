@@ -1,4 +1,4 @@
-/** The message of a violated invariant, and the parts from which the console and conclusions word their own. */
+/** The parts of a violated invariant's message, from which the console and conclusions word their own. */
 import type { Anomaly } from './verdict.ts';
 
 export interface InvariantParts {

@@ -68,7 +68,7 @@ export class MaelstromSystem implements SimSystem {
     this.#command = commandOf(target.maelstrom, kernel.files);
     this.#launcher = new Launchers(kernel, runtimes);
     if (spec.watch !== undefined)
-      this.#launcher.of(NATIVE).watchFunctions?.(spec.watch, this.#command.context.projects ?? []);
+      this.#launcher.watchFunctions(spec.watch, this.#command.context.projects ?? []);
     this.#runtime = this.#launcher.of(NODE_RUNTIME);
     this.gaps = new GapGuard(world, this.#launcher);
     this.#session = new Session(spec, () => world.nowNs);

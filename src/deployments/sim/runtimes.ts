@@ -1,5 +1,6 @@
 /** The runtimes that servers can use in the simulator, and the choice among them. */
 import path from 'node:path';
+import type { FunctionWatch } from '../../core/function-watch.ts';
 import { NATIVE_RUNTIME } from '../../runtimes/native/index.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import type {
@@ -73,6 +74,10 @@ export class Launchers implements Launcher {
 
   get nativeFiles(): string[] {
     return [...this.#launchers.values()].flatMap(({ nativeFiles = [] }) => [...nativeFiles]);
+  }
+
+  watchFunctions(watch: FunctionWatch, projects: readonly string[]): void {
+    this.#launchers.get(NATIVE)?.watchFunctions?.(watch, projects);
   }
 
   refusalsOf(machine: Machine): readonly Refusal[] | undefined {

@@ -127,7 +127,7 @@ export class ServerSystem implements SimSystem {
         return disk?.lines;
       },
     };
-    if (spec.watch !== undefined) launcher.of(NATIVE).watchFunctions?.(spec.watch, this.#host.projects);
+    if (spec.watch !== undefined) launcher.watchFunctions(spec.watch, this.#host.projects);
     const machines = spec.nodes.map((node) => ({
       node,
       host: addressOf(world.machine(node)),

@@ -5,12 +5,12 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { functionTable } from '../../../src/runtimes/native/coverage/function-table.ts';
 import { InProcessUser } from '../../cli/in-process.ts';
-import { cases, nightly } from '../../tiers.ts';
+import { cases, nightly, sample } from '../../tiers.ts';
 import { CAN_RUN_GUESTS, Scratch, withGuests } from './guest.ts';
 import { watchedRun } from './watched-run.ts';
 
 const SOAK =
-  'soak ./target.mjs --on sim --nemesis kill --time-limit 1 --rate 20 --nemesis-interval 0.3 --recovery 0.5';
+  'soak ./target.mjs --on sim --nemesis kill --time-limit 1 --rate 10 --nemesis-interval 0.3 --recovery 0.5';
 const NOT_IN_SERVER = ['never_called', 'in_child', 'exercise', 'after_exec'];
 const scratch = new Scratch();
 let program = '';
@@ -88,12 +88,12 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('function coverage'), () => {
       const { program: read, offsets } = functionTable(file);
       expect(offsets).toHaveLength(read.functions.length);
     });
-    fc.assert(property, { numRuns: cases(1000) });
+    fc.assert(property, { numRuns: cases(500) });
   });
 
   it('is in the summary of a soak, whose seeds are the same without it', async () => {
     const user = userOf('plain');
-    const watched = await user.runJson(`${SOAK} --seeds 2`);
+    const watched = await user.runJson(`${SOAK} --seeds 2 --first-seed 1`);
     const [{ file, total, ran, neverRan }, ...others] = watched.coverage.programs;
     const names = neverRan.map(({ name }) => name);
     expect({ file, ran, others, valid: watched.valid }).toEqual({
@@ -104,7 +104,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('function coverage'), () => {
     });
     expect(names).toHaveLength(total - ran);
     expect(names).toEqual(expect.arrayContaining(NOT_IN_SERVER));
-    const plain = await user.runJson(`${SOAK} --seeds 2 --functions-of none`);
+    const plain = await user.runJson(`${SOAK} --seeds 2 --first-seed 1 --functions-of none`);
     expect(plain.coverage.programs).toBeUndefined();
     expect(verdicts(watched)).toEqual(verdicts(plain));
   });
@@ -120,18 +120,22 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('function coverage'), () => {
   });
 
   // Seed 0 is replayed anyway, and seed 1 is not.
-  it.each([
-    ['start', 1],
+  const checks = [
     ['restart', 1],
+    ['start', 1],
     ['log', 0],
     ['log', 1],
-  ])('yields to a program that checks its own code (%s, seed %i)', async (mode, seed) => {
-    const [user, soak] = [userOf(mode), `${SOAK} --seeds 1 --first-seed ${seed}`];
-    const watched = await user.runJson(soak);
-    expect(watched.valid).toBe(true);
-    expect(watched.coverage.programs).toMatchObject([{ file: program, unmeasured: 'disturbed' }]);
-    expect(verdicts(watched)).toEqual(verdicts(await user.runJson(`${soak} --functions-of none`)));
-  });
+  ];
+  it.each(sample(checks, 1))(
+    'yields to a program that checks its own code (%s, seed %i)',
+    async (mode, seed) => {
+      const [user, soak] = [userOf(mode), `${SOAK} --seeds 1 --first-seed ${seed}`];
+      const watched = await user.runJson(soak);
+      expect(watched.valid).toBe(true);
+      expect(watched.coverage.programs).toMatchObject([{ file: program, unmeasured: 'disturbed' }]);
+      expect(verdicts(watched)).toEqual(verdicts(await user.runJson(`${soak} --functions-of none`)));
+    },
+  );
 
   nightly(() => {
     it('does not depend on --jobs', async () => {

@@ -1,8 +1,8 @@
+/** Runs a command with and without breakpoints, and checks that both runs are the same. */
 import { expect } from 'vitest';
 import { FunctionWatch } from '../../../src/core/function-watch.ts';
 import { inWorld } from './guest.ts';
 
-/** Runs a command with and without breakpoints, and checks that both runs are the same. */
 export function watchedRun(words) {
   const watch = new FunctionWatch({ unreached: {} });
   const [watched, plain] = [watch, undefined].map((each) =>

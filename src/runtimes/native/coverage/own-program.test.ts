@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { isOwnProgram } from './own-program.ts';
 
 it.each([
-  ['/home/a/shop/target/release/shop', true],
-  ['/home/a/go/bin/shop', true],
+  ['/srv/shop/target/release/shop', true],
+  ['/srv/go/bin/shop', true],
   ['/opt/shop/build/server', true],
   ['/usr/src/app/server', true],
   ['/usr/bin/dash', false],

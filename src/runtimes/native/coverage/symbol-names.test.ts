@@ -34,6 +34,6 @@ it.each([
   ['_RNvNtCs1a_3std2io5stdin', undefined],
   ['sqlite3_open', undefined],
 ])('the symbol %s of Rust is named %s', (symbol, name) => {
-  const nameOf = rustNamer('/home/a/.cargo/registry/src/index-1949cf8c/serde_json-1.0.140/src/de.rs');
+  const nameOf = rustNamer('cargo/registry/src/index-1949cf8c/serde_json-1.0.140/src/de.rs');
   expect(nameOf(symbol)).toBe(name);
 });

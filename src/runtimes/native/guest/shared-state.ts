@@ -1,8 +1,8 @@
 /** What the native programs of a world share beyond one incarnation of a node. */
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine } from '../../../sim/process.ts';
-import type { Breakpoints } from '../coverage/breakpoints.ts';
 import type { Segment } from './address-space.ts';
+import type { Breakpoints } from './breakpoints.ts';
 import { FileLocks } from './locks.ts';
 import { FileMirrors } from './mirrors.ts';
 import type { Refusals } from './refusals.ts';

@@ -119,7 +119,7 @@ export class Signals {
   }
 
   /**
-   * A breakpoint has trapped. If the thread had blocked or ignored `SIGTRAP`, the real kernel has unblocked it
+   * A breakpoint has trapped. If the thread had blocked or ignored `SIGTRAP`, the kernel has unblocked it
    * and reset its action. Only a lost handler proves a block; otherwise `SIGILL` shows that all were blocked.
    */
   onHiddenTrap(thread: Thread): void {

@@ -63,8 +63,8 @@ function confine(tracee: Tracee): void {
 }
 
 /**
- * Call after an injected `execve` has succeeded. `random` has the 16 bytes of `AT_RANDOM`. Returns the address
- * of the program's entry point.
+ * Call after an injected `execve` has succeeded. `random` has the 16 bytes of `AT_RANDOM`. Returns the
+ * address of the program's entry point.
  */
 export function prepareImage(tracee: Tracee, random: Uint8Array): number {
   const { memory, registers } = tracee;

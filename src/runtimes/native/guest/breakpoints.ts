@@ -4,12 +4,12 @@
  */
 import path from 'node:path';
 import type { FunctionWatch } from '../../../core/function-watch.ts';
-import type { GuestProcess } from '../guest/process.ts';
-import type { Thread } from '../guest/thread.ts';
+import { functionTable } from '../coverage/function-table.ts';
+import { isOwnProgram } from '../coverage/own-program.ts';
 import { REGISTER } from '../tracer/registers.ts';
 import { PTRACE, type Tracee } from '../tracer/tracee.ts';
-import { functionTable } from './function-table.ts';
-import { isOwnProgram } from './own-program.ts';
+import type { GuestProcess } from './process.ts';
+import type { Thread } from './thread.ts';
 
 const INT3 = 0xcc;
 const WORD = Buffer.alloc(8);
@@ -108,7 +108,7 @@ export class Breakpoints {
     this.#ofProcess.delete(process);
   }
 
-  /** The thread has stopped with `SIGTRAP`. Returns true if a breakpoint did that, and the thread can resume. */
+  /** The thread has stopped with `SIGTRAP`. Returns true if a breakpoint did that, and it can resume. */
   onTrap(thread: Thread): boolean {
     const { process, tracee } = thread;
     const address = tracee.registers.get(REGISTER.rip) - 1;
