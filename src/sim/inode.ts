@@ -32,7 +32,9 @@ interface Damage {
 }
 
 export class Inode {
-  #buffer = NO_BYTES;
+  #buffer: Uint8Array = NO_BYTES;
+  /** The buffer belongs to a disk image, and is copied before its first change. */
+  #isShared = false;
   size = 0;
   /** The number of names that refer to it. */
   links = 0;
@@ -54,6 +56,15 @@ export class Inode {
   writeback: Writeback | null = null;
   /** Writes up to this offset need no more space. */
   reservedEnd = 0;
+
+  /** A durable file with this content, which it never modifies. */
+  static sharing(content: Uint8Array): Inode {
+    const inode = new Inode();
+    inode.#buffer = new Uint8Array(content.buffer, content.byteOffset, content.length);
+    inode.#isShared = true;
+    inode.size = content.length;
+    return inode;
+  }
 
   /** `length` bytes from `offset` on, or as many as there are. */
   content(offset = 0, length = this.size): Uint8Array {
@@ -245,7 +256,7 @@ export class Inode {
   /** Drops the file from the page cache, unless it is dirty. Returns the number of bytes that revert. */
   evict(): number {
     if (this.#unwritten === null || this.#pending.length > 0) return 0;
-    return this.#unwritten.evict(this.#buffer.subarray(0, this.size));
+    return this.#unwritten.evict(this.#writable().subarray(0, this.size));
   }
 
   /** Makes all of the content durable, even that of failed syncs. */
@@ -283,7 +294,7 @@ export class Inode {
     this.#pending = [];
     this.#setSize(size);
     for (const { start, bytes, isWritten } of sectors) {
-      if (start < size) this.#buffer.set(bytes.subarray(0, size - start), start);
+      if (start < size) this.#writable().set(bytes.subarray(0, size - start), start);
       if (isWritten) this.#unwritten?.delete(start, 1);
     }
     this.writeback!.crashed(size);
@@ -308,7 +319,7 @@ export class Inode {
   #undo(change: Pending): void {
     change.after = this.#buffer.slice(change.offset, change.offset + change.length);
     this.#setSize(change.sizeBefore);
-    this.#buffer.set(change.before, change.offset);
+    this.#writable().set(change.before, change.offset);
     this.#lastWriteAt = change.lastWriteBefore;
   }
 
@@ -357,7 +368,7 @@ export class Inode {
     const end = damage === 'flip' ? offset + flipped : this.size;
     const before = this.#buffer.slice(offset, end);
     if (damage === 'truncate') this.#setSize(offset);
-    else for (let at = offset; at < end; at++) this.#buffer[at]! ^= 1 + random.int(255);
+    else for (let at = offset; at < end; at++) this.#writable()[at]! ^= 1 + random.int(255);
     this.#damages.push({ offset, before, after: this.#buffer.slice(offset, Math.min(end, this.size)) });
     return before.length;
   }
@@ -395,15 +406,15 @@ export class Inode {
   #put(offset: number, bytes: Uint8Array): void {
     const end = offset + bytes.length;
     if (end > this.#buffer.length) this.#grow(end);
-    else if (offset > this.size) this.#buffer.fill(0, this.size, offset);
+    else if (offset > this.size) this.#writable().fill(0, this.size, offset);
     if (end > this.size) this.size = end;
-    this.#buffer.set(bytes, offset);
+    this.#writable().set(bytes, offset);
   }
 
   /** Extends with zeros: the buffer may still hold bytes from before a truncation. */
   #setSize(size: number): void {
     if (size > this.#buffer.length) this.#grow(size);
-    else if (size > this.size) this.#buffer.fill(0, this.size, size);
+    else if (size > this.size) this.#writable().fill(0, this.size, size);
     this.size = size;
   }
 
@@ -411,6 +422,13 @@ export class Inode {
     const bigger = new Uint8Array(Math.max(size, this.#buffer.length * 2, CAPACITY_MIN));
     if (this.size > 0) bigger.set(this.#buffer.subarray(0, this.size));
     this.#buffer = bigger;
+    this.#isShared = false;
+  }
+
+  #writable(): Uint8Array {
+    if (this.#isShared) this.#buffer = this.#buffer.slice();
+    this.#isShared = false;
+    return this.#buffer;
   }
 }
 

@@ -8,6 +8,27 @@ const text = (inode: Inode | undefined) => new TextDecoder().decode(inode?.conte
 const bytes = (value: string) => new TextEncoder().encode(value);
 const random = (seed: number) => new KeyedRandom(seed, 'crash').at(0);
 
+it.each([
+  ['a write', (inode) => inode.write(1, bytes('X')), 'aXcd'],
+  ['an append', (inode) => inode.write(4, bytes('e')), 'abcde'],
+  ['a truncation and an extension', (inode) => [inode.resize(1), inode.resize(2)], 'a\0'],
+  ['a write beyond a truncation', (inode) => [inode.resize(1), inode.write(2, bytes('X'))], 'a\0X'],
+])('%s does not change the content that a file shares', (_, change, expected) => {
+  const image = Buffer.from('abcd');
+  const inode = Inode.sharing(image);
+  change(inode);
+  expect([text(inode), image.toString()]).toEqual([expected, 'abcd']);
+});
+
+it('corruption does not change the content that a file shares', () => {
+  const image = Buffer.from('abcd');
+  const inode = Inode.sharing(image);
+  inode.seal();
+  inode.damage('flip', 0, random(1));
+  expect(text(inode)).not.toBe('abcd');
+  expect(image.toString()).toBe('abcd');
+});
+
 describe('a file after a crash', () => {
   it('has lost only the bytes that differ, each once, although whole pages were written', () => {
     const storage = Object.assign(new Storage(), { isStrict: true });

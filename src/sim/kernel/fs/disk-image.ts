@@ -27,9 +27,8 @@ export function restoreImage(tree: FileTree, storage: Storage, image: DiskImage)
   const fill = (entry: Entry, from: DiskImage): Entry => {
     tree.attributes(entry).mode = from.mode;
     if ('content' in from && from.isFifo === true) tree.attributes(entry).device = 'fifo';
-    if ('content' in from) (entry as Inode).write(0, from.content);
     for (const [name, each] of 'entries' in from ? from.entries : []) {
-      if (!restored.has(each)) restored.set(each, fill(emptyEntry(each), each));
+      if (!restored.has(each)) restored.set(each, fill(entryOf(each), each));
       storage.link({ directory: entry as Directory, name }, restored.get(each)!);
     }
     return entry;
@@ -40,7 +39,7 @@ export function restoreImage(tree: FileTree, storage: Storage, image: DiskImage)
   storage.isInitialized = true;
 }
 
-function emptyEntry(image: DiskImage): Entry {
+function entryOf(image: DiskImage): Entry {
   if ('target' in image) return new Symlink(image.target);
-  return 'content' in image ? new Inode() : new Directory();
+  return 'content' in image ? Inode.sharing(image.content) : new Directory();
 }
