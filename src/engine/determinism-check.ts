@@ -21,6 +21,24 @@ export function needsReplay(outcome: RunOutcome, { signal, recordTrace = false }
   return recordTrace || outcome.valid === false;
 }
 
+/**
+ * Replays a run if it needs that. A run that has repeated the trace hash `earlierHash` is a replay itself, and
+ * one that has not is replayed only to name the first event that differs.
+ */
+export async function replayOf(
+  outcome: RunOutcome,
+  request: Request,
+  earlierHash: string | null = null,
+  onReplay?: () => void,
+): Promise<Replayed | null> {
+  if (earlierHash !== null && outcome.trace?.hash === earlierHash) return { same: true };
+  if (!needsReplay(outcome, earlierHash === null ? request : { ...request, recordTrace: true })) return null;
+  onReplay?.();
+  const replayed = await checkReplay(outcome, request);
+  if (earlierHash === null || replayed?.same !== true) return replayed;
+  return { same: false, difference: `the trace hash was ${earlierHash}, and then ${outcome.trace!.hash}` };
+}
+
 /** Null if it was interrupted. */
 export async function checkReplay(outcome: RunOutcome, request: Request): Promise<Replayed | null> {
   if (request.recordTrace === true) return compareTraces(outcome, request);

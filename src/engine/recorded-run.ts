@@ -14,7 +14,7 @@ import { RunWriter } from '../store/run-writer.ts';
 import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';
 import type { Context, Position, RunTracker } from './context.ts';
-import { checkReplay, needsReplay } from './determinism-check.ts';
+import { replayOf } from './determinism-check.ts';
 import { renderReport } from './report.ts';
 import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
@@ -35,7 +35,7 @@ export interface RecordingRequest extends Recording {
   readonly plan?: Plan;
   readonly inherited?: Partial<RunEvidence>;
   readonly position?: Position | undefined;
-  /** The trace hash of an earlier run that is known to replay, which this one then need not prove. */
+  /** The trace hash of an earlier run of the same request. This run is then the replay of that one. */
   readonly replayedHash?: string | null;
 }
 
@@ -71,7 +71,7 @@ interface Destination {
 }
 
 async function record(
-  { scenario, plan, inherited = {}, verify = false, report, replayedHash }: RecordingRequest,
+  { scenario, plan, inherited = {}, verify = false, report, replayedHash = null }: RecordingRequest,
   { writer, tracker, startedAt }: Destination,
   context: Context,
 ): Promise<RecordedSeed> {
@@ -103,10 +103,7 @@ async function record(
     }
   };
   const hasPlan = store(() => writer.file(FILES.plan, `${JSON.stringify(planOfRun(outcome, scenario))}\n`));
-  const isProven = outcome.trace !== undefined && outcome.trace.hash === replayedHash;
-  const mustReplay = !isProven && needsReplay(outcome, request);
-  if (mustReplay) tracker.phase('replaying');
-  const replayed = mustReplay ? await checkReplay(outcome, request) : isProven ? { same: true } : null;
+  const replayed = await replayOf(outcome, request, replayedHash, () => tracker.phase('replaying'));
   const result = await resultOf({ scenario, outcome, startedAt, wallMs, replayed });
   const isStored = hasPlan && store(() => writer.result(result));
   const recorded = { dir: writer.dir, result, replayed, seed: seedResultOf(scenario, outcome, replayed) };

@@ -1,11 +1,12 @@
 /**
  * Runs many seeds of one target. Simulated seeds are not stored, except the first invalid one, which is run
- * again with recording. Real runs cannot be repeated, so they run one at a time and all are stored. An
- * unknown seed does not stop the soak, unless the system never starts.
+ * again with recording, and that run is also its replay. Real runs cannot be repeated, so they run one at a
+ * time and all are stored. An unknown seed does not stop the soak, unless the system never starts.
  */
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
+import { reasoned } from '../core/verdict/reason.ts';
 import { assemble } from '../run/assemble.ts';
 import type { ScenarioInput } from '../run/resolve.ts';
 import { traitsOf } from '../target/kinds.ts';
@@ -80,6 +81,7 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
       jobs: subject.hasCodeCoverage ? coverage.programs.watching(jobs, request.functionsOf) : jobs,
       execution,
       shortens: open === 'sampled' && isTimeLimitOpen(input),
+      storesFailure: !request.keepGoing,
       ...(tracker && { tracker }),
       ...(deadline && { deadline }),
       storing: {
@@ -87,7 +89,10 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
         seed: () => (signal.aborted ? undefined : firstInvalid()),
         onStored(run) {
           const failed = firstInvalid()!;
-          if (isSameRun(failed, run, context)) runs.set(failed.seed, run);
+          // An interrupted rerun is not the failure, and must not be shown in its place.
+          if (signal.aborted && run.result.traceHash !== failed.traceHash) return;
+          runs.set(failed.seed, run);
+          results[results.indexOf(failed)] = confirmedBy(run, failed);
         },
       },
       onOutcome(outcome, job) {
@@ -186,11 +191,9 @@ function limitsOf({ seeds, budgetMs }: SoakRequest): Parameters<Context['observe
   return { seeds: seeds === Infinity ? null : seeds, budgetMs: budgetMs ?? null };
 }
 
-function isSameRun(failed: SeedResult, { result }: RecordedRun, { signal, observer }: Context): boolean {
-  if (result.traceHash === failed.traceHash) return true;
-  // An interrupted rerun is not the failure, and must not be shown in its place.
-  if (signal.aborted) return false;
-  const hashes = `trace hash ${failed.traceHash} in the soak, ${result.traceHash} now`;
-  observer.note(`faultline: seed ${failed.seed} does not replay: ${hashes}`);
-  return true;
+/** The stored run is the replay of the seed, whose failure counts only if the two are the same. */
+function confirmedBy({ result, replayed }: RecordedRun, failed: SeedResult): SeedResult {
+  const noReplay = (result.causes ?? []).filter(({ code }) => code === 'no-replay');
+  const verdict = noReplay.length > 0 && reasoned([...noReplay, ...(failed.causes ?? [])]);
+  return { ...failed, ...verdict, verified: replayed?.same === true };
 }

@@ -157,6 +157,14 @@ describe('a soak', () => {
     expect(soaked).toMatchObject({ valid, results: [{ scenario: { recoveryS: periods.at(-1) } }] });
   });
 
+  it('runs a failure twice, and the stored run is its replay', async () => {
+    const { events, results } = await cutOff({ when: () => false }, (context) =>
+      soakOf(context, { fate: 'wrong' }),
+    );
+    expect(checksIn(events)).toHaveLength(2);
+    expect(results).toMatchObject([{ valid: false, verified: true }]);
+  });
+
   it('finishes a seed that has an anomaly when the budget ends in its first run', async () => {
     const cut = { by: 'budget', when: ({ kind }) => kind === 'load' };
     const { events, results, failure } = await cutOff(cut, (context) => soakOf(context, { fate: 'wrong' }));

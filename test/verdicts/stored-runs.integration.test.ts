@@ -119,3 +119,12 @@ it('an unknown run of an older release stays unknown', async () => {
   for (const command of ['check', 'replay'])
     expect(codesOf(await user.runJson(`${command} ${name}`)), command).toContain('idle-trigger');
 });
+
+it('a soak is unknown if the stored run differs from the seed that failed', async () => {
+  const crash = "env.log({ name: 'run ' + ++runs }); throw new Error('crash');";
+  const user = serviceUser({ 'drifting.mjs': `let runs = 0;\n${register(crash)}` });
+  const { valid, seeds } = await user.runJson(`soak ./drifting.mjs ${SHORT} --nemesis none --seeds 3 -j 1`);
+  expect(valid).toBe('unknown');
+  expect(seeds).toMatchObject([{ valid: 'unknown', verified: false }]);
+  expect(seeds[0].reasons[0]).toMatch(/^the run does not replay: event \d+ differs/);
+});

@@ -16,7 +16,13 @@ import { deserializeError, type SerializedError } from '../pool/serialized-error
 import { WorkerPool } from '../pool/worker-pool.ts';
 import { type Recording, type RecordingRequest, recordedRun, storeFailure } from '../recorded-run.ts';
 import { OutstandingSeeds, type UntimedOutcome } from './outstanding-seeds.ts';
-import { type Provisional, type SeedSpec, scenarioOf, type UnrecordedSeed } from './seed.ts';
+import {
+  type FailureOptions,
+  type Provisional,
+  type SeedSpec,
+  scenarioOf,
+  type UnrecordedSeed,
+} from './seed.ts';
 import type { ReachedState } from './state-coverage.ts';
 
 const EXTENSION = path.extname(fileURLToPath(import.meta.url));
@@ -84,14 +90,13 @@ export interface StoreOutcome {
   readonly notes: readonly string[];
 }
 
-export interface SeedLoop<Job extends SeedJob> {
+/** The `FailureOptions` apply to seeds that are not recorded. */
+export interface SeedLoop<Job extends SeedJob> extends FailureOptions {
   /** Consumed lazily: a job may depend on the outcomes so far. */
   readonly jobs: Iterable<Job | typeof WAIT>;
   readonly execution: Execution;
   /** No seed starts after this signal. Simulated seeds in flight are dropped, unless they have failed. */
   readonly deadline?: AbortSignal;
-  /** See `SeedOptions`. It applies to seeds that are not recorded. */
-  readonly shortens?: boolean;
   readonly tracker?: SeedTracker;
   readonly storing?: Storing;
   /** Returns true to stop. What the seeds in flight have found by then may still be delivered. */
@@ -110,12 +115,11 @@ export async function runSeeds<Job extends SeedJob>(loop: SeedLoop<Job>, context
 function storeRequest(storing: Storing | undefined): RecordingRequest | undefined {
   const failed = storing?.seed();
   if (failed === undefined) return undefined;
-  const replayedHash = failed.verified ? failed.traceHash : null;
-  return { scenario: failed.scenario, ...storing!.recording, replayedHash };
+  return { scenario: failed.scenario, ...storing!.recording, replayedHash: failed.traceHash };
 }
 
 async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: Context): Promise<void> {
-  const { execution, deadline, tracker, shortens } = loop;
+  const { execution, deadline, tracker, shortens, storesFailure } = loop;
   const recording = execution.kind === 'recorded' ? execution.recording : null;
   const outstanding = new OutstandingSeeds<Job>(context.clock, tracker);
   for (const job of loop.jobs) {
@@ -123,7 +127,10 @@ async function runInProcess<Job extends SeedJob>(loop: SeedLoop<Job>, context: C
     assert(job !== WAIT, 'no outcome is outstanding');
     outstanding.start(job);
     const onProvisional = (provisional: Provisional): void => outstanding.update(job, provisional);
-    outstanding.finish(job, await runHere({ ...job, shortens }, recording, onProvisional, context));
+    outstanding.finish(
+      job,
+      await runHere({ ...job, shortens, storesFailure }, recording, onProvisional, context),
+    );
     if (loop.onOutcome(outstanding.take(job)!, job)) return;
   }
 }
@@ -203,11 +210,11 @@ async function runInWorkers<Job extends SeedJob>(
 
 /** The pool takes a job at the moment that it starts it. */
 function* startedJobs<Job extends SeedJob>(
-  { jobs, shortens }: SeedLoop<Job>,
+  { jobs, shortens, storesFailure }: SeedLoop<Job>,
   outstanding: OutstandingSeeds<Job>,
 ): Generator<Job | typeof WAIT> {
   for (const next of jobs) {
-    const job = next === WAIT ? WAIT : { ...next, shortens };
+    const job = next === WAIT ? WAIT : { ...next, shortens, storesFailure };
     if (job !== WAIT) outstanding.start(job);
     yield job;
   }

@@ -15,7 +15,7 @@ import { metricsOf } from '../../views/metrics.ts';
 import { probesOf } from '../../views/probes.ts';
 import { anomaliesOf, type Replayed, type SeedResult } from '../../views/seed.ts';
 import { faultCoverageOf } from '../coverage/fault-coverage.ts';
-import { afterReplay, checkReplay, needsReplay } from '../determinism-check.ts';
+import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { sampleScenario } from '../search/sampler.ts';
@@ -83,6 +83,8 @@ export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder' | 'w
   readonly deadline?: AbortSignal;
   /** Report a failure with a lower time limit, if it does not need the whole. */
   readonly shortens?: boolean | undefined;
+  /** Do not replay a failure: the caller will store it, and that run is the replay. */
+  readonly storesFailure?: boolean | undefined;
   onProvisional?(provisional: Provisional): void;
 }
 
@@ -131,6 +133,10 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     return { ...(await checked(outcome, { ...last, signal: withinBudget })), seed };
   announce(seedResultOf(outcome.scenario, outcome, null), outcome);
   const shorter = options.shortens ? await shorterRun(outcome, { catalog, signal }) : undefined;
+  const failed = shorter ?? outcome;
+  // Breakpoints may have caused the failure, and only a run without them can show that.
+  const isWatched = (options.watch?.programs.length ?? 0) > 0;
+  if (options.storesFailure && !isWatched) return { ...seedResultOf(failed.scenario, failed, null), seed };
   if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
   return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
 }
@@ -169,7 +175,9 @@ async function runRegression(
   return overAll(await checked(outcome, { ...shown, catalog, signal }));
 }
 
-export interface UnrecordedSeed extends Pick<SeedOptions, 'shortens'> {
+export type FailureOptions = Pick<SeedOptions, 'shortens' | 'storesFailure'>;
+
+export interface UnrecordedSeed extends FailureOptions {
   readonly spec: SeedSpec;
   /** Collect the states that the run reaches. */
   readonly coverage?: boolean;
@@ -178,11 +186,11 @@ export interface UnrecordedSeed extends Pick<SeedOptions, 'shortens'> {
 }
 
 export async function runUnrecorded(
-  { spec, coverage = false, shortens }: UnrecordedSeed,
+  { spec, coverage = false, shortens, storesFailure }: UnrecordedSeed,
   options: SeedOptions,
 ): Promise<{ readonly result: SeedResult; readonly states?: readonly ReachedState[] }> {
   const recorder = coverage ? new StateCoverage() : null;
-  const result = await runSeed(spec, { ...options, shortens, ...(recorder && { recorder }) });
+  const result = await runSeed(spec, { ...options, shortens, storesFailure, ...(recorder && { recorder }) });
   recorder?.addCode(result.coverage?.code ?? []);
   return { result, ...(recorder && { states: recorder.states }) };
 }
@@ -194,8 +202,7 @@ export async function checkedRun(request: RunRequest): Promise<SeedResult> {
 
 async function checked(outcome: RunOutcome, request: RunRequest): Promise<SeedResult> {
   const { recorder: _, ...unobserved } = request;
-  const replayed = needsReplay(outcome, request) ? await checkReplay(outcome, unobserved) : null;
-  return seedResultOf(request.scenario, outcome, replayed);
+  return seedResultOf(request.scenario, outcome, await replayOf(outcome, unobserved));
 }
 
 export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: Replayed | null): SeedResult {

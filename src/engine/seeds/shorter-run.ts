@@ -13,8 +13,9 @@ import { finalAnomaliesOf } from './final-anomalies.ts';
 
 /** With a time limit of fewer nemesis intervals, the schedule moves the first faults. */
 const INTERVALS_MIN = 4;
-/** The extra run pays off only if it has at most this share of the time limit. */
+/** The extra run pays off only if it has at most this share of the time limit, and saves this much of it. */
 const TIME_LIMIT_RATIO_MAX = 0.5;
+const SAVED_S_MIN = 4;
 const NS_PER_S = 1e9;
 
 export function isTimeLimitOpen({ timeLimitS, quiet, rotates, schedule }: ScenarioInput): boolean {
@@ -38,7 +39,8 @@ export async function shorterRun(
   const neededS = (Math.max(...firstProofsNs) - history.timeNsAt(0)) / NS_PER_S;
   const scheduleS = scenario.nemeses.length === 0 ? 0 : INTERVALS_MIN * scenario.nemesisIntervalS;
   const timeLimitS = Math.ceil(Math.max(1, neededS, scheduleS));
-  if (timeLimitS > TIME_LIMIT_RATIO_MAX * scenario.timeLimitS) return undefined;
+  const limitSMax = Math.min(TIME_LIMIT_RATIO_MAX * scenario.timeLimitS, scenario.timeLimitS - SAVED_S_MIN);
+  if (timeLimitS > limitSMax) return undefined;
   const shorter = await run({ ...options, scenario: { ...scenario, timeLimitS } });
   const isSame = shorter.valid === false && kindsOf(shorter).join() === kinds.join();
   return isSame && !options.signal.aborted && shorter.durationMs < failed.durationMs ? shorter : undefined;
