@@ -7,7 +7,7 @@ import { EPOCH_S } from './clock.ts';
 import { interfacesOf } from './interfaces.ts';
 import type { GuestMachine } from './machine.ts';
 import type { ProcDirectory, ProcEntries } from './proc-nodes.ts';
-import { constants, directory, file, lines, link } from './proc-nodes.ts';
+import { constants, directory, entryOf, file, fixedDirectory, lines, link } from './proc-nodes.ts';
 import { processDirectory, threadDirectory } from './proc-process.ts';
 import type { GuestProcess } from './process.ts';
 
@@ -123,13 +123,17 @@ function machineEntries(process: GuestProcess): ProcEntries {
 
 export function procDirectory(process: GuestProcess): ProcDirectory {
   const all = (): GuestProcess[] => [...process.machine.processes.values()];
+  const ofMachine = fixedDirectory(() => machineEntries(process));
   return {
     type: 'directory',
     entries: () => ({
-      ...machineEntries(process),
+      ...ofMachine.entries(),
       ...Object.fromEntries(all().map((each) => [each.pid, processDirectory(each)])),
     }),
-    unlisted(name) {
+    find(name) {
+      if (!/^\d+$/.test(name)) return entryOf(ofMachine, name);
+      const named = all().find(({ pid }) => `${pid}` === name);
+      if (named !== undefined) return processDirectory(named);
       const thread = all()
         .flatMap(({ threads }) => threads)
         .find(({ id }) => `${id}` === name);

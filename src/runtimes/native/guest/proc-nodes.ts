@@ -18,8 +18,8 @@ export interface ProcLink {
 export interface ProcDirectory {
   readonly type: 'directory';
   readonly entries: () => ProcEntries;
-  /** Finds the entries that it does not list. */
-  readonly unlisted?: (name: string) => ProcNode | undefined;
+  /** Finds an entry without listing the others. It may find entries that are not listed. */
+  readonly find?: (name: string) => ProcNode | undefined;
 }
 
 export type ProcNode = ProcFile | ProcLink | ProcDirectory;
@@ -41,6 +41,21 @@ export function directory(entries: () => ProcEntries): ProcDirectory {
   return { type: 'directory', entries };
 }
 
+/** A directory whose names never change. Servers poll such files, so the entries are made only once. */
+export function fixedDirectory(make: () => ProcEntries): ProcDirectory {
+  let entries: ProcEntries | undefined;
+  return directory(() => {
+    entries ??= make();
+    return entries;
+  });
+}
+
+export function entryOf(parent: ProcDirectory, name: string): ProcNode | undefined {
+  if (parent.find !== undefined) return parent.find(name);
+  const entries = parent.entries();
+  return Object.hasOwn(entries, name) ? entries[name] : undefined;
+}
+
 export interface Constants {
   readonly [name: string]: string | number | ProcNode | Constants;
 }
@@ -51,7 +66,7 @@ export function constants(values: Constants): ProcDirectory {
     if (typeof value !== 'object') return file(() => lines(value));
     return isNode(value) ? value : constants(value);
   };
-  return directory(() =>
+  return fixedDirectory(() =>
     Object.fromEntries(Object.entries(values).map(([name, each]) => [name, nodeOf(each)])),
   );
 }

@@ -7,6 +7,7 @@ import { mountInfo, mountTable } from './proc-mounts.ts';
 import {
   directory,
   file,
+  fixedDirectory,
   lines,
   link,
   type ProcDirectory,
@@ -53,7 +54,7 @@ function stat(thread: Thread, cpuNs: number): string {
     ...[Math.floor(cpuNs / TICK_NS), 0, 0, 0, 20, 0],
     ...[Math.max(1, threads.length), 0, Math.floor(startNs / TICK_NS), RESIDENT_BYTES, RESIDENT_PAGES],
   ];
-  return lines(Array.from({ length: STAT_FIELDS }, (_, i) => fields[i] ?? 0).join(' '));
+  return lines(fields.join(' ') + ' 0'.repeat(STAT_FIELDS - fields.length));
 }
 
 function status(thread: Thread): string {
@@ -169,12 +170,19 @@ export function threadDirectory(thread: Thread): ProcDirectory {
   return directory(() => entriesOf(thread, () => thread.cpu.nowNs()));
 }
 
+/** By the first thread of each process. */
+const PROCESS_DIRECTORIES = new WeakMap<Thread, ProcDirectory>();
+
 export function processDirectory(process: GuestProcess): ProcDirectory {
-  const { firstThread, threads, cpu } = process;
-  return directory(() => ({
-    ...entriesOf(firstThread, () => cpu.nowNs()),
-    task: directory(() =>
-      Object.fromEntries([firstThread, ...threads].map((each) => [each.id, threadDirectory(each)])),
-    ),
-  }));
+  const { firstThread } = process;
+  const found =
+    PROCESS_DIRECTORIES.get(firstThread) ??
+    fixedDirectory(() => ({
+      ...entriesOf(firstThread, () => process.cpu.nowNs()),
+      task: directory(() =>
+        Object.fromEntries([firstThread, ...process.threads].map((each) => [each.id, threadDirectory(each)])),
+      ),
+    }));
+  PROCESS_DIRECTORIES.set(firstThread, found);
+  return found;
 }

@@ -8,7 +8,7 @@ import { OpenFile } from '../../../sim/kernel/fs/descriptor-calls.ts';
 import { OPEN } from '../abi/constants.ts';
 import type { Located } from './guest-files.ts';
 import { procDirectory, sysDirectory } from './proc-machine.ts';
-import { directory, type ProcNode } from './proc-nodes.ts';
+import { entryOf, fixedDirectory, type ProcNode } from './proc-nodes.ts';
 import type { GuestProcess } from './process.ts';
 
 const INSIDE = /^\/+(proc|sys|dev\/fd)(\/|$)/;
@@ -35,23 +35,22 @@ export function isProcEntry(entry: Entry): boolean {
 
 function childOf({ node }: Step, name: string): ProcNode {
   if (node.type !== 'directory') fail('ENOTDIR');
-  const entries = node.entries();
-  return (Object.hasOwn(entries, name) ? entries[name] : node.unlisted?.(name)) ?? fail('ENOENT');
+  return entryOf(node, name) ?? fail('ENOENT');
 }
 
 export class ProcTree {
   readonly #process: GuestProcess;
+  readonly #root: ProcNode;
 
   constructor(process: GuestProcess) {
     this.#process = process;
+    this.#root = fixedDirectory(() => ({ proc: procDirectory(process), sys: sysDirectory(process) }));
   }
 
   /** Returns a path if `path` leads out of these directories. A last link to a descriptor is not followed. */
   #walk(path: string, follow: boolean): Step | string {
     if (!isProcPath(path)) return path;
-    const process = this.#process;
-    const root = directory(() => ({ proc: procDirectory(process), sys: sysDirectory(process) }));
-    const steps: Step[] = [{ node: root, path: '' }];
+    const steps: Step[] = [{ node: this.#root, path: '' }];
     const names = path.replace(DESCRIPTORS, '/proc/self/fd').split('/');
     for (let name = names.shift(); name !== undefined; name = names.shift()) {
       if (name === '' || name === '.') continue;
