@@ -7,6 +7,7 @@ import type { Client } from './client.ts';
 import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
+import type { StepFault } from './faults/protocol-step.ts';
 import type { TriggerSource } from './faults/trigger.ts';
 import type { HostLookup } from './fingerprint.ts';
 import type { NewOp } from './history/history.ts';
@@ -32,6 +33,8 @@ export type Capability =
   | 'net.clients'
   | 'net.ports'
   | 'net.late-duplicates'
+  // Faults can wait for one kind of request or reply.
+  | 'net.steps'
   | 'client.disconnect'
   | 'process.kill'
   | 'process.pause'
@@ -130,6 +133,14 @@ export interface ConnectionFaults {
    * never finds out. Counts 0, unless `drop` found no connection and has taken the next one instead.
    */
   stopDrops(): MaybePromise<Effect>;
+}
+
+/** Faults that wait for one kind of request or reply. `ClusterView.steps` lists those that have occurred. */
+export interface StepFaults {
+  /** Counts 0, because the step has not occurred yet. */
+  arm(fault: StepFault): MaybePromise<Effect>;
+  /** Ends all step faults. The evidence `byFault` has the effect of each, in the order of their arming. */
+  heal(): MaybePromise<Effect>;
 }
 
 /** The resolver reports a temporary failure, denies that the name exists, or does not respond. */
@@ -318,6 +329,7 @@ export interface FailpointFaults {
 export interface Faults {
   readonly net?: NetFaults;
   readonly connections?: ConnectionFaults;
+  readonly steps?: StepFaults;
   readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;
   readonly deploys?: DeployFaults;
@@ -413,6 +425,8 @@ export interface Cluster {
   lastWords?(): readonly string[];
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
+  /** The pairs of simulated servers that have exchanged data. */
+  usedLinks?(): readonly (readonly [NodeId, NodeId])[];
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
   /** The real paths that simulated programs have looked up. */

@@ -2,6 +2,7 @@
  * What a generator sees when it is asked for the next operation: the time, the free threads, a view of the
  * cluster, and randomness that depends only on the seed and the number of operations so far.
  */
+import type { ProtocolStep } from './faults/protocol-step.ts';
 import type { NodeId } from './node.ts';
 import type { Random } from './random.ts';
 
@@ -27,6 +28,8 @@ export interface NodeView {
 /** The last known state of the nodes, from which nemesis generators choose their victims. */
 export interface ClusterView {
   readonly nodes: readonly NodeView[];
+  /** In a run with step faults: the kinds of requests that have occurred under load so far. */
+  readonly steps?: readonly ProtocolStep[] | undefined;
 }
 
 export interface Context {

@@ -32,7 +32,7 @@ const CAPABILITIES: readonly Capability[] = [
 ];
 
 /** Programs on `Env` exchange messages, and have no connections, ports or names. */
-const OF_CONNECTIONS: readonly Capability[] = ['net.reset', 'net.drop', 'net.dns', 'net.ports'];
+const OF_CONNECTIONS: readonly Capability[] = ['net.reset', 'net.drop', 'net.dns', 'net.ports', 'net.steps'];
 
 const sim: Deployment = {
   name: SIMULATOR,

@@ -55,6 +55,8 @@ export class Link {
   #cutPorts: number[] = [];
   /** Extra latency from the distance between the two ends. */
   distanceMs = 0;
+  /** Set once a program has sent data over it. */
+  hasCarriedData = false;
   /** Messages blocked since the link was cut. */
   stopped = 0;
   /** Messages held until the link is healed. */

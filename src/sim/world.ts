@@ -376,6 +376,7 @@ export class SimWorld {
     const number = from.storage === null || to.storage === null ? null : this.#sentCount++;
     const override = number === null ? NO_OVERRIDE : this.#whatIf.overrideOf(number);
     const link = this.link(from, to);
+    if (packet.isControl !== true) link.hasCarriedData = true;
     const isLost = override.isLost || packet.isDropped === true || to.power === 'off';
     const arrivalNs = isLost ? LOST : link.packetArrivalNs(this.nowNs, packet, override);
     if (arrivalNs !== LOST) {

@@ -28,6 +28,7 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
     power: 'a power failure',
     reset: 'a connection reset',
     restart: 'a graceful restart',
+    step: 'a fault at one request or reply',
     upgrade: 'a rolling upgrade',
   }),
 );

@@ -16,6 +16,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.partition': true,
   'net.shape': true,
   'net.reset': true,
+  'net.steps': true,
   'net.drop': true,
   'net.dns': true,
   'net.clients': true,

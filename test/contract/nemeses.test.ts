@@ -23,6 +23,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.dns': true,
   'net.clients': true,
   'net.ports': true,
+  'net.steps': true,
   'net.late-duplicates': true,
   'client.disconnect': true,
   'process.kill': true,

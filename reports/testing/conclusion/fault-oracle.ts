@@ -29,6 +29,7 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   power: /lost power/,
   reset: /were reset/,
   restart: /shut down/,
+  step: /connection reset|was delayed|a pause of|was killed/,
   upgrade: /upgrade|rollback/,
   watch: /watch events/,
 };

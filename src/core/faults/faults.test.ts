@@ -36,6 +36,26 @@ function opsOf(step: Step): NewOp[] {
 }
 
 describe('faultsOf', () => {
+  it('gives each fault its own effect, if the heal lists one for each', () => {
+    const byFault = [
+      { count: 0, evidence: {} },
+      { count: 2, evidence: { held: 2 } },
+    ];
+    const history = historyOf([
+      { f: 'cut', atMs: 10, nodes: ['n1'] },
+      { f: 'cut', atMs: 20, nodes: ['n1'] },
+      { f: 'mend', atMs: 30, count: 2, evidence: { byFault } },
+    ]);
+    const effects = faultsOf(history, [PARTITION]).map(({ effectCount, evidence }) => [
+      effectCount,
+      evidence,
+    ]);
+    expect(effects).toEqual([
+      [0, {}],
+      [2, { held: 2 }],
+    ]);
+  });
+
   it('counts a heal that ends several faults once, also if the first had no effect', () => {
     const history = historyOf([
       { f: 'kill', atMs: 10, nodes: ['n1'], evidence: { killed: [] } },

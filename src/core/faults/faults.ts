@@ -50,7 +50,7 @@ const NS_PER_MS = 1e6;
  *
  * The counts of injection and heal are added up, so a nemesis must count only what proves an effect.
  * Cutting a link counts 0, and its heal counts the dropped messages; restarting a killed node counts 0. A
- * heal that ends several faults proves all of them.
+ * heal that ends several faults proves all of them, unless its evidence `byFault` has an effect for each.
  */
 export function faultsOf(history: History, nemeses: readonly FaultSource[]): FaultRecord[] {
   const beginnings = new Map<string, FaultSource>();
@@ -111,7 +111,10 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
 
 function end(history: History, completion: number, drafts: readonly Draft[], begins: ReadonlySet<string>) {
   const f = history.fAt(completion);
-  const { nodes, count, evidence } = outcomeOf(history.valueAt(completion));
+  const heal = outcomeOf(history.valueAt(completion));
+  const { nodes } = heal;
+  const { byFault, ...shared } = heal.evidence;
+  const own: Outcome[] = Array.isArray(byFault) ? byFault.map((effect) => outcomeOf({ effect })) : [];
   // Totals cover the faults that took effect, so the first of those accounts for the heal.
   let isAccounted = false;
   for (const draft of drafts) {
@@ -122,9 +125,10 @@ function end(history: History, completion: number, drafts: readonly Draft[], beg
         : nodes.filter((node) => draft.left.has(node));
     if (ended.length === 0 && draft.nodes.length > 0) continue;
     for (const node of ended) draft.left.delete(node);
+    const { count, evidence } = own.shift() ?? { count: heal.count, evidence: {} };
     draft.effectCount += count;
-    const before = draft.evidence;
-    draft.evidence = merged(before, evidence, f);
+    const before = { ...draft.evidence, ...evidence };
+    draft.evidence = merged(before, shared, f);
     const added = Object.keys(draft.evidence).filter((name) => !(name in before));
     if (isAccounted && added.length > 0)
       draft.repeatedEvidence = [...(draft.repeatedEvidence ?? []), ...added];

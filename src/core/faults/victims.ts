@@ -68,6 +68,9 @@ export function restrictedView(view: ClusterView, eligible: readonly NodeId[]): 
         eligible.includes(node.id) ? node : { ...node, isSpared: true as const },
       );
     },
+    get steps() {
+      return view.steps;
+    },
   };
 }
 

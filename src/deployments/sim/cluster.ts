@@ -84,7 +84,10 @@ export class SimCluster implements Cluster {
         ...system.versions?.viewOf(node),
         ...system.supervisor?.viewOf(node),
       }));
-    this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
+    this.view = Object.defineProperties({} as ClusterView, {
+      nodes: { get: nodeViews, enumerable: true },
+      steps: { get: () => system.stepWatcher?.steps },
+    });
     const deploys = new SimDeployFaults(this.world, system, this.view);
     const own = simFaults(this.world, booter);
     const watched = spec.needs?.includes('disk.full') ? this.#lateExits.watch(own) : own;
@@ -135,6 +138,14 @@ export class SimCluster implements Cluster {
     return this.#system.codeCoverage?.() ?? [];
   }
 
+  usedLinks(): readonly (readonly [NodeId, NodeId])[] {
+    const hasSent = (from: NodeId, to: NodeId): boolean =>
+      this.world.machine(from).links[this.world.machine(to).index]?.hasCarriedData === true;
+    return this.nodes
+      .flatMap((first, i) => this.nodes.slice(i + 1).map((second) => [first, second] as const))
+      .filter(([first, second]) => hasSent(first, second) || hasSent(second, first));
+  }
+
   nativeFiles(): readonly string[] {
     return this.#system.nativeFiles?.() ?? [];
   }
@@ -182,6 +193,7 @@ export class SimCluster implements Cluster {
     this.faults.net.unshape?.();
     this.faults.connections?.stopResets();
     this.faults.connections?.stopDrops();
+    this.faults.steps?.heal();
     this.faults.dns?.heal(this.nodes);
     this.faults.process.resume?.(this.nodes);
     this.faults.clock.reset();

@@ -137,7 +137,9 @@ class SimClockFaults implements ClockFaults {
 }
 
 export interface SimFaults
-  extends Required<Omit<Faults, 'deploys' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns'>> {
+  extends Required<
+    Omit<Faults, 'deploys' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns' | 'steps'>
+  > {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;
 }

@@ -21,6 +21,7 @@ import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
 import { Kernel } from '../../sim/kernel/kernel.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
+import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import {
   clientNodesOf,
@@ -51,6 +52,7 @@ import { Launchers, type LoadedRuntimes, NATIVE } from './runtimes.ts';
 import { SimServer, type SimServerHost } from './server.ts';
 import { ServerInvariants } from './server-invariants.ts';
 import { ServerStops } from './server-stops.ts';
+import { SimStepFaults } from './step-faults.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
 import type { SliceGuard } from './time.ts';
 
@@ -59,7 +61,8 @@ const PORT_POLL_MS = 5;
 
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
-  readonly faults: Pick<Faults, 'connections' | 'dns'>;
+  readonly faults: Pick<Faults, 'connections' | 'dns' | 'steps'>;
+  readonly stepWatcher: StepWatcher | undefined;
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
     onFault: () => this.supervisor!.onFault(),
@@ -140,7 +143,11 @@ export class ServerSystem implements SimSystem {
     if (typeof client === 'object') this.#launchClient = simClientLauncher(client, this.#control, launcher);
     this.#stops = new ServerStops(this.#control, this.#runtime.turns);
     const { network } = this.#kernel;
+    const restart = (node: NodeId) => void (this.supervisor!.hasExited(node) || this.boot(node));
+    const steps = spec.needs?.includes('net.steps') ? new SimStepFaults(world, network, restart) : undefined;
+    this.stepWatcher = steps?.watcher;
     this.faults = {
+      ...(steps && { steps }),
       connections: simConnectionFaults(world, network, world.machine(CLIENT)),
       dns: simDnsFaults(world, network),
     };
@@ -336,6 +343,7 @@ export class ServerSystem implements SimSystem {
     for (const { id } of this.#nodes) if (this.#world.machine(id).process !== null) this.gaps.onReady(id);
     this.#world.actions?.add('', { kind: 'ready' }, []);
     this.#kernel.files.use.machines.clear();
+    this.stepWatcher?.clear();
   }
 
   #driverOf(node: ServerNode, { port, startTimeoutS }: LifeCycle, clock: ControlClock): NodeDriver {

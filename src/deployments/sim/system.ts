@@ -10,6 +10,7 @@ import type { StateInvariants } from '../../core/state-invariant.ts';
 import type { Time } from '../../core/time.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
+import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
@@ -22,7 +23,9 @@ import type { SliceGuard } from './time.ts';
 export interface SimSystem {
   readonly guard: SliceGuard;
   /** The faults that the target itself provides. */
-  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net' | 'connections' | 'dns'>;
+  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net' | 'connections' | 'dns' | 'steps'>;
+  /** Set if the run has step faults. */
+  readonly stepWatcher?: StepWatcher | undefined;
   readonly checkers?: readonly Checker[];
   readonly clientNodes?: readonly NodeId[];
   readonly invariants?: CheckResult | undefined;

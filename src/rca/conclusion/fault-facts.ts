@@ -1,5 +1,7 @@
 /** Chooses the faults that a conclusion names. It singles one out only if the evidence does. */
+
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { firstHitOf } from '../../core/faults/protocol-step.ts';
 import type { History } from '../../core/history/history.ts';
 import { isHigher } from '../explain.ts';
 import { nodesOf } from '../planned-faults.ts';
@@ -163,6 +165,8 @@ function factOf(record: FaultRecord, input: ConclusionInput, scope: Scope): Faul
     value,
     isConfirmed: isConfirmed(record, input),
   } as const;
+  const hit = firstHitOf(record);
+  if (hit !== undefined) return { ...fact, atMs: hit.atMs };
   if (record.evidence.crashed === undefined || untilMs === null)
     return { ...fact, lastedMs: untilMs !== null && untilMs < scope.untilMs ? untilMs - atMs : undefined };
   // The record of a crash point has the time at which it was armed, not that of the crash.

@@ -4,6 +4,7 @@ import { plainText } from '../plain-text.ts';
 /** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
 export function parameterTexts(f: string, fields: Readonly<Record<string, unknown>>): string[] {
   if (f === 'crash-at' && typeof fields.before === 'string') return [crashPointText(fields)];
+  if (f.endsWith('-step') && typeof fields.step === 'string') return [stepText(fields)];
   return Object.entries(fields)
     .filter(([name, value]) => name !== 'target' && (name !== 'shape' || value !== 'given'))
     .map(([name, value]) => `${name}: ${plainText(value)}`);
@@ -20,6 +21,14 @@ function crashPointText({
   const between = Number(callsLater) - 1;
   if (between <= 0) return `will crash right ${between < 0 ? 'before' : 'after'} ${step}`;
   return `will crash ${between} file ${between === 1 ? 'call' : 'calls'} after ${step}`;
+}
+
+/** The operation only arms the fault. */
+function stepText({ step, at, times = 1, durationMs }: Readonly<Record<string, unknown>>): string {
+  const messages = at === 'reply' ? ['reply to', 'replies to'] : ['request', 'requests'];
+  const next = times === 1 ? messages[0] : `${plainText(times)} ${messages[1]}`;
+  const lasting = durationMs === undefined ? '' : `, and will last ${plainText(durationMs)} ms`;
+  return `waits for the next ${next} "${step}"${lasting}`;
 }
 
 function ordinal(number: number): string {

@@ -1,12 +1,9 @@
 /** Decodes PostgreSQL's frontend/backend protocol, version 3: queries as SQL, and results as rows. */
+import { postgresPackets, postgresStartup } from '../../core/postgres-packets.ts';
 import { byteCount } from './draft.ts';
 import type { Dialogue, Frame } from './framing.ts';
 import { limited, payloadText } from './payload.ts';
 
-const MAJOR_VERSION = 3;
-/** SSLRequest and GSSENCRequest, each of which gets one byte as its response. */
-const ENCRYPTION_REQUESTS: readonly number[] = [80877103, 80877104];
-const ENCRYPTION_REQUEST_BYTES = 8;
 const ROWS_MAX = 20;
 /** Leaves room for the parameters within the limit of a body. */
 const STATEMENT_LENGTH_MAX = 700;
@@ -64,31 +61,17 @@ interface Packet {
   readonly end: number;
 }
 
-function integerAt(bytes: Uint8Array, offset: number): number {
-  return new Fields(bytes.subarray(offset)).integer(4);
-}
-
-/** Up to the first that is incomplete. */
 function* packetsOf(bytes: Uint8Array, offset: number): Generator<Packet> {
-  for (let start = offset; ; ) {
-    const end = start + 1 + integerAt(bytes, start + 1);
-    if (end < start + 5 || end > bytes.length) return;
-    const type = String.fromCharCode(bytes[start]!);
-    yield { type, fields: new Fields(bytes.subarray(start + 5, end)), start, end };
-    start = end;
-  }
+  for (const { body, ...packet } of postgresPackets(bytes, offset))
+    yield { ...packet, fields: new Fields(body) };
 }
 
 /** Undefined for another protocol, and for an encrypted connection. */
 export function postgresDialogue(sent: Uint8Array, returned: Uint8Array): Dialogue | undefined {
-  let [start, refusals] = [0, 0];
-  for (; ENCRYPTION_REQUESTS.includes(integerAt(sent, start + 4)); start += ENCRYPTION_REQUEST_BYTES)
-    refusals++;
-  const end = start + integerAt(sent, start);
-  if (integerAt(sent, start + 4) >> 16 !== MAJOR_VERSION || end <= start + 8 || end > sent.length)
-    return undefined;
-  if (sent[end - 1] !== 0) return undefined;
-  const fields = new Fields(sent.subarray(start + 8, end));
+  const packet = postgresStartup(sent);
+  if (packet === undefined) return undefined;
+  const { start, end, refusals } = packet;
+  const fields = new Fields(packet.body);
   const user = fields.pairs(() => fields.string()).get('user');
   if (user === undefined) return undefined;
   const key = [...packetsOf(returned, refusals)].find(({ type }) => type === 'K');

@@ -93,6 +93,7 @@ function limitOf(moves: readonly { readonly byMs: number; readonly passes: boole
 }
 
 export function faultAt(fault: PlanOp): string {
-  // A crash point takes effect later, at a file call.
-  return `${faultName(fault)} ${fault.f === 'crash-at' ? 'armed ' : ''}at ${moment(fault.timeNs)}`;
+  // A crash point takes effect later, at a file call, and a step fault at a request or reply.
+  const isArmed = fault.f === 'crash-at' || fault.f.endsWith('-step');
+  return `${faultName(fault)} ${isArmed ? 'armed ' : ''}at ${moment(fault.timeNs)}`;
 }

@@ -1,6 +1,7 @@
 /** Adds the faults that shrinking has confirmed as necessary, if the mechanism does not mention them. */
 import type { FaultRecord } from '../../../core/faults/faults.ts';
-import { listed, moment } from '../wording/phrases.ts';
+import { firstHitOf } from '../../../core/faults/protocol-step.ts';
+import { clipped, listed, moment } from '../wording/phrases.ts';
 import { packetFaultName } from './phrases.ts';
 import type { Crash, Recording } from './recording.ts';
 
@@ -22,6 +23,13 @@ const FAULTS: ReadonlyMap<string, readonly [string, RegExp]> = new Map([
   ['disk-full', ['full disk on', /ENOSPC/]],
   ['disk-error', ['disk error on', /EIO/]],
 ]);
+const STEP_FAULTS: Readonly<Record<string, string>> = {
+  'reset-step': 'connection reset',
+  'hold-step': 'delay',
+  'pause-step': 'pause',
+  'kill-step': 'kill',
+};
+const STEP_CHARS_MAX = 40;
 
 export function withNeededFaults(sentences: readonly string[], run: Recording): readonly string[] {
   const text = sentences.join(' ');
@@ -55,6 +63,9 @@ function crashesOf({ nodes, atMs, untilMs }: FaultRecord, run: Recording): Crash
 
 function faultName(fault: FaultRecord, run: Recording): string {
   const { nemesis, nodes, atMs } = fault;
+  const hit = firstHitOf(fault);
+  if (hit !== undefined)
+    return `the ${STEP_FAULTS[fault.f]} at ${hit.node}'s "${clipped(hit.step, STEP_CHARS_MAX)}" at ${moment(hit.atMs)}`;
   // The record of a crash point has the time at which it was armed, not that of the crash.
   const [crash, ...others] = nemesis === 'crash-point' ? crashesOf(fault, run) : [];
   if (crash !== undefined && others.length === 0)

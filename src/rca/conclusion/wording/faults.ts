@@ -3,6 +3,7 @@ import type { FaultRecord } from '../../../core/faults/fault-record.ts';
 import { type FaultFact, type Fields, fieldsOf, namesIn } from '../facts.ts';
 import { linksText, partitionText } from './links.ts';
 import { counted, duration, listed, nodesText, percent } from './phrases.ts';
+import { stepFaultText } from './step-faults.ts';
 
 /** What the sentence about a fault is made of. */
 interface Parts {
@@ -199,6 +200,7 @@ const KINDS: ReadonlyMap<string, FaultKind> = new Map(
     power: { noun: 'power failure', wording: power },
     reset: { noun: 'connection reset', wording: reset },
     restart: { noun: 'graceful restart', wording: shutdown },
+    step: { noun: 'step fault', wording: ({ fact, when }) => stepFaultText(fact, when) },
     upgrade: { noun: 'version change', wording: upgrade },
     watch: { noun: 'watch fault', wording: failpoint },
   }),

@@ -23,6 +23,8 @@ function matches(filters: readonly ConnectionFilter[], endpoint: Endpoint): bool
 export class Middlebox {
   /** The ends that may still send or receive, in order of creation. */
   readonly endpoints = new Set<Endpoint>();
+  /** Sees what a program writes before it is sent, and may hold it. */
+  onWrite: ((sender: Endpoint, data: Uint8Array) => void) | null = null;
   #responseFilters: ConnectionFilter[] = [];
   #responsesReset = 0;
   #dropped: Endpoint[] = [];

@@ -128,6 +128,10 @@ export class Endpoint {
   path: Path = 'open';
   /** When its program last opened it or wrote to it. */
   lastUsedNs: number;
+  /** The bytes that its program has read. */
+  readByteCount = 0;
+  /** Set by `hold`. */
+  isHeld = false;
 
   readonly #stack: NetworkStack;
   readonly #peerStack: NetworkStack;
@@ -290,6 +294,7 @@ export class Endpoint {
     const { actions } = this.#stack.world;
     const resumed = actions?.operations.onReceive(this.#peer!, data.length, !this.isActiveOpen);
     actions?.add(this.machine.id, { kind: 'receive', ...this.#flow, bytes: data.length, resumed }, []);
+    this.readByteCount += data.length;
     this.#creditOwed += data.length;
     if (this.#creditOwed >= BUFFER_BYTES / 2) this.#flush();
     return data;
@@ -306,6 +311,7 @@ export class Endpoint {
       ...this.#flow,
       data: new Uint8Array(data.subarray(0, count)),
     });
+    if (count > 0) this.#stack.middlebox.onWrite?.(this, data.subarray(0, count));
     this.#unsent.push(count === data.length ? data : data.subarray(0, count));
     if (this.#isCorked) this.#corkTimeout ??= this.#stack.after(CORK_MS, () => this.#releaseCorked());
     this.#flush();
@@ -407,6 +413,17 @@ export class Endpoint {
     this.#peer!.path = path;
   }
 
+  /** Its unsent data and its FIN wait until `release`, as they would behind a lost segment. */
+  hold(): void {
+    this.isHeld = true;
+  }
+
+  release(): void {
+    this.isHeld = false;
+    this.#flush();
+    this.onChange?.('output');
+  }
+
   resetBothEnds(): void {
     this.#onReset();
     this.#peer!.#onReset();
@@ -461,6 +478,7 @@ export class Endpoint {
     if (this.error !== null || !this.isEstablished) return null;
     if (this.#creditOwed >= BUFFER_BYTES / 2)
       return Object.assign(this.#segment('window update'), { credit: this.#creditOwed });
+    if (this.isHeld) return null;
     if (this.#unsent.length === 0) return this.#fin === 'queued' ? this.#segment('FIN') : null;
     const size = Math.min(this.#unsent.length, this.#credit, this.#segmentBytes);
     if (size === 0 || (this.#corkTimeout !== null && this.#unsent.length < SEGMENT_BYTES_MIN)) return null;

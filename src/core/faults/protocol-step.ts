@@ -1,0 +1,53 @@
+/**
+ * A protocol step is one kind of request of one node, such as its `COMMIT` or its `SET lock:*`, together with
+ * the reply. A step fault waits for the next such request or reply, and affects only that connection.
+ */
+import type { NodeId } from '../node.ts';
+import type { FaultRecord } from './fault-record.ts';
+
+/** A kind of request that a node has sent, or has received from a client. */
+export interface ProtocolStep {
+  readonly node: NodeId;
+  /** The request without its values, such as `UPDATE accounts SET balance = ?` or `POST /orders/*`. */
+  readonly name: string;
+  /** Set if a client of the workload sends the request to the node. */
+  readonly isFromClient: boolean;
+  /** False if the request only reads, or writes inside a transaction that has yet to commit. */
+  readonly hasEffect: boolean;
+}
+
+/** As the name in a step fault, it matches every step. */
+export const ANY_STEP = '*';
+
+export interface StepFault {
+  /**
+   * `reset` and `hold` affect the connection. `pause` and `kill` affect the node, and a killed node's
+   * request is lost.
+   */
+  readonly action: 'reset' | 'hold' | 'pause' | 'kill';
+  /** The fault waits for a step of one of these nodes. */
+  readonly nodes: readonly NodeId[];
+  /** The name of the step, or the start of it. */
+  readonly step: string;
+  /** At `reply`, the request has been processed. At `request`, it has not. */
+  readonly at: 'request' | 'reply';
+  /** How long the message is held, or the node is paused or down. */
+  readonly durationMs?: number;
+  /** The number of matching messages that the fault affects. Default: 1. */
+  readonly times?: number;
+}
+
+/** A request or reply that a step fault has affected. */
+export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
+  /** The name of the step. */
+  readonly step: string;
+  readonly atMs: number;
+}
+
+/** The record of a step fault has the time at which it was armed. This is when it first took effect. */
+export function firstHitOf({ evidence }: Pick<FaultRecord, 'evidence'>): StepHit | undefined {
+  const hit = (evidence.firstHit ?? {}) as Partial<StepHit>;
+  const isWhole =
+    typeof hit.atMs === 'number' && typeof hit.step === 'string' && typeof hit.node === 'string';
+  return isWhole ? (hit as StepHit) : undefined;
+}
