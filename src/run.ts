@@ -111,6 +111,7 @@ export interface RunOutcome extends RunRecord, Reasoned {
   /** Only for a run with a recorder. */
   readonly outages?: readonly NodeOutage[];
   readonly code?: readonly FileCoverage[];
+  readonly usedLinks?: ReturnType<NonNullable<Cluster['usedLinks']>> | undefined;
   /** See `Cluster.nativeFiles`; omitted if there are none. */
   readonly nativeFiles?: readonly string[];
   /** See `Cluster.hostLookups`; only with `nativeFiles`. */
@@ -146,7 +147,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   let logLines = 0;
   const { scenario, plan, catalog = new Catalog() } = request;
   const activity =
-    scenario.pace === 'adaptive' && plan === undefined
+    scenario.pace !== undefined && plan === undefined
       ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
       : undefined;
   const onLog = (line: LogLine): void => {
@@ -205,6 +206,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     counts,
     trace: cluster.trace,
     code,
+    usedLinks: cluster.usedLinks?.(),
     durationMs,
     ...(request.recorder && { outages: outages.before(durationMs) }),
     ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),

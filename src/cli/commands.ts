@@ -143,7 +143,7 @@ const soak: CommandSpec = {
       },
       search: {
         takes: 'NAME',
-        doc: 'guided (default in the simulator): adaptive pace, triggers and branches; random: none of these',
+        doc: 'guided (default in the simulator): seeds that suit the shape of the system; random: faults at random times',
       },
       'keep-going': {
         short: 'k',

@@ -135,8 +135,8 @@ export const FAULT_OPTIONS = {
     doc: `Mean time between two faults of a kind (default: ${DEFAULTS.nemesisIntervalS}s; longer with many kinds)`,
   },
   pace: {
-    takes: 'adaptive',
-    doc: "Let the load and the faults follow the system's progress and its leader (default: at random times)",
+    takes: 'adaptive|brief',
+    doc: "adaptive: faults and load follow the system's leader; brief: faults end soon after it stops serving (default: at random times)",
   },
   trigger: {
     list: true,

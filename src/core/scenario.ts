@@ -40,8 +40,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly schedule?: FaultSchedule;
   /** Events at which further faults are injected; see `trigger.ts`. */
   readonly triggers?: readonly string[];
-  /** Set if the load and the faults follow the system's progress, instead of the clock. */
-  readonly pace?: 'adaptive';
+  /** Set if the faults follow the system's progress, and not the clock. If `adaptive`, so does the load. */
+  readonly pace?: 'adaptive' | 'brief';
   /** Deployment: `sim`, `local`, … */
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */

@@ -6,9 +6,10 @@
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
+import { isSimulated } from '../core/scenario.ts';
 import { reasoned } from '../core/verdict/reason.ts';
 import { assemble } from '../run/assemble.ts';
-import type { ScenarioInput } from '../run/resolve.ts';
+import { resolveScenario, type ScenarioInput } from '../run/resolve.ts';
 import { traitsOf } from '../target/kinds.ts';
 import {
   type RecordedRun,
@@ -23,6 +24,7 @@ import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
+import { areOpen } from './search/strategies.ts';
 import { scenarioOf } from './seeds/seed.ts';
 import { type Execution, runSeeds, type SeedError, seedRange } from './seeds/seed-loop.ts';
 import { isTimeLimitOpen } from './seeds/shorter-run.ts';
@@ -58,7 +60,10 @@ export interface SoakRequest {
 }
 
 /** Throws if a seed cannot be run, unless an invalid one was found before it. */
-export async function soak(request: SoakRequest, context: Context): Promise<SoakResult> {
+export async function soak(given: SoakRequest, context: Context): Promise<SoakResult> {
+  const request = (await runsAllWorkloads(given, context))
+    ? { ...given, input: { ...given.input, workload: ALL } }
+    : given;
   const { input, open, firstSeed, seeds, budgetMs } = request;
   const { observer, signal, catalog } = context;
   const { subject, execution, isGuided } = await planSoak(request, context);
@@ -71,7 +76,8 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
-  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed)) : null;
+  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed) : null;
+  const search = seedSearch && new OrderedSearch(seedSearch);
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs = search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds);
@@ -132,8 +138,27 @@ export async function soak(request: SoakRequest, context: Context): Promise<Soak
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
     coverage: coverage.summary,
+    ...(seedSearch?.shape && { shape: seedSearch.shape }),
     wallMs: Math.round(performance.now() - startMs),
   };
+}
+
+/**
+ * A guided soak of a user's server tries all of its workloads, unless an option suits only one. Some
+ * workloads of the bundled targets show known anomalies, and run only if they are named.
+ */
+async function runsAllWorkloads(
+  { input, open, search }: SoakRequest,
+  { catalog }: Context,
+): Promise<boolean> {
+  const { workload, checkerOptions = {}, extraCheckers = [], consistencyModels = [], backlog } = input;
+  const ownOptions = [...Object.keys(checkerOptions), ...extraCheckers, ...consistencyModels];
+  if (open !== 'sampled' || search === 'random' || !areOpen(workload, backlog) || ownOptions.length > 0)
+    return false;
+  const { plugin: target } = await catalog.target(input.target);
+  const isUsers = target.kind === 'server' && !catalog.names('target').includes(input.target);
+  if (!isUsers || Object.keys(target.clients).length < 2) return false;
+  return isSimulated(await resolveScenario({ ...input, seed: 0 }, catalog));
 }
 
 /** Validates what can be validated before the first seed. */

@@ -23,7 +23,7 @@ function reject(message: string): never {
 export async function resolveSearch(input: SearchOptions, setting: Setting): Promise<SearchOptions> {
   const { pace } = input;
   if (pace === undefined) return simulatorOptions(input, setting);
-  if (pace !== 'adaptive') reject(`--pace must be "adaptive", not "${pace}"`);
+  if (pace !== 'adaptive' && pace !== 'brief') reject(`--pace must be "adaptive" or "brief", not "${pace}"`);
   if (setting.faults.schedule !== undefined) reject('--schedule fixes the times of all faults; omit --pace');
   return { ...(await simulatorOptions(input, setting)), pace };
 }

@@ -30,6 +30,7 @@ import { adaptiveFaults } from './adaptive/faults.ts';
 import { isDistortion } from './adaptive/kinds.ts';
 import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
+import { briefFaults } from './brief-faults.ts';
 import { optionsFor, parametersOf } from './fault-parameters.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
 import { selectorsAmong } from './node-targets.ts';
@@ -49,7 +50,7 @@ export interface LiveRun {
   /** The workload's final reads may depend on it. */
   readonly history: History;
   readonly triggers?: TriggerSource | undefined;
-  /** Set if the pace is adaptive. */
+  /** Set if the run has a pace. */
   readonly activity?: Activity | undefined;
   /** Receives the name of each nemesis for which the run is extended. */
   readonly extendedFor?: Set<string>;
@@ -111,7 +112,8 @@ export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts
 }
 
 function loadOf(scenario: Scenario, load: GeneratorLike, live: LiveRun): GeneratorLike {
-  const { activity, shortRecovery } = live;
+  const { shortRecovery } = live;
+  const activity = scenario.pace === 'adaptive' ? live.activity : undefined;
   if (activity === undefined && scenario.recoveryRate === undefined) return paced(scenario, Infinity, load);
   // The time limit counts from the first operation, which waits until the servers are ready.
   return lazy(({ timeNs, random }) => {
@@ -153,7 +155,8 @@ function regularFaults(scenario: Scenario, injection: Injection, startNs: number
     return concat(scheduledFaults(schedule.faults, injection, startNs), healing(injection));
   const intervalMs = scenario.nemesisIntervalS * 1000;
   const rounds = roundsOf(scenario, injection.nemeses, startNs);
-  return concat(...rounds.map((round) => faultsOfRound(round, intervalMs, injection)));
+  const ofRound = scenario.pace === 'brief' ? briefFaultsOfRound : faultsOfRound;
+  return concat(...rounds.map((round) => ofRound(round, intervalMs, injection)));
 }
 
 /** Ends with one fault of each nemesis, so that only a system that retries by itself can converge. */
@@ -205,6 +208,16 @@ function faultsOfRound(
         ? null
         : triggeredFaults(triggers, triggerable, intervalMs);
   return concat(between({ beginNs, endNs }, any(...faults, aimed)), healing({ nemeses, optionsOf }));
+}
+
+function briefFaultsOfRound(
+  { beginNs, endNs, nemeses }: Round,
+  intervalMs: number,
+  { triggers, activity, optionsOf }: Injection,
+): GeneratorLike {
+  const brief = briefFaults({ activity: activity!, nemeses, optionsOf, intervalNs: intervalMs * 1e6 });
+  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses, intervalMs);
+  return concat(between({ beginNs, endNs }, any(brief, triggered)), healing({ nemeses, optionsOf }));
 }
 
 /** Attempts are sized so that a nemesis that cannot take effect costs about one more time limit at most. */

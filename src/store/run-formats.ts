@@ -83,7 +83,7 @@ const scenario = v.object({
   workload: text,
   nemeses: v.array(text),
   nemesisTargets: strings,
-  pace: v.optional(v.literal('adaptive')),
+  pace: v.optional(v.picklist(['adaptive', 'brief'], 'a pace')),
   nemesisOptions: v.optional(v.record(string, v.union([string, number], 'a string or a number'))),
   quiet: v.optional(v.object({ lengthS: number, everyS: number })),
   rotates: v.optional(v.boolean()),

@@ -1,7 +1,7 @@
 /** The console text and the JSON of a soak. */
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
-import { isSimulated } from '../core/scenario.ts';
+import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
 import {
@@ -64,7 +64,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ),
     labelled('faults', grouped(faults)),
     ...coverageLines(soak.coverage, isSingleNode, probes !== undefined),
-    ...searchLines(results),
+    ...searchLines(soak),
     ...(assertions.length === 0
       ? []
       : [labelled('assertions', 'over all seeds'), ...assertionLines(assertions)]),
@@ -72,16 +72,26 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   ];
 }
 
-function searchLines(results: readonly SeedResult[]): string[] {
-  const triggered = results.filter(({ scenario }) => scenario.triggers !== undefined).length;
-  const branches = results.filter(({ scenario }) => scenario.forks !== undefined).length;
-  const adaptive = results.filter(({ scenario }) => scenario.pace !== undefined).length;
-  if (triggered + branches + adaptive === 0) return [];
+function searchLines({ results, shape }: SoakResult): string[] {
+  const count = (has: (scenario: Scenario) => boolean): number =>
+    results.filter(({ scenario }) => has(scenario)).length;
+  const kinds = [
+    [count(({ nemeses }) => nemeses.includes('step')), 'with step faults'],
+    [count(({ pace }) => pace === 'brief'), 'with brief faults'],
+    [count(({ pace }) => pace === 'adaptive'), 'with adaptive pace'],
+    [count(({ triggers }) => triggers !== undefined), 'with triggers'],
+    [count(({ forks }) => forks !== undefined), 'branched from rare states'],
+  ] as const;
+  const parts = kinds
+    .filter(([seeds]) => seeds > 0)
+    .map(([seeds, kind], i) => `${i === 0 ? plural(seeds, 'seed') : grouped(seeds)} ${kind}`);
+  const links = shape?.kind === 'services' ? shape.links.map((link) => link.join(' ↔ ')) : [];
+  const needed = shape?.neededNodes.length
+    ? `; every node with clients uses ${shape.neededNodes.join(', ')}`
+    : '';
   return [
-    labelled(
-      'search',
-      `${plural(adaptive, 'seed')} with adaptive pace, ${grouped(triggered)} with triggers, ${grouped(branches)} branched from rare states`,
-    ),
+    ...(links.length === 0 ? [] : [labelled('links', `${links.join(', ')}${needed}`)]),
+    ...(parts.length === 0 ? [] : [labelled('search', parts.join(', '))]),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
 import type { FileCoverage } from '../core/code-coverage.ts';
 import type { ProgramCoverage } from '../core/function-watch.ts';
+import type { Shape } from './shape.ts';
 
 export interface NemesisCoverage {
   readonly name: string;
@@ -26,6 +27,8 @@ export interface FaultCoverage {
 export interface SeedCoverage extends FaultCoverage {
   /** The checkers that gave a result. */
   readonly checkers?: readonly string[];
+  /** In the simulator: the pairs of servers that exchanged data. */
+  readonly usedLinks?: Shape['links'];
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];
   /** Set for the native programs that a soak watches. */

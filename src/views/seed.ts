@@ -10,6 +10,7 @@ import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
 import type { Metrics } from './metrics.ts';
+import type { Shape } from './shape.ts';
 
 export type CheckerAnomaly = Anomaly & { readonly checker: string };
 
@@ -148,6 +149,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly failure: RecordedRun | null;
   readonly totals: SeedTotals;
   readonly coverage: SoakCoverage;
+  /** What a guided soak of a server has learned about it. */
+  readonly shape?: Shape;
   readonly wallMs: number;
 }
 

@@ -39,8 +39,8 @@ const commands = shown.map(
 describe('the commands of the pages', () => {
   it('are there', () => expect(commands.length).toBeGreaterThan(10));
 
-  it('use no path of a clone, except for the npm findings, whose packages only a clone has', () => {
-    const ofClone = / (\.\/)?(examples\/(?!npm\/)|targets\/|suites\/|docker\/)/;
+  it('use no path of a clone, except for the findings whose packages only a clone has', () => {
+    const ofClone = / (\.\/)?(examples\/(?!npm\/|servers\/)|targets\/|suites\/|docker\/)/;
     expect(shown.filter(([, words]) => ofClone.test(words))).toEqual([]);
   });
 

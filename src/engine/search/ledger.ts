@@ -13,30 +13,30 @@ interface Account {
 }
 
 export class Ledger {
-  readonly #shares: Shares;
-  readonly #accounts: ReadonlyMap<Strategy, Account>;
+  readonly #accounts: ReadonlyMap<Strategy, Account> = new Map(
+    STRATEGIES.map((strategy) => [strategy, { started: 0, measured: 0, events: 0 }]),
+  );
 
-  constructor(shares: Shares) {
-    this.#shares = shares;
-    const used = STRATEGIES.filter((strategy) => shares[strategy] !== undefined);
-    this.#accounts = new Map(used.map((strategy) => [strategy, { started: 0, measured: 0, events: 0 }]));
+  /** The strategy that would be furthest behind its share halfway through its next seed. */
+  furthestBehind(shares: Shares): Strategy {
+    const unit = this.#eventsPerUnit();
+    const lead = (strategy: Strategy): number => {
+      const { started, measured, events } = this.#accounts.get(strategy)!;
+      const cost = measured > 0 ? events / measured : EXPECTED_COSTS[strategy] * unit;
+      return ((started + 0.5) * cost) / shares[strategy]!;
+    };
+    return STRATEGIES.filter((strategy) => shares[strategy] !== undefined).reduce((best, each) =>
+      lead(each) < lead(best) ? each : best,
+    );
   }
 
-  /** The strategy that is furthest behind its share halfway through its next seed, and its seeds so far. */
-  next(isPossible: (strategy: Strategy) => boolean): { readonly strategy: Strategy; readonly turn: number } {
-    const unit = this.#eventsPerUnit();
-    const lead = ([strategy, { started, measured, events }]: readonly [Strategy, Account]): number => {
-      const cost = measured > 0 ? events / measured : EXPECTED_COSTS[strategy] * unit;
-      return ((started + 0.5) * cost) / this.#shares[strategy]!;
-    };
-    const candidates = [...this.#accounts].filter(([strategy]) => isPossible(strategy));
-    const [strategy, account] = candidates.reduce((a, b) => (lead(b) < lead(a) ? b : a));
-    return { strategy, turn: account.started++ };
+  /** Counts a seed of the strategy, and returns the number of its seeds before this one. */
+  start(strategy: Strategy): number {
+    return this.#accounts.get(strategy)!.started++;
   }
 
   add(strategy: Strategy, events: number): void {
-    const account = this.#accounts.get(strategy);
-    if (account === undefined) return;
+    const account = this.#accounts.get(strategy)!;
     account.measured++;
     account.events += Math.max(1, events);
   }

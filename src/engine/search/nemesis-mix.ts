@@ -8,7 +8,7 @@
 import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
-import { isCrash, isCrashPoint, isDistortion, isPartition } from '../../run/adaptive/kinds.ts';
+import { isCrash, isPartition } from '../../run/adaptive/kinds.ts';
 import { rivalOf } from '../../run/resolve-faults.ts';
 import { inTurn } from './in-turn.ts';
 import type { Choice } from './strategies.ts';
@@ -60,17 +60,6 @@ function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis):
 export function stallNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
   const stalls = possible.filter(({ needs }) => STALLS.some((each) => each === needs[0]));
   return stalls.length > 0 ? [random.pick(stalls)] : mixNemeses(possible, random);
-}
-
-/**
- * A restart frees whatever a program has leaked, so a leak of sockets or locks shows only under its own
- * fault, repeated. Partitions and crashes have most of the other seeds.
- */
-export function soloNemeses(possible: readonly Nemesis[], turn: number, random: Random): readonly Nemesis[] {
-  const solos = possible.filter(
-    (each) => ![isPartition, isCrash, isCrashPoint, isDistortion].some((isKind) => isKind(each)),
-  );
-  return solos.length > 0 ? [inTurn(solos, turn, 'solo')] : mixNemeses(possible, random);
 }
 
 /**

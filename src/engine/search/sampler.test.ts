@@ -5,9 +5,10 @@ import { reproduceCommand } from '../../run/reproduce.ts';
 import { sampleScenario } from './sampler.ts';
 
 const catalog = new Catalog();
+const REPLICATED = { kind: 'replicated', links: [], neededNodes: [] };
 
-function sample(input, count = 20, strategy = 'timed') {
-  const one = (seed) => sampleScenario(input, { strategy, seed, turn: seed, isEarly: false }, catalog);
+function sample(input, count = 20, strategy = 'timed', shape = undefined) {
+  const one = (seed) => sampleScenario(input, { strategy, seed, turn: seed, isEarly: false, shape }, catalog);
   return Promise.all(Array.from({ length: count }, (_, seed) => one(seed)));
 }
 
@@ -32,10 +33,25 @@ it('pairs every nemesis with a partition or a crash within one round of adaptive
   for (const mix of mixes) expect(mix.join()).toMatch(/partition|kill/);
 });
 
-it('gives each nemesis that is neither a partition nor a crash a seed of its own', async () => {
+it('gives each nemesis that is no crash a brief seed of its own', async () => {
   const target = fileURLToPath(new URL('../../../examples/npm/http-proxy/target.ts', import.meta.url));
-  const mixes = (await sample({ target, on: 'sim' }, 6, 'solo')).map(({ nemeses }) => nemeses.join());
-  expect(mixes.sort()).toEqual(['disconnect', 'disk-full', 'drop', 'pause', 'reset', 'restart']);
+  const mixes = (await sample({ target, on: 'sim' }, 10, 'brief', REPLICATED)).map(({ nemeses }) =>
+    nemeses.join(),
+  );
+  expect(mixes.sort()).toEqual(
+    'clock disconnect disk-full disk-slow drop packet partition pause reset restart'.split(' '),
+  );
+});
+
+it('aims the brief faults of services at one link, or at the disks that everything needs', async () => {
+  const target = fileURLToPath(
+    new URL('../../../test/fixtures/retrying-service/target.mjs', import.meta.url),
+  );
+  const shape = { kind: 'services', links: [['store-1', 'front-2']], neededNodes: ['store-1'] };
+  const scenarios = await sample({ target, on: 'sim' }, 20, 'brief', shape);
+  const of = (name) => scenarios.find(({ nemeses }) => nemeses.join() === name);
+  expect(Object.values(of('partition').nemesisOptions).sort()).toEqual(['front-2', 'store-1']);
+  expect([of('power').nemesisTargets, of('kill').nemesisTargets]).toEqual([['store-1'], []]);
 });
 
 it('samples a nemesis that `all` leaves out, but never together with its rival', async () => {
@@ -53,8 +69,8 @@ it('tries the sampled values of a setting only in their workloads, and only unle
   expect(await valuesOf({ workload: 'crdt', settings: { delivery: 'causal' } })).toEqual(new Set(['causal']));
 });
 
-it.each(['long', 'very-long'])('samples %s outages, and stalls in turn', async (strategy) => {
-  const scenarios = await sample({ target: 'raft' }, 2, strategy);
+it('samples long outages, and stalls in turn', async () => {
+  const scenarios = await sample({ target: 'raft' }, 2, 'long');
   expect(scenarios.map(({ triggers }) => triggers)).toEqual([undefined, ['any']]);
   expect(scenarios[1].nemeses.join()).toMatch(/^(pause|partition)$/);
   for (const { nemesisIntervalS } of scenarios) expect(nemesisIntervalS).toBeGreaterThan(5);

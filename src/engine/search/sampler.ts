@@ -16,8 +16,9 @@ import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import { withGuidedDraws } from '../../target/resolve-settings.ts';
 import { ALL, type NemesisChoice, swarm } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
-import { adaptiveNemeses, mixNemeses, soloNemeses, stallNemeses } from './nemesis-mix.ts';
-import { areOpen, type Choice, LONG_PACES } from './strategies.ts';
+import { adaptiveNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
+import { aimed, BURST_LOAD, briefLoad, briefNemesis, stepsLoad } from './short-seeds.ts';
+import { areOpen, type Choice, LONG_PACES, STEP_NEMESIS } from './strategies.ts';
 
 interface Load {
   readonly rate: number;
@@ -35,6 +36,8 @@ const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
 /** A run without faults has no recovery period, so it must be long enough for the workload by itself. */
 const CALM_LOADS = [LIGHT, MODERATE, BUSY];
+const SERVER_CALM_LOADS = [{ ...MODERATE, timeLimitS: 5 }];
+const CALM_EVERY = 3;
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = 25;
 /** Triggered faults are brief and end the regular ones early, so the other seeds supply the long outages. */
@@ -55,8 +58,8 @@ const ADAPTIVE_PACES = [
 ] as const;
 /** The first seeds are short, so that a bug which any run shows is reported at once. */
 const EARLY_PACE = { nemesisIntervalS: 1, rate: 30, timeLimitS: 10 } as const;
-/** Short, so that each nemesis soon has its turn. Many brief faults each meet many requests. */
-const SOLO_PACE = { nemesisIntervalS: 0.5, rate: 100, timeLimitS: 5, concurrency: '12n' } as const;
+/** One in this many long seeds of a server is very long. An `Env` program can shorten its timeouts. */
+const VERY_LONG_EVERY = 3;
 const LOW_RECOVERY_RATE = 10;
 
 export interface SeedRequest extends Choice {
@@ -87,7 +90,8 @@ export async function sampleScenario(
   const served = Object.keys(target.clients);
   const workload = input.workload === ALL ? inTurn(served, turn, strategy) : input.workload;
   const subject = { input, target, workload: workload ?? served[0]! };
-  const { defaults, choose, isTriggered } = sample(request, subject, new KeyedRandom(seed, 'search').at(0));
+  const random = new KeyedRandom(seed, 'search').at(0);
+  const { defaults, choose, isTriggered } = sample(request, subject, random);
   const settings = withGuidedDraws(target, { given: input.settings ?? {}, workload: subject.workload, seed });
   const rivals = await rivalsIn(target, catalog);
   const scenario = await swarm(
@@ -96,12 +100,22 @@ export async function sampleScenario(
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
+  if (isBurst(request)) return { ...scenario, nemeses: [], nemesisTargets: [] };
+  if (strategy === 'brief' && scenario.nemeses.length === 1) {
+    const { plugin: nemesis } = await catalog.find('nemesis', scenario.nemeses[0]!);
+    return aimed(scenario, nemesis, { input, shape: request.shape, random });
+  }
   const faultFree = strategy === 'fault-free' ? await withoutFaults(scenario, target, catalog) : undefined;
   if (faultFree !== undefined) return faultFree;
   // Triggers choose their own victims and times.
   const mayTrigger = areOpen(input.triggers, input.nemesisTargets, input.schedule);
   if (!isTriggered || !mayTrigger || !(await canTrigger(scenario.nemeses, catalog))) return scenario;
   return { ...scenario, triggers: [ANY_TRIGGER] };
+}
+
+/** The first fault-free seed of a server is a burst, as are most others. The rest have a light load. */
+export function isBurst({ strategy, turn, shape }: Choice): boolean {
+  return strategy === 'fault-free' && shape !== undefined && turn % CALM_EVERY !== 1;
 }
 
 /** The nemeses from which seeds are sampled if the input leaves the faults open. */
@@ -116,27 +130,37 @@ export async function possibleNemeses(
 }
 
 function sample(request: SeedRequest, subject: Subject, random: Random): Sample {
-  const { strategy, turn } = request;
+  const { strategy, turn, shape } = request;
   const { input } = subject;
-  if (strategy === 'long' || strategy === 'very-long') {
+  if (strategy === 'long') {
     // Triggers stall a node in the middle of a procedure, such as between checking a lease and using it.
     const areStalls = turn % 2 === 1;
     const choose = areStalls ? stallNemeses : mixNemeses;
-    return { defaults: LONG_PACES[strategy], choose, isTriggered: areStalls };
+    const isVeryLong = shape !== undefined && turn % VERY_LONG_EVERY === VERY_LONG_EVERY - 1;
+    return { defaults: LONG_PACES[isVeryLong ? 'very-long' : 'long'], choose, isTriggered: areStalls };
   }
   // A load is sampled as a whole: the rate of a short run would make a long one expensive.
   const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  if (strategy === 'solo') {
-    const choose: NemesisChoice = (possible, choices) => soloNemeses(possible, turn, choices);
-    return { defaults: { ...SOLO_PACE, ...rates(SOLO_PACE.rate, subject) }, choose, isTriggered: false };
+  if (strategy === 'steps') {
+    const load = stepsLoad(request);
+    const defaults = { ...load, ...rates(load.rate, subject), nemeses: [STEP_NEMESIS] };
+    return { defaults, choose: mixNemeses, isTriggered: false };
   }
+  if (strategy === 'brief') {
+    const load = briefLoad(request);
+    const choose: NemesisChoice = (possible) => briefNemesis(possible, request);
+    return { defaults: { ...load, ...rates(load.rate, subject) }, choose, isTriggered: false };
+  }
+  if (isBurst(request))
+    return { defaults: isLoadOpen ? BURST_LOAD : {}, choose: mixNemeses, isTriggered: false };
   const isTriggered = random.chance(TRIGGERED_RATIO);
   if (strategy === 'adaptive') {
     const defaults = adaptiveDefaults(request, subject, random);
     const choose: NemesisChoice = (possible, choices) => adaptiveNemeses(possible, request, choices);
     return { defaults, choose, isTriggered: isTriggered && !request.isEarly };
   }
-  const load = isLoadOpen ? sampleLoad(strategy === 'timed' ? LOADS : CALM_LOADS, subject, random) : {};
+  const calmLoads = shape === undefined ? CALM_LOADS : SERVER_CALM_LOADS;
+  const load = isLoadOpen ? sampleLoad(strategy === 'timed' ? LOADS : calmLoads, subject, random) : {};
   const isPaceOpen = !isTriggered && areOpen(input.triggers, input.nemesisTargets, input.schedule);
   const pace = isPaceOpen && { nemesisIntervalS: sampleIntervalS(load, random) };
   return { defaults: { ...load, ...pace }, choose: mixNemeses, isTriggered };

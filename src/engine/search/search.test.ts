@@ -6,22 +6,25 @@ const RARE_SEED = 5;
 const strategyOf = (spec) => spec.open?.strategy ?? 'branch';
 
 /** Every run reaches one common state, and one run also a rare state at 4 s. */
-function outcomeOf(spec, costs) {
+function outcomeOf(spec, costs, usedLinks) {
   const scenario = spec.scenario ?? { seed: spec.seed, nemeses: ['kill'], timeLimitS: 10 };
   const states = [[1, 1e9], ...(scenario.seed === RARE_SEED ? [[2, 4e9]] : [])];
   const events = costs[strategyOf(spec)] ?? 1000 + (spec.seed % 7) * 100;
-  return { result: { valid: true, scenario, events }, wallMs: 0, states };
+  const traffic = { counts: { ok: 1 }, coverage: { usedLinks } };
+  return { result: { valid: true, scenario, events, ...traffic }, wallMs: 0, states };
 }
 
 /** The seeds, if up to `inFlightMax` of them run at a time. */
-function specsWith({ inFlightMax = 1, costs = {}, input = {} }) {
-  const search = new OrderedSearch(new Search({ target: 'any', ...input }, { kind: 'server' }, 0));
+function specsWith({ inFlightMax = 1, costs = {}, input = {}, usedLinks = undefined }) {
+  const search = new OrderedSearch(
+    new Search({ target: 'any', ...input }, { kind: 'server', nodeCount: 3 }, 0),
+  );
   const jobs = [];
   let done = 0;
   for (const job of search.jobs(0, 400)) {
     if (job !== WAIT) jobs.push(job);
     if (job === WAIT || jobs.length - done >= inFlightMax)
-      search.add(jobs[done], outcomeOf(jobs[done++].spec, costs));
+      search.add(jobs[done], outcomeOf(jobs[done++].spec, costs, usedLinks));
   }
   return jobs.map(({ spec }) => spec);
 }
@@ -43,24 +46,32 @@ it('branches early, just after the rarest state', () => {
 
 it('gives an expensive strategy fewer seeds, and so the same share of the cost', () => {
   const shareOf = (cost) => {
-    const costs = { 'very-long': cost };
+    const costs = { long: cost };
     const events = specsWith({ costs }).map((spec) => [
       strategyOf(spec),
       outcomeOf(spec, costs).result.events,
     ]);
     const sum = (list) => list.reduce((total, [, each]) => total + each, 0);
-    return sum(events.filter(([strategy]) => strategy === 'very-long')) / sum(events);
+    return sum(events.filter(([strategy]) => strategy === 'long')) / sum(events);
   };
-  expect(shareOf(1000)).toBeCloseTo(0.08, 1);
-  expect(shareOf(10_000)).toBeCloseTo(0.08, 1);
+  expect(shareOf(1000)).toBeCloseTo(0.12, 1);
+  expect(shareOf(10_000)).toBeCloseTo(0.12, 1);
 });
 
 it('tries every strategy, except those that would override what the user has given', () => {
   const used = (input) => [...new Set(specsWith({ input }).map(strategyOf))].sort().join(' ');
-  expect(used({})).toBe('adaptive branch fault-free long solo timed very-long');
-  expect(used({ nemeses: ['kill'] })).toBe('adaptive branch long timed very-long');
-  for (const given of [{ timeLimitS: 10 }, { rate: 50 }])
-    expect(used(given)).toBe('adaptive branch fault-free timed');
-  expect(used({ recoveryS: 5 })).toBe('adaptive branch fault-free solo timed');
+  expect(used({})).toBe('adaptive branch brief fault-free long steps');
+  expect(used({ nemeses: ['kill'] })).toBe('adaptive branch brief long');
+  expect(used({ nemeses: ['step'] })).toBe('branch steps');
+  for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }])
+    expect(used(given)).toBe('adaptive branch brief fault-free steps');
   expect(used({ nemesisIntervalS: 1 })).toBe('branch fault-free timed');
+  expect(used({ pace: 'brief' })).toBe('branch brief fault-free');
+});
+
+it('begins with a burst, and follows the shape that it shows from the second seed on', () => {
+  const [first, ...others] = specsWith({ usedLinks: [], inFlightMax: 7 }).filter((spec) => 'open' in spec);
+  expect(first.open).toMatchObject({ strategy: 'fault-free', shape: { kind: 'replicated' } });
+  expect(new Set(others.map(({ open }) => open.shape.kind))).toEqual(new Set(['single']));
+  expect(others.map(strategyOf)).not.toContain('adaptive');
 });

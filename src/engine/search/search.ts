@@ -1,18 +1,31 @@
 /**
- * Chooses the seeds of a soak, of the library and of a cell of a suite. Each is sampled afresh by one of the
- * strategies, or is a branch: it repeats an earlier run up to a rare state, and continues from there with new
- * random choices. Either way it is an ordinary scenario, which one command reproduces.
+ * Chooses the seeds of a soak, of the library and of a cell of a suite. Each seed is an ordinary scenario,
+ * which one command reproduces. A *strategy* is one way to sample a scenario.
+ *
+ * Take a soak of two API nodes and their database:
+ *
+ * 1. The first seed is a *burst*: conflicting requests for a fraction of a second, without faults. It finds
+ *    plain races, and its traffic shows the system's *shape*. Here the API nodes talk only to the database.
+ * 2. The shape selects the shares of the strategies (`strategies.ts`). The `Ledger` gives each further seed
+ *    to the strategy that is furthest behind its share of the cost.
+ * 3. Most seeds of this system get step faults, such as a lost reply to a `COMMIT`. The others get brief
+ *    faults of one link or node, or none. `sampler.ts` turns the strategy and the seed into a scenario.
+ *
+ * A replicated system gets mostly adaptive seeds instead, and some *branches*. A branch repeats an earlier
+ * run up to a rare state, which the `Corpus` selects, and continues from there with new random choices.
  */
 import { type Fork, KeyedRandom } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
+import type { Shape } from '../../views/shape.ts';
 import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedJob, SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
+import { assumedShape, observedShape } from './shape.ts';
 import { type Strategy, sharesOf } from './strategies.ts';
 
 /** A seed of a soak ignores at least this many outcomes before it, and at least this share of all. */
@@ -22,27 +35,43 @@ const EARLY_TURNS = 2;
 const NS_PER_MS = 1e6;
 
 export class Search {
+  /** Undefined unless the target is a server. */
+  shape: Shape | undefined;
   readonly #input: ScenarioInput;
+  readonly #target: LoadedTarget;
   readonly #firstSeed: number;
-  readonly #ledger: Ledger;
+  readonly #ledger = new Ledger();
   readonly #corpus = new Corpus();
+  #hasStarted = false;
+  #isShapeObserved = false;
 
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number) {
     this.#input = input;
+    this.#target = target;
     this.#firstSeed = firstSeed;
-    this.#ledger = new Ledger(sharesOf(input, target));
+    this.shape = assumedShape(target, input.nodes);
   }
 
   /** The next seed, in the light of all that `learn` has been given. */
   next(seed: number): SeedSpec {
-    const { strategy, turn } = this.#ledger.next((each) => each !== 'branch' || this.#corpus.canBranch);
+    const strategy = this.#nextStrategy();
+    const turn = this.#ledger.start(strategy);
     if (strategy === 'branch') {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
       return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
     const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
-    return { input: this.#input, seed, open };
+    return { input: this.#input, seed, open: { ...open, ...(this.shape && { shape: this.shape }) } };
+  }
+
+  #nextStrategy(): Strategy {
+    const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
+    const isFirst = !this.#hasStarted;
+    this.#hasStarted = true;
+    if (isFirst && this.shape !== undefined && sampled['fault-free'] !== undefined) return 'fault-free';
+    const canBranch = branch !== undefined && this.#corpus.canBranch;
+    return this.#ledger.furthestBehind(canBranch ? { ...sampled, branch } : sampled);
   }
 
   learn(spec: SeedSpec, outcome: SeedOutcome): void {
@@ -51,6 +80,12 @@ export class Search {
     if (result.events !== undefined) this.#ledger.add(strategyOf(spec), result.events);
     // The branches of a failed run would mostly repeat its failure.
     if (result.valid === true) this.#corpus.add(result.scenario, states);
+    const links = result.coverage?.usedLinks;
+    // The nodes of a system that has not served may not have talked yet.
+    if (this.shape === undefined || this.#isShapeObserved || links === undefined || result.counts.ok === 0)
+      return;
+    this.shape = observedShape(this.#target, result.scenario, links);
+    this.#isShapeObserved = true;
   }
 }
 
@@ -84,7 +119,9 @@ export class OrderedSearch {
 
   *jobs(firstSeed: number, count: number): Generator<SeedJob | typeof WAIT> {
     for (let index = 0; index < count; index++) {
-      const horizon = index - Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
+      const lag = Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
+      // All other seeds of a server wait for the first, which shows its shape.
+      const horizon = Math.max(index - lag, this.#search.shape === undefined ? 0 : Math.min(index, 1));
       while (this.#learned + this.#pending.length < horizon) yield WAIT;
       for (; this.#learned < horizon; this.#learned++) this.#search.learn(...this.#pending.shift()!);
       yield { spec: this.#search.next(firstSeed + index), coverage: true };

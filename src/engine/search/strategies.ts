@@ -1,8 +1,9 @@
 /** The kinds of seeds that a search chooses from, and their shares of its cost. */
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
+import type { Shape } from '../../views/shape.ts';
 
-export const SAMPLED_STRATEGIES = ['adaptive', 'timed', 'solo', 'fault-free', 'long', 'very-long'] as const;
+export const SAMPLED_STRATEGIES = ['fault-free', 'steps', 'brief', 'adaptive', 'timed', 'long'] as const;
 export const STRATEGIES = [...SAMPLED_STRATEGIES, 'branch'] as const;
 export type Strategy = (typeof STRATEGIES)[number];
 
@@ -12,6 +13,8 @@ export interface Choice {
   readonly turn: number;
   /** One of the first seeds of its strategy, which are short. */
   readonly isEarly: boolean;
+  /** Set for a server target. */
+  readonly shape?: Shape | undefined;
 }
 
 /** Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. */
@@ -20,54 +23,57 @@ export const LONG_PACES = {
   'very-long': { nemesisIntervalS: 30, timeLimitS: 180, rate: 2 },
 } as const;
 
+/** The name of the nemesis of the strategy `steps`. */
+export const STEP_NEMESIS = 'step';
+
 export type Shares = Readonly<Partial<Record<Strategy, number>>>;
 
 /** The cost of a seed relative to a timed one, until some have run. */
 export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
+  'fault-free': 0.25,
+  steps: 0.5,
+  brief: 0.5,
   adaptive: 1,
   timed: 1,
-  solo: 0.5,
-  'fault-free': 0.25,
   long: 1,
-  'very-long': 2.5,
   branch: 1,
 };
 
-/** Clients see a bug only if it damages their operations, which takes progress under a series of faults. */
-const EXTERNAL: Shares = {
-  adaptive: 68,
-  timed: 7,
-  solo: 5,
-  'fault-free': 2,
-  long: 6,
-  'very-long': 6,
-  branch: 6,
+/** In percent. `env` is for the targets that have no shape. */
+const SHARES: Readonly<Record<Shape['kind'] | 'env', Shares>> = {
+  // Most mistakes of a service are in what it does when one query or reply fails.
+  services: { 'fault-free': 12, steps: 62, brief: 26 },
+  single: { 'fault-free': 4, steps: 8, brief: 56, timed: 14, long: 12, branch: 6 },
+  // Clients see a bug in replication only if the system makes progress under a series of faults.
+  replicated: { 'fault-free': 2, steps: 6, brief: 5, adaptive: 69, long: 12, branch: 6 },
+  // An invariant sees a bug at once, so many faults serve it best.
+  env: { 'fault-free': 3, adaptive: 33, timed: 35, long: 7, branch: 22 },
 };
-/**
- * An invariant sees a bug at once, so many faults serve it best. A program on `Env` can shorten its timeouts
- * with `sampled` settings, and needs no outage of minutes.
- */
-const ENV: Shares = { adaptive: 33, timed: 35, 'fault-free': 3, long: 7, branch: 22 };
 
 export function areOpen(...options: readonly unknown[]): boolean {
   return options.every((given) => given === undefined);
 }
 
 /** Leaves out the strategies that would override what the user has given. */
-export function sharesOf(input: ScenarioInput, target: LoadedTarget): Shares {
-  const { isExternal, hasOwnPace } = traitsOf(target);
-  const { triggers, nemesisTargets, schedule, quiet, rotates, pace } = input;
-  const isPaceOpen = !hasOwnPace && areOpen(schedule, quiet, rotates, triggers, input.nemesisIntervalS);
-  const isLongOpen = isPaceOpen && areOpen(input.rate, input.timeLimitS, input.recoveryS, input.recoveryRate);
+export function sharesOf(input: ScenarioInput, target: LoadedTarget, shape: Shape | undefined): Shares {
+  const { nemeses, triggers, nemesisTargets, schedule, quiet, rotates, pace } = input;
+  const isPaceOpen =
+    !traitsOf(target).hasOwnPace && areOpen(pace, schedule, quiet, rotates, triggers, input.nemesisIntervalS);
+  const areFaultsOpen = areOpen(nemeses, nemesisTargets, input.nemesisOptions);
+  const hasOnlySteps = nemeses?.join() === STEP_NEMESIS;
+  const hasOthers = isPaceOpen && !hasOnlySteps;
   const isOpen: Record<Strategy, boolean> = {
-    adaptive: isPaceOpen || pace !== undefined,
-    timed: pace === undefined,
-    solo: isPaceOpen && areOpen(pace, input.nemeses, input.rate, input.timeLimitS),
-    'fault-free': areOpen(input.nemeses, triggers, nemesisTargets, schedule, input.nemesisOptions),
-    long: isLongOpen,
-    'very-long': isLongOpen,
+    'fault-free': areFaultsOpen && areOpen(triggers, schedule),
+    steps: isPaceOpen && (areFaultsOpen || hasOnlySteps),
+    brief: hasOthers,
+    adaptive: hasOthers,
+    timed: hasOthers,
+    long: hasOthers && areOpen(input.rate, input.timeLimitS, input.recoveryS, input.recoveryRate),
     branch: true,
   };
-  const all = Object.entries(isExternal ? EXTERNAL : ENV);
-  return Object.fromEntries(all.filter(([strategy]) => isOpen[strategy as Strategy]));
+  const open = Object.entries(SHARES[shape?.kind ?? 'env']).filter(([each]) => isOpen[each as Strategy]);
+  const shares: Shares = Object.fromEntries(open);
+  const hasFaults = open.some(([each]) => each !== 'fault-free' && each !== 'branch');
+  // The user has said when faults come, so one strategy samples all that is left open.
+  return hasFaults ? shares : { ...shares, [pace ?? 'timed']: 100 - (shares.branch ?? 0) };
 }

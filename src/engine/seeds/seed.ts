@@ -18,7 +18,7 @@ import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
-import { sampleScenario } from '../search/sampler.ts';
+import { isBurst, sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
 import { finalAnomaliesOf } from './final-anomalies.ts';
 import { shorterRun } from './shorter-run.ts';
@@ -64,6 +64,8 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
   const sampled = await (open === 'sampled'
     ? swarm(input, seed, catalog)
     : sampleScenario(input, { ...open, seed }, catalog));
+  // A correct system may shed load in a burst.
+  if (open !== 'sampled' && isBurst(open)) return sampled;
   return failingOnErrors(
     isRecoveryOpen(input) ? await withCheapRecovery(sampled, catalog) : sampled,
     catalog,
@@ -239,6 +241,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     coverage: {
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
       checkers: results.map(({ checker }) => checker),
+      ...(outcome.usedLinks && { usedLinks: outcome.usedLinks }),
       ...(outcome.code && { code: outcome.code }),
     },
     verified: replayed?.same === true,

@@ -12,7 +12,7 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
 import { anomaliesOf } from '../../views/seed.ts';
-import { areOpen, LONG_PACES } from '../search/strategies.ts';
+import { areOpen, LONG_PACES, STEP_NEMESIS } from '../search/strategies.ts';
 import { finalAnomaliesOf } from './final-anomalies.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
@@ -47,7 +47,9 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
   const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
-  if (isServer(target) && (isSilent || scenario.pace === 'adaptive')) return SILENT_RECOVERY_S;
+  // A job whose worker a step fault has stopped waits for its lease, and services get few other seeds.
+  const isSearched = scenario.pace !== undefined || scenario.nemeses.includes(STEP_NEMESIS);
+  if (isServer(target) && (isSilent || isSearched)) return SILENT_RECOVERY_S;
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 

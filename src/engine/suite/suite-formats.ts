@@ -94,14 +94,25 @@ const history = v.object({
   properties: v.array(v.object({ subject: string, kind: string, name: string, statuses })),
 });
 
+/** The strategies of version 0.2.0 that others have replaced. */
+const FORMER_STRATEGIES: Readonly<Record<string, string>> = { solo: 'brief', 'very-long': 'long' };
+const strategy = v.pipe(
+  string,
+  v.transform((name) => (Object.hasOwn(FORMER_STRATEGIES, name) ? FORMER_STRATEGIES[name] : name)),
+  v.picklist(SAMPLED_STRATEGIES, 'a strategy'),
+);
+const shape = v.object({
+  kind: v.picklist(['replicated', 'services', 'single'], 'a shape'),
+  links: v.array(v.tuple([string, string])),
+  neededNodes: strings,
+});
+
 const errorLine = v.object({
   cell: string,
   place: count,
   trouble: string,
   reproduce: v.nullable(string),
-  choice: v.optional(
-    v.object({ strategy: v.picklist(SAMPLED_STRATEGIES, 'a strategy'), turn: number, isEarly: v.boolean() }),
-  ),
+  choice: v.optional(v.object({ strategy, turn: number, isEarly: v.boolean(), shape: v.optional(shape) })),
   branch: v.optional(v.object({ seed: number, atNs: number })),
 });
 
