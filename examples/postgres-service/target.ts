@@ -10,6 +10,8 @@ INSERT INTO accounts SELECT generate_series(0, 99);
 `;
 /** A crash while PostgreSQL starts can leave its lock file empty, and it then does not start again. */
 const REMOVE_EMPTY_LOCK = 'test -s pg/postmaster.pid || rm -f pg/postmaster.pid';
+/** These spare each start 2,000 system calls, and each recovery from a crash one sync per file. */
+const QUICK_START = '-c max_files_per_process=100 -c recovery_init_sync_method=syncfs';
 
 /** Debian keeps PostgreSQL's programs outside PATH. */
 function shell(script: string): string[] {
@@ -24,7 +26,7 @@ function database({ host }: ServerNode): ServerCommand {
       shell('postgres --single -D pg postgres < schema.sql'),
       shell('echo "host all all all trust" >> pg/pg_hba.conf && sync -f pg'),
     ],
-    run: shell(`${REMOVE_EMPTY_LOCK}; exec postgres -D pg -h ${host} -p ${DB_PORT} -k ''`),
+    run: shell(`${REMOVE_EMPTY_LOCK}; exec postgres -D pg -h ${host} -p ${DB_PORT} -k '' ${QUICK_START}`),
     refusesRoot: true,
   };
 }
