@@ -156,11 +156,16 @@ export class SimWorld {
     return new TimeKeyedRandom(this.#noise, label, () => this.nowNs);
   }
 
+  /** Draws that depend neither on the time nor on a branch. */
+  fixedDraws(label: string): Random {
+    return new TimeKeyedRandom({ seed: this.#noise.seed }, label, () => 0);
+  }
+
   // ---- machines and processes -------------------------------------------------------------------
 
   addMachine(id: NodeId, label: string, storage: Storage | null): Machine {
     const { driftRatioMax, clockOffsetMsMax } = this.conditions;
-    const draw = new TimeKeyedRandom({ seed: this.#noise.seed }, `clock ${label}`, () => 0);
+    const draw = this.fixedDraws(`clock ${label}`);
     const spread = storage === null ? 0 : 1;
     const machine: Machine = {
       id,

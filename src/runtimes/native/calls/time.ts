@@ -74,7 +74,7 @@ function sleepFor(thread: Thread, duration: number, remainder: number): Outcome 
   const ns = thread.memory.timeNs(duration);
   return ns === 0
     ? thread.afterIdleCall(0)
-    : sleep(thread, thread.process.machine.clock.timeout(ns), remainder);
+    : sleep(thread, thread.process.machine.clock.sleepEnd(ns), remainder);
 }
 
 function createTimer(creator: Thread, clock: number, event: number, result: number): void {

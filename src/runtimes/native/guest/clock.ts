@@ -13,6 +13,11 @@ export const EPOCH_S: number = Clock.EPOCH_MS / 1000;
 const UPTIME_NS = 1000 * NS_PER_S;
 /** Linux's default: a sleep lasts this much longer than was asked. */
 const TIMER_SLACK_NS = 50_000;
+/**
+ * Go's monitor thread sleeps for 20 µs in a loop. A busy machine may wake it much later, and in this share of
+ * the seeds it does, which saves system calls. The other seeds keep the interleavings of exact sleeps.
+ */
+const LONG_SLEEPS = { seedRatio: 0.5, belowNs: 100_000, lastsNs: NS_PER_MS } as const;
 /** A fault can move the wall clock past a deadline at any time. */
 const WALL_CHECK_NS = 100 * NS_PER_MS;
 const WAIT_NS_MAX = 86_400 * NS_PER_S;
@@ -38,10 +43,12 @@ export class GuestClock {
   wallOffsetNs = 0;
   readonly #world: SimWorld;
   readonly #process: Process;
+  readonly #hasLongSleeps: boolean;
 
   constructor(world: SimWorld, process: Process) {
     this.#world = world;
     this.#process = process;
+    this.#hasLongSleeps = world.fixedDraws('long sleeps').chance(LONG_SLEEPS.seedRatio);
     this.catchUp();
   }
 
@@ -74,6 +81,11 @@ export class GuestClock {
   /** For a sleep or a timeout that a guest has asked for. */
   timeout(ns: number): Deadline {
     return this.after(ns === 0 ? 0 : ns + TIMER_SLACK_NS);
+  }
+
+  /** For a call that does nothing but sleep. */
+  sleepEnd(ns: number): Deadline {
+    return this.timeout(this.#hasLongSleeps && ns < LONG_SLEEPS.belowNs ? LONG_SLEEPS.lastsNs : ns);
   }
 
   remainingNs({ ns, isWall }: Deadline): number {
