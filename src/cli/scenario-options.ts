@@ -63,7 +63,10 @@ export const LOAD_OPTIONS = {
     takes: 'TIME',
     doc: `Time that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS}s)`,
   },
-  'recovery-rate': { takes: 'N', doc: 'Operations per second after the time limit (default: as --rate)' },
+  'recovery-rate': {
+    takes: 'N',
+    doc: 'Operations per second after the time limit (default: as --rate; at most 25 for an installed program in the simulator)',
+  },
   'short-recovery': {
     doc: 'End the recovery period once the system has recovered, as a simulated soak of a server does',
   },

@@ -78,6 +78,13 @@ function defaultLoadOf({ target, deployment }: TargetDeployment, workload: strin
   };
 }
 
+/** Enough for the liveness checks. An operation of a native program costs many simulated system calls. */
+const NATIVE_RECOVERY_RATE = 25;
+
+function runsHostPrograms(target: LoadedTarget): boolean {
+  return target.kind === 'server' && (target.install?.programs ?? []).length > 0;
+}
+
 /** The number of nemeses above which each one fires less often. */
 const NEMESES_AT_ONCE = 5;
 
@@ -180,6 +187,10 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   const nemesisIntervalS = input.nemesisIntervalS ?? defaultIntervalS(faults.nemeses);
   const recoveryS = checked('recovery', input.recoveryS ?? DEFAULTS.recoveryS, RANGES.recoveryS);
   const defaults = defaultLoadOf({ target: target.plugin, deployment }, workload.workload);
+  const rate = checked('rate', input.rate ?? defaults.rate, RANGES.rate);
+  const hasLongRecovery = faults.nemeses.length > 0 && recoveryS >= DEFAULTS.recoveryS;
+  const isCostly = isSimulated && runsHostPrograms(target.plugin) && rate > NATIVE_RECOVERY_RATE;
+  const recoveryRate = input.recoveryRate ?? (hasLongRecovery && isCostly ? NATIVE_RECOVERY_RATE : undefined);
   const opTimeoutS =
     defaults.overtimeS === undefined
       ? DEFAULTS.opTimeoutS
@@ -208,10 +219,8 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
       input.concurrency ?? `${defaults.threadsPerNode}n`,
       naming.clientNodes?.length ?? nodes,
     ),
-    rate: checked('rate', input.rate ?? defaults.rate, RANGES.rate),
-    ...(input.recoveryRate !== undefined && {
-      recoveryRate: checked('recovery-rate', input.recoveryRate, RANGES.rate),
-    }),
+    rate,
+    ...(recoveryRate !== undefined && { recoveryRate: checked('recovery-rate', recoveryRate, RANGES.rate) }),
     timeLimitS,
     recoveryS,
     ...(input.shortRecovery === true && { shortRecovery: true }),
