@@ -1,5 +1,6 @@
 /** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
 
+import path from 'node:path';
 import { JOBS_MAX } from '../core/limits.ts';
 import { exitCodeOf } from '../core/verdict/verdict.ts';
 import { soak as runSoak } from '../engine/soak.ts';
@@ -27,7 +28,9 @@ export const soak: Command = async (options, session) => {
       firstSeed: options.whole('first-seed', 0) ?? 0,
       workers: options.whole('jobs', 1, JOBS_MAX),
       keepGoing: options.flag('keep-going'),
-      functionsOf: options.list('functions-of')?.filter((name) => name !== 'none'),
+      functionsOf: options
+        .list('functions-of')
+        ?.flatMap((name) => (name === 'none' ? [] : path.basename(name))),
       recording: recordingOf(options),
       onStart(subject) {
         if (lcov !== undefined) openLcov(lcov, subject);

@@ -112,7 +112,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('function coverage'), () => {
   it('covers the programs that the user names', async () => {
     symlinkSync(program, `${program}-link`);
     const user = userOf('plain', `${program}-link`);
-    const { stdout, stderr } = await user.run(`${SOAK} --seeds 1 --functions-of server-link,sever`);
+    const { stdout, stderr } = await user.run(`${SOAK} --seeds 1 --functions-of ./server-link,sever`);
     expect(stdout).toMatch(
       /\nfunctions +\d+ of \d+ in \S+server never ran, except where inlined:\s+never_called,/,
     );
