@@ -32,6 +32,7 @@ it.each([
   [`_ZN10serde_json2de10from_trait${HASH}`, undefined],
   ['_RNvMNtCs1a_4shop5storeNtB2_5Store7compact', 'shop::store::Store::compact'],
   ['_RNvNtCs1a_3std2io5stdin', undefined],
+  [`_ZN4core3ptr32drop_in_place$LT$shop..Store$GT$${HASH}`, undefined],
   ['sqlite3_open', undefined],
 ])('the symbol %s of Rust is named %s', (symbol, name) => {
   const nameOf = rustNamer('cargo/registry/src/index-1949cf8c/serde_json-1.0.140/src/de.rs');

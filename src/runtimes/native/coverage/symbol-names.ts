@@ -54,7 +54,7 @@ export function rustNamer(strings: string): Namer {
   return (symbol) => {
     const name = RUST_LEGACY.test(symbol) ? legacyName(symbol) : RUST_V0.test(symbol) ? v0Name(symbol) : '';
     // The method of a trait names two crates, and is the program's own if either is.
-    const crates = name.match(/(?<![\w:}])\w+(?=::)/g) ?? [];
+    const crates = name.match(name.startsWith('<') ? /(?<![\w:}])\w+(?=::)/g : /^\w+(?=::)/g) ?? [];
     return crates.some((crate) => !foreign.has(crate) && !/^[A-Z]/.test(crate)) ? name : undefined;
   };
 }
