@@ -298,6 +298,16 @@ export { MalformedError, Reader } from './env/wire/reader.ts';
 export { textOfUtf8, utf8Of } from './env/wire/utf8.ts';
 export { readListHead, readValue, valueCodec, writeListHead, writeValue } from './env/wire/value-codec.ts';
 export { Writer } from './env/wire/writer.ts';
+export {
+  type DatabaseRoleOptions,
+  mariadb,
+  postgres,
+  type ReadyMadeRole,
+  type RoleConfig,
+  type RoleOptions,
+  redis,
+  withPostgres,
+} from './roles/index.ts';
 export type { ComposeTarget } from './target/compose-target.ts';
 export {
   type AnyTarget,
@@ -316,6 +326,7 @@ export {
   type ServerNode,
   type ServerRole,
   type ServerTarget,
+  urlOf,
   withRolesResolved,
 } from './target/server-target.ts';
 export type { Bug, ClientFactory, ClientProgram, FailpointOrder, Placed, Target } from './target/target.ts';

@@ -80,6 +80,8 @@ const ROLE = strictFields({
   ready: v.optional(fn),
   after: names,
   image: v.optional(text),
+  install: v.optional(strictFields({ programs: names, packages: names })),
+  url: v.optional(fn),
   ...LIFE_CYCLE,
 } satisfies Fields<ServerRole>);
 

@@ -5,7 +5,8 @@
  */
 
 import type { AsyncClient } from '../core/client.ts';
-import { assert } from '../core/errors.ts';
+import { assert, BadInputError } from '../core/errors.ts';
+import { unknownName } from '../core/nearest.ts';
 import type { NodeId } from '../core/node.ts';
 import { nodeIds } from '../core/scenario.ts';
 import type { Setting, Settings } from '../core/setting.ts';
@@ -24,6 +25,8 @@ export interface NodeLayout {
 export interface ServerAddress extends NodeLayout {
   /** The address that the node must listen on, and at which clients and other nodes reach it. */
   readonly host: string;
+  /** How a program connects to it, if its role has a `url`. */
+  readonly url?: string;
 }
 
 /** A node, with everything that its configuration may need. */
@@ -36,6 +39,12 @@ export interface ServerNode extends ServerAddress {
   /** Which of the target's `versions` it runs, if the target declares any. */
   readonly version?: string;
 }
+
+/**
+ * The key under which a simulated `ServerNode` has the `node:net` of the target's module. The package's own
+ * modules are shared with the control process, so their imports reach the real network.
+ */
+export const SIMULATED_NET: unique symbol = Symbol.for('faultline.simulatedNet');
 
 /** A program and its arguments. No shell is involved. */
 export type CommandLine = readonly string[];
@@ -63,7 +72,7 @@ export interface ServerCommand {
 
 /** How a server gets onto a node's machine. The fields can be combined. */
 export interface Installation {
-  /** Required programs. If one is missing, `packages` are installed. */
+  /** Required programs; `a|b` accepts either. If one is missing, `packages` are installed. */
   readonly programs?: readonly string[];
   /** The Debian packages that provide `programs`. */
   readonly packages?: readonly string[];
@@ -114,6 +123,10 @@ export interface ServerRole extends Omit<NodeDefinition, 'ports'> {
   readonly after?: readonly string[];
   /** For containers: overrides `install.image`. */
   readonly image?: string;
+  /** What the role needs in addition to the target's `install`. */
+  readonly install?: Pick<Installation, 'programs' | 'packages'>;
+  /** How a program connects to one of its nodes. Other roles get it from `urlOf`. */
+  readonly url?: (node: ServerAddress) => string;
 }
 
 export interface ServerTarget extends NodeDefinition {
@@ -202,6 +215,23 @@ export function layoutOf(target: LoadedTarget, count: number, settings?: Setting
   );
 }
 
+/** A node's address, with the URL that its role gives it. */
+export function addressAt(target: LoadedTarget, node: NodeLayout, host: string): ServerAddress {
+  const role = isServer(target) && node.role !== undefined ? target.roles?.[node.role] : undefined;
+  return { ...node, host, ...(role?.url && { url: role.url({ ...node, host }) }) };
+}
+
+/** The URL of a node, or of the first node of a role, such as `redis://10.0.0.1:6379`. */
+export function urlOf({ nodes }: Pick<ServerNode, 'nodes'>, name: string): string {
+  const node = nodes.find(({ id, role }) => id === name || role === name);
+  if (node?.url !== undefined) return node.url;
+  const roles = [...new Set(nodes.map(({ id, role = id }) => role))];
+  throw new BadInputError(
+    'no-url',
+    node ? `the role "${name}" has no url` : unknownName('role', name, roles),
+  );
+}
+
 /** The nodes that clients connect to. */
 export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
   const wanted = isServer(target) ? target.clientRole : undefined;
@@ -214,8 +244,13 @@ export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
 export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
   if ('command' in target) return target;
   const roles = Object.values(target.roles);
+  const needs = [target.install, ...roles.map(({ install }) => install)];
+  const all = (field: 'programs' | 'packages') => [...new Set(needs.flatMap((each) => each?.[field] ?? []))];
   return {
     ...target,
+    ...(roles.some(({ install }) => install) && {
+      install: { ...target.install, programs: all('programs'), packages: all('packages') },
+    }),
     nodeCount: roles.reduce((sum, { count = 1 }) => sum + count, 0),
     ports: [...new Set(roles.flatMap(({ ports = [] }) => ports))],
     command: (node) => target.roles[node.role!]!.command(node),

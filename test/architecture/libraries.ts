@@ -47,6 +47,7 @@ const LAYERS = [
   'runtimes/native',
   'runtimes/real-disk',
   'runtimes/data-directory',
+  'roles',
   'deployments',
   'store',
   'serve',

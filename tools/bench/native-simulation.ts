@@ -1,5 +1,5 @@
 /** Redis, PostgreSQL and etcd in the simulator. `SERVERS=redis,etcd` selects some. */
-import { withPostgres } from '../../targets/external/postgres/programs.ts';
+import { withPostgres } from '../../src/roles/postgres.ts';
 import type { Bench, Row } from './main.ts';
 import { Cluster } from './native-simulation/cluster.ts';
 import { familyCpuMs } from './shared/process-cpu.ts';

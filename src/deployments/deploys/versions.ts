@@ -5,6 +5,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import {
+  addressAt,
   layoutOf,
   type ServerCommand,
   type ServerNode,
@@ -84,7 +85,7 @@ function changingServers(
   target: LoadedTarget<'server'>,
   { nodes: { length }, settings }: Pick<ClusterSpec, 'nodes' | 'settings'>,
 ): NodeId[] {
-  const nodes = layoutOf(target, length).map((node, i) => ({ ...node, host: `127.0.0.${i + 1}` }));
+  const nodes = layoutOf(target, length).map((node, i) => addressAt(target, node, `127.0.0.${i + 1}`));
   const installFolder = resolve(target.install?.from ?? '');
   return nodes.flatMap((node) => {
     const commandOf = (version: string) =>

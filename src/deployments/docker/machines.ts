@@ -109,10 +109,15 @@ async function imagesAndPorts(engine: Engine, spec: BackendSpec, programPort: nu
   const built = new Map<string | undefined, string>();
   const nodes: { image: string; node: string; port: number }[] = [];
   for (const node of layoutOf(target, spec.nodes.length)) {
-    const { image: base, ports = [] }: Partial<ServerRole> = isServer(target)
-      ? definitionOf(target, node)
-      : { ports: [programPort] };
-    const install = { ...installationOf(target), ...(base === undefined ? {} : { image: base }) };
+    const {
+      image,
+      install: own,
+      ports = [],
+    }: Partial<ServerRole> = isServer(target) ? definitionOf(target, node) : { ports: [programPort] };
+    const { image: shared, ...rest } = installationOf(target);
+    // The target's image does not have the packages that a role brings.
+    const base = image ?? (own?.packages?.length ? undefined : shared);
+    const install = { ...rest, ...(base === undefined ? {} : { image: base }) };
     if (!built.has(base)) built.set(base, await nodeImage(engine, onPhase, install));
     nodes.push({ image: built.get(base)!, node: nodeIn(install), port: ports[0] ?? NO_PORT });
   }

@@ -131,14 +131,14 @@ export class SupervisedNode {
     }
   }
 
-  /** It has exited by itself. Returns whether it is restarted. */
-  onExit(reason: string, isFailure: boolean): boolean {
+  /** It has exited by itself. Returns whether it is restarted; with `isFinal`, it never is. */
+  onExit(reason: string, isFailure: boolean, isFinal = false): boolean {
     this.exitReason = reason;
     const { restart, after } = this.lifeCycle;
     const { clock, defer, onChange } = this.#supervision;
     // `after` declares that its start needs other nodes, which a fault may have taken away in the middle.
     const isRetried = this.phase === 'starting' && this.wasInterrupted && after.length > 0;
-    if (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure))) {
+    if (isFinal || (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure)))) {
       this.enter('exited');
       this.error = new StartError('node-died', this.id, `exited: ${reason}`);
       return false;

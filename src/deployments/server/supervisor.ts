@@ -141,8 +141,8 @@ export class Supervisor {
   }
 
   /** The node has exited by itself. Returns whether its policy restarts it. */
-  onExit(id: NodeId, reason: string, isFailure: boolean): boolean {
-    return this.#nodes.get(id)?.onExit(reason, isFailure) ?? false;
+  onExit(id: NodeId, reason: string, isFailure: boolean, isFinal = false): boolean {
+    return this.#nodes.get(id)?.onExit(reason, isFailure, isFinal) ?? false;
   }
 
   /** The node has exited, and the deployment's own supervisor restarts it. */

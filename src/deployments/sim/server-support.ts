@@ -6,7 +6,7 @@ import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts
 import { type CheckContext, NATIVE_ADVICE } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
-import { layoutOf } from '../../target/server-target.ts';
+import { addressAt, layoutOf } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
@@ -52,10 +52,9 @@ function commandLinesOf(
 ): CheckedCommand[] {
   const { from } = target.install ?? {};
   const installFolder = from === undefined ? '' : path.resolve(from);
-  const nodes = layoutOf(target, nodeCount).map((node, index) => ({
-    ...node,
-    host: addressOf({ index }),
-  }));
+  const nodes = layoutOf(target, nodeCount).map((node, index) =>
+    addressAt(target, node, addressOf({ index })),
+  );
   const versions = new NodeVersions(target.versions ?? [], []);
   const commands = nodes.flatMap((node) =>
     versions

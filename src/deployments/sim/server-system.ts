@@ -27,6 +27,7 @@ import {
   clientNodesOf,
   type ServerNode,
   type ServerTarget,
+  SIMULATED_NET,
   serverTarget,
   withRolesResolved,
 } from '../../target/server-target.ts';
@@ -295,12 +296,15 @@ export class ServerSystem implements SimSystem {
     };
     const target = withRolesResolved(exported.default ?? exported);
     for (const node of this.#nodes) {
+      Object.assign(node, { [SIMULATED_NET]: this.#control.builtin('net') });
       const events = {
         onLog: (text: string) => this.#log(node.id, text),
-        onExit: (reason: string, isFailure: boolean) => {
+        onExit: (reason: string, isFailure: boolean, isPreparing: boolean) => {
           const hint = this.#gapHint([node.id]);
           if (hint !== undefined) this.#hints.set(this.#world.exits.length, hint);
-          const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure);
+          // As on a real deployment, no policy repeats a `prepare` command that has failed by itself.
+          const isFinal = isPreparing && this.#world.isFaultFree;
+          const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure, isFinal);
           if (isRestarted) this.#restarted.add(this.#world.exits.length);
           const { isFull, errors } = this.#world.machine(node.id).storage!;
           const isExpected = isFull || errors !== null || (isRestarted && !isFailure);

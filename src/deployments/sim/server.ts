@@ -36,7 +36,7 @@ export interface SimServerHost {
 export interface SimServerEvents {
   onLog(text: string): void;
   /** It is about to end by itself. `isFailure`: by a signal, or with an exit code other than 0. */
-  onExit(reason: string, isFailure: boolean): void;
+  onExit(reason: string, isFailure: boolean, isPreparing: boolean): void;
 }
 
 export class SimServer {
@@ -153,7 +153,7 @@ export class SimServer {
     }
     const reason =
       'error' in exit ? `uncaught ${describe(exit.error)} (${status})` : exitReason(status, this.#lastLines);
-    if (this.#machine.process !== null) this.#events.onExit(reason, exit.code !== 0);
+    if (this.#machine.process !== null) this.#events.onExit(reason, exit.code !== 0, !this.#isPrepared);
     const error = new Error(reason);
     throw Object.assign(error, { stack: Object(exit.error).stack ?? '' });
   }

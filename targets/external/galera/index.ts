@@ -1,7 +1,13 @@
 /** MariaDB Galera Cluster from Debian. Every node accepts writes, and each client stays with its own node. */
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import {
+  mariadb as mariadbRole,
+  type RoleConfig,
+  type ServerCommand,
+  type ServerNode,
+  type ServerTarget,
+} from '../../../src/index.ts';
 import { connect, PORT } from '../mariadb/connection.ts';
-import mariadb from '../mariadb/index.ts';
+import mariadb, { config as standaloneConfig } from '../mariadb/index.ts';
 
 const GROUP_PORT = 4567;
 /** Incremental and full state transfers. */
@@ -9,20 +15,20 @@ const IST_PORT = 4568;
 const SST_PORT = 4444;
 
 /** Only the very first start bootstraps; after a restart, that would create a second cluster. */
-const BOOTSTRAP_ONCE =
-  '[ -e db/grastate.dat ] || set -- "$@" --wsrep-new-cluster --init-file=../grants.sql; exec "$@"';
+const BOOTSTRAP_ONCE = '[ -e db/grastate.dat ] || set -- "$@" --wsrep-new-cluster; exec "$@"';
 
-function command(node: ServerNode): ServerCommand {
+function config(node: ServerNode): RoleConfig {
   const { id, host, nodes, settings } = node;
   const provider = [
     `gmcast.listen_addr=tcp://${host}:${GROUP_PORT}`,
     `ist.recv_addr=${host}:${IST_PORT}`,
     'gcache.size=16M',
   ];
-  const options = {
+  return {
+    ...standaloneConfig(node),
     'binlog-format': 'ROW',
     'innodb-autoinc-lock-mode': 2,
-    // A state transfer copies the redo log, which is 96 MB by default.
+    // A state transfer copies the redo log, so it is small.
     'innodb-log-file-size': '8M',
     'wsrep-on': 'ON',
     'wsrep-provider': '/usr/lib/galera/libgalera_smm.so',
@@ -31,14 +37,15 @@ function command(node: ServerNode): ServerCommand {
     'wsrep-node-name': id,
     'wsrep-node-address': host,
     'wsrep-sst-method': 'rsync',
-    'wsrep-sync-wait': settings.syncWait,
+    'wsrep-sync-wait': settings.syncWait!,
   };
-  const standalone = mariadb.command(node);
-  const run = [
-    ...standalone.run.filter((arg) => !arg.startsWith('--init-file')),
-    ...Object.entries(options).map(([name, value]) => `--${name}=${value}`),
-  ];
-  if (id === nodes[0]!.id) return { ...standalone, run: ['sh', '-c', BOOTSTRAP_ONCE, 'sh', ...run] };
+}
+
+const server = mariadbRole({ config });
+
+function command(node: ServerNode): ServerCommand {
+  const { run, ...rest } = server.command(node);
+  if (node.id === node.nodes[0]!.id) return { ...rest, run: ['sh', '-c', BOOTSTRAP_ONCE, 'sh', ...run] };
   // The other nodes receive their data by state transfer.
   return { run, prepare: [['mkdir', 'db']], refusesRoot: true };
 }
@@ -52,13 +59,16 @@ async function setUp(nodes: readonly ServerNode[]): Promise<void> {
   }
 }
 
+// A node outside the primary component rejects queries, and a node's start must not wait for the others.
+const { ready: _, ...standalone } = mariadb;
+
 const galera: ServerTarget = {
-  ...mariadb,
+  ...standalone,
   name: 'galera',
   summary: 'MariaDB Galera Cluster from Debian: multi-primary replication',
   nodeCount: 3,
   install: {
-    programs: ['mariadbd', 'mariadb-install-db', 'rsync', 'lsof'],
+    programs: [...server.install.programs!, 'rsync', 'lsof'],
     packages: ['mariadb-server', 'galera-4', 'rsync', 'lsof'],
   },
   // A joining node opens the SQL port only after its state transfer.

@@ -1,38 +1,23 @@
 /** A single MariaDB server from Debian. */
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import {
+  mariadb as mariadbRole,
+  type RoleConfig,
+  type ServerNode,
+  type ServerTarget,
+} from '../../../src/index.ts';
 import { createTables, ERRORS, SqlClient, WORK } from '../shared/sql.ts';
-import { connect, DATABASE, PORT } from './connection.ts';
+import { connect } from './connection.ts';
 
-/** root needs no password: the server exists only for the run. */
-const GRANTS = `CREATE DATABASE IF NOT EXISTS ${DATABASE};
-CREATE USER IF NOT EXISTS root@'%';
-GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;
-`;
-
-function command({ host, settings }: ServerNode): ServerCommand {
+export function config({ settings }: ServerNode): RoleConfig {
   return {
-    files: { 'grants.sql': GRANTS },
-    prepare: [
-      [
-        ...[
-          'mariadb-install-db',
-          '--no-defaults',
-          '--datadir=./db',
-          '--auth-root-authentication-method=normal',
-        ],
-        '--skip-test-db',
-      ],
-      ['sync', '-f', 'db'],
-    ],
-    run: [
-      ...['mariadbd', '--no-defaults', '--datadir=./db', '--socket=./socket', '--init-file=../grants.sql'],
-      ...[`--bind-address=${host}`, `--port=${PORT}`, '--skip-name-resolve', '--max-connections=200'],
-      `--innodb-flush-log-at-trx-commit=${settings.flushLogAtCommit}`,
-      `--innodb-snapshot-isolation=${settings.snapshotIsolation}`,
-    ],
-    refusesRoot: true,
+    'max-connections': 200,
+    'innodb-flush-log-at-trx-commit': settings.flushLogAtCommit!,
+    'innodb-snapshot-isolation': settings.snapshotIsolation!,
   };
 }
+
+// The server is the system under test, so no restart policy covers up its exits.
+const { install, ports, command, ready } = mariadbRole({ config });
 
 const client = (workload: keyof typeof WORK) => async (node: ServerNode) =>
   new SqlClient(await connect(node), WORK[workload]);
@@ -41,9 +26,10 @@ const mariadb: ServerTarget = {
   name: 'mariadb',
   summary: 'a single MariaDB server from Debian',
   nodeCount: 1,
-  install: { programs: ['mariadbd', 'mariadb-install-db'], packages: ['mariadb-server'] },
-  ports: [PORT],
+  install,
+  ports,
   command,
+  ready,
   setUp: async ([node]) => {
     const sql = await connect(node!);
     await createTables(sql).finally(() => sql.close());

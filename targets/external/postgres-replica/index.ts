@@ -2,10 +2,17 @@
  * PostgreSQL with streaming replication: the first node is the primary, and the others are hot standbys.
  * Read-only transactions go to the client's standby, all others to the primary.
  */
-import type { AsyncClient, Invocation, ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import {
+  type AsyncClient,
+  type Invocation,
+  postgres as postgresRole,
+  type ServerCommand,
+  type ServerNode,
+  type ServerTarget,
+  withPostgres,
+} from '../../../src/index.ts';
 import { connect, USER } from '../postgres/connection.ts';
-import postgres from '../postgres/index.ts';
-import { withPostgres } from '../postgres/programs.ts';
+import postgres, { CONFIG } from '../postgres/index.ts';
 import { SqlClient, WORK } from '../shared/sql.ts';
 
 /** $1: the primary, which starts concurrently. */
@@ -16,21 +23,22 @@ pg_basebackup --host "$1" --username ${USER} --pgdata pg --write-recovery-conf \
 
 const primaryOf = (node: ServerNode): ServerNode => ({ ...node, ...node.nodes[0] });
 
-function command(node: ServerNode): ServerCommand {
-  const standalone = postgres.command(node);
-  const primary = primaryOf(node);
-  const options = {
-    synchronous_standby_names: node.nodes.length > 1 ? `${node.nodes.length - 1} (*)` : '',
+const server = postgresRole({
+  config: ({ nodes, settings }) => ({
+    ...CONFIG,
+    synchronous_commit: settings.synchronousCommit!,
+    synchronous_standby_names: nodes.length > 1 ? `${nodes.length - 1} (*)` : '',
     // Lets a standby catch up quickly after an outage.
     wal_keep_size: '128MB',
     wal_retrieve_retry_interval: '200ms',
-  };
-  const run = [
-    ...standalone.run,
-    ...Object.entries(options).flatMap(([name, value]) => ['-c', `${name}=${value}`]),
-  ];
-  if (node.id === primary.id) return { ...standalone, run };
-  return { ...standalone, run, prepare: [withPostgres(['sh', '-c', BASE_BACKUP, 'sh', primary.host])] };
+  }),
+});
+
+function command(node: ServerNode): ServerCommand {
+  const standalone = server.command(node);
+  const primary = primaryOf(node);
+  if (node.id === primary.id) return standalone;
+  return { ...standalone, prepare: [withPostgres(['sh', '-c', BASE_BACKUP, 'sh', primary.host])] };
 }
 
 /** Throws until every standby has the tables. */

@@ -1,39 +1,18 @@
 /** A single PostgreSQL server from Debian. */
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { postgres as postgresRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
 import { createTables, ERRORS, SqlClient, WORK } from '../shared/sql.ts';
-import { connect, PORT, USER } from './connection.ts';
-import { SERVER_PATTERN, startPostgres, withPostgres } from './programs.ts';
+import { connect } from './connection.ts';
 
-function command({ host, settings }: ServerNode): ServerCommand {
-  const options = {
-    listen_addresses: host,
-    port: PORT,
-    unix_socket_directories: '',
-    synchronous_commit: settings.synchronousCommit,
-    max_connections: 200,
-    // The workloads deadlock often; with the default of 1 s, they would spend most of a run waiting.
-    deadlock_timeout: '20ms',
-  };
-  const flags = Object.entries(options).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
-  return {
-    prepare: [
-      withPostgres([
-        'initdb',
-        '-D',
-        'pg',
-        '-U',
-        USER,
-        '--auth=trust',
-        '--encoding=UTF8',
-        '--no-locale',
-        '--no-sync',
-      ]),
-      ['sh', '-c', 'echo "host all,replication all all trust" >> pg/pg_hba.conf && sync -f pg'],
-    ],
-    run: startPostgres(flags),
-    refusesRoot: true,
-  };
-}
+export const CONFIG = {
+  max_connections: 200,
+  // The workloads deadlock often; with the default of 1 s, they would spend most of a run waiting.
+  deadlock_timeout: '20ms',
+};
+
+// The server is the system under test, so no restart policy covers up its exits.
+const { install, ports, command, ready } = postgresRole({
+  config: ({ settings }) => ({ ...CONFIG, synchronous_commit: settings.synchronousCommit! }),
+});
 
 const client = (workload: keyof typeof WORK) => async (node: ServerNode) =>
   new SqlClient(await connect(node), WORK[workload]);
@@ -42,9 +21,10 @@ const postgres: ServerTarget = {
   name: 'postgres',
   summary: 'a single PostgreSQL server from Debian',
   nodeCount: 1,
-  install: { programs: [SERVER_PATTERN], packages: ['postgresql'] },
-  ports: [PORT],
+  install,
+  ports,
   command,
+  ready,
   setUp: async ([node]) => {
     const sql = await connect(node!);
     await createTables(sql).finally(() => sql.close());

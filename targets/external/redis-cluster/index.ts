@@ -3,29 +3,24 @@
  * their replicas. A replica is promoted when a majority of primaries considers its primary failed.
  */
 import type { Redis } from 'ioredis';
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { redis as redisRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
 import { ERRORS } from '../redis/client.ts';
-import { PORT, roleOf, withConnection } from '../redis/connection.ts';
+import { PORT, REPLICATED, roleOf, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';
 import { ClusterClient } from './client.ts';
 
 const BUS_PORT = PORT + 10_000;
 const SLOTS = 16_384;
 
-function command({ host, settings }: ServerNode): ServerCommand {
-  const lines = [
-    `bind ${host}`,
+const { install, command } = redisRole({
+  config: ({ host, settings }) => ({
+    ...REPLICATED,
     // Peers identify a node by its source address, which on loopback would default to 127.0.0.1.
-    `bind-source-addr ${host}`,
-    `port ${PORT}`,
-    'protected-mode no',
-    'appendonly yes',
-    'repl-diskless-sync-delay 0',
-    'cluster-enabled yes',
-    `cluster-node-timeout ${settings.nodeTimeoutMs}`,
-  ];
-  return { run: ['redis-server', 'redis.conf'], files: { 'redis.conf': `${lines.join('\n')}\n` } };
-}
+    'bind-source-addr': host,
+    'cluster-enabled': true,
+    'cluster-node-timeout': settings.nodeTimeoutMs!,
+  }),
+});
 
 /** Idempotent. Throws until every node sees the whole cluster and the replicas are connected. */
 async function setUp(nodes: readonly ServerNode[]): Promise<void> {
@@ -61,7 +56,7 @@ const redisCluster: ServerTarget = {
   name: 'redis-cluster',
   summary: 'Redis Cluster: keys sharded over primaries, each with a replica for failover',
   nodeCount: 6,
-  install: { programs: ['redis-server'], packages: ['redis-server'] },
+  install,
   ports: [PORT, BUS_PORT],
   command,
   setUp,

@@ -4,9 +4,14 @@
  * error.
  */
 import type { Redis } from 'ioredis';
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import {
+  redis as redisRole,
+  type ServerCommand,
+  type ServerNode,
+  type ServerTarget,
+} from '../../../src/index.ts';
 import { ERRORS, type Operation, RedisClient } from '../redis/client.ts';
-import { connect, PORT, roleOf, withConnection } from '../redis/connection.ts';
+import { connect, PORT, REPLICATED, roleOf, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';
 import { nodeAt } from '../shared/node-at.ts';
 
@@ -14,19 +19,20 @@ const SENTINEL_PORT = 26379;
 /** Sentinel's name for the primary and its replicas. */
 const GROUP = 'main';
 
-/** Both programs persist their state by rewriting their configuration files. */
-function command({ host, nodes, settings }: ServerNode): ServerCommand {
-  const [first] = nodes;
-  const server = [
-    `bind ${host}`,
-    `port ${PORT}`,
-    'protected-mode no',
-    'appendonly yes',
-    'repl-diskless-sync-delay 0',
+const server = redisRole({
+  config: ({ host, nodes: [first] }) => ({
+    ...REPLICATED,
     // Peers identify a node by its source address, which on loopback would default to 127.0.0.1.
-    `replica-announce-ip ${host}`,
-    ...(host === first!.host ? [] : [`replicaof ${first!.host} ${PORT}`]),
-  ];
+    'replica-announce-ip': host,
+    ...(host !== first!.host && { replicaof: `${first!.host} ${PORT}` }),
+  }),
+});
+
+/** Both programs persist their state by rewriting their configuration files. */
+function command(node: ServerNode): ServerCommand {
+  const { host, nodes, settings } = node;
+  const [first] = nodes;
+  const { run, files } = server.command(node);
   const sentinel = [
     `bind ${host}`,
     `port ${SENTINEL_PORT}`,
@@ -37,9 +43,9 @@ function command({ host, nodes, settings }: ServerNode): ServerCommand {
     `sentinel failover-timeout ${GROUP} 3000`,
   ];
   return {
-    run: ['redis-server', 'redis.conf'],
+    run,
     beside: [['redis-sentinel', 'sentinel.conf']],
-    files: { 'redis.conf': `${server.join('\n')}\n`, 'sentinel.conf': `${sentinel.join('\n')}\n` },
+    files: { ...files, 'sentinel.conf': `${sentinel.join('\n')}\n` },
   };
 }
 

@@ -4,6 +4,13 @@ import type { Redis } from 'ioredis';
 export const PORT = 6379;
 const CONNECT_TIMEOUT_MS = 2000;
 
+/** For replicated servers: Redis's own defaults for syncs and snapshots, and replicas that start at once. */
+export const REPLICATED = {
+  appendfsync: 'everysec',
+  save: '3600 1 300 100 60 10000',
+  'repl-diskless-sync-delay': 0,
+};
+
 export async function connect(host: string, port = PORT): Promise<Redis> {
   const { Redis } = await import('ioredis');
   const redis = new Redis({

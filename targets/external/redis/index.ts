@@ -1,25 +1,13 @@
 /** A single Redis server from Debian, with an append-only file. */
-import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { redis as redisRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
 import { ERRORS, type Operation, RedisClient } from './client.ts';
-import { connect, PORT, withConnection } from './connection.ts';
+import { connect } from './connection.ts';
 import { OPERATIONS } from './operations.ts';
 
-function command({ host, settings }: ServerNode): ServerCommand {
-  const options = {
-    bind: host,
-    port: PORT,
-    'protected-mode': 'no',
-    save: '',
-    appendonly: 'yes',
-    appendfsync: settings.appendfsync!,
-  };
-  return {
-    run: [
-      'redis-server',
-      ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]),
-    ],
-  };
-}
+// The server is the system under test, so no restart policy covers up its exits.
+const { install, ports, command, ready } = redisRole({
+  config: ({ settings }) => ({ appendfsync: settings.appendfsync! }),
+});
 
 const client = (operation: Operation) => async (node: ServerNode) =>
   new RedisClient(await connect(node.host), operation);
@@ -28,12 +16,10 @@ const redis: ServerTarget = {
   name: 'redis',
   summary: 'a single Redis server from Debian, with an append-only file',
   nodeCount: 1,
-  install: { programs: ['redis-server'], packages: ['redis-server'] },
-  ports: [PORT],
+  install,
+  ports,
   command,
-  setUp: async (nodes) => {
-    for (const node of nodes) await withConnection(node, (each) => each.ping());
-  },
+  ready,
   clients: {
     register: client(OPERATIONS.register),
     set: client(OPERATIONS.set),

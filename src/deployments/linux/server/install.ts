@@ -10,11 +10,11 @@ import type { BackendSpec } from '../backend.ts';
 const INSTALL_MS_MAX = 600_000;
 
 /**
- * A path may be a glob pattern, for programs in versioned directories. Output lines carry a prefix, because
- * the shell's startup files may print anything.
+ * A path may be a glob pattern, for programs in versioned directories, and `|` separates alternatives. Output
+ * lines carry a prefix, because the shell's startup files may print anything.
  */
 const MISSING = `
-IFS=
+IFS='|'
 for each; do
   for match in $each; do [ -x "$(command -v "$match")" ] && continue 2; done
   echo "missing:$each"
@@ -92,5 +92,7 @@ export function installHere(wanted: Wanted): Promise<void> {
 async function missingOn(shell: Shell, programs: readonly string[]): Promise<string> {
   if (programs.length === 0) return '';
   const said = await shell.run(MISSING, programs, { timeoutMs: INSTALL_MS_MAX });
-  return [...said.matchAll(/^missing:(.*)$/gm)].map(([, program]) => program).join(' and ');
+  return [...said.matchAll(/^missing:(.*)$/gm)]
+    .map(([, program]) => program!.split('|').at(-1))
+    .join(' and ');
 }

@@ -1,7 +1,7 @@
 /** The nodes of a server target on the machines of a run: their addresses and specifications. */
 import type { NodeId } from '../../../core/node.ts';
 import { isServer } from '../../../target/kinds.ts';
-import { layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
+import { addressAt, layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
 import { definitionOf, lifeCycleOf } from '../../server/definition.ts';
 import type { BackendSpec } from '../backend.ts';
 import type { CleanupRegistry } from '../cleanup-registry.ts';
@@ -16,11 +16,9 @@ export function serverNodes(
   machines: readonly ServerMachine[],
 ): readonly ServerNode[] {
   const layout = layoutOf(spec.target, spec.nodes.length);
-  const nodes = machines.map(({ node, host }) => ({
-    ...layout.find(({ id }) => id === node),
-    id: node,
-    host,
-  }));
+  const nodes = machines.map(({ node, host }) =>
+    addressAt(spec.target, { ...layout.find(({ id }) => id === node), id: node }, host),
+  );
   return machines.map(({ installFolder = spec.installFolder ?? '' }, i) => {
     return spec.versions.attachTo({ ...nodes[i]!, nodes, settings: spec.settings, installFolder });
   });

@@ -1,0 +1,5 @@
+CREATE TABLE accounts (
+  id integer PRIMARY KEY,
+  balance integer NOT NULL DEFAULT 0
+);
+INSERT INTO accounts SELECT generate_series(0, 99);
