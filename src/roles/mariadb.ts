@@ -47,7 +47,9 @@ mariadbd $options --socket=./socket --skip-networking 2>server.log &
 server=$!
 stop() { kill $server 2>/dev/null; wait $server; }
 fail() { stop; echo "$1" >&2; exit 1; }
-client() { mariadb --no-defaults --protocol=socket --socket=db/socket --user=${USER} "$@" >/dev/null 2>client.log; }
+client() {
+  mariadb --no-defaults --protocol=socket --socket=db/socket --user=${USER} "$@" >/dev/null 2>client.log
+}
 until [ -e db/socket ] && client --execute='SELECT 1'; do
   kill -0 $server 2>/dev/null || fail "$(grep -m 1 ERROR server.log || tail -n 1 server.log)"
   sleep 0.05

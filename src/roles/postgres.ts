@@ -64,10 +64,12 @@ if [ $# -gt 0 ] || [ "$database" != postgres ]; then
     kill -0 $server 2>/dev/null || fail "$(grep FATAL server.log || tail -n 1 server.log)"
     sleep 0.05
   done
-  [ "$database" = postgres ] || createdb -h "$sockets" -U ${USER} "$database" || fail 'cannot create the database'
+  [ "$database" = postgres ] || createdb -h "$sockets" -U ${USER} "$database" ||
+    fail 'cannot create the database'
   for file; do
     psql -X -q -v ON_ERROR_STOP=1 -h "$sockets" -U ${USER} -d "$database" -f "$file" >/dev/null 2>psql.log ||
-      fail "error in the schema, $(sed -n -E 's,^psql:schema/(.*):([0-9]+): (ERROR|FATAL|error): +,\\1 line \\2: ,p' psql.log |
+      fail "error in the schema, $(
+        sed -n -E 's,^psql:schema/(.*):([0-9]+): (ERROR|FATAL|error): +,\\1 line \\2: ,p' psql.log |
         tail -n 1 | grep . || tail -n 1 psql.log)"
   done
   stop
