@@ -12,7 +12,8 @@ export const STALL_PROBE_MS = 500;
 const HEARTBEAT_MS = 100;
 /** A loop can fill a small heap between two probes, so growth by this share of its limit causes one too. */
 const GROWTH_SHARE = 1 / 16;
-const GROWTH_POLL_MS = 10;
+/** Each poll wakes a thread, so it is only as frequent as a program can allocate that share. */
+const GROWTH_POLL = { msMin: 10, msMax: 200, bytesPerMs: 2 << 20 } as const;
 const EXIT_WAIT_MS = 3000;
 const PROBE_FRAMES_MAX = 20;
 /** Captured now: the simulator traps `Date.now` while it runs. */
@@ -46,6 +47,8 @@ export class StallMonitor {
     setInterval(() => Atomics.add(heartbeat, 0, 1), HEARTBEAT_MS).unref();
     const lock = sharedInteger();
     process.on('exit', () => acquire(lock));
+    const growthBytes = GROWTH_SHARE * getHeapStatistics().heap_size_limit;
+    const { msMin, msMax, bytesPerMs } = GROWTH_POLL;
     const workerData: StallThreadData = {
       heartbeat,
       lock,
@@ -54,8 +57,8 @@ export class StallMonitor {
       expression: probeExpression('stall'),
       growth: {
         expression: probeExpression('growth'),
-        bytes: GROWTH_SHARE * getHeapStatistics().heap_size_limit,
-        pollMs: GROWTH_POLL_MS,
+        bytes: growthBytes,
+        pollMs: Math.min(msMax, Math.max(msMin, growthBytes / bytesPerMs)),
       },
       threadId: isMainThread ? null : threadId,
     };
