@@ -22,8 +22,8 @@ export function needsReplay(outcome: RunOutcome, { signal, recordTrace = false }
 }
 
 /**
- * Replays a run if it needs that. A run that has repeated the trace hash `earlierHash` is a replay itself, and
- * one that has not is replayed only to name the first event that differs.
+ * Replays a run if it needs that. A run that has repeated the trace hash `earlierHash` is a replay itself,
+ * and one that has not is replayed only to name the first event that differs.
  */
 export async function replayOf(
   outcome: RunOutcome,

@@ -9,9 +9,9 @@ import { ShortRecovery } from './short-recovery.ts';
 
 const S = 1e9;
 /** The first of these seeds may end its pause early, and the second never does. */
-const [THRIFTY, PATIENT] = [0, 11];
+const [THRIFTY, PATIENT] = [0, 1];
 
-/** One second of faults, and a recovery period of ten. Returns the whole seconds in which operations start. */
+/** One second of faults, and a recovery period of ten. Returns the seconds in which operations start. */
 function secondsWithLoad({ fails = () => false, eventsPerS = 0, seed = THRIFTY, idleKills = 0 }) {
   let [nowNs, kills] = [0, 0];
   const kill = {
@@ -72,4 +72,9 @@ it.each([
 
 it('a node that does not recover gets the whole period', () => {
   expect(secondsWithLoad({ fails: ({ node, atS }) => node === 'n2' && atS > 1 })).toEqual([upTo(10), false]);
+});
+
+it('one of four consecutive seeds waits for a busy system', () => {
+  const ends = [4, 5, 6, 7].map((seed) => secondsWithLoad({ eventsPerS: 1000, seed })[0].at(-1));
+  expect(ends.sort()).toEqual([1, 1, 1, 11]);
 });

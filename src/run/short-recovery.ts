@@ -21,8 +21,8 @@ const DECLINED: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-s
 const HURRIED = { answersMax: 100, rateMax: 50 } as const;
 /** The pause may add this share to the simulated events of the run. */
 const PAUSE_EVENTS_RATIO = 0.25;
-/** This share of the seeds pauses until the end of the period at any cost, to show late anomalies. */
-const WHOLE_PAUSE_RATIO = 0.25;
+/** Of this many consecutive seeds, one pauses until the period ends at any cost, to show late anomalies. */
+const WHOLE_PAUSE_EVERY = 4;
 const PAUSE_STEP_NS = 250e6;
 
 /** Watches the client operations for evidence of recovery. It is shared by all states of the main phase. */
@@ -52,7 +52,8 @@ export class ShortRecovery {
     this.#nodeCount = clientNodes?.length ?? nodes;
     this.#answersByNode = new Array<number>(Math.min(this.#nodeCount, concurrency)).fill(0);
     this.#eventCount = eventCount;
-    this.#isPauseWhole = new KeyedRandom(seed, 'short-recovery').at(0).chance(WHOLE_PAUSE_RATIO);
+    const ofGroup = new KeyedRandom(Math.floor(seed / WHOLE_PAUSE_EVERY), 'short-recovery').at(0);
+    this.#isPauseWhole = seed % WHOLE_PAUSE_EVERY === ofGroup.int(WHOLE_PAUSE_EVERY);
   }
 
   /** Discards the evidence so far. */
