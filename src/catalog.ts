@@ -3,7 +3,7 @@
  * add a target, workload, nemesis, checker, report, deployment or bug, add a file.
  */
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Compose from './catalog/compose.ts';
@@ -12,6 +12,7 @@ import { currentPath } from './catalog/moved-paths.ts';
 import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
+import { resolveTarget } from './clients/resolve-target.ts';
 import { filesIn, isYamlFile } from './core/compose-files.ts';
 import { assert, BadInputError } from './core/errors.ts';
 import type { Nemesis } from './core/faults/nemesis.ts';
@@ -22,7 +23,7 @@ import type { CheckerPlugin } from './core/verdict/checker.ts';
 import type { Workload } from './core/workload.ts';
 import type { Deployment } from './deployments/deployment.ts';
 import { type LoadedTarget, withKind } from './target/kinds.ts';
-import { type LoadedComposeTarget, type ServerTarget, withRolesResolved } from './target/server-target.ts';
+import type { LoadedComposeTarget, ServerTarget } from './target/server-target.ts';
 import type { Bug, Target } from './target/target.ts';
 import type { ReportPlugin } from './views/report.ts';
 import type { SitePlugin } from './views/site.ts';
@@ -90,6 +91,14 @@ function isProjectDirectory(file: string): boolean {
   );
 }
 
+/** A YAML file is a Compose file, unless it has the fields of a target and none of a Compose project. */
+function isTargetFile(file: string): boolean {
+  if (!isYamlFile(file) || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  const text = readFileSync(file, 'utf8');
+  const has = (fields: string) => new RegExp(`^\uFEFF?["']?(${fields})["']?\\s*:`, 'm').test(text);
+  return has('run|roles|clients|ports') && !has('services|include');
+}
+
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
@@ -97,7 +106,7 @@ function isObject(value: unknown): value is object {
 /** A target gets its kind; other plug-ins are used as they are. */
 function loaded<K extends Kind>(kind: K, plugin: unknown): Kinds[K] {
   if (kind === 'target') return withKind('env', plugin as Target) as Kinds[K];
-  if (kind === 'server') return withKind('server', withRolesResolved(plugin as ServerTarget)) as Kinds[K];
+  if (kind === 'server') return withKind('server', resolveTarget(plugin as ServerTarget)) as Kinds[K];
   return plugin as Kinds[K];
 }
 
@@ -107,7 +116,7 @@ export function isPath(name: string): boolean {
 }
 
 export class Catalog {
-  readonly #composeTargets = new Map<string, Promise<LoadedComposeTarget>>();
+  readonly #results = new Map<string, Promise<unknown>>();
   readonly #userModules = new Map<string, Promise<Record<string, unknown>>>();
   /**
    * Cached directory listings. A run looks up about ten parts, which would take as long as a short run
@@ -159,6 +168,10 @@ export class Catalog {
     if (isPath(name)) {
       const files = filesIn(name).map((each) => currentPath(path.resolve(each)));
       const file = files[0]!;
+      if (files.length === 1 && isTargetFile(file)) {
+        const load = async () => (await import('./catalog/target-file.ts')).loadTargetFile(file);
+        return { plugin: withKind('server', await this.once(file, load)), file };
+      }
       if (isYamlFile(file) || isProjectDirectory(file))
         return this.#compose(files, (compose) => compose.loadComposeFiles(files));
       const plugin = existsSync(file) ? (await this.#imported(file)).default : undefined;
@@ -188,14 +201,19 @@ export class Catalog {
     throw new BadInputError('unknown-name', unknownName(`workload in ${file}`, scenario.workload, known));
   }
 
+  /** Does costly work on a plug-in once for all runs that use this catalog. */
+  once<T>(key: string, work: () => Promise<T>): Promise<T> {
+    const result = this.#results.get(key) ?? work();
+    this.#results.set(key, result);
+    return result as Promise<T>;
+  }
+
   /** Loading a Compose target runs Compose, so it is done once. */
   async #compose(
     files: readonly string[],
     load: (compose: typeof Compose) => Promise<LoadedComposeTarget>,
   ): Promise<Found<LoadedTarget<'compose'>>> {
-    const key = JSON.stringify(files);
-    const target = this.#composeTargets.get(key) ?? import('./catalog/compose.ts').then(load);
-    this.#composeTargets.set(key, target);
+    const target = this.once(JSON.stringify(files), () => import('./catalog/compose.ts').then(load));
     return { plugin: withKind('compose', await target), file: files[0]! };
   }
 

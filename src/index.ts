@@ -3,6 +3,11 @@
  * internal: src/api/sdk.ts selects what the package exports, and nothing else inside `src` imports it.
  */
 
+export { connectRedis, REDIS_ERRORS, withRedisCode } from './clients/redis/connection.ts';
+export type { Sql } from './clients/sql/connection.ts';
+export { connectMysql } from './clients/sql/mysql.ts';
+export { connectPostgres } from './clients/sql/postgres.ts';
+export { SQL_ERRORS, transact } from './clients/sql/transaction.ts';
 export {
   type AssertionEvent,
   type AssertionKind,
@@ -298,6 +303,7 @@ export { MalformedError, Reader } from './env/wire/reader.ts';
 export { textOfUtf8, utf8Of } from './env/wire/utf8.ts';
 export { readListHead, readValue, valueCodec, writeListHead, writeValue } from './env/wire/value-codec.ts';
 export { Writer } from './env/wire/writer.ts';
+
 export {
   type DatabaseRoleOptions,
   mariadb,
@@ -308,6 +314,21 @@ export {
   redis,
   withPostgres,
 } from './roles/index.ts';
+
+export type {
+  AmqpDescription,
+  ClientDescription,
+  HttpDescription,
+  HttpStep,
+  MqttDescription,
+  RedisDescription,
+  RedisStep,
+  ResponseCondition,
+  ResponseMapping,
+  SqlDescription,
+  SqlStep,
+} from './target/client-description.ts';
+
 export type { ComposeTarget } from './target/compose-target.ts';
 export {
   type AnyTarget,

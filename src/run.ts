@@ -36,6 +36,7 @@ import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { usedCapabilities } from './run/capabilities.ts';
+import { checkClient } from './run/client-check.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
@@ -44,6 +45,7 @@ import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
+import { describedClientOf } from './target/described-client.ts';
 import { traitsOf } from './target/kinds.ts';
 
 /** Records a run as it happens. */
@@ -124,9 +126,18 @@ export interface RunOutcome extends RunRecord, Reasoned {
 }
 
 export async function run(request: RunRequest): Promise<RunOutcome> {
-  const parts = await assemble(request.scenario, request.catalog ?? new Catalog());
+  const { catalog = new Catalog() } = request;
+  const parts = await assemble(request.scenario, catalog);
   for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
     request.onNote?.(note);
+  const ignored = new UserErrors(parts.hasUserCode);
+  const start = (scenario: Scenario, calm: Parts): Promise<Cluster> => {
+    const onPhase = (doing: string) => request.onPhase?.(doing);
+    onPhase('checking the client');
+    return startCluster({ scenario, onPhase }, calm, () => {}, ignored);
+  };
+  if (describedClientOf(parts.target.plugin, parts.workload.name) !== undefined)
+    await ignored.watch(() => checkClient({ ...request, catalog, start }, parts));
   const userErrors = new UserErrors(parts.hasUserCode);
   return userErrors.watch(() => runAssembled(request, parts, userErrors));
 }
@@ -282,6 +293,7 @@ async function startCluster(
     nodes: parts.nodes,
     ...(scenario.hosts === undefined ? {} : { hosts: scenario.hosts }),
     concurrency: scenario.concurrency,
+    keyCount: scenario.keyCount,
     opTimeoutMs: scenario.opTimeoutS * 1000,
     startTimeoutS: scenario.startTimeoutS,
     seed: scenario.seed,
@@ -354,6 +366,7 @@ async function drive({
     seed: scenario.seed,
     forks: scenario.forks,
     opTimeoutMs: scenario.opTimeoutS * 1000,
+    waitsMs: describedClientOf(parts.target.plugin, parts.workload.name)?.waitsMs,
     record(op) {
       const index = history.append(op);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;

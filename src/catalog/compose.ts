@@ -22,8 +22,10 @@ import { nextVersionOf, type UpgradeSource } from '../deployments/compose/next-v
 import { LIST_SEPARATOR } from '../deployments/compose/sharing.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
-import type { LoadedComposeTarget } from '../target/server-target.ts';
+import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.ts';
+import { composeClients } from './compose-clients.ts';
 import { COMMON_FIELDS } from './server.ts';
+import { CLIENTS } from './target-schema.ts';
 
 const START_TIMEOUT_S = 120;
 const EXTENSION = 'x-faultline';
@@ -32,7 +34,9 @@ const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'doc
 
 const UPGRADE = v.optional(v.union([text, v.record(v.string(), text)], 'a file, or images by service'));
 
-const OPTIONS = strictFields({
+export const OPTIONS = strictFields({
+  clients: v.optional(CLIENTS),
+  clientService: v.optional(text),
   upgrade: UPGRADE,
   jobs: v.optional(listOf(text)),
   startTimeoutS: v.optional(duration('at least 1 s')),
@@ -53,7 +57,7 @@ const TARGET = strictFields({
   upgrade: UPGRADE,
 } satisfies Record<keyof ComposeTarget, v.GenericSchema>);
 
-/** Compose files or a directory, without clients: the test commands in the containers are the load. */
+/** Compose files or a directory. Without `x-faultline.clients`, the test commands are the load. */
 export function loadComposeFiles(files: readonly string[]): Promise<LoadedComposeTarget> {
   return load({ name: path.basename(files[0]!), compose: files, clients: {} }, files[0]!);
 }
@@ -66,7 +70,7 @@ export function loadComposeModule(exported: object, file: string): Promise<Loade
 }
 
 async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTarget> {
-  const { compose, environment = {}, clientService, upgrade: ownUpgrade, ...shared } = given;
+  const { compose, environment = {}, clientService: ownService, upgrade: ownUpgrade, ...shared } = given;
   const files = [compose].flat().map((each) => path.resolve(path.dirname(file), each));
   const missing = files.find((each) => !existsSync(each));
   if (missing !== undefined) throw new BadInputError('no-such-file', `there is no Compose file ${missing}`);
@@ -78,8 +82,15 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   const replicas = replicasOf(model, options.jobs);
   const layout = replicas.flatMap(({ id, service, isJob }) => (isJob ? [] : [{ id, role: service }]));
   const services = [...new Set(layout.map((node) => node.role))];
+  const clientService = ownService ?? options.clientService;
   if (clientService !== undefined && !services.includes(clientService))
     throw new BadInputError('unknown-name', unknownName('clientService', clientService, services));
+  const { clients, ...clientRole } = await composeClients({
+    ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },
+    files: source.files.length > 0 ? files : defaultFilesIn(directory),
+    inFile: (options.clients ?? {}) as ServerTarget['clients'],
+    module: { file, clients: given.clients },
+  });
   const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);
   const next = upgrade === undefined ? undefined : await nextVersionOf(upgrade, { program, source, model });
   const upgradedNodes = layout.flatMap(({ id, role }) => (next?.services.includes(role) ? id : []));
@@ -100,12 +111,12 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
     summary: `the services of ${files.join(' and ')}`,
     ...(options.survivesLostDisks === true && { survivesLostDisks: true }),
     ...shared,
-    ...(clientService === undefined ? {} : { clientRole: clientService }),
+    ...clientRole,
     nodeCount: layout.length,
     ports: [],
     command: onlyOnCompose,
     // The deployment supplies this client, because it needs the containers.
-    clients: { ...given.clients, [TEST_COMMANDS]: onlyOnCompose },
+    clients: { ...clients, [TEST_COMMANDS]: onlyOnCompose },
     settings: { ...given.settings, ...settingsOf(options) },
     ...(next && { versions: ['current', 'next'], upgradedNodes }),
     layout,
@@ -124,6 +135,13 @@ function directoryOf([first = '', ...others]: readonly string[]): string {
   if (hasFile || process.env.COMPOSE_FILE) return first;
   const message = `${first} is a directory without ${DEFAULT_FILES[0]}; name a Compose file or a target's module`;
   throw new BadInputError('no-such-file', message);
+}
+
+function defaultFilesIn(directory: string): string[] {
+  const overrides = DEFAULT_FILES.map((name) => name.replace(/ya?ml$/, 'override.$&'));
+  return [...DEFAULT_FILES, ...overrides]
+    .map((name) => path.join(directory, name))
+    .filter((file) => existsSync(file));
 }
 
 function notesOn(files: readonly string[]): string[] {

@@ -3,6 +3,7 @@
  */
 import path from 'node:path';
 import * as v from 'valibot';
+import { onlyRoleWithPorts } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { dottedPath, findProblem, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
@@ -15,10 +16,9 @@ import type {
   ServerTarget,
 } from '../target/server-target.ts';
 import { withRolesResolved } from '../target/server-target.ts';
+import { clientsProblem, type Surroundings } from './client-problems.ts';
+import { type Fields, oneOf, port } from './client-schema.ts';
 import { pluginFields, withGuards } from './plugin-fields.ts';
-
-/** A schema for every field of `T`: adding a field to the type without one is a compile error. */
-type Fields<T> = Record<keyof T, v.GenericSchema>;
 
 export const TIMEOUT_S_MAX = 3600;
 /** Role names become parts of directory, container and host names. */
@@ -26,8 +26,7 @@ const ROLE_NAME = /^[a-z][a-z0-9-]{0,31}$/;
 
 const fn = v.function();
 const object = v.object({});
-const PORT = 'a port from 1 to 65535';
-const ports = listOf(v.pipe(v.number(PORT), v.integer(PORT), v.minValue(1, PORT), v.maxValue(65_535, PORT)));
+const ports = listOf(port);
 const SECONDS = `a number of seconds above 0, up to ${TIMEOUT_S_MAX}`;
 const timeout = v.pipe(v.number(SECONDS), v.gtValue(0, SECONDS), v.maxValue(TIMEOUT_S_MAX, SECONDS));
 const argument = v.union([v.string(), v.number()], 'a string');
@@ -67,7 +66,15 @@ const INSTALLATION = pluginFields(
   'an installation',
 );
 
-const LIFE_CYCLE = {
+export const CLIENT_COMMAND = v.object({ command: argv, runtime });
+
+/** `clientsProblem` checks a description. */
+const CLIENT = oneOf(
+  { function: fn, object: v.lazy((client) => ('command' in Object(client) ? CLIENT_COMMAND : object)) },
+  'a function, { command } or a description',
+);
+
+export const LIFE_CYCLE = {
   startTimeoutS: v.optional(timeout),
   readyTimeoutS: v.optional(timeout),
   restart: v.optional(v.picklist(['no', 'on-failure', 'always'], '"no", "on-failure" or "always"')),
@@ -98,10 +105,7 @@ export const COMMON_FIELDS = {
   invariants: v.optional(fn),
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),
-  clients: v.record(
-    v.string(),
-    v.union([fn, v.object({ command: argv, runtime })], 'a function or { command }'),
-  ),
+  clients: v.record(v.string(), CLIENT),
   workloads: v.optional(listOf(object)),
   errors: v.optional(v.record(v.string(), text)),
   settings: v.optional(object),
@@ -126,6 +130,7 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
   const isStrict = given.roles !== undefined;
   reject(findProblem(pluginFields(fields, 'a server target', { isStrict }), given)?.message);
   reject(roleProblem(given));
+  reject(clientsProblem(given.clients, surroundingsOf(given))?.message);
   const target = withRolesResolved(given);
   const command = (node: ServerNode): ServerCommand => {
     const result = target.command(node);
@@ -141,7 +146,25 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
   return withGuards(target, { command });
 }
 
-function roleProblem({ roles, clientRole }: ServerTarget | MultiRoleTarget): string | undefined {
+/** The parts of a target, in any form, that its clients and its roles refer to. */
+interface Outline {
+  readonly roles?: Readonly<Record<string, Pick<ServerRole, 'ports' | 'after'>>>;
+  readonly clientRole?: string;
+  readonly ports?: readonly number[];
+  readonly settings?: object;
+}
+
+export function surroundingsOf({ roles, clientRole, ports = [], settings = {} }: Outline): Surroundings {
+  const byRole = Object.entries(roles ?? { '': { ports } }).map(([name, role]) => [name, role.ports ?? []]);
+  return {
+    settings: Object.keys(settings),
+    ports: Object.fromEntries(byRole),
+    clientRole: clientRole ?? onlyRoleWithPorts(roles),
+    clientRoleField: 'clientRole',
+  };
+}
+
+export function roleProblem({ roles, clientRole }: Outline): string | undefined {
   if (roles === undefined) return clientRole === undefined ? undefined : 'clientRole needs roles';
   const known = Object.keys(roles);
   if (known.length === 0) return 'roles must define at least one role';

@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import * as v from 'valibot';
 import { currentPath } from '../catalog/moved-paths.ts';
+import { readYaml, type YamlFile } from '../catalog/yaml-file.ts';
 import { flag, type Path, strictFields } from '../core/schema.ts';
 import { type CommandSpec, optionsOf } from './command.ts';
 import { type GivenValue, type OptionSpec, type OptionSpecs, Options } from './option.ts';
-import { readYaml, type YamlFile } from './yaml-file.ts';
 
 const COMMAND_LINE_ONLY = new Set(['config', 'json', 'debug']);
 

@@ -7,10 +7,10 @@
  *     - { at: 30, fault: packet, from: api, to: db, port: 5432, delay: 2s, for: 10 }
  */
 import * as v from 'valibot';
+import { readYaml } from '../catalog/yaml-file.ts';
 import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { duration, finiteNumber, type Path, secondsOf } from '../core/schema.ts';
 import { NODE_SEPARATOR } from '../run/fault-parameters.ts';
-import { readYaml } from './yaml-file.ts';
 
 const EXAMPLE = '"- { at: 5, fault: kill, on: leader, for: 10 }"';
 const FAULTS = `a list of faults, as in ${EXAMPLE}`;

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { readYaml } from '../catalog/yaml-file.ts';
 import { YAML_BYTES_MAX, YAML_DEPTH_MAX } from '../core/limits.ts';
 import { readSchedule } from './schedule-file.ts';
 import { readSuite } from './suite/suite-file.ts';
-import { readYaml } from './yaml-file.ts';
 
 const dir = mkdtempSync(path.join(tmpdir(), 'yaml-file-'));
 afterAll(() => rmSync(dir, { recursive: true }));

@@ -41,6 +41,8 @@ export interface InterpreterOptions {
   readonly forks?: readonly Fork[] | undefined;
   /** After this long without a response, an operation is `info` and its process is retired. */
   readonly opTimeoutMs: number;
+  /** By function, how much longer than that an operation may take. */
+  readonly waitsMs?: Readonly<Record<string, number>> | undefined;
   /** Records an event and returns its index in the history, which it may also fill in. */
   record(op: NewOp & { index: number }): number;
 }
@@ -288,7 +290,8 @@ export class Interpreter {
   #opened(op: PlannedOp): OpenOp {
     const isNemesis = op.thread === NEMESIS_THREAD;
     const process = isNemesis ? 'nemesis' : this.#context.processOf(op.thread);
-    const timeoutNs = isNemesis ? Infinity : this.#options.opTimeoutMs * 1e6;
+    const { opTimeoutMs, waitsMs } = this.#options;
+    const timeoutNs = isNemesis ? Infinity : (opTimeoutMs + (waitsMs?.[op.f] ?? 0)) * 1e6;
     const open = new OpenOp(op, process, this.#state.timeNs, timeoutNs);
     if (!isNemesis) this.#deadlines.push(open);
     this.#openOn[op.thread + 1] = open;

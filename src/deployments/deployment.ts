@@ -34,6 +34,8 @@ export interface ClusterSpec {
   readonly hosts?: Hosts;
   /** Client threads; process p runs on thread p mod concurrency. */
   readonly concurrency: number;
+  /** The number of active keys, which a described client may have to create. */
+  readonly keyCount?: number;
   /** How long a client waits for a response. */
   readonly opTimeoutMs?: number;
   /** Real runs: the user's limit on the start of a node, which replaces all others. */

@@ -15,6 +15,7 @@ import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
+import { describedClientOf } from '../target/described-client.ts';
 import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
@@ -199,10 +200,16 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     input.startTimeoutS === undefined
       ? undefined
       : checked('start-timeout', input.startTimeoutS, START_TIMEOUT_RANGE);
+  const described = describedClientOf(target.plugin, workloadPlugin.name);
+  if (described?.hasOneKey && (input.keyCount ?? 0) > 1)
+    reject('key-count', '1, because the requests of the client have no {key}', input.keyCount);
+  const checkerOptions = described?.isAtLeastOnce
+    ? { duplicates: true, ...input.checkerOptions }
+    : input.checkerOptions;
   return {
     ...workload,
     ...(input.extraCheckers === undefined ? {} : { extraCheckers: input.extraCheckers }),
-    ...(input.checkerOptions === undefined ? {} : { checkerOptions: input.checkerOptions }),
+    ...(checkerOptions === undefined ? {} : { checkerOptions }),
     ...(input.invariants === false && { invariants: false }),
     ...faults,
     ...(await resolveSearch(input, { catalog, deployment, faults })),
@@ -227,7 +234,9 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
-    keyCount: checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
+    keyCount: described?.hasOneKey
+      ? 1
+      : checked('key-count', input.keyCount ?? DEFAULTS.keyCount, RANGES.keyCount),
     ...(input.smallCounters === true && { smallCounters: true }),
     ...(input.backlog !== undefined && {
       backlog: checked('backlog', input.backlog, { min: 1, max: BACKLOG_MAX, isInteger: true }),

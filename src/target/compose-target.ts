@@ -3,7 +3,6 @@ import type { ServerTarget } from './server-target.ts';
 
 type Shared =
   | 'name'
-  | 'clients'
   | 'workloads'
   | 'setUp'
   | 'role'
@@ -15,6 +14,8 @@ type Shared =
 
 export interface ComposeTarget extends Pick<ServerTarget, Shared> {
   readonly summary?: string;
+  /** Clients by workload name. They replace those of `x-faultline.clients` for the same workloads. */
+  readonly clients: ServerTarget['clients'];
   /** The Compose file, or several that are merged in order. Relative to the target's module. */
   readonly compose: string | readonly string[];
   /** Variables for interpolation in the file, in addition to the environment and `.env`. */

@@ -12,6 +12,7 @@ import { nodeIds } from '../core/scenario.ts';
 import type { Setting, Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
+import type { ClientDescription } from './client-description.ts';
 import { isServer, type LoadedTarget } from './kinds.ts';
 import type { Target } from './target.ts';
 
@@ -92,8 +93,8 @@ export interface ClientCommand {
   readonly runtime?: 'native';
 }
 
-/** The client of a server for one workload: a function that connects, or a program. */
-export type ServerClient = ServerClientFactory | ClientCommand;
+/** The client of a server for one workload: a description, a function that connects, or a program. */
+export type ServerClient = ServerClientFactory | ClientCommand | ClientDescription;
 
 /** Which exits a supervisor restarts a node after: none, all but those with exit code 0, or all. */
 export type RestartPolicy = 'no' | 'on-failure' | 'always';

@@ -17,7 +17,18 @@ interface Layer {
 }
 
 const ENV = ['core', 'env', 'target'];
-const DEPLOYMENTS = [...ENV, 'sim', 'kernel', 'runtimes', 'sim-env', 'node', 'native', 'maelstrom', 'real'];
+const DEPLOYMENTS = [
+  ...ENV,
+  'sim',
+  'kernel',
+  'runtimes',
+  'sim-env',
+  'node',
+  'native',
+  'maelstrom',
+  'real',
+  'clients',
+];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
 export const LAYERS: readonly Layer[] = [
@@ -26,7 +37,7 @@ export const LAYERS: readonly Layer[] = [
     files: /^src\/api\/checkers[./]/,
     imports: ['core', 'views', 'store', 'formats', 'run'],
   },
-  { name: 'sdk', files: /^src\/index\.ts$/, imports: [...ENV, 'views', 'roles'] },
+  { name: 'sdk', files: /^src\/index\.ts$/, imports: [...ENV, 'views', 'roles', 'clients'] },
   { name: 'roles', files: /^src\/roles\//, imports: ENV },
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
@@ -39,6 +50,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'native', files: /^src\/runtimes\/native\//, imports: ['core', 'sim', 'kernel', 'runtimes'] },
   { name: 'maelstrom', files: /^src\/runtimes\/maelstrom\//, imports: ENV },
   { name: 'target', files: /^src\/target\//, imports: ['core', 'env'] },
+  { name: 'clients', files: /^src\/clients\//, imports: ['core', 'target'] },
   { name: 'real', files: /^src\/env\/real\//, imports: ENV },
   { name: 'env', files: /^src\/env\//, imports: ['core'] },
   { name: 'deployments', files: /^src\/deployments\//, imports: DEPLOYMENTS },
@@ -46,7 +58,11 @@ export const LAYERS: readonly Layer[] = [
   { name: 'formats', files: /^src\/formats\//, imports: ['core', 'store'] },
   { name: 'serve', files: /^src\/serve\//, imports: ['core', 'views', 'store'] },
   { name: 'rca', files: /^src\/rca[./]/, imports: ['core', 'views'] },
-  { name: 'catalog', files: /^src\/catalog[./]/, imports: [...ENV, 'views', 'maelstrom', 'deployments'] },
+  {
+    name: 'catalog',
+    files: /^src\/catalog[./]/,
+    imports: [...ENV, 'views', 'maelstrom', 'deployments', 'clients'],
+  },
   {
     name: 'run',
     files: /^src\/run[./]/,

@@ -40,7 +40,7 @@ const TOPICS: readonly (readonly [string, RegExp])[] = [
   ['Models', /^checkers\/lib\/models\//],
   ['History files', /^src\/formats\//],
   ['Assertions', /assertion/],
-  ['Server targets', /^src\/(target\/(server|compose)|core\/client|roles\/)/],
+  ['Server targets', /^src\/(target\/(server|compose|client)|core\/client|roles\/)/],
   ['Durable state', /^src\/env\/durable\//],
   ['Message codecs', /^src\/env\/wire\//],
   ['Simulated targets', /^src\/(env\/|target\/|core\/(node|setting|state-invariant|time)\.)/],

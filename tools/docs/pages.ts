@@ -9,6 +9,7 @@ import { cliPage } from './cli-page.ts';
 import { withFaultTable } from './fault-table.ts';
 import { limitsPage } from './limits-page.ts';
 import { suiteSchema } from './suite-schema.ts';
+import { targetSchema } from './target-schema.ts';
 
 const FAULT_MODEL = 'docs/reference/fault-model.md';
 
@@ -19,6 +20,7 @@ export const PAGES: Readonly<Record<string, () => string | Promise<string>>> = {
   [FAULT_MODEL]: () => withFaultTable(readPage(FAULT_MODEL), new Catalog()),
   'docs/reference/limits.md': limitsPage,
   'docs/suite.schema.json': () => `${JSON.stringify(suiteSchema())}\n`,
+  'docs/target.schema.json': () => `${JSON.stringify(targetSchema())}\n`,
 };
 
 export function readPage(file: string): string {

@@ -2,10 +2,11 @@
  * Finds the line of a suite's test that an error is about. The code that resolves a scenario knows nothing of
  * files, but its messages quote the offending name, or name the option.
  */
+
+import type { YamlFile } from '../../catalog/yaml-file.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { Path } from '../../core/schema.ts';
 import { mainNameOf } from '../option.ts';
-import type { YamlFile } from '../yaml-file.ts';
 
 /** Falls back to the first line of the test. */
 export function errorInTest(yaml: YamlFile, index: number, fields: object, message: string): BadInputError {

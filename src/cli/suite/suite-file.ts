@@ -1,6 +1,7 @@
 /** Reads a suite from its YAML file (docs/guides/ci.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { readYaml, type YamlFile } from '../../catalog/yaml-file.ts';
 import type { BadInputError } from '../../core/errors.ts';
 import { secondsOf } from '../../core/schema.ts';
 import { isSignature } from '../../engine/suite/failure-kind.ts';
@@ -9,7 +10,6 @@ import { isMissing } from '../../store/file-errors.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { optionsAt } from '../config-file.ts';
 import type { Options } from '../option.ts';
-import { readYaml, type YamlFile } from '../yaml-file.ts';
 import { errorInTest } from './error-line.ts';
 import { SUITE_SCHEMA, type TestFields } from './fields.ts';
 

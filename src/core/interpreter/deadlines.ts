@@ -1,6 +1,6 @@
 /**
- * Finds the operation that times out next. All timeouts are equal, so deadlines are in invocation order and a
- * queue replaces a timer per operation.
+ * Finds the operation that times out next. Nearly all timeouts are equal, so deadlines are nearly in
+ * invocation order, and a queue replaces a timer per operation.
  */
 import type { OpenOp } from './open-op.ts';
 
@@ -12,7 +12,13 @@ export class Deadlines {
   #head = 0;
 
   push(open: OpenOp): void {
-    this.#queue.push(open);
+    const queue = this.#queue;
+    let at = queue.length;
+    // Finished operations are dropped on the way, so that none is passed twice.
+    for (; at > this.#head && queue[at - 1]!.deadlineNs > open.deadlineNs; at--)
+      if (!queue[at - 1]!.isOpen) queue.splice(at - 1, 1);
+    if (at === queue.length) queue.push(open);
+    else queue.splice(at, 0, open);
   }
 
   /** The open operation with the earliest deadline. */

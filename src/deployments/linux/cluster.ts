@@ -216,6 +216,8 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     nodes: backend.servers,
     programHosts: backend.programHosts,
     concurrency: spec.concurrency,
+    keyCount: spec.keyCount,
+    opTimeoutMs: spec.opTimeoutMs,
     readyTimeoutS: startLimitS(spec, target.readyTimeoutS),
     exits: () =>
       state.exits

@@ -6,6 +6,8 @@
 
 import path from 'node:path';
 import type * as Timers from 'node:timers';
+import { fileURLToPath } from 'node:url';
+import type * as Resolver from '../../clients/resolve-target.ts';
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
@@ -59,6 +61,9 @@ import type { SliceGuard } from './time.ts';
 
 const CLIENT = 'client';
 const PORT_POLL_MS = 5;
+const RESOLVER = fileURLToPath(
+  new URL(`../../clients/resolve-target${path.extname(import.meta.url)}`, import.meta.url),
+);
 
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
@@ -141,7 +146,8 @@ export class ServerSystem implements SimSystem {
     this.#nodes = serverNodes({ ...spec, versions: this.versions }, machines);
     this.#control = this.#startControl();
     const client = target.clients[spec.workload];
-    if (typeof client === 'object') this.#launchClient = simClientLauncher(client, this.#control, launcher);
+    if (typeof client === 'object' && 'command' in client)
+      this.#launchClient = simClientLauncher(client, this.#control, launcher);
     this.#stops = new ServerStops(this.#control, this.#runtime.turns);
     const { network } = this.#kernel;
     const restart = (node: NodeId) => void (this.supervisor!.hasExited(node) || this.boot(node));
@@ -287,14 +293,23 @@ export class ServerSystem implements SimSystem {
     }
   }
 
+  /** The target again, with functions that belong to the control program. */
+  async #loadTarget(): Promise<ServerTarget> {
+    const { targetPath, target } = this.#spec;
+    const load = (file: string): Promise<unknown> => this.#control.loader.import(file, targetPath);
+    const { resolvedFrom } = target as Partial<Resolver.ResolvedTarget>;
+    const resolver = resolvedFrom === undefined ? undefined : ((await load(RESOLVER)) as typeof Resolver);
+    if (resolvedFrom) return resolver!.targetFrom(resolvedFrom);
+    const exported = ((await load(targetPath)) as { default: ServerTarget & { default?: ServerTarget } })
+      .default;
+    return (resolver?.resolveTarget ?? withRolesResolved)(exported.default ?? exported);
+  }
+
   /** Runs as the control program. */
   async #start(): Promise<void> {
-    const { targetPath, workload, concurrency } = this.#spec;
+    const { workload, concurrency, keyCount, opTimeoutMs } = this.#spec;
     const clock = clockOf(this.#control);
-    const exported = (await this.#control.loader.import(targetPath, targetPath)).default as ServerTarget & {
-      readonly default?: ServerTarget;
-    };
-    const target = withRolesResolved(exported.default ?? exported);
+    const target = await this.#loadTarget();
     for (const node of this.#nodes) {
       Object.assign(node, { [SIMULATED_NET]: this.#control.builtin('net') });
       const events = {
@@ -322,6 +337,8 @@ export class ServerSystem implements SimSystem {
       nodes: this.#nodes,
       launchClient: this.#launchClient,
       concurrency,
+      keyCount,
+      opTimeoutMs,
       readyTimeoutS: this.#limitS(target.readyTimeoutS),
       clock,
       exits: () =>

@@ -1,8 +1,8 @@
-/** Redis connections that never retry, because a command that is sent twice could be executed twice. */
+/** Connections to the Redis servers of a target. */
 import type { Redis } from 'ioredis';
+import { connectRedis } from '../../../src/index.ts';
 
 export const PORT = 6379;
-const CONNECT_TIMEOUT_MS = 2000;
 
 /** For replicated servers: Redis's own defaults for syncs and snapshots, and replicas that start at once. */
 export const REPLICATED = {
@@ -11,21 +11,8 @@ export const REPLICATED = {
   'repl-diskless-sync-delay': 0,
 };
 
-export async function connect(host: string, port = PORT): Promise<Redis> {
-  const { Redis } = await import('ioredis');
-  const redis = new Redis({
-    host,
-    port,
-    lazyConnect: true,
-    connectTimeout: CONNECT_TIMEOUT_MS,
-    retryStrategy: () => null,
-    maxRetriesPerRequest: 0,
-    enableOfflineQueue: false,
-  });
-  // Pending commands reject with the same error.
-  redis.on('error', () => {});
-  await redis.connect();
-  return redis;
+export function connect(host: string, port = PORT): Promise<Redis> {
+  return connectRedis({ host, port });
 }
 
 /** Runs `use` on a temporary connection. */

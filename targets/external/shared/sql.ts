@@ -1,19 +1,13 @@
-/**
- * Workloads in the SQL that PostgreSQL and MariaDB share. An error before COMMIT is a definite failure; a
- * COMMIT without a response is indefinite.
- */
-import { type AsyncClient, type Completion, type Invocation, messageOf } from '../../../src/index.ts';
+/** Workloads in the SQL that PostgreSQL and MariaDB share. */
+import {
+  type AsyncClient,
+  type Completion,
+  type Invocation,
+  type Sql,
+  transact,
+} from '../../../src/index.ts';
 
-type Row = Readonly<Record<string, unknown>>;
-
-export interface Sql {
-  /** `?` marks a parameter. Resolves to the result rows and the number of affected rows. */
-  run(
-    text: string,
-    values?: readonly unknown[],
-  ): Promise<{ readonly rows: readonly Row[]; readonly changed: number }>;
-  close(): void;
-}
+export { SQL_ERRORS as ERRORS, type Sql } from '../../../src/index.ts';
 
 export const ACCOUNTS = Array.from({ length: 8 }, (_, account) => account);
 const BALANCE = 10;
@@ -32,26 +26,6 @@ export async function createTables(sql: Sql): Promise<void> {
     await sql.run('INSERT INTO accounts VALUES (?, ?)', [account, BALANCE]);
 }
 
-/** The code of an error other than a conflict that was thrown before COMMIT was sent. */
-const NOT_COMMITTED = 'NOT_COMMITTED';
-
-/** The codes with which a server rejects a statement because of a concurrent transaction. */
-const CONFLICTS: readonly unknown[] = [
-  // PostgreSQL: serialization failure, deadlock, lock timeout, and two inserts of one key.
-  ...['40001', '40P01', '55P03', '23505'],
-  // MariaDB, in the same order.
-  ...['ER_CHECKREAD', 'ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_DUP_ENTRY'],
-];
-
-/** A conflict counts as a served request, so an outage must not be called one. */
-export const ERRORS: Readonly<Record<string, string>> = {
-  [NOT_COMMITTED]: 'unavailable',
-  // At COMMIT, only these say that the transaction was rolled back.
-  40001: 'txn-conflict',
-  '40P01': 'txn-conflict',
-  ER_LOCK_DEADLOCK: 'txn-conflict',
-};
-
 /** The workload aborts the transaction, for example on an overdraft. */
 class Aborted extends Error {}
 
@@ -66,31 +40,20 @@ export class SqlClient implements AsyncClient {
     this.#work = work;
   }
 
-  async invoke(op: Invocation): Promise<Completion> {
-    let value: unknown;
-    // BEGIN conflicts with nothing. Galera reports a lock timeout if it cannot catch up with the cluster.
-    await this.#sql.run('BEGIN').catch(notCommitted);
-    try {
-      value = await this.#work(this.#sql, op);
-    } catch (error) {
-      // If this fails, the connection is gone, and the transaction with it.
-      await this.#sql.run('ROLLBACK').catch(() => notCommitted(error));
-      if (error instanceof Aborted) return { type: 'fail', error: 'precondition-failed' };
-      if (CONFLICTS.includes((error as { code?: unknown }).code))
-        return { type: 'fail', error: 'txn-conflict' };
-      notCommitted(error);
-    }
-    await this.#sql.run('COMMIT');
-    return { type: 'ok', value };
+  invoke(op: Invocation): Promise<Completion> {
+    return transact(this.#sql, async () => {
+      try {
+        return { type: 'ok', value: await this.#work(this.#sql, op) };
+      } catch (error) {
+        if (error instanceof Aborted) return { type: 'fail', error: 'precondition-failed' };
+        throw error;
+      }
+    });
   }
 
   close(): void {
     this.#sql.close();
   }
-}
-
-function notCommitted(cause: unknown): never {
-  throw Object.assign(new Error(messageOf(cause), { cause }), { code: NOT_COMMITTED });
 }
 
 type Micro = readonly [f: 'append' | 'r', key: number, value: number | null];

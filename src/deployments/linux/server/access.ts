@@ -5,8 +5,15 @@
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
-import { assert, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { assert, BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import {
+  type ClientSession,
+  describedClientOf,
+  type Misfit,
+  misfitMessage,
+  type SessionOptions,
+} from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
@@ -23,7 +30,7 @@ const LINES_MAX = 3;
 const CLIENT_ERRORS_MAX = 3;
 const LINE_MAX = 300;
 
-export interface ServerAccessOptions {
+export interface ServerAccessOptions extends SessionOptions {
   readonly target: ServerTarget;
   readonly workload: string;
   readonly nodes: readonly ServerNode[];
@@ -48,6 +55,8 @@ export class ServerAccess {
   readonly #clock: ControlClock;
   /** Set if the clients are separate programs. */
   readonly #programs: ClientPrograms | null;
+  /** Set if the clients are described. */
+  readonly #session: ClientSession | undefined;
   readonly #roles = new Map<NodeId, string>();
   readonly #lines = new Map<NodeId, string[]>();
   readonly #clientErrors = new Set<string>();
@@ -68,7 +77,11 @@ export class ServerAccess {
       nodes: this.#clientNodes.map((node) => ({ ...reached(node), nodes: node.nodes.map(reached) })),
       onLog: (id: NodeId, text: string) => onLog(`client-of-${id}`, text),
     };
-    this.#programs = typeof client === 'function' ? null : new ClientPrograms({ ...client, ...programs });
+    this.#programs =
+      typeof client === 'object' && 'command' in client
+        ? new ClientPrograms({ ...client, ...programs })
+        : null;
+    this.#session = describedClientOf(target, workload)?.open(options);
   }
 
   client(id: string, nodeId: NodeId): Client & { close(): Promise<void> } {
@@ -76,7 +89,8 @@ export class ServerAccess {
     const factory = target.clients[workload];
     const node = this.#node(nodeId);
     const open = (): AsyncClient | Promise<AsyncClient> =>
-      typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId);
+      this.#session?.client(node) ??
+      (typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId));
     return new ServerClientProcess({
       node: nodeId,
       open,
@@ -89,7 +103,14 @@ export class ServerAccess {
   /** Resolves when the load can begin. Throws a `FaultlineError` that says why it cannot. */
   async setUp(): Promise<void> {
     const { concurrency, readyTimeoutS: timeoutS } = this.#options;
-    await this.#runSetUp(timeoutS);
+    const { target, nodes, workload } = this.#options;
+    await this.#runSetUp('setUp', () => target.setUp?.(nodes));
+    let misfit: Misfit | undefined;
+    if (this.#session !== undefined)
+      await this.#runSetUp(`clients.${workload}.setUp`, async () => {
+        misfit = await this.#session!.setUp(this.#clientNodes);
+      });
+    if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       throw new FaultlineError('start-timeout', `the clients did not get ready: ${messageOf(error)}`, error);
@@ -123,6 +144,7 @@ export class ServerAccess {
   close(): void {
     this.#isClosed = true;
     this.#programs?.close();
+    this.#session?.close();
   }
 
   get #clientNodes(): readonly ServerNode[] {
@@ -136,10 +158,10 @@ export class ServerAccess {
     return node;
   }
 
-  async #runSetUp(timeoutS: number): Promise<void> {
-    const { target, nodes, exits } = this.#options;
+  async #runSetUp(name: string, hook: () => unknown): Promise<void> {
+    const { target, nodes, exits, readyTimeoutS: timeoutS } = this.#options;
     const problem = await poll({
-      ...hookCheck('setUp', async () => void (await target.setUp?.(nodes))),
+      ...hookCheck(name, async () => void (await hook())),
       timeoutS,
       clock: this.#clock,
       isAbandoned: () => this.#isClosed || exits().length > 0,

@@ -105,7 +105,9 @@ function codesOf(thrown: unknown): string[] {
 /** The message, its cause, and the position in the client's source if the stack has one. */
 export function describeError(error: unknown): string {
   const cause = error instanceof Error && error.cause !== undefined ? ` (${messageOf(error.cause)})` : '';
-  const frame = framesOf(error).find(({ file }) => !/\/node_modules\/|\/src\/deployments\//.test(file));
+  const frame = framesOf(error).find(
+    ({ file }) => !/\/node_modules\/|\/src\/(deployments|clients)\//.test(file),
+  );
   const position = frame === undefined ? '' : `, at ${formatFrame(frame)}`;
   return `${messageOf(error) || codesOf(error).join(', ')}${cause}${position}`;
 }

@@ -2,10 +2,10 @@
 import { readFileSync, statSync } from 'node:fs';
 import type * as v from 'valibot';
 import type * as Yaml from 'yaml';
-import { currentPath } from '../catalog/moved-paths.ts';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { YAML_ALIASES_MAX, YAML_BYTES_MAX, YAML_DEPTH_MAX, YAML_VALUES_MAX } from '../core/limits.ts';
 import { type FieldNamer, findProblem, type Path } from '../core/schema.ts';
+import { currentPath } from './moved-paths.ts';
 
 export interface YamlSource {
   readonly file: string;

@@ -1,0 +1,135 @@
+/** The shape of a client description, in TypeScript and in YAML. `client-problems.ts` checks its meaning. */
+import * as v from 'valibot';
+import { CONTRACTS } from '../clients/contracts.ts';
+import { duration, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
+import type {
+  AmqpDescription,
+  Endpoint,
+  MqttDescription,
+  ResponseMapping,
+  ResponsePattern,
+} from '../target/client-description.ts';
+
+/** A schema for every field of `T`: adding a field to the type without one is a compile error. */
+export type Fields<T> = Record<keyof T, v.GenericSchema>;
+
+type Forms = Partial<Record<'string' | 'number' | 'list' | 'object' | 'function', v.GenericSchema>>;
+
+/** A union that reports the problem of the form that the value has, and not just that none fits. */
+export function oneOf(forms: Forms, expected: string): v.GenericSchema {
+  const any = v.union(Object.values(forms), expected);
+  return v.lazy((value) => forms[(Array.isArray(value) ? 'list' : typeof value) as keyof Forms] ?? any);
+}
+
+const PORT = 'a port from 1 to 65535';
+export const port = v.pipe(v.number(PORT), v.integer(PORT), v.minValue(1, PORT), v.maxValue(65_535, PORT));
+const QUOTE = 'a string or a number (in YAML, quote a text that starts with a brace)';
+export const scalar = v.union([v.string(), v.number(), v.boolean()], QUOTE);
+const fields = v.optional(v.record(v.string(), scalar));
+const optionalText = v.optional(text);
+
+const STATUS = 'an HTTP status';
+const PATTERN: v.GenericSchema = strictFields({
+  status: v.optional(v.pipe(v.number(STATUS), v.minValue(100, STATUS), v.maxValue(599, STATUS))),
+  error: v.optional(v.union([text, v.number()], 'an error code')),
+  rows: v.optional(integerFrom(0)),
+  body: v.optional(v.unknown()),
+  contains: optionalText,
+  not: v.optional(v.lazy(() => CONDITION)),
+} satisfies Fields<ResponsePattern>);
+
+const A_CONDITION = 'a status, an error code, or a pattern such as { body: { ok: false } }';
+const ALTERNATIVE = { number: v.number(), string: text, object: PATTERN };
+const CONDITION = oneOf({ ...ALTERNATIVE, list: listOf(oneOf(ALTERNATIVE, A_CONDITION)) }, A_CONDITION);
+const condition = v.optional(CONDITION);
+
+const RESULT = { result: optionalText, decode: v.optional(v.picklist(['base64'])), pattern: optionalText };
+export const CONDITIONS = {
+  ...{ expect: condition, ok: condition, notFound: condition, empty: condition },
+  ...{ preconditionFailed: condition, conflict: condition, unavailable: condition, until: condition },
+};
+const MAPPING = {
+  ...RESULT,
+  save: v.optional(v.record(v.string(), text)),
+  next: optionalText,
+  ...CONDITIONS,
+} satisfies Fields<ResponseMapping>;
+
+const ENDPOINT = {
+  role: optionalText,
+  port: v.optional(port),
+  user: optionalText,
+  password: v.optional(v.union([v.string(), v.number()], QUOTE)),
+} satisfies Fields<Endpoint>;
+
+function stepsOf(own: v.ObjectEntries, noun: string): v.GenericSchema {
+  const forms = { string: text, object: strictFields({ ...own, ...MAPPING }) };
+  const list = v.pipe(listOf(oneOf(forms, noun)), v.minLength(1, 'a list with at least one step'));
+  return v.optional(oneOf({ ...forms, list }, `${noun}, or a list of them`));
+}
+
+const json = v.optional(v.unknown());
+const body = v.optional(v.string(QUOTE));
+const HTTP_STEPS = stepsOf(
+  { request: text, query: fields, headers: fields, json, form: fields, body },
+  'a request',
+);
+const SQL_STEPS = stepsOf({ sql: text }, 'a statement');
+const COMMAND = v.union(
+  [text, v.pipe(listOf(scalar), v.minLength(1))],
+  'a command, as a text or a list of words',
+);
+const REDIS_STEPS = stepsOf({ command: COMMAND }, 'a command');
+
+const MESSAGES = {
+  enqueue: v.optional(strictFields({ to: optionalText, json, body })),
+  dequeue: v.optional(strictFields({ from: optionalText, ...RESULT })),
+};
+const BROKERS = {
+  mqtt: v.optional(
+    strictFields({
+      ...{ ...ENDPOINT, topic: optionalText, qos: v.optional(v.picklist([1, 2], '1 or 2')), ...MESSAGES },
+    } satisfies Fields<MqttDescription>),
+  ),
+  amqp: v.optional(
+    strictFields({
+      ...{ ...ENDPOINT, vhost: optionalText, queue: optionalText, exchange: optionalText, ...MESSAGES },
+      declare: v.optional(
+        v.union([v.literal(false), v.record(v.string(), scalar)], "false, or the queue's arguments"),
+      ),
+      persistent: v.optional(flag),
+    } satisfies Fields<AmqpDescription>),
+  ),
+};
+
+const wait = v.optional(duration('at least 0'));
+const OPTIONS: Readonly<Record<string, v.ObjectEntries>> = {
+  queue: { ...BROKERS, wait, atLeastOnce: v.optional(flag) },
+  effects: { wait, settle: wait },
+};
+
+function schemaOf(workload: string): v.GenericSchema {
+  const section = (steps: v.GenericSchema, own: v.ObjectEntries) => {
+    const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp'];
+    return v.optional(
+      strictFields({ ...Object.fromEntries(names.map((name) => [name, steps])), ...ENDPOINT, ...own }),
+    );
+  };
+  const sql = section(SQL_STEPS, { database: optionalText, isolation: optionalText });
+  const check = v.optional(flag);
+  // Only SQL can run the operations of `append` as one transaction.
+  if (workload === 'append') return strictFields({ postgres: sql, mysql: sql, check });
+  return strictFields({
+    http: section(HTTP_STEPS, { headers: fields }),
+    postgres: sql,
+    mysql: sql,
+    redis: section(REDIS_STEPS, { database: v.optional(integerFrom(0)) }),
+    ...OPTIONS[workload],
+    check,
+  });
+}
+
+/** By workload. */
+export const DESCRIPTIONS: Readonly<Record<string, v.GenericSchema>> = Object.fromEntries(
+  Object.keys(CONTRACTS).map((workload) => [workload, schemaOf(workload)]),
+);

@@ -1,0 +1,90 @@
+/** The client descriptions of a Compose project, from `x-faultline` and from a target's module. */
+import path from 'node:path';
+import { resolveClients } from '../clients/described-client.ts';
+import { isObject } from '../clients/template.ts';
+import { BadInputError } from '../core/errors.ts';
+import type { Path, Problem } from '../core/schema.ts';
+import type { ComposeModel } from '../deployments/compose/model.ts';
+import { isClientDescription } from '../target/described-client.ts';
+import type { ServerTarget } from '../target/server-target.ts';
+import { clientsProblem } from './client-problems.ts';
+import { readYaml, type YamlFile } from './yaml-file.ts';
+
+type Clients = ServerTarget['clients'];
+
+const AT = ['x-faultline', 'clients'];
+
+export interface ComposeClientsInput {
+  readonly model: ComposeModel;
+  /** The Compose files that may have `x-faultline`, in the order in which they are merged. */
+  readonly files: readonly string[];
+  /** The services that are nodes. */
+  readonly services: readonly string[];
+  readonly clientService: string | undefined;
+  readonly settings: readonly string[];
+  /** Those of `x-faultline`, as Compose prints them. */
+  readonly inFile: Clients;
+  readonly module: { readonly file: string; readonly clients: Clients };
+}
+
+/** A module's client replaces that of the file for the same workload. Throws `BadInputError`. */
+export async function composeClients(
+  input: ComposeClientsInput,
+): Promise<Pick<ServerTarget, 'clients' | 'clientRole'>> {
+  const { model, services, settings, module } = input;
+  const ports = Object.fromEntries(services.map((name) => [name, portsOf(model, name)]));
+  const sources = Object.keys(input.inFile).length === 0 ? [] : await readAll(input.files);
+  const inFile = inWrittenOrder(unescaped(input.inFile) as Clients, sources);
+  const all = { ...module.clients, ...inFile, ...module.clients };
+  const serving = services.filter((name) => ports[name]!.length > 0);
+  const isInferred = serving.length === 1 && Object.values(all).some(isClientDescription);
+  const clientRole = input.clientService ?? (isInferred ? serving[0] : undefined);
+  const around = { settings, ports, clientRole, clientRoleField: 'clientService' };
+  const ofFile = clientsProblem(inFile, around, AT);
+  if (ofFile !== undefined) throw located(ofFile, sources);
+  const ofModule = clientsProblem(module.clients, around);
+  if (ofModule !== undefined)
+    throw new BadInputError('module-failed', `the module ${module.file}: ${ofModule.message}`);
+  return { clients: resolveClients(all, ({ role }) => ports[role!]!), ...(clientRole && { clientRole }) };
+}
+
+function portsOf(model: ComposeModel, service: string): number[] {
+  const { ports = [], expose = [] } = model.services![service]!;
+  const published = ports.filter(({ protocol }) => protocol !== 'udp').map(({ target }) => target);
+  return [...published, ...(expose as readonly string[]).map((each) => Number.parseInt(each, 10))];
+}
+
+/** Compose prints a dollar sign as two, so that its output can be read again. */
+function unescaped(data: unknown): unknown {
+  if (typeof data === 'string') return data.replaceAll('$$', '$');
+  if (Array.isArray(data)) return data.map(unescaped);
+  if (!isObject(data)) return data;
+  return Object.fromEntries(Object.entries(data).map(([name, each]) => [name, unescaped(each)]));
+}
+
+/** The files only give positions, so one that cannot be read here is left out. */
+async function readAll(files: readonly string[]): Promise<YamlFile[]> {
+  const read = (file: string) =>
+    readYaml({ file: path.relative('', file), option: 'the target', code: 'bad-compose-file' });
+  return (await Promise.all(files.map((file) => read(file).catch(() => [])))).flat();
+}
+
+function valueAt(value: unknown, at: Path): unknown {
+  return at.reduce((parent, key) => (parent as Record<string, unknown> | undefined)?.[key], value);
+}
+
+/** Compose sorts the keys, but the first client is the default one. */
+function inWrittenOrder(clients: Clients, sources: readonly YamlFile[]): Clients {
+  const written = sources.flatMap(({ value }) => Object.keys(valueAt(value, AT) ?? {}));
+  const names = [...written.filter((name) => name in clients), ...Object.keys(clients)];
+  return Object.fromEntries(names.map((name) => [name, clients[name]!]));
+}
+
+/** The position is in the last of the files that have the longest part of the path. */
+function located({ path: at, message }: Problem, sources: readonly YamlFile[]): BadInputError {
+  for (let length = at.length; length > AT.length; length--) {
+    const source = sources.findLast(({ value }) => valueAt(value, at.slice(0, length)) !== undefined);
+    if (source !== undefined) return source.error(source.lineOf(at), message);
+  }
+  return new BadInputError('bad-compose-file', message);
+}

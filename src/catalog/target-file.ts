@@ -1,0 +1,94 @@
+/** Loads a server target from a YAML file. */
+import path from 'node:path';
+import { NODE_PLACEHOLDERS } from '../clients/node-description.ts';
+import { targetFrom } from '../clients/resolve-target.ts';
+import { placeholdersIn, wordsOf } from '../clients/template.ts';
+import { BadInputError } from '../core/errors.ts';
+import { SCENARIO_RANGES } from '../core/limits.ts';
+import { unknownName } from '../core/nearest.ts';
+import { nodeIds } from '../core/scenario.ts';
+import { dottedPath, type Path, type Problem } from '../core/schema.ts';
+import type { ServerTarget } from '../target/server-target.ts';
+import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
+import { clientsProblem, placeholderProblems } from './client-problems.ts';
+import { roleProblem, surroundingsOf } from './server.ts';
+import { CLIENTS, targetSchemas } from './target-schema.ts';
+import { readYaml } from './yaml-file.ts';
+
+const SHELL_OPERATOR = /^(\|\|?|&&?|;|\d?>>?|<)$/;
+
+export async function loadTargetFile(file: string): Promise<ServerTarget> {
+  const shown = path.relative('', file);
+  const yaml = await readYaml({ file: shown, option: 'the target', code: 'bad-target-file' });
+  const { uniform, withRoles } = targetSchemas(CLIENTS);
+  const schema = 'roles' in Object(yaml.value) ? withRoles : uniform;
+  const given = yaml.parse(schema, { nameOf: dottedPath }) as TargetDescription;
+  const [problem] = problemsOf(given);
+  if (problem !== undefined) throw yaml.error(yaml.lineOf(problem.path), problem.message);
+  const { clients, install, ...nodes } = given;
+  const from = install?.from ?? (placeholdersIn(nodes).some(({ name }) => name === 'dir') ? '.' : undefined);
+  const unset = placeholdersIn(nodes).find(
+    ({ name }) => name.startsWith('env.') && !(name.slice(4) in process.env),
+  );
+  if (unset !== undefined)
+    throw new BadInputError(
+      'bad-target-file',
+      `${shown} needs the environment variable ${unset.name.slice(4)}, which is not set`,
+    );
+  return targetFrom({
+    name: path.basename(file),
+    ...given,
+    ...(from !== undefined && { install: { ...install, from: path.resolve(path.dirname(file), from) } }),
+  });
+}
+
+function* problemsOf(given: TargetDescription): Generator<Problem, void> {
+  const { roles, lists = {}, settings = {}, clients } = given;
+  const wrongRole = roleProblem(given);
+  if (wrongRole !== undefined) return yield { path: ['roles'], message: wrongRole };
+  const ids =
+    roles === undefined
+      ? nodeIds(Math.min(given.count ?? 1, SCENARIO_RANGES.nodes.max))
+      : Object.entries(roles).flatMap(([role, { count = 1 }]) => [
+          role,
+          ...nodeIds(Math.min(count, SCENARIO_RANGES.nodes.max)).map((id) => `${role}-${id.slice(1)}`),
+        ]);
+  const known = [
+    ...NODE_PLACEHOLDERS,
+    'dir',
+    ...ids.flatMap((id) => [`${id}.host`, `${id}.port`]),
+    ...Object.keys(settings).map((name) => `settings.${name}`),
+  ];
+  for (const [name, { each, role }] of Object.entries(lists)) {
+    yield* placeholderProblems(each, known, ['lists', name]);
+    if (role !== undefined && roles?.[role] === undefined)
+      yield { path: ['lists', name, 'role'], message: unknownName('role', role, Object.keys(roles ?? {})) };
+  }
+  const all = [...known, ...Object.keys(lists)];
+  if (roles === undefined) yield* nodeProblems(given as NodeDescription, all, []);
+  for (const [name, role] of Object.entries(roles ?? {})) yield* nodeProblems(role, all, ['roles', name]);
+  const problem = clientsProblem(clients, surroundingsOf(given));
+  if (problem !== undefined) yield problem;
+}
+
+function* nodeProblems(node: NodeDescription, known: readonly string[], at: Path): Generator<Problem, void> {
+  const { run, beside = [], prepare = [], files = {}, environment, ready, ports = [] } = node;
+  const problemAt = (field: string, predicate: string): Problem => ({
+    path: [...at, field],
+    message: `${dottedPath([...at, field])} ${predicate}`,
+  });
+  const usable = ports.length > 0 ? known : known.filter((name) => name !== 'port');
+  for (const [field, data] of Object.entries({ run, beside, prepare, files, environment, ready }))
+    yield* placeholderProblems(data, usable, [...at, field]);
+  for (const [field, lines] of Object.entries({ run: [run], beside, prepare }))
+    if (
+      lines.some(
+        (line) => typeof line === 'string' && wordsOf(line).some((word) => SHELL_OPERATOR.test(word)),
+      )
+    )
+      yield problemAt(field, "is not run by a shell; for its operators, write [sh, -c, '…']");
+  const outside = Object.keys(files).find((name) => path.join('.', name).split(path.sep)[0] === '..');
+  if (outside !== undefined)
+    yield problemAt('files', `must stay inside the data directory, and "${outside}" does not`);
+  if (ready !== undefined && ports.length === 0) yield problemAt('ready', 'needs "ports"');
+}

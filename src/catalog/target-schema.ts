@@ -1,0 +1,93 @@
+/** The shape of a target file in YAML. */
+import * as v from 'valibot';
+import { flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
+import type { Installation } from '../target/server-target.ts';
+import type {
+  NodeDescription,
+  NodeList,
+  SettingDescription,
+  TargetDescription,
+} from '../target/target-description.ts';
+import { type Fields, oneOf, port, scalar } from './client-schema.ts';
+import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
+
+const WORDS = 'a program and its arguments, as a text or a list';
+const words = oneOf({ string: text, list: v.pipe(listOf(scalar), v.minLength(1, WORDS)) }, WORDS);
+const names = v.optional(listOf(text));
+
+const NODE = {
+  run: words,
+  count: v.optional(integerFrom(1)),
+  ports: v.optional(listOf(port)),
+  environment: v.optional(v.record(v.string(), scalar)),
+  files: v.optional(v.record(v.string(), v.string())),
+  prepare: v.optional(listOf(words)),
+  beside: v.optional(listOf(words)),
+  ready: v.optional(v.pipe(text, v.regex(/^[A-Z]+ \//, 'a method and a path, such as "GET /health"'))),
+  ...LIFE_CYCLE,
+  refusesRoot: v.optional(flag),
+  runtime: v.optional(v.picklist(['native'])),
+  disk: v.optional(v.picklist(['ext4', 'posix'])),
+  tornSectors: v.optional(flag),
+};
+
+const ROLE = strictFields({
+  ...NODE,
+  after: names,
+  image: v.optional(text),
+} satisfies Fields<NodeDescription>);
+
+const LIST = strictFields({
+  each: text,
+  join: v.optional(v.string()),
+  role: v.optional(text),
+  others: v.optional(flag),
+} satisfies Fields<NodeList>);
+
+const value = v.union([v.string(), v.number()], 'a string or a number');
+const SETTING = strictFields({
+  default: value,
+  doc: v.optional(text),
+  choices: v.optional(listOf(value)),
+} satisfies Fields<SettingDescription>);
+
+const COMMON = {
+  name: v.optional(text),
+  summary: v.optional(v.string()),
+  install: v.optional(
+    strictFields({
+      ...{ programs: names, packages: names, from: v.optional(text), image: v.optional(text) },
+    } satisfies Fields<Installation>),
+  ),
+  settings: v.optional(
+    v.record(
+      v.string(),
+      oneOf({ string: v.string(), number: v.number(), object: SETTING }, 'a string or a number'),
+    ),
+  ),
+  lists: v.optional(v.record(v.string(), LIST)),
+  survivesLostDisks: v.optional(flag),
+  privateRoot: v.optional(flag),
+};
+
+/** `client-problems.ts` checks each description. */
+export const CLIENTS: v.GenericSchema = v.record(
+  v.string(),
+  v.lazy((client) =>
+    typeof client === 'object' && client !== null && 'command' in client ? CLIENT_COMMAND : v.object({}),
+  ),
+);
+
+/** The forms of a target file, without and with roles. */
+export function targetSchemas(clients: v.GenericSchema): Record<'uniform' | 'withRoles', v.GenericSchema> {
+  const uniform = { ...NODE, clients, ...COMMON };
+  const withRoles = {
+    roles: v.record(v.string(), ROLE),
+    clientRole: v.optional(text),
+    clients,
+    ...COMMON,
+    ...LIFE_CYCLE,
+  };
+  ({ ...uniform, ...withRoles }) satisfies Fields<TargetDescription>;
+  return { uniform: strictFields(uniform), withRoles: strictFields(withRoles) };
+}

@@ -1,0 +1,130 @@
+/** Sends one operation at a time, and compares each outcome with the one that the workload promises. */
+import type { Completion, Invocation } from '../../core/history/op.ts';
+import type { Misfit } from '../../target/described-client.ts';
+import type { Attempt, Link } from '../link.ts';
+import { isRejected, misfitOf } from '../misfit.ts';
+import { STILL_GROWING } from '../pipeline.ts';
+import type { Session } from '../session.ts';
+import { nowMs, sleep } from '../timers.ts';
+
+/** How long a system may be unavailable, as while it elects its first leader. */
+const WARM_UP_MS = 20_000;
+/** How long a read may be stale. Stale reads are for the real run to report. */
+const STALE_MS = 3000;
+const RETRY_MS = 200;
+const REQUEST_TIMEOUT_MS = 10_000;
+const VALUE_CHARS_MAX = 60;
+
+/** Ends a check early. Without a misfit, the state of the system has become unknown. */
+export class Ended extends Error {
+  readonly misfit: Misfit | null;
+
+  constructor(misfit: Misfit | null) {
+    super('the check has ended');
+    this.misfit = misfit;
+  }
+}
+
+export interface Expectation {
+  /** What the workload promises, as in `42`. */
+  readonly expected: string;
+  fits(completion: Completion): boolean;
+  /** What to try if the outcome is another. */
+  hint?(completion: Completion): string | undefined;
+}
+
+export class Dialogue {
+  readonly session: Session;
+  readonly #link: Link;
+  readonly #signal: AbortSignal | undefined;
+  /** The latest write, which a wrong read shows too: either may be the cause. */
+  #write: { readonly f: string; readonly attempt: Attempt } | undefined;
+
+  constructor(session: Session, link: Link, signal: AbortSignal | undefined) {
+    this.session = session;
+    this.#link = link;
+    this.#signal = signal;
+  }
+
+  /** Sends an operation that changes the state. By default it must succeed. */
+  async write(op: Invocation, expectation?: Expectation): Promise<Completion> {
+    const { attempt, wasUncertain } = await this.#persistently(op);
+    const { completion } = attempt;
+    const isIdempotent = ['write', 'submit'].includes(op.f) || this.session.mapping.workload === 'set';
+    if (wasUncertain && !isIdempotent && completion.type !== 'info') throw new Ended(null);
+    const fits = expectation?.fits(completion) ?? completion.type === 'ok';
+    if (!fits) throw this.#misfit(op, attempt, expectation, op.f === 'dequeue');
+    if (op.f !== 'dequeue') this.#write = { f: nameOf(op), attempt };
+    return completion;
+  }
+
+  /** Reads until the outcome fits. */
+  async read(op: Invocation, expectation: Expectation): Promise<void> {
+    const deadlineMs = nowMs() + (this.#write === undefined ? 0 : STALE_MS);
+    for (;;) {
+      const { attempt } = await this.#persistently(op);
+      if (expectation.fits(attempt.completion)) return;
+      if (attempt.completion.type !== 'ok' || nowMs() >= deadlineMs)
+        throw this.#misfit(op, attempt, expectation, true);
+      await sleep(RETRY_MS);
+    }
+  }
+
+  /** Repeats the operation while the system is unavailable. */
+  async #persistently(
+    op: Invocation,
+  ): Promise<{ readonly attempt: Attempt; readonly wasUncertain: boolean }> {
+    const deadlineMs = nowMs() + WARM_UP_MS;
+    const limits = { signal: this.#signal, timeoutMs: REQUEST_TIMEOUT_MS };
+    for (let wasUncertain = false; ; await sleep(RETRY_MS)) {
+      const attempt = await this.session.pipeline.perform(this.#link, op, limits);
+      const { completion } = attempt;
+      if (this.#signal?.aborted || completion === STILL_GROWING) throw new Ended(null);
+      if (completion.type === 'ok' || isRejected(attempt) || nowMs() >= deadlineMs)
+        return { attempt, wasUncertain };
+      wasUncertain ||= completion.type === 'info';
+    }
+  }
+
+  #misfit(
+    op: Invocation,
+    attempt: Attempt,
+    expectation: Expectation | undefined,
+    showsWrite: boolean,
+  ): Ended {
+    const { completion } = attempt;
+    const f = nameOf(op);
+    const isAnswer = completion.message === undefined;
+    const write = isAnswer && showsWrite ? this.#write : undefined;
+    const after = write === undefined ? '' : ` after this "${write.f}"`;
+    const problem = isAnswer
+      ? `it ${outcomeText(op, completion)}${after}, but the workload expects ${expectation?.expected ?? 'success'}`
+      : completion.message;
+    const hint = expectation?.hint?.(completion) ?? statusHint(attempt);
+    const attempts = write === undefined ? [attempt] : [write.attempt, attempt];
+    const place = `${this.session.sectionOf(f)!.protocol}.${f}`;
+    return new Ended(
+      misfitOf(this.session, place, attempts, hint === undefined ? problem : `${problem}; ${hint}`),
+    );
+  }
+}
+
+/** The operation's name in the description. */
+function nameOf({ f, value }: Invocation): string {
+  if (f !== 'txn') return f;
+  return (value as readonly (readonly unknown[])[])[0]![0] === 'r' ? 'read' : 'append';
+}
+
+function outcomeText(op: Invocation, { type, value, error }: Completion): string {
+  if (type !== 'ok') return `ended with the error "${error}"`;
+  if (value === undefined) return 'succeeded';
+  const text = JSON.stringify(op.f === 'txn' ? (value as unknown[][])[0]![2] : value);
+  return `returned ${text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text}`;
+}
+
+function statusHint({ exchanges }: Attempt): string | undefined {
+  const { status = 0 } = exchanges.at(-1)?.response ?? {};
+  if (status === 404 || status === 405) return 'check the method and the path';
+  if (status === 401 || status === 403) return 'check "headers", "user" and "password"';
+  return status >= 300 && status < 400 ? 'redirects are not followed' : undefined;
+}

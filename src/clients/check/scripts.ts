@@ -1,0 +1,211 @@
+/** For each workload, a short sequence of operations whose outcomes show whether a description is right. */
+import type { Completion, Invocation } from '../../core/history/op.ts';
+import type { Misfit } from '../../target/described-client.ts';
+import { ACCOUNTS, BALANCE } from '../contracts.ts';
+import type { Link } from '../link.ts';
+import type { Session } from '../session.ts';
+import { Dialogue, Ended, type Expectation } from './dialogue.ts';
+
+/** More elements than fit on the usual first page of a list. */
+const LONG_LIST = 130;
+/** `register` never stops taking new keys. */
+const LATE_KEY = 1000;
+const REPEATS = 'the workload repeats some operations on purpose';
+
+const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+const sorted = (list: readonly unknown[]): unknown[] => list.toSorted((a, b) => Number(a) - Number(b));
+const isObject = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function resultHint({ type, value }: Completion): string | undefined {
+  return type === 'ok' && [value].flat().some(isObject) ? 'name the field with "result"' : undefined;
+}
+
+function returns(expected: unknown, view = (value: unknown): unknown => value): Expectation {
+  return {
+    expected: JSON.stringify(expected),
+    fits: ({ type, value }) => type === 'ok' && same(view(value), expected),
+    hint: resultHint,
+  };
+}
+
+/** The first read of a key. */
+function initially(expectation: Expectation): Expectation {
+  const hint = (completion: Completion): string | undefined => {
+    if (completion.type === 'ok') return resultHint(completion) ?? 'the system must start without data';
+    if (completion.message?.endsWith('404'))
+      return 'check the path, or add "notFound: 404" if this is the response for a key that was never written';
+    return undefined;
+  };
+  return { ...expectation, hint };
+}
+
+function failsWith(error: string, field: string, meaning: string): Expectation {
+  return {
+    expected: `the error "${error}"`,
+    fits: (completion) => completion.error === error,
+    hint: (completion) =>
+      resultHint(completion) ?? `say with "${field}" which response means that ${meaning}`,
+  };
+}
+
+/** A repeated operation may also be rejected. */
+const REPEATED: Expectation = {
+  expected: 'success',
+  fits: ({ type, message }) => type === 'ok' || (type === 'fail' && message === undefined),
+  hint: () => `${REPEATS}; list the response to a repetition under "ok"`,
+};
+
+async function register(dialogue: Dialogue): Promise<void> {
+  for (const key of [0, LATE_KEY]) {
+    await dialogue.read({ f: 'read', key }, initially(returns(null)));
+    for (const value of [41, 42]) {
+      await dialogue.write({ f: 'write', key, value });
+      await dialogue.read({ f: 'read', key }, returns(value));
+    }
+  }
+  if (dialogue.session.sectionOf('cas') === undefined) return;
+  await dialogue.write({ f: 'cas', key: 0, value: [42, 43] });
+  await dialogue.read({ f: 'read', key: 0 }, returns(43));
+  const mismatch = failsWith(
+    'precondition-failed',
+    'preconditionFailed',
+    'the value is not the expected one',
+  );
+  await dialogue.write({ f: 'cas', key: 0, value: [42, 44] }, mismatch);
+  await dialogue.read({ f: 'read', key: 0 }, returns(43));
+}
+
+async function counter(dialogue: Dialogue, keys: readonly number[]): Promise<void> {
+  const decrement: Expectation = {
+    expected: 'success',
+    fits: ({ type, error }) => type === 'ok' || error === 'precondition-failed',
+    hint: () => 'if the system rejects negative amounts, list that response under "preconditionFailed"',
+  };
+  for (const key of keys) {
+    await dialogue.read({ f: 'read', key }, initially(returns(0)));
+    for (const value of [7, 7]) await dialogue.write({ f: 'add', key, value });
+    await dialogue.read({ f: 'read', key }, returns(14));
+    const { type } = await dialogue.write({ f: 'add', key, value: -5 }, decrement);
+    await dialogue.read({ f: 'read', key }, returns(type === 'ok' ? 9 : 14));
+  }
+}
+
+/** Any other loss may be a bug of the system, which the real run reports with a witness. */
+async function longList(dialogue: Dialogue, write: Invocation, read: Invocation): Promise<void> {
+  for (let value = 2; value < LONG_LIST; value++) await dialogue.write({ ...write, value });
+  const isPage = (length: number): boolean =>
+    length < LONG_LIST && (length % 10 === 0 || [25, 32, 64].includes(length));
+  await dialogue.read(read, {
+    expected: `all ${LONG_LIST} values`,
+    fits: ({ value }) => Array.isArray(value) && !isPage(value.length),
+    hint: ({ value }) =>
+      Array.isArray(value)
+        ? `these ${value.length} look like one page: raise the limit, or give "next"`
+        : undefined,
+  });
+}
+
+async function set(dialogue: Dialogue): Promise<void> {
+  const [add, read] = [
+    { f: 'add', key: 0 },
+    { f: 'read', key: 0 },
+  ];
+  const both = returns([0, 1], (value) => (Array.isArray(value) ? sorted(value) : value));
+  await dialogue.read(read, initially(returns([])));
+  for (const value of [0, 1]) await dialogue.write({ ...add, value });
+  await dialogue.read(read, both);
+  await dialogue.write({ ...add, value: 0 }, REPEATED);
+  const hint = () =>
+    `${REPEATS}, so "add" must ignore an existing element, or "read" must return each only once`;
+  await dialogue.read(read, { ...both, hint });
+  await longList(dialogue, add, read);
+}
+
+/** Whether a repeated submission takes effect again is the question of the real run. */
+async function effects(dialogue: Dialogue): Promise<void> {
+  const [submit, read] = [{ f: 'submit' }, { f: 'effects' }];
+  const ids = (value: unknown) =>
+    Array.isArray(value)
+      ? sorted([...new Set(value.map((each) => (Array.isArray(each) ? each[0] : each)))])
+      : value;
+  await dialogue.read(read, initially(returns([])));
+  for (const value of [0, 1]) await dialogue.write({ ...submit, value });
+  await dialogue.read(read, returns([0, 1], ids));
+  await dialogue.write({ ...submit, value: 0 }, REPEATED);
+  await longList(dialogue, submit, read);
+}
+
+async function bank(dialogue: Dialogue): Promise<void> {
+  const balances = (moved: number): Expectation =>
+    returns(sorted([BALANCE - moved, BALANCE + moved, ...ACCOUNTS.slice(2).map(() => BALANCE)]), (value) =>
+      sorted(Object.values(value ?? {})),
+    );
+  const hint = (completion: Completion) =>
+    Object.values(completion.value ?? {}).some(isObject)
+      ? 'name the field of the balances with "result"'
+      : completion.type === 'ok'
+        ? 'create the accounts in "setUp", with {account} and {balance}'
+        : undefined;
+  const transfer = { f: 'transfer', value: { from: 0, to: 1, amount: 4 } };
+  await dialogue.read({ f: 'read' }, { ...balances(0), hint });
+  for (const moved of [4, 8]) {
+    await dialogue.write(transfer);
+    await dialogue.read({ f: 'read' }, balances(moved));
+  }
+  await dialogue.write(
+    transfer,
+    failsWith('precondition-failed', 'preconditionFailed', 'the funds do not suffice'),
+  );
+  await dialogue.read({ f: 'read' }, balances(8));
+}
+
+async function queue(dialogue: Dialogue): Promise<void> {
+  const dequeue = { f: 'dequeue' };
+  const empty = failsWith('empty', 'empty', 'the queue is empty');
+  const waiting = new Set<unknown>([1, 2]);
+  await dialogue.read(dequeue, empty);
+  for (const value of waiting) await dialogue.write({ f: 'enqueue', value });
+  const hint = (completion: Completion): string | undefined => {
+    if (completion.error === 'empty') return 'if delivery takes longer, raise "wait"';
+    return [1, 2].includes(completion.value as number)
+      ? 'add a step that acknowledges the message'
+      : resultHint(completion);
+  };
+  while (waiting.size > 0) {
+    const fits = ({ value }: Completion): boolean => waiting.has(value);
+    waiting.delete(
+      (await dialogue.write(dequeue, { expected: [...waiting].join(' or '), fits, hint })).value,
+    );
+  }
+  await dialogue.write(dequeue, empty);
+}
+
+async function append(dialogue: Dialogue): Promise<void> {
+  const list = (value: unknown): unknown => (value as unknown[][])[0]![2] ?? [];
+  for (const key of [0, LATE_KEY]) {
+    const read = { f: 'txn', value: [['r', key, null]] };
+    await dialogue.read(read, initially(returns([], list)));
+    for (const element of [2, 1]) await dialogue.write({ f: 'txn', value: [['append', key, element]] });
+    await dialogue.read(read, returns([2, 1], list));
+  }
+}
+
+const SCRIPTS: Readonly<Record<string, (dialogue: Dialogue, keys: readonly number[]) => Promise<void>>> = {
+  ...{ register, counter, set, effects, bank, queue, append },
+};
+
+/** Null if every outcome fits. */
+export async function checkMapping(
+  session: Session,
+  link: Link,
+  signal?: AbortSignal,
+): Promise<Misfit | null> {
+  try {
+    await SCRIPTS[session.mapping.workload]!(new Dialogue(session, link, signal), session.keys.slice(0, 3));
+    return null;
+  } catch (error) {
+    if (error instanceof Ended) return error.misfit;
+    throw error;
+  }
+}

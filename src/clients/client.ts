@@ -1,0 +1,35 @@
+/** The client of one process, from a description. */
+import type { AsyncClient } from '../core/client.ts';
+import type { Completion, Invocation } from '../core/history/op.ts';
+import { CHECK_CLIENT } from '../target/described-client.ts';
+import type { ServerNode } from '../target/server-target.ts';
+import { Link } from './link.ts';
+import type { Session } from './session.ts';
+
+export class SessionClient implements AsyncClient {
+  readonly #session: Session;
+  readonly #link: Link;
+
+  constructor(session: Session, node: ServerNode) {
+    this.#session = session;
+    this.#link = new Link(session, node);
+  }
+
+  async invoke(op: Invocation, signal?: AbortSignal): Promise<Completion> {
+    const session = this.#session;
+    if (op.f === CHECK_CLIENT) {
+      const { checkMapping } = await import('./check/scripts.ts');
+      return { type: 'ok', value: await checkMapping(session, this.#link, signal) };
+    }
+    const { completion, exchanges } = await session.pipeline.perform(this.#link, op, { signal });
+    if (completion.message === undefined) return completion;
+    // Errors are grouped by their message, so it leaves out the request, which has the operation's values.
+    const response = exchanges.at(-1)?.response;
+    const detail = response?.isSuccess === false ? `: ${response.text}` : '';
+    return { ...completion, message: session.shown(completion.message + detail) };
+  }
+
+  close(): void {
+    this.#link.close();
+  }
+}

@@ -1,0 +1,68 @@
+/** Turns the descriptions among a target's clients into client factories. */
+import { BadInputError } from '../core/errors.ts';
+import type { ClientDescription } from '../target/client-description.ts';
+import { type DescribedClient, isClientDescription } from '../target/described-client.ts';
+import type { ServerClientFactory, ServerNode, ServerTarget } from '../target/server-target.ts';
+import { CONTRACTS } from './contracts.ts';
+import { waitsMsOf } from './pipeline.ts';
+import { PROTOCOLS } from './protocols.ts';
+import { type Section, sectionsOf } from './sections.ts';
+import { type Mapping, Session } from './session.ts';
+import { placeholdersIn } from './template.ts';
+
+type Clients = ServerTarget['clients'];
+
+/** The descriptions must be valid. */
+export function resolveClients(clients: Clients, portsOf: Mapping['portsOf']): Clients {
+  return Object.fromEntries(
+    Object.entries(clients).map(([workload, client]) => [
+      workload,
+      isClientDescription(client) ? factoryOf(workload, client, portsOf) : client,
+    ]),
+  );
+}
+
+function factoryOf(
+  workload: string,
+  description: ClientDescription,
+  portsOf: Mapping['portsOf'],
+): ServerClientFactory {
+  const sections = sectionsOf(workload, description);
+  const {
+    mqtt,
+    amqp,
+    atLeastOnce = amqp !== undefined || (mqtt !== undefined && mqtt.qos !== 2),
+  } = description;
+  const described: DescribedClient = {
+    description,
+    waitsMs: waitsMsOf(description),
+    hasOneKey: CONTRACTS[workload]!.hasFixedKeys === true && !sections.some(namesKey),
+    isAtLeastOnce: atLeastOnce,
+    checkRequirements: () => checkRequirements(workload, sections),
+    open: (options) => new Session({ workload, description, sections, portsOf }, options),
+  };
+  return Object.assign((node: ServerNode) => described.open({}).client(node), { described });
+}
+
+function namesKey({ operations }: Section): boolean {
+  return placeholdersIn([...operations.values()]).some(({ name }) => name === 'key');
+}
+
+async function checkRequirements(workload: string, sections: readonly Section[]): Promise<void> {
+  for (const { protocol, given } of sections) {
+    const place = `clients.${workload}.${protocol}`;
+    const variables = placeholdersIn(given).flatMap(({ name }) => /^env\.(.*)/.exec(name)?.[1] ?? []);
+    const unset = variables.find((name) => process.env[name] === undefined);
+    if (unset !== undefined)
+      throw new BadInputError(
+        'bad-description',
+        `${place} needs the environment variable ${unset}, which is not set`,
+      );
+    const { library } = PROTOCOLS[protocol];
+    await library?.load().catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+      const message = `${place} needs the package "${library.name}"; run: npm install --save-dev ${library.name}`;
+      throw new BadInputError('missing-package', message, error);
+    });
+  }
+}

@@ -1,0 +1,144 @@
+/** The connections of one client, and one attempt of an operation over them. */
+import { BadInputError, messageOf } from '../core/errors.ts';
+import type { Completion, Invocation } from '../core/history/op.ts';
+import type { ServerNode } from '../target/server-target.ts';
+import { argumentsOf, type ResultKind } from './contracts.ts';
+import { type Exchange, Operation } from './operation.ts';
+import { type Connection, NotSent, type Step } from './protocol.ts';
+import { Unexpected } from './result.ts';
+import type { Section } from './sections.ts';
+import type { Session } from './session.ts';
+
+export interface Attempt {
+  readonly completion: Completion;
+  readonly exchanges: readonly Exchange[];
+  /** False if a response did not match its `until`. */
+  readonly isFinished: boolean;
+  readonly saved: ReadonlyMap<string, unknown>;
+}
+
+export interface Limits {
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+}
+
+/** Steps, with the values of their placeholders. */
+export interface Call {
+  readonly steps: readonly Step[];
+  readonly values: Readonly<Record<string, unknown>>;
+  readonly result?: ResultKind | undefined;
+}
+
+type Micro = readonly [f: 'append' | 'r', key: number, value: unknown];
+
+export class Link {
+  readonly node: ServerNode;
+  readonly #session: Session;
+  readonly #connections = new Map<Section, Connection>();
+
+  constructor(session: Session, node: ServerNode) {
+    this.#session = session;
+    this.node = node;
+  }
+
+  /** Never rejects. */
+  async attempt(op: Invocation, limits: Limits): Promise<Attempt> {
+    if (op.f !== 'txn') return this.#attemptAll([op], limits, ([completion]) => completion!);
+    const micros = op.value as readonly Micro[];
+    const ops = micros.map(([f, key, value]) => ({ f: f === 'r' ? 'read' : f, key, value }));
+    return this.#attemptAll(ops, limits, (completions) => ({
+      type: 'ok',
+      value: micros.map(([f, key, value], i) => [f, key, f === 'r' ? completions[i]!.value : value]),
+    }));
+  }
+
+  #attemptAll(
+    ops: readonly Invocation[],
+    limits: Limits,
+    combine: (completions: readonly Completion[]) => Completion,
+  ): Promise<Attempt> | Attempt {
+    const section = this.#session.sectionOf(ops[0]!.f);
+    if (section === undefined)
+      return {
+        completion: { type: 'fail', error: 'not-supported' },
+        exchanges: [],
+        isFinished: true,
+        saved: new Map(),
+      };
+    const calls = ops.map((op) => ({
+      steps: section.operations.get(op.f)!,
+      values: argumentsOf(op),
+      result: this.#session.resultKindOf(op.f),
+    }));
+    return this.call(section, calls, limits, combine);
+  }
+
+  /** With `combine`, the calls are one transaction if the protocol has them. It never rejects. */
+  async call(
+    section: Section,
+    calls: readonly Call[],
+    { signal: outer, timeoutMs }: Limits,
+    combine?: (completions: readonly Completion[]) => Completion,
+  ): Promise<Attempt> {
+    const abort = new AbortController();
+    const aborted = new Promise<Completion>((resolve) => {
+      abort.signal.onabort = () => resolve({ type: 'info', error: 'timeout' });
+    });
+    const stop = (): void => abort.abort();
+    const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs);
+    if (outer?.aborted) stop();
+    outer?.addEventListener('abort', stop);
+    const { signal } = abort;
+    const exchanges: Exchange[] = [];
+    const operations: Operation[] = [];
+    const perform = async (): Promise<Completion> => {
+      const connection = await this.#connection(section, signal);
+      const work = async (isTransaction: boolean): Promise<Completion> => {
+        const completions: Completion[] = [];
+        for (const { steps, values, result } of calls) {
+          const variables = this.#session.variables(this.node, values);
+          operations.push(new Operation({ steps, result, connection, variables, signal, exchanges }));
+          completions.push(await operations.at(-1)!.run(isTransaction));
+          if (completions.at(-1)!.type !== 'ok') return completions.at(-1)!;
+        }
+        return combine?.(completions) ?? { type: 'ok' };
+      };
+      const steps = calls.flatMap((each) => each.steps);
+      return combine && connection.atomically ? connection.atomically(steps, work) : work(false);
+    };
+    const completion = await Promise.race([perform().catch(completionOf), aborted]);
+    clearTimeout(timer);
+    outer?.removeEventListener('abort', stop);
+    // Redis would still be watching keys, or queueing commands.
+    const isMidway = section.protocol === 'redis' && operations.some((each) => !each.hasRunAllSteps);
+    if (completion.type === 'info' || isMidway) this.close();
+    const isFinished = operations.every((each) => each.isFinished);
+    return { completion, exchanges, isFinished, saved: operations.at(-1)?.saved ?? new Map() };
+  }
+
+  close(): void {
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
+  }
+
+  async #connection(section: Section, signal: AbortSignal): Promise<Connection> {
+    const known = this.#connections.get(section);
+    if (known?.isOpen) return known;
+    known?.close();
+    const connection = await this.#session.connect(section, this.node).catch((error: unknown) => {
+      throw error instanceof BadInputError ? error : new NotSent(messageOf(error));
+    });
+    if (signal.aborted) connection.close();
+    signal.throwIfAborted();
+    this.#connections.set(section, connection);
+    return connection;
+  }
+}
+
+function completionOf(error: unknown): Completion {
+  const message = messageOf(error);
+  if (error instanceof NotSent)
+    return { type: 'fail', error: 'connection-refused', message: `no connection: ${message}` };
+  const isMapping = error instanceof Unexpected || error instanceof BadInputError;
+  return { type: 'info', error: isMapping ? 'client-error' : 'connection-lost', message };
+}

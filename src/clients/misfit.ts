@@ -1,0 +1,34 @@
+/** Describes an attempt whose response does not fit the description. */
+import type { Misfit } from '../target/described-client.ts';
+import type { Attempt } from './link.ts';
+import type { Session } from './session.ts';
+
+const EXCHANGES_MAX = 6;
+/** Statuses with which a server asks for a retry. */
+const RETRY_STATUSES: readonly unknown[] = [408, 425, 429];
+
+/** Whether the server has responded in a way that a retry is unlikely to change. */
+export function isRejected({ completion: { type, error, message }, exchanges }: Attempt): boolean {
+  const response = exchanges.at(-1)?.response;
+  const { status = 0 } = response ?? {};
+  if (type === 'ok' || response === undefined) return error === 'client-error';
+  if (status >= 500 || RETRY_STATUSES.includes(status) || error === 'not-leader') return false;
+  // An error inside a transaction is `unavailable` too, but has a message.
+  return error !== 'connection-lost' && (error !== 'unavailable' || message !== undefined);
+}
+
+/** Without `problem`, the last attempt says what is wrong. */
+export function misfitOf(
+  session: Session,
+  place: string,
+  attempts: readonly Attempt[],
+  problem?: string,
+): Misfit {
+  const { error, message } = attempts.at(-1)!.completion;
+  const exchanges = attempts.flatMap((each) => each.exchanges).slice(-EXCHANGES_MAX);
+  return {
+    place,
+    problem: session.shown(problem ?? message ?? `it ended with the error "${error}"`),
+    exchanges: exchanges.map((each) => session.shownExchange(each)),
+  };
+}

@@ -1,0 +1,84 @@
+/** Turns the description of a role into a role, whose command fills the placeholders for each node. */
+import type { ServerAddress, ServerCommand, ServerNode, ServerRole } from '../target/server-target.ts';
+import type { NodeDescription, TargetDescription, Words } from '../target/target-description.ts';
+import { fillFields, fillText, globalValue, type Variables, wordsOf } from './template.ts';
+
+/** What every node has a placeholder for. `{ROLE.NAME}` and `{NODE.NAME}` are those of another node. */
+export const NODE_PLACEHOLDERS: readonly string[] = ['host', 'port', 'id', 'index'];
+
+export interface Surroundings {
+  readonly lists: TargetDescription['lists'];
+  portsOf(node: ServerAddress): readonly number[];
+}
+
+export function roleFrom(description: NodeDescription, surroundings: Surroundings): ServerRole {
+  const {
+    run,
+    beside,
+    prepare,
+    files,
+    environment,
+    refusesRoot,
+    runtime,
+    disk,
+    tornSectors,
+    ready,
+    ...role
+  } = description;
+  const command = (node: ServerNode): ServerCommand => {
+    const variables = variablesOf(node, node, surroundings);
+    const line = (words: Words): string[] => wordsOf(words).map((word) => fillText(word, variables));
+    return {
+      run: line(run),
+      ...(beside && { beside: beside.map(line) }),
+      ...(prepare && { prepare: prepare.map(line) }),
+      ...(files && { files: fillFields(files, variables) }),
+      ...(environment && { environment: fillFields(environment, variables) }),
+      ...(refusesRoot && { refusesRoot }),
+      ...(runtime && { runtime }),
+      ...(disk && { disk }),
+      ...(tornSectors && { tornSectors }),
+    };
+  };
+  if (ready === undefined) return { ...role, command };
+  return { ...role, command, ready: (node) => probe(ready, node, surroundings) };
+}
+
+async function probe(request: string, node: ServerNode, surroundings: Surroundings): Promise<void> {
+  const { httpDriver } = await import('./http.ts');
+  const variables = variablesOf(node, node, surroundings);
+  const connection = await httpDriver({}).connect(
+    { host: node.host, port: surroundings.portsOf(node)[0]! },
+    variables,
+  );
+  try {
+    const { isSuccess, status } = await connection.request({ request }, variables).send();
+    if (!isSuccess) throw new Error(`${request} has the status ${status}`);
+  } finally {
+    connection.close();
+  }
+}
+
+/** `subject` is the node itself, or in a list the node of one entry. */
+function variablesOf(subject: ServerAddress, node: ServerNode, surroundings: Surroundings): Variables {
+  const { nodes, installFolder, settings } = node;
+  const partOf = (owner: ServerAddress | undefined, name: string): unknown => {
+    if (owner === undefined) return undefined;
+    if (name === 'port') return surroundings.portsOf(owner)[0];
+    if (name !== 'index') return owner[name as 'host' | 'id'];
+    return 1 + nodes.filter(({ role }) => role === owner.role).findIndex(({ id }) => id === owner.id);
+  };
+  return (name) => {
+    if (name === 'dir') return installFolder;
+    if (NODE_PLACEHOLDERS.includes(name)) return partOf(subject, name);
+    const list = surroundings.lists?.[name];
+    if (list !== undefined)
+      return nodes
+        .filter(({ id, role }) => (list.role ?? role) === role && !(list.others && id === node.id))
+        .map((each) => fillText(list.each, variablesOf(each, node, surroundings)))
+        .join(list.join ?? ',');
+    const [owner, part = ''] = name.split('.');
+    const other = nodes.find(({ id, role }) => id === owner || role === owner);
+    return globalValue(name, settings) ?? partOf(other, part);
+  };
+}

@@ -1,0 +1,98 @@
+/**
+ * Lets `effects` and `dequeue` wait for background work. They wait only while something that was acknowledged
+ * is missing, and never add it themselves: what has not arrived in time is left for the checkers to report.
+ */
+import type { Completion, Invocation } from '../core/history/op.ts';
+import { parseDuration } from '../core/quantity.ts';
+import type { ClientDescription } from '../target/client-description.ts';
+import type { Attempt, Limits, Link } from './link.ts';
+import { nowMs, sleep } from './timers.ts';
+
+const DEFAULTS_S = { effects: 30, dequeue: 2, settle: 1 } as const;
+const EFFECTS_POLL_MS = 250;
+const DEQUEUE_POLL_MS = 50;
+/** Keeps the final drain from using up its attempts while the queue is busy. */
+const BUSY_PAUSE_MS = 500;
+/** One read of all effects gets at least this long, whatever `--op-timeout` is. */
+const READ_TIMEOUT_MS = 5000;
+
+function durationMs(given: ClientDescription['wait'], defaultS: number): number {
+  return 1000 * parseDuration(given ?? defaultS, 's')!;
+}
+
+/** By function, how much longer than `--op-timeout` an operation may take. */
+export function waitsMsOf({ wait, settle }: ClientDescription): Record<string, number> {
+  const settleMs = durationMs(settle, DEFAULTS_S.settle);
+  return {
+    effects: durationMs(wait, DEFAULTS_S.effects) + settleMs + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
+    dequeue: durationMs(wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS,
+  };
+}
+
+export class Pipeline {
+  readonly #description: ClientDescription;
+  readonly #opTimeoutMs: number;
+  /** Submitted ids, or enqueued values that no dequeue has returned. */
+  readonly #acknowledged = new Set<unknown>();
+  /** Values that a dequeue returned before their enqueue had completed. */
+  readonly #early = new Set<unknown>();
+  /** Each of them may have taken a value. */
+  #unknownDequeues = 0;
+
+  constructor(description: ClientDescription, opTimeoutMs = READ_TIMEOUT_MS) {
+    this.#description = description;
+    this.#opTimeoutMs = opTimeoutMs;
+  }
+
+  async perform(link: Link, op: Invocation, limits: Limits): Promise<Attempt> {
+    if (op.f === 'effects') return this.#effects(link, op, limits.signal);
+    if (op.f === 'dequeue') return this.#dequeue(link, op, limits.signal);
+    const attempt = await link.attempt(op, limits);
+    const isAwaited = attempt.completion.type === 'ok' && (op.f === 'submit' || op.f === 'enqueue');
+    if (isAwaited && !this.#early.delete(op.value)) this.#acknowledged.add(op.value);
+    return attempt;
+  }
+
+  async #effects(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
+    const settleMs = durationMs(this.#description.settle, DEFAULTS_S.settle);
+    const deadlineMs = nowMs() + durationMs(this.#description.wait, DEFAULTS_S.effects) + settleMs;
+    const timeoutMs = Math.max(this.#opTimeoutMs, READ_TIMEOUT_MS);
+    let last = { count: -1, sinceMs: 0 };
+    for (;;) {
+      const attempt = await link.attempt(op, { signal, timeoutMs });
+      const { type, value } = attempt.completion;
+      if (type !== 'ok' || !Array.isArray(value)) return attempt;
+      const entries = value.map((each) => (Array.isArray(each) ? each : [each, 1]));
+      const count = entries.reduce((sum, [, times]) => sum + (Number(times) || 0), 0);
+      if (count !== last.count) last = { count, sinceMs: nowMs() };
+      const isSettled = nowMs() - last.sinceMs >= settleMs;
+      const ids = new Set(entries.map(([id]) => id));
+      const isComplete = attempt.isFinished && [...this.#acknowledged].every((id) => ids.has(id));
+      if (isComplete && isSettled) return attempt;
+      // The workload reads again, so a pipeline that is slow but working is not taken to have lost anything.
+      if (nowMs() >= deadlineMs)
+        return isSettled || isComplete ? attempt : { ...attempt, completion: STILL_GROWING };
+      await sleep(EFFECTS_POLL_MS);
+    }
+  }
+
+  async #dequeue(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
+    const deadlineMs = nowMs() + durationMs(this.#description.wait, DEFAULTS_S.dequeue);
+    for (;;) {
+      const attempt = await link.attempt(op, { signal, timeoutMs: this.#opTimeoutMs });
+      const { type, value, error } = attempt.completion;
+      if (type === 'ok' && !this.#acknowledged.delete(value)) this.#early.add(value);
+      if (type === 'info') this.#unknownDequeues++;
+      if (error === 'unavailable') await sleep(BUSY_PAUSE_MS);
+      const isMissing = this.#acknowledged.size > this.#unknownDequeues;
+      if (error !== 'empty' || !isMissing || nowMs() >= deadlineMs) return attempt;
+      await sleep(DEQUEUE_POLL_MS);
+    }
+  }
+}
+
+export const STILL_GROWING: Completion = {
+  type: 'fail',
+  error: 'unavailable',
+  message: 'effects are still arriving',
+};

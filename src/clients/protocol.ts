@@ -1,0 +1,89 @@
+/** What a protocol provides: connections that send one step at a time, and never retry. */
+import type { Completion } from '../core/history/op.ts';
+import type {
+  AmqpDescription,
+  HttpDescription,
+  HttpStep,
+  MessageStep,
+  MqttDescription,
+  RedisDescription,
+  RedisStep,
+  ResponseMapping,
+  SqlDescription,
+  SqlStep,
+} from '../target/client-description.ts';
+import type { Variables } from './template.ts';
+
+/** A step of any protocol. The schema has ensured that it has the fields of its own. */
+export type Step = Partial<HttpStep & SqlStep & RedisStep & MessageStep>;
+
+export interface Response {
+  /** False for an error, or for an HTTP status other than 2xx. */
+  readonly isSuccess: boolean;
+  readonly status?: number;
+  /** The codes under which a condition can name the error. */
+  readonly errorCodes?: readonly string[];
+  /** The operation error, if the protocol guarantees that this failed request had no effect. */
+  readonly definite?: string | undefined;
+  readonly rows?: number;
+  readonly headers?: Readonly<Record<string, unknown>>;
+  /** Parsed if possible. For SQL, the list of rows. */
+  readonly body: unknown;
+  readonly text: string;
+}
+
+export interface Request {
+  /** The request for messages. It has no headers. */
+  readonly text: string;
+  /** The protocol guarantees that it changes nothing. */
+  readonly isReadOnly: boolean;
+  /** Rejects if there is no response. */
+  send(): Promise<Response>;
+}
+
+export interface Connection {
+  /** False once it is known to be broken. */
+  readonly isOpen: boolean;
+  request(step: Step, variables: Variables): Request;
+  /** Runs the steps of one operation. `work` may be undone only if `isTransaction` is true. */
+  atomically?(
+    steps: readonly Step[],
+    work: (isTransaction: boolean) => Promise<Completion>,
+  ): Promise<Completion>;
+  /** Ends the request in flight, if any. */
+  close(): void;
+}
+
+/** The request has certainly not reached the server. */
+export class NotSent extends Error {}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+}
+
+export interface Descriptions {
+  http: HttpDescription;
+  postgres: SqlDescription;
+  mysql: SqlDescription;
+  redis: RedisDescription;
+  mqtt: MqttDescription;
+  amqp: AmqpDescription;
+}
+
+export type ProtocolName = keyof Descriptions;
+
+/** The connections of one run to one kind of server. */
+export interface Driver {
+  connect(address: Address, variables: Variables): Promise<Connection>;
+  /** Runs once, before the steps of `setUp`. */
+  setUp?(address: Address, variables: Variables): Promise<void>;
+  close?(): void;
+}
+
+/** What the responses to an operation's last step mean, unless the step says otherwise. */
+export type DefaultMapping = (f: string, steps: readonly Step[]) => ResponseMapping;
+
+export const CONNECT_TIMEOUT_MS = 2000;

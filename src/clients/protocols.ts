@@ -1,0 +1,61 @@
+/** The protocols of descriptions. A driver is loaded when it is first used. */
+import type { DefaultMapping, Descriptions, Driver, ProtocolName } from './protocol.ts';
+
+export interface Protocol<Description> {
+  readonly port?: number;
+  /** The field of a step that a plain string stands for. A broker has none. */
+  readonly shorthand?: 'request' | 'sql' | 'command';
+  /** The optional peer dependency that it needs. */
+  readonly library?: { readonly name: string; load(): Promise<unknown> };
+  readonly defaults?: DefaultMapping;
+  driver(description: Description): Promise<Driver>;
+}
+
+const sqlDefaults: DefaultMapping = (f, steps) => {
+  if (f === 'cas') return { preconditionFailed: { rows: 0 } };
+  // Otherwise a key without a row would look like a lost write.
+  const isUpdate = steps.length === 1 && /^\s*update\b/i.test(steps[0]!.sql!);
+  return isUpdate && ['write', 'add'].includes(f) ? { notFound: { rows: 0 } } : {};
+};
+
+const redisDefaults: DefaultMapping = (f, steps) => {
+  if (/^exec$/i.test(String(steps.at(-1)!.command))) return { conflict: { body: null } };
+  return f === 'cas' ? { preconditionFailed: [{ body: 0 }, { body: null }] } : {};
+};
+
+export const PROTOCOLS: { readonly [Name in ProtocolName]: Protocol<Descriptions[Name]> } = {
+  http: {
+    shorthand: 'request',
+    driver: async (description) => (await import('./http.ts')).httpDriver(description),
+  },
+  postgres: {
+    port: 5432,
+    shorthand: 'sql',
+    defaults: sqlDefaults,
+    driver: async (description) => (await import('./sql/driver.ts')).sqlDriver('postgres', description),
+  },
+  mysql: {
+    port: 3306,
+    shorthand: 'sql',
+    defaults: sqlDefaults,
+    driver: async (description) => (await import('./sql/driver.ts')).sqlDriver('mysql', description),
+  },
+  redis: {
+    port: 6379,
+    shorthand: 'command',
+    defaults: redisDefaults,
+    driver: async (description) => (await import('./redis/driver.ts')).redisDriver(description),
+  },
+  mqtt: {
+    port: 1883,
+    library: { name: 'mqtt', load: () => import('./mqtt.ts') },
+    driver: async (description) => new (await import('./mqtt.ts')).MqttDriver(description),
+  },
+  amqp: {
+    port: 5672,
+    library: { name: 'amqplib', load: () => import('./amqp.ts') },
+    driver: async (description) => (await import('./amqp.ts')).amqpDriver(description),
+  },
+};
+
+export const PROTOCOL_NAMES = Object.keys(PROTOCOLS) as ProtocolName[];

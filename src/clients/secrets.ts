@@ -1,0 +1,52 @@
+/** Keeps the credentials of a description out of messages, and so out of run directories and reports. */
+import { isObject, placeholdersIn } from './template.ts';
+
+const SECRET_NAME = /pass|secret|token|auth|api.?key|credential|cookie|signature/i;
+/** A shorter text would also match numbers and parts of words. */
+const LENGTH_MIN = 4;
+const MASK = '***';
+
+export class Secrets {
+  /** Longest first, so that no part of a secret is left over. */
+  #known: readonly string[] = [];
+
+  /** Collects the environment variables that the description uses, and its fields with a telling name. */
+  constructor(description: unknown) {
+    for (const { name } of placeholdersIn(description))
+      if (name.startsWith('env.')) this.add(process.env[name.slice('env.'.length)]);
+    this.#collect(description, false);
+  }
+
+  add(secret: unknown): void {
+    if (typeof secret !== 'string' || secret.length < LENGTH_MIN) return;
+    const forms = [
+      secret,
+      encodeURIComponent(secret),
+      new URLSearchParams({ '': secret }).toString().slice(1),
+      JSON.stringify(secret).slice(1, -1),
+      Buffer.from(secret).toString('base64'),
+    ];
+    this.#known = [...new Set([...this.#known, ...forms])].sort((a, b) => b.length - a.length);
+  }
+
+  mask(text: string): string {
+    return this.#known
+      .reduce((masked, secret) => masked.replaceAll(secret, MASK), text)
+      .replace(/\b(Basic|Bearer) [\w+/=.~-]{8,}/g, `$1 ${MASK}`)
+      .replace(/"([^"]*)":\s*"(?:[^"\\]|\\.)*"/g, (field, name: string) =>
+        SECRET_NAME.test(name) ? `"${name}":"${MASK}"` : field,
+      );
+  }
+
+  #collect(data: unknown, isSecret: boolean): void {
+    if (Array.isArray(data)) for (const each of data) this.#collect(each, isSecret);
+    else if (isObject(data)) {
+      // The values of `save` are paths.
+      for (const [name, each] of Object.entries(data))
+        if (name !== 'save') this.#collect(each, SECRET_NAME.test(name));
+    } else if (isSecret) this.add(String(data).replace(/^(Basic|Bearer|Token) /, ''));
+    else
+      for (const [, name, value] of String(data).matchAll(/[?&]([^=&]+)=([^&\s]+)/g))
+        if (SECRET_NAME.test(name!)) this.add(value);
+  }
+}

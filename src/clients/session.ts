@@ -1,0 +1,116 @@
+/** What the clients of one run share: drivers, the values that `setUp` saved, and what was acknowledged. */
+import type { AsyncClient } from '../core/client.ts';
+import type { ClientDescription } from '../target/client-description.ts';
+import type { ClientSession, Misfit, SessionOptions } from '../target/described-client.ts';
+import type { ServerAddress, ServerNode } from '../target/server-target.ts';
+import { SessionClient } from './client.ts';
+import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
+import type { Exchange } from './operation.ts';
+import { Pipeline } from './pipeline.ts';
+import type { Address, Connection, Driver } from './protocol.ts';
+import { PROTOCOLS } from './protocols.ts';
+import { Secrets } from './secrets.ts';
+import type { Section } from './sections.ts';
+import { SetUp } from './set-up.ts';
+import { fillText, globalValue, type Variables } from './template.ts';
+
+/** A description, and what the target adds to it. */
+export interface Mapping {
+  readonly workload: string;
+  readonly description: ClientDescription;
+  readonly sections: readonly Section[];
+  portsOf(node: ServerAddress): readonly number[];
+}
+
+const SHOWN_CHARS_MAX = 300;
+
+export class Session implements ClientSession {
+  readonly mapping: Mapping;
+  readonly pipeline: Pipeline;
+  /** The keys of a workload with fixed keys. */
+  readonly keys: readonly number[];
+  readonly #secrets: Secrets;
+  readonly #setUp: SetUp;
+  readonly #saved = new Map<string, unknown>();
+  readonly #drivers = new Map<Section, Promise<Driver>>();
+
+  constructor(mapping: Mapping, options: SessionOptions) {
+    this.mapping = mapping;
+    this.pipeline = new Pipeline(mapping.description, options.opTimeoutMs);
+    this.#secrets = new Secrets(mapping.description);
+    this.keys = Array.from({ length: options.keyCount || FIXED_KEYS }, (_, key) => key);
+    this.#setUp = new SetUp(this);
+  }
+
+  setUp(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
+    return this.#setUp.run(nodes);
+  }
+
+  client(node: ServerNode): AsyncClient {
+    return new SessionClient(this, node);
+  }
+
+  close(): void {
+    for (const driver of this.#drivers.values()) driver.then((each) => each.close?.()).catch(() => {});
+  }
+
+  sectionOf(f: string): Section | undefined {
+    return this.mapping.sections.find(({ operations }) => operations.has(f));
+  }
+
+  resultKindOf(f: string): ResultKind | undefined {
+    return CONTRACTS[this.mapping.workload]!.operations[f as 'read']?.result;
+  }
+
+  /** What `setUp` saves is often a token. */
+  save(name: string, value: unknown): void {
+    this.#saved.set(name, value);
+    this.#secrets.add(value);
+  }
+
+  variables(node: ServerNode, values: Readonly<Record<string, unknown>> = {}): Variables {
+    let uuid: string | undefined;
+    return (name) => {
+      if (name !== 'uuid') return values[name] ?? this.#saved.get(name) ?? globalValue(name, node.settings);
+      uuid ??= crypto.randomUUID();
+      return uuid;
+    };
+  }
+
+  async connect(section: Section, node: ServerNode): Promise<Connection> {
+    return (await this.#driver(section)).connect(this.#address(section, node), this.variables(node));
+  }
+
+  async setUpDriver(section: Section, node: ServerNode): Promise<void> {
+    await (await this.#driver(section)).setUp?.(this.#address(section, node), this.variables(node));
+  }
+
+  /** The text on one line, shortened and without credentials. */
+  shown(text: string): string {
+    const line = this.#secrets.mask(text).replace(/\s+/g, ' ').trim();
+    return line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
+  }
+
+  shownExchange({ request, response, error = 'none in time' }: Exchange): Misfit['exchanges'][number] {
+    const text = response === undefined ? error : `${response.status ?? ''} ${response.text}`;
+    return { request: this.shown(request), response: this.shown(text) };
+  }
+
+  #driver(section: Section): Promise<Driver> {
+    const driver = this.#drivers.get(section) ?? PROTOCOLS[section.protocol].driver(section.given as never);
+    this.#drivers.set(section, driver);
+    return driver;
+  }
+
+  #address({ protocol, given }: Section, own: ServerNode): Address {
+    const peers = own.nodes.filter(({ role }) => role === given.role);
+    const position = own.nodes.filter(({ role }) => role === own.role).findIndex(({ id }) => id === own.id);
+    const node = given.role === undefined ? own : peers[position % peers.length]!;
+    const ports = this.mapping.portsOf(node);
+    const standard = PROTOCOLS[protocol].port;
+    const isStandard = standard !== undefined && (ports.length === 0 || ports.includes(standard));
+    const filled = (text: unknown) => (text === undefined ? undefined : fillText(text, this.variables(own)));
+    const port = given.port ?? (isStandard ? standard : ports[0]!);
+    return { host: node.host, port, user: filled(given.user), password: filled(given.password) };
+  }
+}

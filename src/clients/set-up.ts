@@ -1,0 +1,70 @@
+/** Runs the `setUp` steps of a description. A retry continues with the step that has not succeeded yet. */
+import type { Misfit } from '../target/described-client.ts';
+import type { ServerNode } from '../target/server-target.ts';
+import { ACCOUNTS, BALANCE } from './contracts.ts';
+import { type Attempt, type Call, Link } from './link.ts';
+import { isRejected, misfitOf } from './misfit.ts';
+import type { Step } from './protocol.ts';
+import type { Section } from './sections.ts';
+import type { Session } from './session.ts';
+import { placeholdersIn } from './template.ts';
+import { nowMs } from './timers.ts';
+
+const STEP_TIMEOUT_MS = 30_000;
+/** A system may reject a correct step while it is still starting, as before its migrations have run. */
+const REJECTED_MS_MAX = 10_000;
+
+export class SetUp {
+  readonly #session: Session;
+  readonly #pending: Map<Section, Call[]>;
+  #rejectedSinceMs: number | undefined;
+
+  constructor(session: Session) {
+    this.#session = session;
+    const { sections } = session.mapping;
+    this.#pending = new Map(
+      sections.map((each) => [each, each.setUp.flatMap((step) => this.#callsOf(step))]),
+    );
+  }
+
+  /** `nodes` are those that clients connect to. The steps go to the first. */
+  async run(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
+    const link = new Link(this.#session, nodes[0]!);
+    try {
+      for (const [section, calls] of this.#pending) {
+        await this.#session.setUpDriver(section, link.node).catch((error: Error) => {
+          throw new Error(this.#session.shown(error.message));
+        });
+        // Without any call, this only waits until the server accepts the connection.
+        do {
+          const attempt = await link.call(section, calls.slice(0, 1), { timeoutMs: STEP_TIMEOUT_MS });
+          if (attempt.completion.type !== 'ok') return this.#onFailure(section, attempt);
+          for (const [name, value] of attempt.saved) this.#session.save(name, value);
+          this.#rejectedSinceMs = undefined;
+          calls.shift();
+        } while (calls.length > 0);
+        this.#pending.delete(section);
+      }
+      return undefined;
+    } finally {
+      link.close();
+    }
+  }
+
+  #onFailure({ protocol }: Section, attempt: Attempt): Misfit {
+    const misfit = misfitOf(this.#session, `${protocol}.setUp`, [attempt]);
+    this.#rejectedSinceMs = isRejected(attempt) ? (this.#rejectedSinceMs ?? nowMs()) : undefined;
+    if (nowMs() - (this.#rejectedSinceMs ?? Infinity) >= REJECTED_MS_MAX) return misfit;
+    const shown = misfit.exchanges.map(({ request, response }) => `${request}: ${response}`);
+    throw new Error(shown.at(-1) ?? misfit.problem);
+  }
+
+  /** A step that names a key or an account runs once for each. */
+  #callsOf(step: Step): Call[] {
+    const names = placeholdersIn(step).map(({ name }) => name);
+    const keys = this.#session.keys.map((key) => ({ key }));
+    const accounts = ACCOUNTS.map((account) => ({ account }));
+    const each = names.includes('key') ? keys : names.includes('account') ? accounts : [{}];
+    return each.map((values) => ({ steps: [step], values: { ...values, balance: BALANCE } }));
+  }
+}

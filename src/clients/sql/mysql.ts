@@ -1,0 +1,38 @@
+/** A connection to MySQL or MariaDB. */
+import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import { CONNECT_TIMEOUT_MS } from '../protocol.ts';
+import type { Sql, SqlAddress } from './connection.ts';
+
+export async function connectMysql(address: SqlAddress): Promise<Sql> {
+  const { createConnection } = await import('mysql2/promise');
+  const { host, port, user = 'root', password = '', database } = address;
+  const connection = await createConnection({
+    ...{ host, port, user, password, connectTimeout: CONNECT_TIMEOUT_MS },
+    ...(database !== undefined && { database }),
+  });
+  let isOpen = true;
+  // Pending queries reject with the same error.
+  connection.on('error', () => {
+    isOpen = false;
+  });
+  return {
+    async run(text, values = []) {
+      type Result = RowDataPacket[] | ResultSetHeader;
+      const statement = [text].flat().join('?');
+      // `query` escapes the values in the client, and would take any question mark of a list for a parameter.
+      const [result] = await (typeof text === 'string' || values.length === 0
+        ? connection.query<Result>(statement, [...values])
+        : connection.execute<Result>(statement, [...values] as (string | number)[]));
+      if (!Array.isArray(result)) return { rows: [], changed: result.affectedRows };
+      // A procedure returns a list of results.
+      return { rows: Array.isArray(result[0]) ? result[0] : result, changed: 0 };
+    },
+    get isOpen() {
+      return isOpen;
+    },
+    close() {
+      isOpen = false;
+      connection.destroy();
+    },
+  };
+}

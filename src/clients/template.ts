@@ -1,0 +1,112 @@
+/**
+ * Placeholders in the texts of a description: `{name}` or `{name|filter}`. `{{name}}` is the text `{name}`.
+ * Other braces, and a shell's `${name}`, are ordinary text.
+ */
+import { BadInputError } from '../core/errors.ts';
+
+/** The value of a placeholder, or undefined if it has none. */
+export type Variables = (name: string) => unknown;
+
+export interface Placeholder {
+  readonly name: string;
+  readonly filter: string | undefined;
+}
+
+const NAME = String.raw`[A-Za-z][\w.-]*`;
+const PLACEHOLDER = new RegExp(String.raw`\{(\{${NAME}\})\}|(?<!\$)\{(${NAME})(?:\|(\w+))?\}`, 'g');
+const UUID_DIGITS = 12;
+
+export const FILTERS: Readonly<Record<string, (value: unknown) => string>> = {
+  string: textOf,
+  json: (value) => JSON.stringify(value),
+  url: (value) => encodeURIComponent(textOf(value)),
+  base64: (value) => Buffer.from(textOf(value)).toString('base64'),
+  uuid: (value) => `00000000-0000-4000-8000-${textOf(value).padStart(UUID_DIGITS, '0')}`,
+};
+
+export function textOf(value: unknown): string {
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+/** A placeholder stands between each two texts. */
+export function parseTemplate(template: string): { texts: string[]; placeholders: Placeholder[] } {
+  const texts: string[] = [];
+  const placeholders: Placeholder[] = [];
+  let text = '';
+  let end = 0;
+  for (const { 0: whole, 1: escaped, 2: name, 3: filter, index } of template.matchAll(PLACEHOLDER)) {
+    text += template.slice(end, index) + (escaped ?? '');
+    end = index + whole.length;
+    if (name === undefined) continue;
+    texts.push(text);
+    placeholders.push({ name, filter });
+    text = '';
+  }
+  return { texts: [...texts, text + template.slice(end)], placeholders };
+}
+
+export function valueFor({ name, filter }: Placeholder, variables: Variables): unknown {
+  const value = variables(name);
+  if (value === undefined) throw new BadInputError('bad-description', `{${name}} has no value`);
+  return filter === undefined ? value : FILTERS[filter]!(value);
+}
+
+/** `encode` applies to each value that the filter `url` has not encoded already. */
+export function fillText(template: unknown, variables: Variables, encode = textOf): string {
+  const { texts, placeholders } = parseTemplate(String(template));
+  const values = placeholders.map((each) =>
+    (each.filter === 'url' ? textOf : encode)(valueFor(each, variables)),
+  );
+  return texts.map((text, i) => text + (values[i] ?? '')).join('');
+}
+
+export function fillFields(fields: object | undefined, variables: Variables): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(fields ?? {}).map(([name, each]) => [name, fillText(each, variables)]),
+  );
+}
+
+/** A string that is only a placeholder becomes its value, so that a number stays a number. */
+export function fillData(data: unknown, variables: Variables): unknown {
+  if (Array.isArray(data)) return data.map((each) => fillData(each, variables));
+  if (isObject(data))
+    return Object.fromEntries(
+      Object.entries(data).map(([name, each]) => [fillText(name, variables), fillData(each, variables)]),
+    );
+  if (typeof data !== 'string') return data;
+  const { texts, placeholders } = parseTemplate(data);
+  const isWhole = placeholders.length === 1 && texts.join('') === '';
+  return isWhole ? valueFor(placeholders[0]!, variables) : fillText(data, variables);
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+export interface Occurrence extends Placeholder {
+  readonly path: readonly (string | number)[];
+}
+
+/** All placeholders in the keys and strings of the data. */
+export function placeholdersIn(data: unknown, path: Occurrence['path'] = []): Occurrence[] {
+  if (typeof data === 'string') return parseTemplate(data).placeholders.map((each) => ({ ...each, path }));
+  if (Array.isArray(data)) return data.flatMap((each, i) => placeholdersIn(each, [...path, i]));
+  if (!isObject(data)) return [];
+  return Object.entries(data).flatMap(([name, each]) => [
+    ...placeholdersIn(name, [...path, name]),
+    ...placeholdersIn(each, [...path, name]),
+  ]);
+}
+
+/** The value of `{env.NAME}` or `{settings.NAME}`. */
+export function globalValue(name: string, settings: Readonly<Record<string, unknown>>): unknown {
+  if (name.startsWith('env.')) return process.env[name.slice('env.'.length)];
+  return name.startsWith('settings.') ? settings[name.slice('settings.'.length)] : undefined;
+}
+
+/** Splits at spaces outside quotes. It comes before filling, so a value never becomes two words. */
+export function wordsOf(line: string | readonly unknown[]): string[] {
+  if (typeof line !== 'string') return line.map(String);
+  const words = line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+  return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+}

@@ -1,0 +1,172 @@
+/** A client as plain data, the same in TypeScript and YAML. See docs/reference/client-descriptions.md. */
+
+type Scalar = string | number | boolean;
+type Fields = Readonly<Record<string, Scalar>>;
+/** Seconds, or a duration with a unit, such as `500ms`. */
+type Duration = number | string;
+
+/** A response matches if it has all of the given parts. */
+export interface ResponsePattern {
+  /** The HTTP status. */
+  readonly status?: number;
+  /** An SQLSTATE, the name or number of a MySQL error, or the first word of a Redis error. */
+  readonly error?: string | number;
+  /** The number of rows that an SQL statement returned or matched. */
+  readonly rows?: number;
+  /** The body, the reply, or the first row. An object may have more fields, and `null` matches no field. */
+  readonly body?: unknown;
+  /** A part of the response's text. */
+  readonly contains?: string;
+  readonly not?: ResponseCondition;
+}
+
+/** An HTTP status, an error code, a pattern, or a list of alternatives. */
+export type ResponseCondition =
+  | number
+  | string
+  | ResponsePattern
+  | readonly (number | string | ResponsePattern)[];
+
+/** What the response to one request means. */
+export interface ResponseMapping {
+  /** The path of the result in the response, such as `balance` or `items[].id`. Default: all of it. */
+  readonly result?: string;
+  readonly decode?: 'base64';
+  /** A regular expression whose first group is the value in a text. */
+  readonly pattern?: string;
+  /** Paths in the response, by the name under which later steps can use their values. */
+  readonly save?: Readonly<Record<string, string>>;
+  /** The path of the next page's cursor, which the request then gets as `{next}`. */
+  readonly next?: string;
+  /** Any other response is indeterminate, even with a status of 2xx. */
+  readonly expect?: ResponseCondition;
+  /** The operation has succeeded, and needs no further step. */
+  readonly ok?: ResponseCondition;
+  /** The key was never written. */
+  readonly notFound?: ResponseCondition;
+  /** The queue is empty. */
+  readonly empty?: ResponseCondition;
+  /** The value is not the expected one, or the funds do not suffice. Nothing has changed. */
+  readonly preconditionFailed?: ResponseCondition;
+  /** A concurrent operation made the system abort this one. Nothing has changed. */
+  readonly conflict?: ResponseCondition;
+  /** The system has rejected the request without attempting it. Nothing has changed. */
+  readonly unavailable?: ResponseCondition;
+  /** For `effects`: the background work is finished. */
+  readonly until?: ResponseCondition;
+}
+
+/** One HTTP request. */
+export interface HttpStep extends ResponseMapping {
+  /** The method and the path, as in `POST /accounts/{key}`. */
+  readonly request: string;
+  readonly query?: Fields;
+  readonly headers?: Fields;
+  readonly json?: unknown;
+  readonly form?: Fields;
+  readonly body?: string;
+}
+
+/** One SQL statement. Its placeholders become parameters. */
+export interface SqlStep extends ResponseMapping {
+  readonly sql: string;
+}
+
+/** One Redis command. */
+export interface RedisStep extends ResponseMapping {
+  readonly command: string | readonly (string | number)[];
+}
+
+type Steps<Step> = string | Step | readonly (string | Step)[];
+
+/** The operations of all workloads that a description can serve. */
+export type OperationName =
+  | 'read'
+  | 'write'
+  | 'cas'
+  | 'add'
+  | 'transfer'
+  | 'enqueue'
+  | 'dequeue'
+  | 'submit'
+  | 'effects'
+  | 'append';
+
+type Operations<Step> = { readonly [Name in OperationName | 'setUp']?: Steps<Step> };
+
+/** Where a client connects, and as whom. */
+export interface Endpoint {
+  /** The role or Compose service to connect to. Default: the client's own node. */
+  readonly role?: string;
+  readonly port?: number;
+  readonly user?: string;
+  readonly password?: string | number;
+}
+
+/** Operations as HTTP requests. */
+export interface HttpDescription extends Endpoint, Operations<HttpStep> {
+  /** Headers of every request. */
+  readonly headers?: Fields;
+}
+
+/** Operations as SQL statements. A list of statements is one transaction. */
+export interface SqlDescription extends Endpoint, Operations<SqlStep> {
+  readonly database?: string;
+  /** An isolation level, such as `repeatable read`. Default: that of the server. */
+  readonly isolation?: string;
+}
+
+/** Operations as Redis commands. */
+export interface RedisDescription extends Endpoint, Operations<RedisStep> {
+  readonly database?: number;
+}
+
+/** A message that a broker receives or delivers. */
+export interface MessageStep extends Pick<ResponseMapping, 'result' | 'decode' | 'pattern'> {
+  /** The MQTT topic, or the AMQP queue or routing key. */
+  readonly to?: string;
+  /** The MQTT topic filter, or the AMQP queue. */
+  readonly from?: string;
+  readonly json?: unknown;
+  /** Default: the value as text. */
+  readonly body?: string;
+}
+
+/** A queue as an MQTT topic with one persistent subscriber. */
+export interface MqttDescription extends Endpoint {
+  readonly topic?: string;
+  /** Default: 1. */
+  readonly qos?: 1 | 2;
+  readonly enqueue?: Pick<MessageStep, 'to' | 'json' | 'body'>;
+  readonly dequeue?: Pick<MessageStep, 'from' | 'result' | 'decode' | 'pattern'>;
+}
+
+/** A queue of an AMQP 0-9-1 broker, with publisher confirms and acknowledgements. */
+export interface AmqpDescription extends Endpoint, Pick<MqttDescription, 'enqueue' | 'dequeue'> {
+  readonly vhost?: string;
+  readonly queue?: string;
+  /** Default: the exchange that routes by the name of the queue. */
+  readonly exchange?: string;
+  /** The queue's arguments, or `false` if the system declares its queues itself. */
+  readonly declare?: false | Fields;
+  /** Default: true. */
+  readonly persistent?: boolean;
+}
+
+/** A client as data: what each operation of a workload sends, and where its result is. */
+export interface ClientDescription {
+  readonly http?: HttpDescription;
+  readonly postgres?: SqlDescription;
+  readonly mysql?: SqlDescription;
+  readonly redis?: RedisDescription;
+  readonly mqtt?: MqttDescription;
+  readonly amqp?: AmqpDescription;
+  /** How long `effects` and `dequeue` wait for what was acknowledged. Default: 30 s and 2 s. */
+  readonly wait?: Duration;
+  /** How long the effects must stay unchanged before they are final. Default: 1 s. */
+  readonly settle?: Duration;
+  /** A queue may deliver a value again. Default: true for AMQP and for MQTT with QoS 1. */
+  readonly atLeastOnce?: boolean;
+  /** False skips the sequential run that checks this description. */
+  readonly check?: boolean;
+}

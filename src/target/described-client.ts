@@ -1,0 +1,64 @@
+/** A client description after loading: a client factory that also has what a run needs to know about it. */
+import type { AsyncClient } from '../core/client.ts';
+import type { ClientDescription } from './client-description.ts';
+import type { ServerNode } from './server-target.ts';
+
+/** The function with which a run has a described client check itself. It returns a `Misfit` or null. */
+export const CHECK_CLIENT = 'check-client';
+
+/** A response that does not fit a description. */
+export interface Misfit {
+  /** The place in the description, such as `http.read`. */
+  readonly place: string;
+  readonly problem: string;
+  /** The requests that show the problem, each with its response. */
+  readonly exchanges: readonly { readonly request: string; readonly response: string }[];
+}
+
+export interface SessionOptions {
+  /** The number of active keys; 0 if the workload chooses. */
+  readonly keyCount?: number | undefined;
+  readonly opTimeoutMs?: number | undefined;
+}
+
+/** The clients of one run. */
+export interface ClientSession {
+  /** Throws while the system is not ready. Resolves to a misfit if it keeps rejecting a step. */
+  setUp(nodes: readonly ServerNode[]): Promise<Misfit | undefined>;
+  client(node: ServerNode): AsyncClient;
+  close(): void;
+}
+
+export interface DescribedClient {
+  readonly description: ClientDescription;
+  /** By function, how much longer than `--op-timeout` an operation may take, because it waits. */
+  readonly waitsMs: Readonly<Record<string, number>>;
+  /** The requests name no key, so the system has only one. */
+  readonly hasOneKey: boolean;
+  readonly isAtLeastOnce: boolean;
+  /** Throws `BadInputError` if a library or an environment variable is missing. */
+  checkRequirements(): Promise<void>;
+  open(options: SessionOptions): ClientSession;
+}
+
+/** Undefined unless the loaded target has a description for the workload. */
+export function describedClientOf(
+  { clients }: { readonly clients: Readonly<Record<string, unknown>> },
+  workload: string,
+): DescribedClient | undefined {
+  const client = clients[workload];
+  return typeof client === 'function' ? (client as { described?: DescribedClient }).described : undefined;
+}
+
+/** Tells a description from the other forms of a client: a function, and a program. */
+export function isClientDescription(client: unknown): client is ClientDescription {
+  return typeof client === 'object' && client !== null && !('command' in client);
+}
+
+export function misfitMessage(workload: string, { place, problem, exchanges }: Misfit): string {
+  return [
+    `clients.${workload}.${place} does not fit the system: ${problem}`,
+    ...exchanges.flatMap(({ request, response }) => [`  request   ${request}`, `  response  ${response}`]),
+    'These requests ran one at a time and without faults, so the mapping is the likely cause.',
+  ].join('\n');
+}

@@ -1,0 +1,52 @@
+/** A server target as plain data, as a YAML file has it. See docs/reference/client-descriptions.md. */
+import type { ClientDescription } from './client-description.ts';
+import type { ClientCommand, Installation, ServerCommand, ServerRole } from './server-target.ts';
+
+type Scalar = string | number | boolean;
+/** A program and its arguments, as a list or as words. */
+export type Words = string | readonly Scalar[];
+
+/** How the nodes of one role run. Its texts may have placeholders. */
+export interface NodeDescription
+  extends Pick<ServerRole, 'count' | 'ports' | 'after' | 'image' | 'restart'>,
+    Pick<ServerCommand, 'files' | 'refusesRoot' | 'runtime' | 'disk' | 'tornSectors'> {
+  readonly run: Words;
+  readonly beside?: readonly Words[];
+  readonly prepare?: readonly Words[];
+  readonly environment?: Readonly<Record<string, Scalar>>;
+  /** An HTTP request to the first port that must succeed, such as `GET /health`. */
+  readonly ready?: string;
+  readonly startTimeoutS?: number;
+  readonly readyTimeoutS?: number;
+}
+
+/** A placeholder that stands for one text per node, such as a list of peers. */
+export interface NodeList {
+  readonly each: string;
+  /** Default: a comma. */
+  readonly join?: string;
+  /** Default: all nodes. */
+  readonly role?: string;
+  /** Leaves out the node whose command has the placeholder. */
+  readonly others?: boolean;
+}
+
+export interface SettingDescription {
+  readonly default: string | number;
+  readonly doc?: string;
+  readonly choices?: readonly (string | number)[];
+}
+
+/** It has either `roles` or the fields of one role. */
+export interface TargetDescription extends Partial<Omit<NodeDescription, 'after' | 'image'>> {
+  readonly name?: string;
+  readonly summary?: string;
+  readonly roles?: Readonly<Record<string, NodeDescription>>;
+  readonly clientRole?: string;
+  readonly install?: Installation;
+  readonly lists?: Readonly<Record<string, NodeList>>;
+  readonly settings?: Readonly<Record<string, string | number | SettingDescription>>;
+  readonly survivesLostDisks?: boolean;
+  readonly privateRoot?: boolean;
+  readonly clients: Readonly<Record<string, ClientDescription | ClientCommand>>;
+}
