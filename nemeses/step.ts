@@ -32,8 +32,8 @@ const END: Invocation = { f: 'stop-steps', value: { nodes: [] } };
 
 /** A round lasts two nemesis intervals. Its faults are armed in the first, so that each has time to last. */
 const FAULTS_PER_ROUND = 14;
-/** So that most nodes keep serving. */
-const NODE_FAULTS_PER_ROUND = 3;
+/** In one round, so that most nodes keep serving. */
+const NODE_FAULTS_MAX: Readonly<Record<string, number>> = { 'pause-step': 1, 'kill-step': 3 };
 /** In nemesis intervals. Short delays reorder requests, and long ones outlast timeouts and leases. */
 const DURATIONS = [0.1, 0.4, 1, 2] as const;
 /** A supervisor restarts a crashed process at once. */
@@ -62,14 +62,13 @@ function keyOf({ kind, step, at }: Trial): string {
   return `${kind} ${at} ${step.isFromClient} ${step.name}`;
 }
 
-function stopsNode({ kind }: Trial): boolean {
-  return kind === 'pause-step' || kind === 'kill-step';
-}
-
-/** A kill next to a request without effect leaves the same state as one at the previous write. */
-function isUseful({ kind, step, at }: Trial): boolean {
+/**
+ * A kill next to a request without effect leaves the same state as one at the previous write. A pause shows
+ * nothing unless another node can act meanwhile.
+ */
+function isUseful({ kind, step, at }: Trial, hasSeveralSenders: boolean): boolean {
   if (kind === 'kill-step') return step.hasEffect && (at === 'reply' || !step.isFromClient);
-  return kind !== 'pause-step' || (at === 'reply' && !step.isFromClient);
+  return kind !== 'pause-step' || (at === 'reply' && !step.isFromClient && hasSeveralSenders);
 }
 
 /** Until a step has occurred that fits the options, a fault waits for any that does. */
@@ -84,7 +83,10 @@ function trialsOf({ targets, parameters = {} }: NemesisOptions, { cluster }: Con
   const seen = (cluster.steps ?? []).filter(
     ({ node, name }) => nodes.includes(node) && name.startsWith(prefix),
   );
-  const useful = trials(seen).filter(isUseful);
+  const senders = new Set(
+    (cluster.steps ?? []).flatMap(({ node, isFromClient }) => (isFromClient ? [] : node)),
+  );
+  const useful = trials(seen).filter((trial) => isUseful(trial, senders.size > 1));
   if (useful.length > 0) return useful;
   return trials(
     nodes.map((node) => ({ node, name: prefix || ANY_STEP, isFromClient: false, hasEffect: true })),
@@ -92,8 +94,9 @@ function trialsOf({ targets, parameters = {} }: NemesisOptions, { cluster }: Con
 }
 
 function leastTried(trials: readonly Trial[], { round, counts }: State, random: Random): Trial {
-  const mayStopNode = round.filter(stopsNode).length < NODE_FAULTS_PER_ROUND;
-  const allowed = trials.filter((each) => mayStopNode || !stopsNode(each));
+  const hasRoom = ({ kind }: Trial): boolean =>
+    round.filter((each) => each.kind === kind).length < (NODE_FAULTS_MAX[kind] ?? Infinity);
+  const allowed = trials.filter(hasRoom);
   const scored = (allowed.length > 0 ? allowed : trials).map((trial) => {
     const weight = trial.step.hasEffect && !trial.step.isFromClient ? EFFECT_WEIGHT : 1;
     return { trial, score: ((counts.get(keyOf(trial)) ?? 0) + random.unit()) / weight };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { BURST } from '../core/burst.ts';
 import { verdictOf } from './verdict.ts';
 
 /** A seed with these nemeses, of which some had no effect. */
@@ -105,4 +106,16 @@ it('an assertion may be met by a seed of the same target in another cell', () =>
   expect(gapsWith(asserting('a', 1))).toEqual([]);
   expect(gapsWith(asserting('b', 1))).toEqual(['no seed met the assertion sometimes "m": never true']);
   expect(verdictOf({ results, planned: 1 }).valid).toBe(true);
+});
+
+it('a burst that overloads the system does not count, unless it fails to replay or no seed is valid', () => {
+  const burstWith = (code) => ({
+    ...seed([]),
+    scenario: { ...seed([]).scenario, ...BURST },
+    ...{ valid: 'unknown', counts: { ok: 5 }, causes: [{ code, message: 'too many errors' }] },
+  });
+  const soakOf = (results) => verdictOf({ results, campaign: results, planned: null }).valid;
+  expect(soakOf([burstWith('inconclusive'), seed(['kill'])])).toBe(true);
+  expect(soakOf([burstWith('no-replay'), seed(['kill'])])).toBe('unknown');
+  expect(soakOf([burstWith('inconclusive')])).toBe('unknown');
 });

@@ -9,7 +9,8 @@
  *
  * Chance may also let the system reject every request of a rare function, such as a compare-and-set. In a
  * campaign, such a seed does not count either, as long as most seeds of its workload are valid. Nor does
- * one that lacked the situation which a checker looks at, if another seed had it.
+ * one that lacked the situation which a checker looks at, if another seed had it, or a burst that overloaded
+ * the system, if another seed is valid.
  *
  * An assertion that must hold at least once, such as `sometimes`, must do so in some seed of the whole soak
  * or suite. A single run is not held to that.
@@ -17,7 +18,13 @@
 import { assertionOutcome, mergeAssertions } from '../core/assertion.ts';
 import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/reason.ts';
 import { plural } from '../text/format.ts';
-import { isOnlyUntested, neverEffective, type SeedResult, type SeedsVerdict } from '../views/seed.ts';
+import {
+  isOnlyUntested,
+  isOverloaded,
+  neverEffective,
+  type SeedResult,
+  type SeedsVerdict,
+} from '../views/seed.ts';
 
 /** A sampled nemesis that had no effect in this many seeds does not work on the target. */
 export const SAMPLED_ATTEMPTS_MAX = 10;
@@ -145,9 +152,10 @@ function isOnlyIdle(seed: CheckedSeed): boolean {
 }
 
 function isUnlucky(seed: CheckedSeed, { results, campaign }: SeedSet): boolean {
-  if (campaign === undefined || (seed.isOnlyRejected !== true && !isOnlyUntested(seed))) return false;
+  const needsOneValid = isOnlyUntested(seed) || isOverloaded(seed);
+  if (campaign === undefined || (seed.isOnlyRejected !== true && !needsOneValid)) return false;
   const peers = results.filter((each) => each.scenario.workload === seed.scenario.workload);
-  if (isOnlyUntested(seed)) return peers.some(({ valid }) => valid === true);
+  if (needsOneValid) return peers.some(({ valid }) => valid === true);
   return 2 * peers.filter(({ valid }) => valid === true).length > peers.length;
 }
 

@@ -6,6 +6,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
 import {
   isOnlyUntested,
+  isOverloaded,
   neverEffective,
   type SeedResult,
   type SeedTotals,
@@ -166,13 +167,15 @@ function seedJson(result: SeedResult): JsonObject {
   };
 }
 
-function skippedLines(skipped: readonly SeedResult[]): string[] {
+function skippedLines(all: readonly SeedResult[]): string[] {
+  const skipped = all.filter((each) => !isOverloaded(each));
   const rejected = skipped.filter(({ isOnlyRejected }) => isOnlyRejected).length;
   const untested = skipped.filter(isOnlyUntested).length;
   const line = (count: number, why: string) =>
     count === 0 ? [] : [`  ${plural(count, 'seed')} not counted: ${why}`];
   return [
     ...line(skipped.length - rejected - untested, 'the sampled faults had no effect'),
+    ...line(all.length - skipped.length, 'the burst of requests was too much for the system or a checker'),
     ...line(untested, 'the situation that a checker looks at occurred only in other seeds'),
     ...line(rejected, 'the system rejected every request of a function that succeeded in other seeds'),
   ];

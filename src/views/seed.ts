@@ -1,11 +1,12 @@
 /** The results of seeds, as the engine reports them to the command line, the library and suites. */
 
 import type { AssertionSummary } from '../core/assertion.ts';
+import { hasBurstLoad } from '../core/burst.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
-import { isIdle } from '../core/verdict/reason.ts';
+import { isFinding, isIdle } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
 import type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
 import type { SeedCoverage, SoakCoverage } from './coverage.ts';
@@ -178,4 +179,14 @@ export function neverEffective(results: readonly Omit<SeedResult, 'anomalies'>[]
 export function isOnlyUntested({ causes = [] }: Pick<SeedResult, 'causes'>): boolean {
   const own = causes.filter((cause) => !isIdle(cause));
   return own.length > 0 && own.every(({ code }) => code === 'untested');
+}
+
+/** The seed is a burst that the system served only in part, or that a checker could not decide. */
+export function isOverloaded({
+  valid,
+  scenario,
+  counts,
+  causes = [],
+}: Omit<SeedResult, 'anomalies'>): boolean {
+  return valid === 'unknown' && hasBurstLoad(scenario) && counts.ok > 0 && causes.every(isFinding);
 }

@@ -17,8 +17,8 @@ import { withGuidedDraws } from '../../target/resolve-settings.ts';
 import { ALL, type NemesisChoice, swarm } from '../seeds/swarm.ts';
 import { inTurn } from './in-turn.ts';
 import { adaptiveNemeses, mixNemeses, stallNemeses } from './nemesis-mix.ts';
-import { aimed, BURST_LOAD, briefLoad, briefNemesis, stepsLoad } from './short-seeds.ts';
-import { areOpen, type Choice, LONG_PACES, STEP_NEMESIS } from './strategies.ts';
+import { BURST_LOAD, briefSeed, stepsSeed } from './short-seeds.ts';
+import { areOpen, type Choice, LONG_PACES } from './strategies.ts';
 
 interface Load {
   readonly rate: number;
@@ -91,7 +91,14 @@ export async function sampleScenario(
   const workload = input.workload === ALL ? inTurn(served, turn, strategy) : input.workload;
   const subject = { input, target, workload: workload ?? served[0]! };
   const random = new KeyedRandom(seed, 'search').at(0);
-  const { defaults, choose, isTriggered } = sample(request, subject, random);
+  const isShort = strategy === 'steps' || strategy === 'brief' || isBurst(request);
+  const { defaults, choose, isTriggered } = isShort
+    ? {
+        defaults: await shortDefaults(request, subject, random, catalog),
+        choose: mixNemeses,
+        isTriggered: false,
+      }
+    : sample(request, subject, random);
   const settings = withGuidedDraws(target, { given: input.settings ?? {}, workload: subject.workload, seed });
   const rivals = await rivalsIn(target, catalog);
   const scenario = await swarm(
@@ -100,11 +107,7 @@ export async function sampleScenario(
     catalog,
     (possible, choices) => choose(withRivals(possible, rivals), choices),
   );
-  if (isBurst(request)) return { ...scenario, nemeses: [], nemesisTargets: [] };
-  if (strategy === 'brief' && scenario.nemeses.length === 1) {
-    const { plugin: nemesis } = await catalog.find('nemesis', scenario.nemeses[0]!);
-    return aimed(scenario, nemesis, { input, shape: request.shape, random });
-  }
+  if (isShort) return scenario;
   const faultFree = strategy === 'fault-free' ? await withoutFaults(scenario, target, catalog) : undefined;
   if (faultFree !== undefined) return faultFree;
   // Triggers choose their own victims and times.
@@ -129,30 +132,39 @@ export async function possibleNemeses(
   return (await swarm(input, 0, catalog, (possible) => withRivals(possible, rivals))).nemeses;
 }
 
+/** A load is sampled as a whole: the rate of a short run would make a long one expensive. */
+function isLoadOpen({ rate, timeLimitS, schedule, quiet, rotates }: ScenarioInput): boolean {
+  return areOpen(rate, timeLimitS, schedule, quiet, rotates);
+}
+
+async function shortDefaults(
+  request: SeedRequest,
+  subject: Subject,
+  random: Random,
+  catalog: Catalog,
+): Promise<Partial<ScenarioInput>> {
+  const { input, workload } = subject;
+  if (isBurst(request)) return { ...(isLoadOpen(input) && BURST_LOAD), nemeses: [], nemesisTargets: [] };
+  const seed = { ...request, input, isLoadOpen: isLoadOpen(input), random };
+  const possible = async (): Promise<Nemesis[]> => {
+    const names = await possibleNemeses({ ...input, workload }, true, catalog);
+    return Promise.all(names.map(async (name) => (await catalog.find('nemesis', name)).plugin));
+  };
+  const load = request.strategy === 'steps' ? stepsSeed(seed) : briefSeed(seed, await possible());
+  return { ...load, ...rates(load.rate, subject) };
+}
+
 function sample(request: SeedRequest, subject: Subject, random: Random): Sample {
   const { strategy, turn, shape } = request;
   const { input } = subject;
   if (strategy === 'long') {
     // Triggers stall a node in the middle of a procedure, such as between checking a lease and using it.
-    const areStalls = turn % 2 === 1;
+    // Any other long fault would keep services down for most of the seed.
+    const areStalls = turn % 2 === 1 || shape?.kind === 'services';
     const choose = areStalls ? stallNemeses : mixNemeses;
     const isVeryLong = shape !== undefined && turn % VERY_LONG_EVERY === VERY_LONG_EVERY - 1;
     return { defaults: LONG_PACES[isVeryLong ? 'very-long' : 'long'], choose, isTriggered: areStalls };
   }
-  // A load is sampled as a whole: the rate of a short run would make a long one expensive.
-  const isLoadOpen = areOpen(input.rate, input.timeLimitS, input.schedule, input.quiet, input.rotates);
-  if (strategy === 'steps') {
-    const load = stepsLoad(request);
-    const defaults = { ...load, ...rates(load.rate, subject), nemeses: [STEP_NEMESIS] };
-    return { defaults, choose: mixNemeses, isTriggered: false };
-  }
-  if (strategy === 'brief') {
-    const load = briefLoad(request);
-    const choose: NemesisChoice = (possible) => briefNemesis(possible, request);
-    return { defaults: { ...load, ...rates(load.rate, subject) }, choose, isTriggered: false };
-  }
-  if (isBurst(request))
-    return { defaults: isLoadOpen ? BURST_LOAD : {}, choose: mixNemeses, isTriggered: false };
   const isTriggered = random.chance(TRIGGERED_RATIO);
   if (strategy === 'adaptive') {
     const defaults = adaptiveDefaults(request, subject, random);
@@ -160,7 +172,7 @@ function sample(request: SeedRequest, subject: Subject, random: Random): Sample 
     return { defaults, choose, isTriggered: isTriggered && !request.isEarly };
   }
   const calmLoads = shape === undefined ? CALM_LOADS : SERVER_CALM_LOADS;
-  const load = isLoadOpen ? sampleLoad(strategy === 'timed' ? LOADS : calmLoads, subject, random) : {};
+  const load = isLoadOpen(input) ? sampleLoad(strategy === 'timed' ? LOADS : calmLoads, subject, random) : {};
   const isPaceOpen = !isTriggered && areOpen(input.triggers, input.nemesisTargets, input.schedule);
   const pace = isPaceOpen && { nemesisIntervalS: sampleIntervalS(load, random) };
   return { defaults: { ...load, ...pace }, choose: mixNemeses, isTriggered };

@@ -42,8 +42,8 @@ export class Search {
   readonly #firstSeed: number;
   readonly #ledger = new Ledger();
   readonly #corpus = new Corpus();
+  readonly #links = new Map<string, Shape['links'][number]>();
   #hasStarted = false;
-  #isShapeObserved = false;
 
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number) {
     this.#input = input;
@@ -80,12 +80,13 @@ export class Search {
     if (result.events !== undefined) this.#ledger.add(strategyOf(spec), result.events);
     // The branches of a failed run would mostly repeat its failure.
     if (result.valid === true) this.#corpus.add(result.scenario, states);
-    const links = result.coverage?.usedLinks;
     // The nodes of a system that has not served may not have talked yet.
-    if (this.shape === undefined || this.#isShapeObserved || links === undefined || result.counts.ok === 0)
-      return;
-    this.shape = observedShape(this.#target, result.scenario, links);
-    this.#isShapeObserved = true;
+    if (this.shape === undefined || result.counts.ok === 0) return;
+    const links = result.coverage?.usedLinks;
+    if (links === undefined) return;
+    // A burst may be over before the first heartbeat or gossip, so later seeds add their links.
+    for (const link of links) this.#links.set(JSON.stringify(link), link);
+    this.shape = observedShape(this.#target, [...this.#links.values()], this.#input.nodes);
   }
 }
 

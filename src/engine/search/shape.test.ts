@@ -7,7 +7,6 @@ const PEERS = { kind: 'server', nodeCount: 3 };
 const shapeOf = (target, ...links) =>
   observedShape(
     target,
-    { nodes: target.nodeCount },
     links.map((link) => link.split(' ')),
   );
 

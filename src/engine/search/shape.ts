@@ -1,6 +1,5 @@
 /** The shape of a system: which of its nodes talk to each other, and which of them everything needs. */
 import type { NodeId } from '../../core/node.ts';
-import type { Scenario } from '../../core/scenario.ts';
 import { isServer, type LoadedTarget } from '../../target/kinds.ts';
 import { clientNodesOf, layoutOf } from '../../target/server-target.ts';
 import type { Shape } from '../../views/shape.ts';
@@ -20,8 +19,8 @@ export function assumedShape(target: LoadedTarget, nodeCount = target.nodeCount)
   return { kind, links: [], neededNodes: [] };
 }
 
-/** `links` are the pairs of nodes that exchanged data in a run of this scenario. */
-export function observedShape(target: LoadedTarget, { nodes }: Scenario, links: Links): Shape {
+/** `links` are the pairs of nodes that have exchanged data. */
+export function observedShape(target: LoadedTarget, links: Links, nodes = target.nodeCount): Shape {
   if (links.length === 0) return { kind: 'single', links, neededNodes: [] };
   const layout = layoutOf(target, nodes);
   const roleOf = (node: NodeId): string | undefined => layout.find(({ id }) => id === node)?.role;

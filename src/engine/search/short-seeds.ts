@@ -2,24 +2,20 @@
  * The short seeds of a server target: bursts, step faults and brief faults. An operation costs CPU time and
  * waiting does not, so each of these seeds has a few hundred operations, however long it lasts.
  */
+import { BURST } from '../../core/burst.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
-import type { Scenario } from '../../core/scenario.ts';
 import { isCrash, isCrashPoint } from '../../run/adaptive/kinds.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Shape } from '../../views/shape.ts';
 import { inTurn } from './in-turn.ts';
-import { areOpen, type Choice } from './strategies.ts';
+import { areOpen, type Choice, STEP_NEMESIS } from './strategies.ts';
 
 type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> & Partial<ScenarioInput>;
 
 /** Enough clients that some are free while others wait for a held reply or a dead node. */
 const CONCURRENCY = '24';
-/**
- * Many requests for the same keys are in flight at once, which shows races that need no fault. They are more
- * than a connection pool serves at a time.
- */
-export const BURST_LOAD: Load = { rate: 2000, timeLimitS: 0.1, concurrency: '64', opTimeoutS: 10 };
+export const BURST_LOAD: Load = { ...BURST, concurrency: String(BURST.concurrency), opTimeoutS: 10 };
 
 /** A reset or a kill needs no time, so the seeds with long intervals have only the faults that do. */
 const DELAYS = ['hold-step', 'pause-step'];
@@ -50,44 +46,67 @@ const STEP_LOADS = [RACE_STEPS, RACE_STEPS, RACE_STEPS, TIMEOUT_STEPS, TIMEOUT_S
 const BRIEF_LOAD: Load = { nemesisIntervalS: 1, rate: 40, timeLimitS: 5, opTimeoutS: 5 };
 /** An operation of a single node is cheap, and a compaction or a snapshot comes only after many. */
 const BUSY_BRIEF_LOAD: Load = { nemesisIntervalS: 0.5, rate: 150, timeLimitS: 5, opTimeoutS: 5 };
-/** The outage outlasts the retries of a service. */
-const SLOW_BRIEF_LOAD: Load = { nemesisIntervalS: 20, rate: 3, timeLimitS: 50, opTimeoutS: 10 };
-const SERVICE_BRIEF_LOADS = [BRIEF_LOAD, BRIEF_LOAD, BRIEF_LOAD, SLOW_BRIEF_LOAD];
+/** Other programs write their snapshots on a timer, for which a crash point must wait. */
+const PATIENT_BRIEF_LOAD: Load = { nemesisIntervalS: 4, rate: 5, timeLimitS: 80, opTimeoutS: 5 };
+const PATIENT_RATIO = 0.7;
 
-export function stepsLoad({ turn, isEarly }: Choice): Load {
-  return { ...(isEarly ? RACE_STEPS : inTurn(STEP_LOADS, turn, 'steps')), concurrency: CONCURRENCY };
+/** What a short seed is sampled from. */
+export interface ShortSeed extends Choice {
+  readonly input: ScenarioInput;
+  /** False if the user has given a part of the load, which may not suit a long seed. */
+  readonly isLoadOpen: boolean;
+  readonly random: Random;
 }
 
-export function briefLoad({ turn, isEarly, shape }: Choice): Load {
-  const ofServices = isEarly ? BRIEF_LOAD : inTurn(SERVICE_BRIEF_LOADS, turn, 'brief');
-  const load = shape?.kind === 'services' ? ofServices : BUSY_BRIEF_LOAD;
-  return { ...load, pace: 'brief', concurrency: CONCURRENCY, nemesisTargets: [] };
+export function stepsSeed({ turn, isEarly, isLoadOpen }: ShortSeed): Load {
+  const load = isEarly || !isLoadOpen ? RACE_STEPS : inTurn(STEP_LOADS, turn, 'steps');
+  return { ...load, nemeses: [STEP_NEMESIS], concurrency: CONCURRENCY };
+}
+
+/** `possible` are the nemeses to choose from, or those that the user has named. */
+export function briefSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load {
+  const { input, shape, isLoadOpen, random } = seed;
+  const nemeses = input.nemeses === undefined ? briefNemeses(possible, seed) : possible;
+  const isPatient = isLoadOpen && nemeses.some(isCrashPoint) && random.chance(PATIENT_RATIO);
+  const isOfServices = shape?.kind === 'services';
+  const load = isPatient ? PATIENT_BRIEF_LOAD : isOfServices ? BRIEF_LOAD : BUSY_BRIEF_LOAD;
+  const isAimOpen = isOfServices && areOpen(input.nemesisTargets, input.nemesisOptions);
+  return {
+    ...load,
+    pace: 'brief',
+    concurrency: CONCURRENCY,
+    nemeses: nemeses.map(({ name }) => name).sort(),
+    nemesisTargets: [],
+    ...(isAimOpen && aim(nemeses[0]!, shape, random)),
+  };
 }
 
 /**
- * One nemesis per seed, because a restart frees whatever a program has leaked under another fault. Every
- * second seed has a crash, unless the system is replicated: its adaptive seeds have crashes.
+ * Seeds take turns: a crash, another nemesis, and both. A leak shows only without crashes, because a restart
+ * frees it. A failed write often shows only after one. The adaptive seeds of a replicated system have crashes.
  */
-export function briefNemesis(possible: readonly Nemesis[], { turn, shape }: Choice): readonly Nemesis[] {
+function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): readonly Nemesis[] {
   const crashes = possible.filter((each) => isCrash(each) || isCrashPoint(each));
   const others = possible.filter((each) => !crashes.includes(each));
   if (crashes.length === 0 || others.length === 0) return [inTurn(possible, turn, 'brief')];
   if (shape?.kind === 'replicated') return [inTurn(others, turn, 'brief')];
-  return [turn % 2 === 0 ? inTurn(crashes, turn / 2, 'crash') : inTurn(others, (turn - 1) / 2, 'brief')];
+  const round = Math.floor(turn / 3);
+  if (turn % 3 === 0) return [inTurn(crashes, round, 'crash')];
+  if (turn % 3 === 1) return [inTurn(others, round, 'brief')];
+  return [inTurn(others, round, 'first'), inTurn(crashes, round, 'second')];
 }
 
 /**
- * Aims the nemesis of a brief seed: a network fault at one link between two services, while the rest keeps
- * serving, and a disk fault at the nodes that everything needs, because the others tend to have no files.
+ * A network fault hits one link between two services, while the rest keeps serving. A disk fault hits the
+ * nodes that everything needs, because the others tend to have no files.
  */
-export function aimed(
-  scenario: Scenario,
+function aim(
   { name, needs, parameters = {} }: Nemesis,
-  { input, shape, random }: { input: ScenarioInput; shape: Shape | undefined; random: Random },
-): Scenario {
-  if (shape?.kind !== 'services' || !areOpen(input.nemesisTargets, input.nemesisOptions)) return scenario;
-  if (needs[0]!.startsWith('disk.')) return { ...scenario, nemesisTargets: shape.neededNodes };
-  if (parameters.from === undefined || shape.links.length === 0) return scenario;
+  shape: Shape,
+  random: Random,
+): Partial<ScenarioInput> {
+  if (needs[0]!.startsWith('disk.')) return { nemesisTargets: shape.neededNodes };
+  if (parameters.from === undefined || shape.links.length === 0) return {};
   const [from, to] = random.shuffle(random.pick(shape.links));
-  return { ...scenario, nemesisOptions: { [`${name}.from`]: from!, [`${name}.to`]: to! } };
+  return { nemesisOptions: { [`${name}.from`]: from!, [`${name}.to`]: to! } };
 }

@@ -19,7 +19,7 @@ import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
 import { isBurst, sampleScenario } from '../search/sampler.ts';
-import type { Choice } from '../search/strategies.ts';
+import { type Choice, STEP_NEMESIS } from '../search/strategies.ts';
 import { finalAnomaliesOf } from './final-anomalies.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
@@ -252,6 +252,6 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
 /** A simulated network fault always works, so if it stopped nothing on its links, nothing was sent there. */
 function metSilence(nemesis: string, { faults, trace }: RunOutcome): boolean {
   const own = faults.filter((fault) => fault.nemesis === nemesis);
-  const hasLinks = own.some(({ evidence }) => Number(evidence.links) > 0);
+  const hasLinks = nemesis === STEP_NEMESIS || own.some(({ evidence }) => Number(evidence.links) > 0);
   return trace !== undefined && hasLinks && own.every(({ effectCount }) => effectCount === 0);
 }
