@@ -32,10 +32,10 @@ const END: Invocation = { f: 'stop-steps', value: { nodes: [] } };
 
 /** A round lasts two nemesis intervals. Its faults are armed in the first, so that each has time to last. */
 const FAULTS_PER_ROUND = 14;
-/** In one round, so that most nodes keep serving. */
-const NODE_FAULTS_MAX: Readonly<Record<string, number>> = { 'pause-step': 1, 'kill-step': 3 };
+/** A round has at most one of each, so that most nodes keep serving. A restart also costs much CPU time. */
+const OF_NODES: readonly string[] = ['pause-step', 'kill-step'];
 /** In nemesis intervals. Short delays reorder requests, and long ones outlast timeouts and leases. */
-const DURATIONS = [0.1, 0.4, 1, 2] as const;
+const DURATION = { min: 0.15, max: 2 } as const;
 /** A supervisor restarts a crashed process at once. */
 const DOWN_MS = 20;
 /** A retry is tested only if the attempt after it can fail too. */
@@ -94,9 +94,9 @@ function trialsOf({ targets, parameters = {} }: NemesisOptions, { cluster }: Con
 }
 
 function leastTried(trials: readonly Trial[], { round, counts }: State, random: Random): Trial {
-  const hasRoom = ({ kind }: Trial): boolean =>
-    round.filter((each) => each.kind === kind).length < (NODE_FAULTS_MAX[kind] ?? Infinity);
-  const allowed = trials.filter(hasRoom);
+  const allowed = trials.filter(
+    ({ kind }) => !OF_NODES.includes(kind) || !round.some((each) => each.kind === kind),
+  );
   const scored = (allowed.length > 0 ? allowed : trials).map((trial) => {
     const weight = trial.step.hasEffect && !trial.step.isFromClient ? EFFECT_WEIGHT : 1;
     return { trial, score: ((counts.get(keyOf(trial)) ?? 0) + random.unit()) / weight };
@@ -106,28 +106,28 @@ function leastTried(trials: readonly Trial[], { round, counts }: State, random: 
 
 function faultOf({ kind, step, at }: Trial, options: NemesisOptions, random: Random): Invocation {
   const { intervalMs, parameters = {} } = options;
-  const drawnMs = kind === 'kill-step' ? DOWN_MS : Math.round(random.pick(DURATIONS) * intervalMs) || DOWN_MS;
-  const isOfConnection = kind === 'reset-step' || kind === 'hold-step';
+  const intervals = DURATION.min * (DURATION.max / DURATION.min) ** random.unit();
+  const drawnMs = kind === 'kill-step' ? DOWN_MS : Math.round(intervals * intervalMs) || DOWN_MS;
   const value = {
     ...{ nodes: [step.node], step: step.name, at },
     ...(kind !== 'reset-step' && { durationMs: parameters.durationMs ?? drawnMs }),
-    ...(isOfConnection && { times: parameters.times ?? random.pick(TIMES) }),
+    ...(!OF_NODES.includes(kind) && { times: parameters.times ?? random.pick(TIMES) }),
   };
   return { f: kind, value };
 }
 
 function rounds(options: NemesisOptions, state: State): Generator {
   const intervalNs = options.intervalMs * 1e6;
+  const perRound = Number(options.parameters?.perRound ?? FAULTS_PER_ROUND);
   const generator: Generator = {
     op(context) {
       const { timeNs, random } = context;
       if (timeNs < state.dueNs) return state.dueNs;
       const then = (op: Invocation, next: State) => nextOpThen(op, context, rounds(options, next));
-      if (state.round.length === FAULTS_PER_ROUND) return then(END, { ...state, round: [] });
+      if (state.round.length === perRound) return then(END, { ...state, round: [] });
       const trial = leastTried(trialsOf(options, context), state, random);
       const round = [...state.round, trial];
-      const gapNs =
-        round.length === FAULTS_PER_ROUND ? intervalNs : (2 * random.unit() * intervalNs) / FAULTS_PER_ROUND;
+      const gapNs = round.length === perRound ? intervalNs : (2 * random.unit() * intervalNs) / perRound;
       const counts = new Map(state.counts).set(keyOf(trial), (state.counts.get(keyOf(trial)) ?? 0) + 1);
       return then(faultOf(trial, options, random), { dueNs: timeNs + Math.ceil(gapNs), round, counts });
     },
@@ -156,6 +156,11 @@ const step: Nemesis = {
       alias: 'duration',
       min: 0,
       doc: 'how long the message is held, or the node is paused or down',
+    },
+    perRound: {
+      unit: 'integer',
+      min: 1,
+      doc: `the faults in two nemesis intervals (default: ${FAULTS_PER_ROUND})`,
     },
     times: { unit: 'integer', min: 1, doc: 'the number of messages that one reset or hold affects' },
   },

@@ -116,9 +116,9 @@ export async function sampleScenario(
   return { ...scenario, triggers: [ANY_TRIGGER] };
 }
 
-/** The first fault-free seed of a server is a burst, as are most others. The rest have a light load. */
-export function isBurst({ strategy, turn, shape }: Choice): boolean {
-  return strategy === 'fault-free' && shape !== undefined && turn % CALM_EVERY !== 1;
+/** A workload's first fault-free seed is a burst, as are most others. The rest have a light load. */
+export function isBurst({ strategy, turn, round = turn, shape }: Choice): boolean {
+  return strategy === 'fault-free' && shape !== undefined && round % CALM_EVERY !== 1;
 }
 
 /** The nemeses from which seeds are sampled if the input leaves the faults open. */

@@ -4,7 +4,7 @@
  *
  * Take a soak of two API nodes and their database:
  *
- * 1. The first seed is a *burst*: conflicting requests for a fraction of a second, without faults. It finds
+ * 1. Each workload begins with a *burst*: conflicting requests for a moment, without faults. A burst finds
  *    plain races, and its traffic shows the system's *shape*. Here the API nodes talk only to the database.
  * 2. The shape selects the shares of the strategies (`strategies.ts`). The `Ledger` gives each further seed
  *    to the strategy that is furthest behind its share of the cost.
@@ -23,6 +23,7 @@ import { WAIT } from '../pool/batch.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedJob, SeedOutcome } from '../seeds/seed-loop.ts';
 import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
+import { ALL } from '../seeds/swarm.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
 import { assumedShape, observedShape } from './shape.ts';
@@ -43,12 +44,14 @@ export class Search {
   readonly #ledger = new Ledger();
   readonly #corpus = new Corpus();
   readonly #links = new Map<string, Shape['links'][number]>();
-  #hasStarted = false;
+  readonly #workloadCount: number;
+  #seedCount = 0;
 
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number) {
     this.#input = input;
     this.#target = target;
     this.#firstSeed = firstSeed;
+    this.#workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
     this.shape = assumedShape(target, input.nodes);
   }
 
@@ -61,15 +64,15 @@ export class Search {
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
       return branchOf(this.#input, scenario, { atNs: (Math.floor(atNs / NS_PER_MS) + 1) * NS_PER_MS, seed });
     }
+    const round = Math.floor(turn / this.#workloadCount);
     const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
-    return { input: this.#input, seed, open: { ...open, ...(this.shape && { shape: this.shape }) } };
+    return { input: this.#input, seed, open: { ...open, ...(this.shape && { shape: this.shape, round }) } };
   }
 
   #nextStrategy(): Strategy {
     const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
-    const isFirst = !this.#hasStarted;
-    this.#hasStarted = true;
-    if (isFirst && this.shape !== undefined && sampled['fault-free'] !== undefined) return 'fault-free';
+    const isOpening = this.#seedCount++ < this.#workloadCount;
+    if (isOpening && this.shape !== undefined && sampled['fault-free'] !== undefined) return 'fault-free';
     const canBranch = branch !== undefined && this.#corpus.canBranch;
     return this.#ledger.furthestBehind(canBranch ? { ...sampled, branch } : sampled);
   }

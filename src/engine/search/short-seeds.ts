@@ -17,31 +17,17 @@ type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> & Partial<Scena
 const CONCURRENCY = '24';
 export const BURST_LOAD: Load = { ...BURST, concurrency: String(BURST.concurrency), opTimeoutS: 10 };
 
-/** A reset or a kill needs no time, so the seeds with long intervals have only the faults that do. */
-const DELAYS = ['hold-step', 'pause-step'];
-/** The longest delay is two intervals: enough for a race, for a query's timeout, and for a lease. */
+/** The longest delay is two intervals. Short delays show races, and cost so little that a seed has many. */
 const RACE_STEPS: Load = {
-  nemesisIntervalS: 0.25,
-  rate: 100,
-  timeLimitS: 2,
-  opTimeoutS: 5,
-  nemesisTargets: [],
+  ...{ nemesisIntervalS: 0.5, rate: 60, timeLimitS: 3, opTimeoutS: 5 },
+  ...{ nemesisTargets: [], nemesisOptions: { perRound: 44 } },
 };
-const TIMEOUT_STEPS: Load = {
-  nemesisIntervalS: 3,
-  rate: 15,
-  timeLimitS: 12,
-  opTimeoutS: 10,
-  nemesisTargets: DELAYS,
-};
-const LEASE_STEPS: Load = {
-  nemesisIntervalS: 18,
-  rate: 3,
-  timeLimitS: 36,
-  opTimeoutS: 60,
-  nemesisTargets: DELAYS,
-};
-const STEP_LOADS = [RACE_STEPS, RACE_STEPS, RACE_STEPS, TIMEOUT_STEPS, TIMEOUT_STEPS, LEASE_STEPS];
+/** A reset or a kill needs no time, so the seeds with long intervals have only the faults that do. */
+const DELAYS = { nemesisTargets: ['hold-step', 'pause-step'], nemesisOptions: { perRound: 22 } };
+const TIMEOUT_STEPS: Load = { ...DELAYS, nemesisIntervalS: 5, rate: 8, timeLimitS: 20, opTimeoutS: 15 };
+const LEASE_STEPS: Load = { ...DELAYS, nemesisIntervalS: 25, rate: 3, timeLimitS: 50, opTimeoutS: 60 };
+/** Each workload gets them in this order. */
+const STEP_LOADS = [RACE_STEPS, TIMEOUT_STEPS, RACE_STEPS, TIMEOUT_STEPS, RACE_STEPS, LEASE_STEPS];
 
 const BRIEF_LOAD: Load = { nemesisIntervalS: 1, rate: 40, timeLimitS: 5, opTimeoutS: 5 };
 /** An operation of a single node is cheap, and a compaction or a snapshot comes only after many. */
@@ -58,8 +44,8 @@ export interface ShortSeed extends Choice {
   readonly random: Random;
 }
 
-export function stepsSeed({ turn, isEarly, isLoadOpen }: ShortSeed): Load {
-  const load = isEarly || !isLoadOpen ? RACE_STEPS : inTurn(STEP_LOADS, turn, 'steps');
+export function stepsSeed({ turn, round = turn, isLoadOpen }: ShortSeed): Load {
+  const load = isLoadOpen ? STEP_LOADS[round % STEP_LOADS.length]! : RACE_STEPS;
   return { ...load, nemeses: [STEP_NEMESIS], concurrency: CONCURRENCY };
 }
 
@@ -90,10 +76,10 @@ function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): re
   const others = possible.filter((each) => !crashes.includes(each));
   if (crashes.length === 0 || others.length === 0) return [inTurn(possible, turn, 'brief')];
   if (shape?.kind === 'replicated') return [inTurn(others, turn, 'brief')];
-  const round = Math.floor(turn / 3);
-  if (turn % 3 === 0) return [inTurn(crashes, round, 'crash')];
-  if (turn % 3 === 1) return [inTurn(others, round, 'brief')];
-  return [inTurn(others, round, 'first'), inTurn(crashes, round, 'second')];
+  const block = Math.floor(turn / 3);
+  if (turn % 3 === 0) return [inTurn(crashes, block, 'crash')];
+  if (turn % 3 === 1) return [inTurn(others, block, 'brief')];
+  return [inTurn(others, block, 'first'), inTurn(crashes, block, 'second')];
 }
 
 /**

@@ -13,6 +13,8 @@ export interface Choice {
   readonly turn: number;
   /** One of the first seeds of its strategy, which are short. */
   readonly isEarly: boolean;
+  /** How many seeds of this strategy each workload has had in this search. */
+  readonly round?: number | undefined;
   /** Set for a server target. */
   readonly shape?: Shape | undefined;
 }

@@ -112,7 +112,15 @@ const errorLine = v.object({
   place: count,
   trouble: string,
   reproduce: v.nullable(string),
-  choice: v.optional(v.object({ strategy, turn: number, isEarly: v.boolean(), shape: v.optional(shape) })),
+  choice: v.optional(
+    v.object({
+      strategy,
+      turn: number,
+      isEarly: v.boolean(),
+      round: v.optional(number),
+      shape: v.optional(shape),
+    }),
+  ),
   branch: v.optional(v.object({ seed: number, atNs: number })),
 });
 
