@@ -37,7 +37,7 @@ it('chooses the same seeds however far the workers run ahead', () => {
 
 it('branches early, just after the rarest state', () => {
   const branches = specsWith({}).filter((spec) => 'scenario' in spec);
-  expect(branches[0].seed).toBeLessThan(12);
+  expect(branches[0].seed).toBeLessThan(13);
   expect(branches.find(({ seed }) => seed > 20).scenario).toMatchObject({
     seed: RARE_SEED,
     forks: [{ atNs: 4.001e9 }],

@@ -45,7 +45,7 @@ export class Search {
   readonly #corpus = new Corpus();
   readonly #links = new Map<string, Shape['links'][number]>();
   readonly #workloadCount: number;
-  #seedCount = 0;
+  #openingCount = 0;
 
   constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number) {
     this.#input = input;
@@ -57,8 +57,7 @@ export class Search {
 
   /** The next seed, in the light of all that `learn` has been given. */
   next(seed: number): SeedSpec {
-    const strategy = this.#nextStrategy();
-    const turn = this.#ledger.start(strategy);
+    const { strategy, turn } = this.#nextTurn();
     if (strategy === 'branch') {
       const { scenario, atNs } = this.#corpus.select(new KeyedRandom(seed, 'branch').at(0))!;
       // Random draws are keyed by the millisecond, so a branch starts with the next one.
@@ -69,12 +68,16 @@ export class Search {
     return { input: this.#input, seed, open: { ...open, ...(this.shape && { shape: this.shape, round }) } };
   }
 
-  #nextStrategy(): Strategy {
+  /** The opening bursts are not charged to their strategy, so that its light loads follow soon. */
+  #nextTurn(): { readonly strategy: Strategy; readonly turn: number } {
     const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
-    const isOpening = this.#seedCount++ < this.#workloadCount;
-    if (isOpening && this.shape !== undefined && sampled['fault-free'] !== undefined) return 'fault-free';
+    const opensWithBursts = this.shape !== undefined && sampled['fault-free'] !== undefined;
+    if (opensWithBursts && this.#openingCount < this.#workloadCount)
+      return { strategy: 'fault-free', turn: this.#openingCount++ };
     const canBranch = branch !== undefined && this.#corpus.canBranch;
-    return this.#ledger.furthestBehind(canBranch ? { ...sampled, branch } : sampled);
+    const strategy = this.#ledger.furthestBehind(canBranch ? { ...sampled, branch } : sampled);
+    const turn = this.#ledger.start(strategy);
+    return { strategy, turn: strategy === 'fault-free' ? this.#openingCount + turn : turn };
   }
 
   learn(spec: SeedSpec, outcome: SeedOutcome): void {

@@ -69,7 +69,7 @@ export function briefSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load {
 
 /**
  * Seeds take turns: a crash, another nemesis, and both. A leak shows only without crashes, because a restart
- * frees it. A failed write often shows only after one. The adaptive seeds of a replicated system have crashes.
+ * frees it. A failed write often shows only after one. A replicated system has crashes in adaptive seeds.
  */
 function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): readonly Nemesis[] {
   const crashes = possible.filter((each) => isCrash(each) || isCrashPoint(each));

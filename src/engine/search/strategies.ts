@@ -44,10 +44,10 @@ export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
 /** In percent. `env` is for the targets that have no shape. */
 const SHARES: Readonly<Record<Shape['kind'] | 'env', Shares>> = {
   // Most mistakes of a service are in what it does when one query or reply fails.
-  services: { 'fault-free': 10, steps: 60, brief: 24, long: 6 },
-  single: { 'fault-free': 4, steps: 8, brief: 56, timed: 14, long: 12, branch: 6 },
+  services: { 'fault-free': 4, steps: 66, brief: 24, long: 6 },
+  single: { 'fault-free': 5, steps: 8, brief: 55, timed: 14, long: 12, branch: 6 },
   // Clients see a bug in replication only if the system makes progress under a series of faults.
-  replicated: { 'fault-free': 2, steps: 6, brief: 5, adaptive: 69, long: 12, branch: 6 },
+  replicated: { 'fault-free': 3, steps: 6, brief: 5, adaptive: 68, long: 12, branch: 6 },
   // An invariant sees a bug at once, so many faults serve it best.
   env: { 'fault-free': 3, adaptive: 33, timed: 35, long: 7, branch: 22 },
 };
