@@ -76,7 +76,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
-  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed) : null;
+  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed, seeds) : null;
   const search = seedSearch && new OrderedSearch(seedSearch);
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);

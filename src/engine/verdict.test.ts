@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { BURST } from '../core/burst.ts';
-import { verdictOf } from './verdict.ts';
+import { neverStarts, verdictOf } from './verdict.ts';
 
 /** A seed with these nemeses, of which some had no effect. */
 function seed(nemeses: readonly string[], idleNemeses: readonly string[] = []) {
@@ -108,14 +108,17 @@ it('an assertion may be met by a seed of the same target in another cell', () =>
   expect(verdictOf({ results, planned: 1 }).valid).toBe(true);
 });
 
-it('a burst that overloads the system does not count, unless it fails to replay or no seed is valid', () => {
+it('a burst that the system does not serve does not count, unless it fails to replay or no seed is valid', () => {
   const burstWith = (code) => ({
     ...seed([]),
     scenario: { ...seed([]).scenario, ...BURST },
-    ...{ valid: 'unknown', counts: { ok: 5 }, causes: [{ code, message: 'too many errors' }] },
+    ...{ valid: 'unknown', counts: { ok: 0 }, faultCount: 0, causes: [{ code, message: 'too many errors' }] },
   });
   const soakOf = (results) => verdictOf({ results, campaign: results, planned: null }).valid;
   expect(soakOf([burstWith('inconclusive'), seed(['kill'])])).toBe(true);
+  expect(soakOf([burstWith('nothing-succeeded'), seed(['kill'])])).toBe(true);
+  expect(neverStarts(Array(5).fill(burstWith('nothing-succeeded')))).toBe(false);
+  expect(neverStarts(Array(5).fill(burstWith('not-ready')))).toBe(true);
   expect(soakOf([burstWith('no-replay'), seed(['kill'])])).toBe('unknown');
   expect(soakOf([burstWith('inconclusive')])).toBe('unknown');
 });

@@ -9,8 +9,8 @@
  *
  * Chance may also let the system reject every request of a rare function, such as a compare-and-set. In a
  * campaign, such a seed does not count either, as long as most seeds of its workload are valid. Nor does
- * one that lacked the situation which a checker looks at, if another seed had it, or a burst that overloaded
- * the system, if another seed is valid.
+ * one that lacked the situation which a checker looks at, if another seed had it, or a burst that the
+ * system did not serve, if another seed is valid.
  *
  * An assertion that must hold at least once, such as `sometimes`, must do so in some seed of the whole soak
  * or suite. A single run is not held to that.
@@ -20,7 +20,7 @@ import { isIdle, type Reason, type ReasonCode, reasoned } from '../core/verdict/
 import { plural } from '../text/format.ts';
 import {
   isOnlyUntested,
-  isOverloaded,
+  isVoidBurst,
   neverEffective,
   type SeedResult,
   type SeedsVerdict,
@@ -92,7 +92,7 @@ export function verdictOf(set: SeedSet): SeedsVerdict {
 /** Whether enough seeds have run, and each has ended before any success and any fault. */
 export function neverStarts(results: readonly CheckedSeed[]): boolean {
   return (
-    results.length >= FAILED_STARTS_MAX &&
+    results.filter((each) => !isVoidBurst(each)).length >= FAILED_STARTS_MAX &&
     results.every(({ valid, counts, faultCount }) => valid === 'unknown' && counts.ok + faultCount === 0)
   );
 }
@@ -152,7 +152,7 @@ function isOnlyIdle(seed: CheckedSeed): boolean {
 }
 
 function isUnlucky(seed: CheckedSeed, { results, campaign }: SeedSet): boolean {
-  const needsOneValid = isOnlyUntested(seed) || isOverloaded(seed);
+  const needsOneValid = isOnlyUntested(seed) || isVoidBurst(seed);
   if (campaign === undefined || (seed.isOnlyRejected !== true && !needsOneValid)) return false;
   const peers = results.filter((each) => each.scenario.workload === seed.scenario.workload);
   if (needsOneValid) return peers.some(({ valid }) => valid === true);

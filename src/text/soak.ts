@@ -6,7 +6,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
 import {
   isOnlyUntested,
-  isOverloaded,
+  isVoidBurst,
   neverEffective,
   type SeedResult,
   type SeedTotals,
@@ -168,14 +168,14 @@ function seedJson(result: SeedResult): JsonObject {
 }
 
 function skippedLines(all: readonly SeedResult[]): string[] {
-  const skipped = all.filter((each) => !isOverloaded(each));
+  const skipped = all.filter((each) => !isVoidBurst(each));
   const rejected = skipped.filter(({ isOnlyRejected }) => isOnlyRejected).length;
   const untested = skipped.filter(isOnlyUntested).length;
   const line = (count: number, why: string) =>
     count === 0 ? [] : [`  ${plural(count, 'seed')} not counted: ${why}`];
   return [
     ...line(skipped.length - rejected - untested, 'the sampled faults had no effect'),
-    ...line(all.length - skipped.length, 'the burst of requests was too much for the system or a checker'),
+    ...line(all.length - skipped.length, 'the burst of requests came too early or too fast for the system'),
     ...line(untested, 'the situation that a checker looks at occurred only in other seeds'),
     ...line(rejected, 'the system rejected every request of a function that succeeded in other seeds'),
   ];

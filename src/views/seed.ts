@@ -181,12 +181,12 @@ export function isOnlyUntested({ causes = [] }: Pick<SeedResult, 'causes'>): boo
   return own.length > 0 && own.every(({ code }) => code === 'untested');
 }
 
-/** The seed is a burst that the system served only in part, or that a checker could not decide. */
-export function isOverloaded({
-  valid,
-  scenario,
-  counts,
-  causes = [],
-}: Omit<SeedResult, 'anomalies'>): boolean {
-  return valid === 'unknown' && hasBurstLoad(scenario) && counts.ok > 0 && causes.every(isFinding);
+/**
+ * The seed is a burst that proves nothing: it came before the system had a leader, it overloaded the system,
+ * or a checker could not decide it.
+ */
+export function isVoidBurst({ valid, scenario, causes = [] }: Omit<SeedResult, 'anomalies'>): boolean {
+  const isOfLoad = (cause: Reason): boolean =>
+    isFinding(cause) || cause.code === 'nothing-succeeded' || cause.code === 'diagnostic';
+  return valid === 'unknown' && hasBurstLoad(scenario) && causes.length > 0 && causes.every(isOfLoad);
 }

@@ -17,9 +17,8 @@ const ALL = [
   'read-repair.ts',
   'timestamps.ts',
   'two-phase-commit.ts',
-  // A default soak misses these, which need a crash at a rare snapshot.
-  'checkpoint.ts --nemesis crash-point',
-  'idempotent-retry.ts --nemesis crash-point',
+  'checkpoint.ts',
+  'idempotent-retry.ts',
 ];
 
 nightly(() => {

@@ -25,7 +25,7 @@ it.each([
 });
 
 it('a soak continues if the system has started once', () => {
-  const failed = { valid: 'unknown', counts: { ok: 0 }, faultCount: 0 };
+  const failed = { valid: 'unknown', counts: { ok: 0 }, faultCount: 0, scenario: { nemeses: [] } };
   const others = Array(9).fill(failed);
   expect(neverStarts(others)).toBe(true);
   for (const started of [{ counts: { ok: 1 } }, { faultCount: 1 }])

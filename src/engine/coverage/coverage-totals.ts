@@ -9,6 +9,7 @@ import {
   type SoakCoverage,
 } from '../../views/coverage.ts';
 import type { SeedResult } from '../../views/seed.ts';
+import { STEP_NEMESIS } from '../search/strategies.ts';
 import { ProgramTotals } from './program-totals.ts';
 
 interface Counted {
@@ -59,7 +60,8 @@ export class CoverageTotals {
 
   get summary(): SoakCoverage {
     const names = [...this.#nemeses.keys()].sort();
-    const pairs = pairsOf(names);
+    // A soak gives step faults whole seeds, so it never tries to pair them.
+    const pairs = pairsOf(this.#possible.length > 0 ? names.filter((name) => name !== STEP_NEMESIS) : names);
     const counted = [...this.#files.values()];
     const programs = this.programs.summary;
     const paths = [...new Set(counted.map(({ sites }) => sites.file))].sort();

@@ -36,7 +36,8 @@ const BURST: Load = { rate: 1500, timeLimitS: 2, threads: ['3n', '10n'] };
 const LOADS = [LIGHT, LIGHT, MODERATE, MODERATE, BUSY, BUSY, BUSY, HEAVY, HEAVY, HEAVY, BURST, BURST];
 /** A run without faults has no recovery period, so it must be long enough for the workload by itself. */
 const CALM_LOADS = [LIGHT, MODERATE, BUSY];
-const SERVER_CALM_LOADS = [{ ...MODERATE, timeLimitS: 5 }];
+/** Few operations, but time enough for an election. */
+const SERVER_CALM_LOADS = [{ ...LIGHT, timeLimitS: 12 }];
 const CALM_EVERY = 3;
 /** Enough for the liveness checks, and for rare operations to succeed if the faults let none through. */
 const RECOVERY_RATE = 25;

@@ -75,3 +75,8 @@ it('begins with a burst, and follows the shape that it shows from the second see
   expect(new Set(others.map(({ open }) => open.shape.kind))).toEqual(new Set(['single']));
   expect(others.map(strategyOf)).not.toContain('adaptive');
 });
+
+it('begins with faults if only a few seeds are planned', () => {
+  const search = new Search({ target: 'any' }, { kind: 'server', nodeCount: 3 }, 0, 2);
+  expect([0, 1].map((seed) => strategyOf(search.next(seed)))).toEqual(['adaptive', 'adaptive']);
+});

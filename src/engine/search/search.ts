@@ -45,13 +45,17 @@ export class Search {
   readonly #corpus = new Corpus();
   readonly #links = new Map<string, Shape['links'][number]>();
   readonly #workloadCount: number;
+  readonly #mayOpenWithBursts: boolean;
   #openingCount = 0;
 
-  constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number) {
+  /** `seedCount` is the number of seeds that are planned. */
+  constructor(input: ScenarioInput, target: LoadedTarget, firstSeed: number, seedCount = Infinity) {
     this.#input = input;
     this.#target = target;
     this.#firstSeed = firstSeed;
     this.#workloadCount = input.workload === ALL ? Object.keys(target.clients).length : 1;
+    // A few seeds must all have faults, or the soak would end as unknown.
+    this.#mayOpenWithBursts = seedCount > 2 * this.#workloadCount;
     this.shape = assumedShape(target, input.nodes);
   }
 
@@ -71,7 +75,8 @@ export class Search {
   /** The opening bursts are not charged to their strategy, so that its light loads follow soon. */
   #nextTurn(): { readonly strategy: Strategy; readonly turn: number } {
     const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
-    const opensWithBursts = this.shape !== undefined && sampled['fault-free'] !== undefined;
+    const opensWithBursts =
+      this.#mayOpenWithBursts && this.shape !== undefined && sampled['fault-free'] !== undefined;
     if (opensWithBursts && this.#openingCount < this.#workloadCount)
       return { strategy: 'fault-free', turn: this.#openingCount++ };
     const canBranch = branch !== undefined && this.#corpus.canBranch;

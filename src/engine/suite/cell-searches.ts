@@ -21,7 +21,7 @@ export class CellSearches {
       // A target that cannot be loaded is reported by its seeds.
       const found = await catalog.target(work.input.target).catch(() => undefined);
       if (found === undefined) continue;
-      const search = new Search(work.input, found.plugin, work.firstSeed);
+      const search = new Search(work.input, found.plugin, work.firstSeed, seeds ?? Infinity);
       searches.set(id, { search, specs: seeds === null ? null : [] });
     }
     return new CellSearches(searches);
