@@ -36,7 +36,7 @@ import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { usedCapabilities } from './run/capabilities.ts';
-import { checkClient } from './run/client-check.ts';
+import { type CheckRequest, withClientCheck } from './run/client-check.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
@@ -130,16 +130,13 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   const parts = await assemble(request.scenario, catalog);
   for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
     request.onNote?.(note);
-  const ignored = new UserErrors(parts.hasUserCode);
-  const start = (scenario: Scenario, calm: Parts): Promise<Cluster> => {
-    const onPhase = (doing: string) => request.onPhase?.(doing);
-    onPhase('checking the client');
-    return startCluster({ scenario, onPhase }, calm, () => {}, ignored);
-  };
-  if (describedClientOf(parts.target.plugin, parts.workload.name) !== undefined)
-    await ignored.watch(() => checkClient({ ...request, catalog, start }, parts));
-  const userErrors = new UserErrors(parts.hasUserCode);
-  return userErrors.watch(() => runAssembled(request, parts, userErrors));
+  const onPhase = (doing: string): void => request.onPhase?.(doing);
+  const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
+    startCluster({ scenario, onPhase }, calm, () => {}, userErrors);
+  return withClientCheck({ ...request, catalog, start }, parts, () => {
+    const userErrors = new UserErrors(parts.hasUserCode);
+    return userErrors.watch(() => runAssembled(request, parts, userErrors));
+  });
 }
 
 /** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */

@@ -26,6 +26,9 @@ export interface StaleObservation {
 
 /** The witness of a duplicate has at most this many attempts of the request. */
 const ATTEMPTS_MAX = 20;
+const REPEATED_SUBMISSION =
+  'The workload submits some ids again on purpose, as a client does that got no response. The system can ' +
+  'recognize that only if each request carries the id, as in an idempotency key.';
 
 /** `request #7`, `request "a"`. A bare number would read as a count. */
 function requestName(id: EffectId): string {
@@ -75,6 +78,7 @@ export class Explainer {
           ? `No operation had submitted ${request}.`
           : `${senders} submitted ${request}, which must take effect once, however often it is retried.`,
         `Operation ${read} read the effects, and found ${count} for ${request}.`,
+        ...(attempts.length > 1 ? [REPEATED_SUBMISSION] : []),
       ],
       { id, effects: count },
     );

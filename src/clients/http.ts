@@ -1,5 +1,6 @@
 /** HTTP over one keep-alive connection per client. It follows no redirect and repeats no request. */
 import { Agent, type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
 import type { HttpDescription } from '../target/client-description.ts';
 import {
   type Address,
@@ -16,7 +17,18 @@ import { FILTERS, fillData, fillFields, fillText, type Variables } from './templ
 const BODY_BYTES_MAX = 256 << 20;
 
 export function httpDriver({ headers }: HttpDescription): Driver {
-  return { connect: async (address) => new HttpConnection(address, headers) };
+  return { connect: async (address) => new HttpConnection(address, headers), setUp: probe };
+}
+
+/** A Compose service without a health check may not be listening yet. */
+function probe({ host, port }: Address): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const socket = connect({ host, port }, () => {
+      socket.destroy();
+      resolve();
+    });
+    socket.on('error', reject);
+  });
 }
 
 class HttpConnection implements Connection {

@@ -58,13 +58,7 @@ export class Link {
     combine: (completions: readonly Completion[]) => Completion,
   ): Promise<Attempt> | Attempt {
     const section = this.#session.sectionOf(ops[0]!.f);
-    if (section === undefined)
-      return {
-        completion: { type: 'fail', error: 'not-supported' },
-        exchanges: [],
-        isFinished: true,
-        saved: new Map(),
-      };
+    if (section === undefined) return unsent({ type: 'fail', error: 'not-supported' });
     const calls = ops.map((op) => ({
       steps: section.operations.get(op.f)!,
       values: argumentsOf(op),
@@ -135,10 +129,17 @@ export class Link {
   }
 }
 
+export function unsent(completion: Completion): Attempt {
+  return { completion, exchanges: [], isFinished: true, saved: new Map() };
+}
+
+export function notConnected(error: unknown): Completion {
+  return { type: 'fail', error: 'connection-refused', message: `no connection: ${messageOf(error)}` };
+}
+
 function completionOf(error: unknown): Completion {
   const message = messageOf(error);
-  if (error instanceof NotSent)
-    return { type: 'fail', error: 'connection-refused', message: `no connection: ${message}` };
+  if (error instanceof NotSent) return notConnected(error);
   const isMapping = error instanceof Unexpected || error instanceof BadInputError;
   return { type: 'info', error: isMapping ? 'client-error' : 'connection-lost', message };
 }

@@ -7,10 +7,15 @@ const EXCHANGES_MAX = 6;
 /** Statuses with which a server asks for a retry. */
 const RETRY_STATUSES: readonly unknown[] = [408, 425, 429];
 
+/** What servers say if they reject a login, or do not have the database. */
+const LOGIN_ERROR =
+  /password|authenticat|access.(denied|refused)|not authorized|NOAUTH|WRONGPASS|does not exist|unknown database/i;
+
 /** Whether the server has responded in a way that a retry is unlikely to change. */
 export function isRejected({ completion: { type, error, message }, exchanges }: Attempt): boolean {
   const response = exchanges.at(-1)?.response;
   const { status = 0 } = response ?? {};
+  if (error === 'connection-refused') return LOGIN_ERROR.test(message ?? '');
   if (type === 'ok' || response === undefined) return error === 'client-error';
   if (status >= 500 || RETRY_STATUSES.includes(status) || error === 'not-leader') return false;
   // An error inside a transaction is `unavailable` too, but has a message.

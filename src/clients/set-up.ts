@@ -2,7 +2,7 @@
 import type { Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { ACCOUNTS, BALANCE } from './contracts.ts';
-import { type Attempt, type Call, Link } from './link.ts';
+import { type Attempt, type Call, Link, notConnected, unsent } from './link.ts';
 import { isRejected, misfitOf } from './misfit.ts';
 import type { Step } from './protocol.ts';
 import type { Section } from './sections.ts';
@@ -32,9 +32,11 @@ export class SetUp {
     const link = new Link(this.#session, nodes[0]!);
     try {
       for (const [section, calls] of this.#pending) {
-        await this.#session.setUpDriver(section, link.node).catch((error: Error) => {
-          throw new Error(this.#session.shown(error.message));
-        });
+        try {
+          await this.#session.setUpDriver(section, link.node);
+        } catch (error) {
+          return this.#onFailure(section, unsent(notConnected(error)));
+        }
         // Without any call, this only waits until the server accepts the connection.
         do {
           const attempt = await link.call(section, calls.slice(0, 1), { timeoutMs: STEP_TIMEOUT_MS });
@@ -52,7 +54,9 @@ export class SetUp {
   }
 
   #onFailure({ protocol }: Section, attempt: Attempt): Misfit {
-    const misfit = misfitOf(this.#session, `${protocol}.setUp`, [attempt]);
+    const misfit = misfitOf(this.#session, attempt.exchanges.length > 0 ? `${protocol}.setUp` : protocol, [
+      attempt,
+    ]);
     this.#rejectedSinceMs = isRejected(attempt) ? (this.#rejectedSinceMs ?? nowMs()) : undefined;
     if (nowMs() - (this.#rejectedSinceMs ?? Infinity) >= REJECTED_MS_MAX) return misfit;
     const shown = misfit.exchanges.map(({ request, response }) => `${request}: ${response}`);

@@ -9,41 +9,80 @@ import type { Completion } from '../core/history/op.ts';
 import { NodeFailure } from '../core/node-failure.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
-import { CHECK_CLIENT, describedClientOf, type Misfit, misfitMessage } from '../target/described-client.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
+import {
+  CHECK_CLIENT,
+  describedClientOf,
+  type Misfit,
+  misfitMessage,
+  setUpNameOf,
+} from '../target/described-client.ts';
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
+import { PassRecord } from './checked-clients.ts';
+import { UserErrors } from './user-errors.ts';
 
 export interface CheckRequest {
   readonly scenario: Scenario;
   readonly catalog: Catalog;
   readonly plan?: Plan | undefined;
   readonly signal?: AbortSignal | undefined;
+  onPhase?(doing: string): void;
   /** Starts a cluster that nothing records. */
-  start(scenario: Scenario, parts: Parts): Promise<Cluster>;
+  start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
 }
 
 const ADVICE = 'If it is right, the system fails even then; "check: false" lets the run go on and show how.';
 
-/** Throws `BadInputError`. Each process checks a description once, whatever the number of its seeds. */
-export async function checkClient(request: CheckRequest, parts: Parts): Promise<void> {
-  const { scenario, catalog, plan } = request;
+/**
+ * Makes the run, unless the description does not fit: then it throws `BadInputError`. A description that has
+ * passed before is checked only after a run that is not valid, because the system may have changed since.
+ */
+export async function withClientCheck<Outcome extends { readonly valid: Verdict }>(
+  request: CheckRequest,
+  parts: Parts,
+  run: () => Promise<Outcome>,
+): Promise<Outcome> {
+  const { scenario, catalog, plan, signal } = request;
   const { target, workload, deployment } = parts;
-  const described = describedClientOf(target.plugin, workload.name)!;
+  const described = describedClientOf(target.plugin, workload.name);
+  if (described === undefined) return run();
   await described.checkRequirements();
   // A run that repeats or varies another has the description of that one.
   const isRepeated = (plan ?? scenario.file ?? scenario.whatIf) !== undefined;
-  if (isRepeated || described.description.check === false || !isPath(scenario.target)) return;
-  const key = JSON.stringify(['client check', scenario.target, workload.name, deployment.name]);
-  const misfit = await catalog.once(key, () => misfitIn(request, parts));
-  if (misfit !== null)
-    throw new BadInputError('client-misfit', `${misfitMessage(workload.name, misfit)}\n${ADVICE}`);
+  if (isRepeated || described.description.check === false || !isPath(scenario.target)) return run();
+  const key = JSON.stringify([scenario.target, workload.name, deployment.name]);
+  const { record, hasPassed } = await catalog.once(`record ${key}`, async () => {
+    const inputs = [described.description, workload.name, deployment.name, scenario.settings];
+    const record = new PassRecord(target.file, inputs);
+    return { record, hasPassed: record.exists };
+  });
+  const check = () => catalog.once(`check ${key}`, () => checkClient(request, parts, record));
+  if (!hasPassed) await check().then(() => request.onPhase?.('starting the nodes'));
+  const outcome = await run();
+  if (outcome.valid !== true && !signal?.aborted) await check();
+  return outcome;
 }
 
-/** Null also if the system does not start or ends: the real run then says so, and keeps the logs. */
-async function misfitIn({ scenario, signal, start }: CheckRequest, parts: Parts): Promise<Misfit | null> {
+async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<void> {
+  request.onPhase?.('checking the client');
+  record.remove();
+  const userErrors = new UserErrors(parts.hasUserCode);
+  const misfit = await userErrors.watch(() => misfitIn(request, parts, userErrors));
+  if (misfit)
+    throw new BadInputError('client-misfit', `${misfitMessage(parts.workload.name, misfit)}\n${ADVICE}`);
+  if (misfit === null) record.write();
+}
+
+/** Undefined if the system does not start, or ends: the real run then says so, and keeps the logs. */
+async function misfitIn(
+  { scenario, signal, start }: CheckRequest,
+  parts: Parts,
+  userErrors: UserErrors,
+): Promise<Misfit | null | undefined> {
   const { triggers: _triggers, forks: _forks, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
-  const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null });
+  const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     await cluster.ready();
     const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
@@ -51,15 +90,18 @@ async function misfitIn({ scenario, signal, start }: CheckRequest, parts: Parts)
     client.invoke({ f: CHECK_CLIENT }, (done) => {
       completion = done;
     });
-    const hasExited = (): boolean => cluster.exits.some(({ isRestarted }) => !isRestarted);
-    await cluster.time.runUntil(() => completion !== undefined || signal?.aborted === true || hasExited());
+    const isCutShort = (): boolean =>
+      signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
+    await cluster.time.runUntil(() => completion !== undefined || isCutShort());
     client.close();
     if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
-    return hasExited() ? null : ((completion?.value ?? null) as Misfit | null);
+    return isCutShort() ? undefined : (completion!.value as Misfit | null);
   } catch (error) {
     const isOfSystem = error instanceof NodeFailure || error instanceof FaultlineError;
     if (!isOfSystem || error instanceof BadInputError) throw error;
-    return null;
+    if (!error.message.includes(setUpNameOf(parts.workload.name))) return undefined;
+    const advice = 'if the system has started, the address or a step of the description is the likely cause';
+    throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {
     await cluster.close();
   }

@@ -55,6 +55,11 @@ export function isClientDescription(client: unknown): client is ClientDescriptio
   return typeof client === 'object' && client !== null && !('command' in client);
 }
 
+/** The name of a description's set-up in messages. */
+export function setUpNameOf(workload: string): string {
+  return `clients.${workload}.setUp`;
+}
+
 export function misfitMessage(workload: string, { place, problem, exchanges }: Misfit): string {
   return [
     `clients.${workload}.${place} does not fit the system: ${problem}`,

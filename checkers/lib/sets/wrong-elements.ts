@@ -61,6 +61,10 @@ function whyUnexpected(
   return { why: `its add, operation ${failed}, had failed`, steps: [step] };
 }
 
+const REPEATED_ADD =
+  'The workload adds some elements again on purpose. If an add only appends, as a plain INSERT does, ' +
+  'the client has made this duplicate, and not the system.';
+
 /** The witness of a duplicate has at most this many adds of the element. */
 const ADDS_MAX = 20;
 
@@ -90,6 +94,7 @@ export function duplicatedElement(
     message: `${where}element ${text} appears ${howOften(times)} in a read ${completionsOf(history, [read])(read)}${added}`,
     steps: [
       `The list that operation ${read} returned holds ${text} in ${counted(times, 'place')}; a set holds it once.`,
+      ...(adds.length > 1 ? [REPEATED_ADD] : []),
     ],
     ops: inOrder([...adds.slice(0, ADDS_MAX), read]),
     ...key,

@@ -15,7 +15,7 @@ const RETRY_MS = 200;
 const REQUEST_TIMEOUT_MS = 10_000;
 const VALUE_CHARS_MAX = 60;
 
-/** Ends a check early. Without a misfit, the state of the system has become unknown. */
+/** Ends a check early. Without a misfit, the state is unknown, or the real run has something to report. */
 export class Ended extends Error {
   readonly misfit: Misfit | null;
 
@@ -39,6 +39,8 @@ export class Dialogue {
   readonly #signal: AbortSignal | undefined;
   /** The latest write, which a wrong read shows too: either may be the cause. */
   #write: { readonly f: string; readonly attempt: Attempt } | undefined;
+  /** The latest read that has shown the effect of a write, and the name of that write. */
+  #proof: { readonly f: string; readonly value: string } | undefined;
 
   constructor(session: Session, link: Link, signal: AbortSignal | undefined) {
     this.session = session;
@@ -63,11 +65,50 @@ export class Dialogue {
     const deadlineMs = nowMs() + (this.#write === undefined ? 0 : STALE_MS);
     for (;;) {
       const { attempt } = await this.#persistently(op);
-      if (expectation.fits(attempt.completion)) return;
-      if (attempt.completion.type !== 'ok' || nowMs() >= deadlineMs)
-        throw this.#misfit(op, attempt, expectation, true);
-      await sleep(RETRY_MS);
+      const { completion } = attempt;
+      const seen = this.#write && { f: this.#write.f, value: JSON.stringify(completion.value) };
+      if (expectation.fits(completion)) {
+        this.#proof = seen;
+        return;
+      }
+      if (completion.type === 'ok' && nowMs() < deadlineMs) {
+        await sleep(RETRY_MS);
+        continue;
+      }
+      // The same write and read have worked together before, so the system is serving an old value.
+      if (
+        completion.type === 'ok' &&
+        seen !== undefined &&
+        seen.f === this.#proof?.f &&
+        seen.value === this.#proof.value
+      )
+        throw new Ended(null);
+      throw this.#misfit(op, attempt, expectation, true);
     }
+  }
+
+  /**
+   * Sends a write that the system must reject. If it succeeds and the state changes, the system has no such
+   * rule. If it succeeds and nothing changes, the description has taken a rejection for a success.
+   */
+  async forbidden(
+    op: Invocation,
+    rejection: Expectation,
+    read: Invocation,
+    unchanged: Expectation,
+  ): Promise<void> {
+    const { attempt, wasUncertain } = await this.#persistently(op);
+    if (wasUncertain && attempt.completion.type !== 'info') throw new Ended(null);
+    if (rejection.fits(attempt.completion)) {
+      this.#write = { f: op.f, attempt };
+      return this.read(read, unchanged);
+    }
+    if (
+      attempt.completion.type === 'ok' &&
+      !unchanged.fits((await this.#persistently(read)).attempt.completion)
+    )
+      throw new Ended(null);
+    throw this.#misfit(op, attempt, rejection, false);
   }
 
   /** Repeats the operation while the system is unavailable. */
@@ -126,5 +167,6 @@ function statusHint({ exchanges }: Attempt): string | undefined {
   const { status = 0 } = exchanges.at(-1)?.response ?? {};
   if (status === 404 || status === 405) return 'check the method and the path';
   if (status === 401 || status === 403) return 'check "headers", "user" and "password"';
+  if (status >= 500) return 'if the system was still starting, give it "ready" or a health check';
   return status >= 300 && status < 400 ? 'redirects are not followed' : undefined;
 }

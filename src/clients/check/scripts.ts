@@ -10,6 +10,8 @@ import { Dialogue, Ended, type Expectation } from './dialogue.ts';
 const LONG_LIST = 130;
 /** `register` never stops taking new keys. */
 const LATE_KEY = 1000;
+/** A cache could keep the result of a first read, so that read has a key of its own where possible. */
+const UNWRITTEN_KEY = 1;
 const REPEATS = 'the workload repeats some operations on purpose';
 
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
@@ -57,8 +59,8 @@ const REPEATED: Expectation = {
 };
 
 async function register(dialogue: Dialogue): Promise<void> {
+  await dialogue.read({ f: 'read', key: UNWRITTEN_KEY }, initially(returns(null)));
   for (const key of [0, LATE_KEY]) {
-    await dialogue.read({ f: 'read', key }, initially(returns(null)));
     for (const value of [41, 42]) {
       await dialogue.write({ f: 'write', key, value });
       await dialogue.read({ f: 'read', key }, returns(value));
@@ -72,8 +74,12 @@ async function register(dialogue: Dialogue): Promise<void> {
     'preconditionFailed',
     'the value is not the expected one',
   );
-  await dialogue.write({ f: 'cas', key: 0, value: [42, 44] }, mismatch);
-  await dialogue.read({ f: 'read', key: 0 }, returns(43));
+  await dialogue.forbidden(
+    { f: 'cas', key: 0, value: [42, 44] },
+    mismatch,
+    { f: 'read', key: 0 },
+    returns(43),
+  );
 }
 
 async function counter(dialogue: Dialogue, keys: readonly number[]): Promise<void> {
@@ -82,12 +88,15 @@ async function counter(dialogue: Dialogue, keys: readonly number[]): Promise<voi
     fits: ({ type, error }) => type === 'ok' || error === 'precondition-failed',
     hint: () => 'if the system rejects negative amounts, list that response under "preconditionFailed"',
   };
+  await dialogue.read({ f: 'read', key: keys.at(-1)! }, initially(returns(0)));
   for (const key of keys) {
-    await dialogue.read({ f: 'read', key }, initially(returns(0)));
-    for (const value of [7, 7]) await dialogue.write({ f: 'add', key, value });
-    await dialogue.read({ f: 'read', key }, returns(14));
+    await dialogue.write({ f: 'add', key, value: 7 });
+    await dialogue.read({ f: 'read', key }, returns(7));
+    // Equal amounts are different operations, which an idempotency key must not merge.
+    for (const value of [3, 3]) await dialogue.write({ f: 'add', key, value });
+    await dialogue.read({ f: 'read', key }, returns(13));
     const { type } = await dialogue.write({ f: 'add', key, value: -5 }, decrement);
-    await dialogue.read({ f: 'read', key }, returns(type === 'ok' ? 9 : 14));
+    await dialogue.read({ f: 'read', key }, returns(type === 'ok' ? 8 : 13));
   }
 }
 
@@ -106,13 +115,13 @@ async function longList(dialogue: Dialogue, write: Invocation, read: Invocation)
   });
 }
 
-async function set(dialogue: Dialogue): Promise<void> {
+async function set(dialogue: Dialogue, keys: readonly number[]): Promise<void> {
   const [add, read] = [
     { f: 'add', key: 0 },
     { f: 'read', key: 0 },
   ];
   const both = returns([0, 1], (value) => (Array.isArray(value) ? sorted(value) : value));
-  await dialogue.read(read, initially(returns([])));
+  await dialogue.read({ ...read, key: keys.at(-1)! }, initially(returns([])));
   for (const value of [0, 1]) await dialogue.write({ ...add, value });
   await dialogue.read(read, both);
   await dialogue.write({ ...add, value: 0 }, REPEATED);
@@ -153,11 +162,8 @@ async function bank(dialogue: Dialogue): Promise<void> {
     await dialogue.write(transfer);
     await dialogue.read({ f: 'read' }, balances(moved));
   }
-  await dialogue.write(
-    transfer,
-    failsWith('precondition-failed', 'preconditionFailed', 'the funds do not suffice'),
-  );
-  await dialogue.read({ f: 'read' }, balances(8));
+  const overdraft = failsWith('precondition-failed', 'preconditionFailed', 'the funds do not suffice');
+  await dialogue.forbidden(transfer, overdraft, { f: 'read' }, balances(8));
 }
 
 async function queue(dialogue: Dialogue): Promise<void> {

@@ -5,7 +5,7 @@ import { unknownName } from '../../core/nearest.ts';
 import type { SqlDescription } from '../../target/client-description.ts';
 import type { Connection, Driver, Request, Response, Step } from '../protocol.ts';
 import { fillText, parseTemplate, type Variables, valueFor } from '../template.ts';
-import type { Sql } from './connection.ts';
+import type { Sql, SqlResult } from './connection.ts';
 import { connectMysql } from './mysql.ts';
 import { connectPostgres } from './postgres.ts';
 import { ISOLATION_LEVELS, isDataStatement } from './statement.ts';
@@ -50,6 +50,7 @@ class SqlConnection implements Connection {
   readonly #sql: Sql;
   /** Set if even a single statement needs a transaction, for its isolation level. */
   readonly #begin: string | undefined;
+  #isLastFailed = false;
 
   constructor(sql: Sql, begin: string | undefined) {
     this.#sql = sql;
@@ -67,18 +68,13 @@ class SqlConnection implements Connection {
       text: texts.join('?').trim() + (values.length === 0 ? '' : ` with ${JSON.stringify(values)}`),
       // Even a SELECT can call a function that writes.
       isReadOnly: false,
-      send: () =>
-        this.#sql.run(texts, values).then(
-          ({ rows, changed }) => ({
-            isSuccess: true,
-            rows: rows.length || changed,
-            body: rows,
-            get text() {
-              return rows.length > 0 ? JSON.stringify(rows) : `${changed} rows`;
-            },
-          }),
-          (error: ServerError) => errorResponse(error, isDataStatement(sql)),
-        ),
+      send: async () => {
+        const response = await this.#sql
+          .run(texts, values)
+          .then(successResponse, (error: ServerError) => errorResponse(error, isDataStatement(sql)));
+        this.#isLastFailed = !response.isSuccess;
+        return response;
+      },
     };
   }
 
@@ -88,8 +84,15 @@ class SqlConnection implements Connection {
   ): Promise<Completion> {
     if (steps.length === 1 && this.#begin === undefined) return work(false);
     const canRollBack = steps.every(({ sql }) => isDataStatement(sql!));
+    let done: Completion | undefined;
+    // An error that means `ok`, such as a duplicate key, must also undo the statements before it.
+    const attempt = async (): Promise<Completion> => {
+      done = await work(canRollBack);
+      return this.#isLastFailed ? { type: 'fail' } : done;
+    };
     try {
-      return await transact(this.#sql, () => work(canRollBack), this.#begin);
+      const completion = await transact(this.#sql, attempt, this.#begin);
+      return done ?? completion;
     } catch (thrown) {
       const { code = '', cause = thrown } = thrown as ServerError;
       if (!canRollBack || !Object.hasOwn(SQL_ERRORS, code)) throw cause;
@@ -100,6 +103,17 @@ class SqlConnection implements Connection {
   close(): void {
     this.#sql.close();
   }
+}
+
+function successResponse({ rows, changed }: SqlResult): Response {
+  return {
+    isSuccess: true,
+    rows: rows.length || changed,
+    body: rows,
+    get text() {
+      return rows.length > 0 ? JSON.stringify(rows) : `${changed} rows`;
+    },
+  };
 }
 
 /** Throws an error that the server has not sent. */

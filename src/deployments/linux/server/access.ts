@@ -13,6 +13,7 @@ import {
   type Misfit,
   misfitMessage,
   type SessionOptions,
+  setUpNameOf,
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
@@ -107,7 +108,7 @@ export class ServerAccess {
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
     let misfit: Misfit | undefined;
     if (this.#session !== undefined)
-      await this.#runSetUp(`clients.${workload}.setUp`, async () => {
+      await this.#runSetUp(setUpNameOf(workload), async () => {
         misfit = await this.#session!.setUp(this.#clientNodes);
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));

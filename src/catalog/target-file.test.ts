@@ -1,0 +1,124 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { scratchDirectory } from '../../test/setup/scratch.ts';
+import { Catalog } from '../catalog.ts';
+import { resolveScenario } from '../run/resolve.ts';
+
+const directory = scratchDirectory('faultline-target-file-');
+const file = path.join(directory, 'target.yaml');
+const NODE = 'run: server\nports: [80]\n';
+const COUNTER = `${NODE}clients:
+  counter:
+    http:
+      add: { request: 'POST /{key}', json: '{value}' }
+      read: GET /{key}
+`;
+const SQL = `${NODE}clients:
+  set:
+    postgres:
+      add: INSERT INTO t VALUES ({value})
+      read: SELECT n FROM t
+`;
+
+async function load(text) {
+  writeFileSync(file, text);
+  return (await new Catalog().target(file)).plugin;
+}
+
+describe('a mistake is reported with its line', () => {
+  it.each([
+    [COUNTER, '      read: GET /{key}\n', '', /line 5: clients.counter.http lacks the operation "read"/],
+    [COUNTER, 'read:', 'raed:', /line 7: .*unknown field "raed"; did you mean "read"/],
+    [COUNTER, 'http:', 'htp:', /line 5: .*did you mean "http"/],
+    [COUNTER, 'counter:', 'countr:', /line 4: .*did you mean "counter"/],
+    [COUNTER, 'json:', 'jsn:', /line 6: .*did you mean "json"/],
+    [COUNTER, "'{value}'", "'{valeu}'", /line 6: .*placeholder "valeu"; did you mean "value"/],
+    [COUNTER, "'{value}'", "'{value|bas64}'", /line 6: .*did you mean "base64"/],
+    [COUNTER, "'{value}'", '{ n: {value} }', /line 6: .*\{value\} without quotes/],
+    [COUNTER, "'{value}'", '1', /line 6: .*add must use \{value\}/],
+    [COUNTER, 'GET /{key}', 'GET /', /line 7: .*read must use \{key\}/],
+    [COUNTER, 'GET /{key}', 'GET http://host/{key}', /line 7: .*must be a method and a path/],
+    [COUNTER, 'json:', 'unavailable: [429, 503], json:', /line 6: .*5xx under "unavailable"/],
+    [COUNTER, 'json:', 'conflict: { status: 500 }, json:', /line 6: .*5xx under "conflict"/],
+    [COUNTER, 'json:', 'ok: { stauts: 409 }, json:', /line 6: .*did you mean "status"/],
+    [COUNTER, 'ports: [80]', 'count: 1', /line 5: .*needs "port"/],
+    [COUNTER, 'ports:', 'prots:', /line 2: .*did you mean "ports"/],
+    [COUNTER, 'run: server', 'run: server {hots}', /line 1: .*did you mean "host"/],
+    [COUNTER, 'run: server', 'run: server > log', /line 1: run is not run by a shell/],
+    [COUNTER, 'run: server', 'run: server\nfiles: { ../x: y }', /line 2: files must stay inside/],
+    [
+      COUNTER,
+      NODE,
+      'roles: { a: { run: a, ports: [1] }, b: { run: b, ports: [2] } }\n',
+      /line 4: .*set clientRole to one of a, b/,
+    ],
+    [SQL, '({value})', "('n{value}')", /line 6: .*placeholder inside quotes/],
+    [SQL, 'INTO t', 'INTO t{key}', /line 6: .*placeholder inside a name/],
+    [SQL, '({value})', '({value}); COMMIT', /line 6: .*several statements/],
+    [
+      SQL,
+      'SELECT n FROM t',
+      '\n        - SELECT 1\n        - commit',
+      /line 9: .*must not begin or end a transaction/,
+    ],
+    [SQL, '      add', '      isolation: serialisable\n      add', /line 6: .*did you mean "serializable"/],
+  ])('%#: %2$s', async (target, old, wrong, message) => {
+    expect(target).toContain(old);
+    await expect(load(target.replace(old, wrong))).rejects.toThrow(message);
+  });
+});
+
+it('fills the placeholders of a command', async () => {
+  const target = await load(`
+settings: { sync: 'on' }
+lists: { peers: { each: '{id}={host}:{port}', role: db, others: true, join: ' ' } }
+roles:
+  db:
+    run: db --id {index} "--peers={peers}" --sync {settings.sync} {dir}/db.conf
+    count: 3
+    ports: [7000]
+    files: { 'db.sh': 'echo \${host} {{host}} { {host} }' }
+  worker: { run: [worker, 1], environment: { DB: '{db.host}:{db.port}', LAST: '{db-3.host}' } }
+clients: { set: { redis: { add: 'SADD s {value}', read: SMEMBERS s } } }`);
+  const nodes = ['db-1', 'db-2', 'db-3', 'worker-1'].map((id, i) => ({
+    id,
+    role: id.slice(0, -2),
+    host: `h${i + 1}`,
+  }));
+  const commandOf = (i) =>
+    target.command({ ...nodes[i], nodes, settings: { sync: 'a b' }, installFolder: '/i' });
+  expect(commandOf(1)).toEqual({
+    run: ['db', '--id', '2', '--peers=db-1=h1:7000 db-3=h3:7000', '--sync', 'a b', '/i/db.conf'],
+    files: { 'db.sh': `echo \${host} {host} { h2 }` },
+  });
+  expect(commandOf(3)).toEqual({ run: ['worker', '1'], environment: { DB: 'h1:7000', LAST: 'h3' } });
+  expect(target).toMatchObject({
+    kind: 'server',
+    nodeCount: 4,
+    clientRole: 'db',
+    install: { from: directory },
+  });
+});
+
+it('a description sets the number of keys, and whether a queue may deliver twice', async () => {
+  await load(`${SQL}  queue: { mqtt: {} }\n`);
+  expect(await resolveScenario({ target: file })).toMatchObject({ keyCount: 1 });
+  await expect(resolveScenario({ target: file, keyCount: 2 })).rejects.toThrow('have no {key}');
+  const optionsOf = async (checkerOptions) =>
+    (await resolveScenario({ target: file, workload: 'queue', checkerOptions })).checkerOptions;
+  expect([await optionsOf(), await optionsOf({ duplicates: false })]).toEqual([
+    { duplicates: true },
+    { duplicates: false },
+  ]);
+});
+
+it('loads every example of the reference', async () => {
+  const page = readFileSync(new URL('../../docs/reference/client-descriptions.md', import.meta.url), 'utf8');
+  const examples = [...page.matchAll(/```yaml\n(.*?)```/gs)]
+    .map(([, text]) => text)
+    .filter((text) => /^clients:/m.test(text));
+  expect(examples.length).toBeGreaterThan(5);
+  const roles = 'roles: { api: { run: api, ports: [80] }, db: { run: db } }\n';
+  for (const text of examples) await load(text.startsWith('clients:') ? roles + text : text);
+});

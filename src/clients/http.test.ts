@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { httpDriver } from './http.ts';
+
+const AWKWARD = 'a/b?c=d&e "f"\r\n#';
+
+it.each([
+  [
+    { request: 'GET /x/{v}/é?q={v|url}' },
+    `GET /x/${encodeURIComponent(AWKWARD)}/%C3%A9?q=${encodeURIComponent(AWKWARD)}`,
+  ],
+  [{ request: 'GET /x?a=1', query: { q: 'is {v}' } }, `GET /x?a=1&q=is%20${encodeURIComponent(AWKWARD)}`],
+  [
+    { request: 'PUT /', json: { a: 'is {v}', b: ['{n}', '{n|string}'] } },
+    `PUT / ${JSON.stringify({ a: `is ${AWKWARD}`, b: [1, '1'] })}`,
+  ],
+  [{ request: 'PUT /', form: { a: '{v}' } }, `PUT / ${new URLSearchParams({ a: AWKWARD })}`],
+])('encodes the values of %j', async (step, text) => {
+  const connection = await httpDriver({}).connect({ host: '127.0.0.1', port: 1 });
+  expect(connection.request(step, (name) => ({ v: AWKWARD, n: 1 })[name]).text).toBe(text);
+});

@@ -1,0 +1,141 @@
+/** The check of a description blames the mapping for its mistakes, and leaves bugs to the real run. */
+import { describe, expect, it, vi } from 'vitest';
+import { sample } from '../tiers.ts';
+import { describedUser, SHORT } from './described-user.ts';
+
+const MISTAKES = [
+  [
+    'counter',
+    'POST /counters/',
+    'POST /counter/',
+    /http\.add .*404; check the method and the path\n {2}request +POST \/counter\/0 \{"amount":7\}\n {2}response +404/,
+  ],
+  [
+    'counter',
+    'GET /counters/',
+    'GET /counter/',
+    /http\.read .*returned 0 after this "add", but the workload expects 7\n(.*\n){2} {2}request +GET \/counter\/0/,
+  ],
+  [
+    'counter',
+    'result: balance',
+    'result: balanse',
+    /no field "balanse"; did you mean "balance"\?\n {2}request +GET \/counters\/0\n {2}response +200 \{"balance":"7"\}/,
+  ],
+  [
+    'set',
+    "'GET /tags/{next}', result: 'items[].name', next: cursor",
+    "GET /tags, result: 'items[].name'",
+    /these 50 look like one page/,
+  ],
+  ['counter', 'result: balance, ', '', /name the field with "result"/],
+  ['counter', ', notFound: 404', '', /add "notFound: 404"/],
+  [
+    'register',
+    "          preconditionFailed: { not: { body: { n: '{expected}' } } }",
+    "          query: { was: '{expected}' }\n          conflict: { body: { n: 43 } }",
+    /http\.cas .*say with "preconditionFailed"/,
+  ],
+  ['bank', 'error: no funds', 'error: broke', /http\.transfer .*it succeeded.*the funds do not suffice/],
+  [
+    'bank',
+    "      setUp: { request: 'POST /accounts/{account}', json: { balance: '{balance}' } }\n",
+    '',
+    /create the accounts in "setUp"/,
+  ],
+  [
+    'bank',
+    'POST /accounts/',
+    'POST /account/',
+    /http\.setUp .*\n {2}request +POST \/account\/0 \{"balance":10\}/,
+  ],
+  ['queue', ', empty: 404', '', /say with "empty"/],
+  ['effects', ', ok: 409', '', /409; the workload repeats some operations on purpose/],
+  [
+    'effects',
+    'GET /orders, pattern',
+    'GET /jobs, pattern',
+    /http\.effects .*returned \[\] after this "submit"/,
+  ],
+];
+
+describe('a mistake in a description', () => {
+  it.each([...MISTAKES.slice(0, 3), ...sample(MISTAKES.slice(3), 4)])(
+    'of %s, %s as %s, is named',
+    async (workload, old, wrong, message) => {
+      const { exitCode, stdout, stderr } = await describedUser([old, wrong]).run(
+        `test target.yaml -w ${workload} ${SHORT}`,
+      );
+      expect(stderr).toMatch(message);
+      expect(stderr).toContain('the mapping is the likely cause');
+      expect([exitCode, stdout]).toEqual([254, '']);
+    },
+  );
+
+  it('of the port is reported with the address', async () => {
+    const user = describedUser(['    http:\n', '    http:\n      port: 81\n']);
+    const { exitCode, stderr } = await user.run(`test target.yaml ${SHORT}`);
+    expect(stderr).toMatch(/ECONNREFUSED [\d.]+:81.*the address or a step of the description/s);
+    expect(exitCode).toBe(254);
+  });
+
+  it('that only appends to a set is explained by the check, and without it by the witness', async () => {
+    const command = `test target.yaml -w set --set bug=insert ${SHORT} --rate 200`.replace('--rate 40', '');
+    expect((await describedUser().run(command)).stderr).toMatch(
+      /returned \[0,1,0\].*repeats some operations on purpose/,
+    );
+    const { stdout } = await describedUser(['  set:\n', '  set:\n    check: false\n']).run(command);
+    expect(stdout).toMatch(/INVALID.*adds some elements again on purpose.*plain INSERT/s);
+  });
+});
+
+describe('a broken system is invalid', () => {
+  it.each([
+    ['counter', 'bug=race', [], /✗ counter/],
+    ['register', 'bug=cache', [], /nonlinearizable/],
+    ['bank', 'bug=overdraft --rate 200', [], /negative/],
+    ['effects', 'bug=drop', [], /lost-effect: request #3/],
+    [
+      'effects',
+      'bug=none',
+      [["headers: { idempotency-key: '{value|uuid}' }, ", '']],
+      /duplicated-effect.*submits some ids again on purpose/s,
+    ],
+  ])('in %s with %s', async (workload, options, edits, message) => {
+    const short = options.includes('--rate') ? SHORT.replace('--rate 40', '') : SHORT;
+    const { exitCode, stdout, stderr } = await describedUser(...edits).run(
+      `test target.yaml -w ${workload} --set ${options} ${short}`,
+    );
+    expect(stdout, stderr).toMatch(message);
+    expect(exitCode).toBe(1);
+  });
+});
+
+describe('the check', () => {
+  /** Counts the clusters that commands start. */
+  async function clusterStarts() {
+    const { default: sim } = await import('../../src/deployments/sim.ts');
+    const start = vi.spyOn(sim, 'start');
+    return () =>
+      start.mock.calls.splice(0).filter(([{ concurrency, runDir }]) => concurrency === 1 && runDir === '')
+        .length;
+  }
+
+  it('changes neither the data nor the trace of the run', async () => {
+    const command = `test target.yaml -w bank ${SHORT}`;
+    const checked = await describedUser().runJson(command);
+    const unchecked = await describedUser(['  bank:\n', '  bank:\n    check: false\n']).runJson(command);
+    expect([checked.valid, checked.traceHash]).toEqual([true, unchecked.traceHash]);
+  });
+
+  it('runs once for many seeds, and again only after a run that is not valid', async ({ onTestFinished }) => {
+    const checks = await clusterStarts();
+    onTestFinished(() => vi.restoreAllMocks());
+    const user = describedUser();
+    const command = `test target.yaml ${SHORT} --test-count 3`;
+    expect([(await user.runHere(command)).exitCode, checks()]).toEqual([0, 1]);
+    expect([(await user.runHere(command)).exitCode, checks()]).toEqual([0, 0]);
+    user.write('service.mjs', user.read('service.mjs').replace("'GET /counters'", "'GET /renamed'"));
+    expect([(await user.runHere(command)).exitCode, checks()]).toEqual([254, 1]);
+  });
+});
