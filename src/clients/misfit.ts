@@ -9,7 +9,7 @@ const RETRY_STATUSES: readonly unknown[] = [408, 425, 429];
 
 /** What servers say if they reject a login, or do not have the database. */
 const LOGIN_ERROR =
-  /password|authenticat|access.(denied|refused)|not authorized|NOAUTH|WRONGPASS|does not exist|unknown database/i;
+  /password|authenticat|access.(denied|refused)|not authorized|does not exist|unknown database/i;
 
 /** Whether the server has responded in a way that a retry is unlikely to change. */
 export function isRejected({ completion: { type, error, message }, exchanges }: Attempt): boolean {

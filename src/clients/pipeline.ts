@@ -9,7 +9,7 @@ import type { Attempt, Limits, Link } from './link.ts';
 import { nowMs, sleep } from './timers.ts';
 
 const DEFAULTS_S = { effects: 30, dequeue: 2, settle: 1 } as const;
-const EFFECTS_POLL_MS = 250;
+const EFFECTS_POLL_MS = 1000;
 const DEQUEUE_POLL_MS = 50;
 /** Keeps the final drain from using up its attempts while the queue is busy. */
 const BUSY_PAUSE_MS = 500;
@@ -65,14 +65,15 @@ export class Pipeline {
       const entries = value.map((each) => (Array.isArray(each) ? each : [each, 1]));
       const count = entries.reduce((sum, [, times]) => sum + (Number(times) || 0), 0);
       if (count !== last.count) last = { count, sinceMs: nowMs() };
-      const isSettled = nowMs() - last.sinceMs >= settleMs;
+      // A timer may fire a little early.
+      const isSettled = nowMs() - last.sinceMs >= settleMs - 1;
       const ids = new Set(entries.map(([id]) => id));
       const isComplete = attempt.isFinished && [...this.#acknowledged].every((id) => ids.has(id));
       if (isComplete && isSettled) return attempt;
       // The workload reads again, so a pipeline that is slow but working is not taken to have lost anything.
       if (nowMs() >= deadlineMs)
         return isSettled || isComplete ? attempt : { ...attempt, completion: STILL_GROWING };
-      await sleep(EFFECTS_POLL_MS);
+      await sleep(isComplete ? Math.min(settleMs, EFFECTS_POLL_MS) : EFFECTS_POLL_MS);
     }
   }
 

@@ -24,6 +24,8 @@ export function parseBody(text: string): unknown {
 }
 
 function parseJson(text: string): unknown {
+  // An exception for each item of a long list would be slow.
+  if (!/^\s*([[{"\d-]|true|false|null)/.test(text)) return undefined;
   try {
     return JSON.parse(text);
   } catch {
@@ -87,9 +89,10 @@ function selected(kind: ResultKind, step: Step, response: Response, variables: V
   else if (response.rows !== undefined) value = onlyColumn(kind, value as readonly Record<string, unknown>[]);
   if (decode !== undefined) value = mapLeaves(value, (each) => Buffer.from(textOf(each), decode).toString());
   if (pattern === undefined || value === null) return value;
+  const expression = new RegExp(pattern, 'g');
   const isOneText = !Array.isArray(value);
   return [value].flat().flatMap((each) => {
-    const found = [...textOf(each).matchAll(new RegExp(pattern, 'g'))].map((match) => match[1] ?? match[0]);
+    const found = [...textOf(each).matchAll(expression)].map((match) => match[1] ?? match[0]);
     // A text without any element is an empty list, and any other mismatch may be corruption.
     return found.length > 0 || (isOneText && (kind === 'elements' || kind === 'effects')) ? found : [each];
   });

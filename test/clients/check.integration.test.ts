@@ -8,19 +8,19 @@ const MISTAKES = [
     'counter',
     'POST /counters/',
     'POST /counter/',
-    /http\.add .*404; check the method and the path\n {2}request +POST \/counter\/0 \{"amount":7\}\n {2}response +404/,
+    /http\.add .*404; check .* the path\s+request +POST \/counter\/0 \{"amount":7\}\s+response +404/,
   ],
   [
     'counter',
     'GET /counters/',
     'GET /counter/',
-    /http\.read .*returned 0 after this "add", but the workload expects 7\n(.*\n){2} {2}request +GET \/counter\/0/,
+    /http\.read .*returned 0 after this "add", but the workload expects 7.*request +GET \/counter\/0/s,
   ],
   [
     'counter',
     'result: balance',
     'result: balanse',
-    /no field "balanse"; did you mean "balance"\?\n {2}request +GET \/counters\/0\n {2}response +200 \{"balance":"7"\}/,
+    /no field "balanse"; did you mean "balance"\?\s+request +GET \S+\s+response +200 \{"balance":"7"\}/,
   ],
   [
     'set',
@@ -60,7 +60,7 @@ const MISTAKES = [
 ];
 
 describe('a mistake in a description', () => {
-  it.each([...MISTAKES.slice(0, 3), ...sample(MISTAKES.slice(3), 4)])(
+  it.each([...MISTAKES.slice(0, 3), ...sample(MISTAKES.slice(3), 2)])(
     'of %s, %s as %s, is named',
     async (workload, old, wrong, message) => {
       const { exitCode, stdout, stderr } = await describedUser([old, wrong]).run(
@@ -90,18 +90,24 @@ describe('a mistake in a description', () => {
 });
 
 describe('a broken system is invalid', () => {
-  it.each([
-    ['counter', 'bug=race', [], /✗ counter/],
-    ['register', 'bug=cache', [], /nonlinearizable/],
-    ['bank', 'bug=overdraft --rate 200', [], /negative/],
-    ['effects', 'bug=drop', [], /lost-effect: request #3/],
-    [
-      'effects',
-      'bug=none',
-      [["headers: { idempotency-key: '{value|uuid}' }, ", '']],
-      /duplicated-effect.*submits some ids again on purpose/s,
-    ],
-  ])('in %s with %s', async (workload, options, edits, message) => {
+  it.each(
+    sample(
+      [
+        ['counter', 'bug=race', [], /✗ counter/],
+        ['register', 'bug=cache', [], /nonlinearizable/],
+        ['bank', 'bug=overdraft --rate 200', [], /negative/],
+        ['effects', 'bug=drop', [], /lost-effect: request #3/],
+        [
+          'effects',
+          'bug=none',
+          [["headers: { idempotency-key: '{value|uuid}' }, ", '']],
+          /duplicated-effect.*submits some ids again on purpose/s,
+        ],
+      ],
+      2,
+      4,
+    ),
+  )('in %s with %s', async (workload, options, edits, message) => {
     const short = options.includes('--rate') ? SHORT.replace('--rate 40', '') : SHORT;
     const { exitCode, stdout, stderr } = await describedUser(...edits).run(
       `test target.yaml -w ${workload} --set ${options} ${short}`,

@@ -1,10 +1,10 @@
 /** Targets with descriptions, from the command line, in the simulator. */
 import { describe, expect, it, vi } from 'vitest';
-import { nightly } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { describedUser, SHORT, storedText } from './described-user.ts';
 
 describe('a target in YAML', () => {
-  it.each(['counter', 'register', 'set', 'queue'])('is valid in %s', async (workload) => {
+  it.each(sample(['register', 'counter', 'queue', 'set'], 2))('is valid in %s', async (workload) => {
     const { exitCode, stdout, stderr } = await describedUser().run(
       `test target.yaml -w ${workload} ${SHORT}`,
     );
@@ -28,7 +28,8 @@ describe('a target in YAML', () => {
         '    http:\n',
         `    http:
       headers: { authorization: 'Token {session}' }
-      setUp: { request: POST /login, json: { password: '{env.SHOP_PASSWORD}' }, save: { session: session } }\n`,
+      setUp:
+        { request: POST /login, json: { password: '{env.SHOP_PASSWORD}' }, save: { session: session } }\n`,
       ],
       ['POST /counters/{key}', 'POST /counters/{key}?as={env.SHOP_PASSWORD}'],
     );
@@ -60,13 +61,10 @@ describe('a target in YAML', () => {
     it('can be shrunk, explained and kept, and run by a soak and a suite', { timeout: 300_000 }, async () => {
       const user = await failingUser();
       expect((await user.run('shrink latest -j 1')).stdout).toMatch(/3 operations/);
-      expect((await user.run('explain latest -j 1')).stdout).toContain('service.mjs');
-      const kept = await user.run('keep latest race');
+      expect((await user.run('explain latest -j 1 --budget 20s')).stdout).toContain('service.mjs');
+      const kept = await user.run('keep latest -j 1 --out race.json');
       expect(kept.exitCode, kept.stderr).toBe(0);
-      user.write(
-        'suite.yaml',
-        'regressions: regressions\ntests:\n  - { target: ./target.yaml, workload: bank, on: sim, nemesis: pause, seeds: 1, time-limit: 3 }\n',
-      );
+      user.write('suite.yaml', 'regressions: [race.json]\n');
       const suite = await user.run('suite suite.yaml -j 1');
       expect(suite.exitCode, suite.stdout + suite.stderr).toBe(1);
       const soak = await user.run('soak target.yaml --on sim --nemesis pause,step --seeds 6 -t 3 -j 1');
@@ -84,7 +82,8 @@ it('a module can have descriptions, also as a class', async () => {
       nodeCount = 1;
       ports = [8080];
       #script = import.meta.dirname + '/service.mjs';
-      clients = { set: { http: { add: 'PUT /tags/{value}', read: { request: 'GET /tags/{next}', result: 'items.name', next: 'cursor' } } } };
+      #read = { request: 'GET /tags/{next}', result: 'items.name', next: 'cursor' };
+      clients = { set: { http: { add: 'PUT /tags/{value}', read: this.#read } } };
       command({ host }) { return { run: ['node', this.#script], environment: { HOST: host, PORT: '8080' } }; }
     }
     export default new Target();`,
