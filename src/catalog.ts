@@ -96,7 +96,7 @@ function isTargetFile(file: string): boolean {
   if (!isYamlFile(file) || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
   const text = readFileSync(file, 'utf8');
   const has = (fields: string) => new RegExp(`^\uFEFF?["']?(${fields})["']?\\s*:`, 'm').test(text);
-  return has('run|roles|clients|ports') && !has('services|include');
+  return has('run|use|roles|clients|ports') && !has('services|include');
 }
 
 function isObject(value: unknown): value is object {

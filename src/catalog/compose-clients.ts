@@ -8,6 +8,7 @@ import type { ComposeModel } from '../deployments/compose/model.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import type { ServerTarget } from '../target/server-target.ts';
 import { clientsProblem } from './client-problems.ts';
+import { unfinishedProblem } from './unfinished.ts';
 import { readYaml, type YamlFile } from './yaml-file.ts';
 
 type Clients = ServerTarget['clients'];
@@ -35,6 +36,11 @@ export async function composeClients(
   const ports = Object.fromEntries(services.map((name) => [name, portsOf(model, name)]));
   const sources = Object.keys(input.inFile).length === 0 ? [] : await readAll(input.files);
   const inFile = inWrittenOrder(unescaped(input.inFile) as Clients, sources);
+  const unfinished = unfinishedProblem(
+    { clientService: input.clientService, clients: inFile },
+    AT.slice(0, 1),
+  );
+  if (unfinished !== undefined) throw located(unfinished, sources);
   const all = { ...module.clients, ...inFile, ...module.clients };
   const serving = services.filter((name) => ports[name]!.length > 0);
   const isInferred = serving.length === 1 && Object.values(all).some(isClientDescription);
@@ -82,7 +88,7 @@ function inWrittenOrder(clients: Clients, sources: readonly YamlFile[]): Clients
 
 /** The position is in the last of the files that have the longest part of the path. */
 function located({ path: at, message }: Problem, sources: readonly YamlFile[]): BadInputError {
-  for (let length = at.length; length > AT.length; length--) {
+  for (let length = at.length; length >= Math.min(at.length, AT.length + 1); length--) {
     const source = sources.findLast(({ value }) => valueAt(value, at.slice(0, length)) !== undefined);
     if (source !== undefined) return source.error(source.lineOf(at), message);
   }

@@ -26,6 +26,7 @@ import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.
 import { composeClients } from './compose-clients.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
+import { UNFINISHED } from './unfinished.ts';
 
 const START_TIMEOUT_S = 120;
 const EXTENSION = 'x-faultline';
@@ -83,7 +84,7 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   const layout = replicas.flatMap(({ id, service, isJob }) => (isJob ? [] : [{ id, role: service }]));
   const services = [...new Set(layout.map((node) => node.role))];
   const clientService = ownService ?? options.clientService;
-  if (clientService !== undefined && !services.includes(clientService))
+  if (clientService !== undefined && !UNFINISHED.test(clientService) && !services.includes(clientService))
     throw new BadInputError('unknown-name', unknownName('clientService', clientService, services));
   const { clients, ...clientRole } = await composeClients({
     ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },

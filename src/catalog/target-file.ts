@@ -8,11 +8,20 @@ import { SCENARIO_RANGES } from '../core/limits.ts';
 import { unknownName } from '../core/nearest.ts';
 import { nodeIds } from '../core/scenario.ts';
 import { dottedPath, type Path, type Problem } from '../core/schema.ts';
+import { READY_MADE } from '../roles/index.ts';
 import type { ServerTarget } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
 import { clientsProblem, placeholderProblems } from './client-problems.ts';
+import {
+  isReadyMade,
+  READY_MADE_FIELDS,
+  readyMadePorts,
+  readyMadeProblems,
+  withAbsolutePaths,
+} from './ready-made-roles.ts';
 import { roleProblem, surroundingsOf } from './server.ts';
 import { CLIENTS, targetSchemas } from './target-schema.ts';
+import { unfinishedProblem } from './unfinished.ts';
 import { readYaml } from './yaml-file.ts';
 
 const SHELL_OPERATOR = /^(\|\|?|&&?|;|\d?>>?|<)$/;
@@ -20,12 +29,17 @@ const SHELL_OPERATOR = /^(\|\|?|&&?|;|\d?>>?|<)$/;
 export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const shown = path.relative('', file);
   const yaml = await readYaml({ file: shown, option: 'the target', code: 'bad-target-file' });
-  const { uniform, withRoles } = targetSchemas(CLIENTS);
-  const schema = 'roles' in Object(yaml.value) ? withRoles : uniform;
-  const given = yaml.parse(schema, { nameOf: dottedPath }) as TargetDescription;
-  const [problem] = problemsOf(given);
+  const unfinished = unfinishedProblem(yaml.value);
+  if (unfinished !== undefined) throw yaml.error(yaml.lineOf(unfinished.path), unfinished.message);
+  const { uniform, withRoles, readyMade } = targetSchemas(CLIENTS);
+  const isOneRole = isReadyMade(yaml.value);
+  const schema = 'roles' in Object(yaml.value) ? withRoles : isOneRole ? readyMade : uniform;
+  const given = withReadyMadeRoles(yaml.parse(schema, { nameOf: dottedPath }) as object, path.dirname(file));
+  const [problem] = problemsOf(given, (role) => (isOneRole ? [] : ['roles', role]));
   if (problem !== undefined) throw yaml.error(yaml.lineOf(problem.path), problem.message);
-  const { clients, install, ...nodes } = given;
+  const { clients, install, roles = {}, ...rest } = given;
+  // A schema has no placeholders.
+  const nodes = [rest, ...Object.values(roles).map((role) => (isReadyMade(role) ? role.config : role))];
   const from = install?.from ?? (placeholdersIn(nodes).some(({ name }) => name === 'dir') ? '.' : undefined);
   const unset = placeholdersIn(nodes).find(
     ({ name }) => name.startsWith('env.') && !(name.slice(4) in process.env),
@@ -35,14 +49,31 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
       'bad-target-file',
       `${shown} needs the environment variable ${unset.name.slice(4)}, which is not set`,
     );
-  return targetFrom({
+  const description = {
     name: path.basename(file),
     ...given,
     ...(from !== undefined && { install: { ...install, from: path.resolve(path.dirname(file), from) } }),
-  });
+  };
+  return targetFrom(description, READY_MADE);
 }
 
-function* problemsOf(given: TargetDescription): Generator<Problem, void> {
+/** `use` at the top stands for one role with that name. */
+function withReadyMadeRoles(given: object, directory: string): TargetDescription {
+  if (isReadyMade(given)) {
+    const part = (isOfRole: boolean) =>
+      Object.fromEntries(Object.entries(given).filter(([name]) => name in READY_MADE_FIELDS === isOfRole));
+    return withReadyMadeRoles({ ...part(false), roles: { [given.use]: part(true) } }, directory);
+  }
+  const description = given as TargetDescription;
+  if (description.roles === undefined) return description;
+  const roles = Object.entries(description.roles).map(([name, role]) => [
+    name,
+    isReadyMade(role) ? withAbsolutePaths(role, directory) : role,
+  ]);
+  return { ...description, roles: Object.fromEntries(roles) };
+}
+
+function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): Generator<Problem, void> {
   const { roles, lists = {}, settings = {}, clients } = given;
   const wrongRole = roleProblem(given);
   if (wrongRole !== undefined) return yield { path: ['roles'], message: wrongRole };
@@ -57,6 +88,7 @@ function* problemsOf(given: TargetDescription): Generator<Problem, void> {
     ...NODE_PLACEHOLDERS,
     'dir',
     ...ids.flatMap((id) => [`${id}.host`, `${id}.port`]),
+    ...ids.flatMap((id) => (isReadyMade(roles?.[id] ?? roles?.[id.replace(/-\d+$/, '')]) ? `${id}.url` : [])),
     ...Object.keys(settings).map((name) => `settings.${name}`),
   ];
   for (const [name, { each, role }] of Object.entries(lists)) {
@@ -66,8 +98,16 @@ function* problemsOf(given: TargetDescription): Generator<Problem, void> {
   }
   const all = [...known, ...Object.keys(lists)];
   if (roles === undefined) yield* nodeProblems(given as NodeDescription, all, []);
-  for (const [name, role] of Object.entries(roles ?? {})) yield* nodeProblems(role, all, ['roles', name]);
-  const problem = clientsProblem(clients, surroundingsOf(given));
+  for (const [name, role] of Object.entries(roles ?? {}))
+    yield* isReadyMade(role)
+      ? readyMadeProblems(role, all, pathOf(name))
+      : nodeProblems(role, all, pathOf(name));
+  const outlines = Object.entries(roles ?? {}).map(([name, role]) => [
+    name,
+    isReadyMade(role) ? { ports: readyMadePorts(role) } : role,
+  ]);
+  const outline = { ...given, ...(roles && { roles: Object.fromEntries(outlines) }) };
+  const problem = clientsProblem(clients, surroundingsOf(outline));
   if (problem !== undefined) yield problem;
 }
 

@@ -9,6 +9,7 @@ import type {
   TargetDescription,
 } from '../target/target-description.ts';
 import { type Fields, oneOf, port, scalar } from './client-schema.ts';
+import { isReadyMade, READY_MADE_FIELDS } from './ready-made-roles.ts';
 import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
 
 const WORDS = 'a program and its arguments, as a text or a list';
@@ -31,11 +32,18 @@ const NODE = {
   tornSectors: v.optional(flag),
 };
 
-const ROLE = strictFields({
+const OWN_ROLE = strictFields({
   ...NODE,
   after: names,
   image: v.optional(text),
 } satisfies Fields<NodeDescription>);
+
+const READY_MADE_ROLE = strictFields({ ...READY_MADE_FIELDS, after: names });
+const ANY_ROLE = v.union([OWN_ROLE, READY_MADE_ROLE]);
+/** The JSON Schema is generated without a value, and gets both forms. */
+const ROLE = v.lazy((role) =>
+  role === undefined ? ANY_ROLE : isReadyMade(role) ? READY_MADE_ROLE : OWN_ROLE,
+);
 
 const LIST = strictFields({
   each: text,
@@ -78,8 +86,10 @@ export const CLIENTS: v.GenericSchema = v.record(
   ),
 );
 
-/** The forms of a target file, without and with roles. */
-export function targetSchemas(clients: v.GenericSchema): Record<'uniform' | 'withRoles', v.GenericSchema> {
+/** The forms of a target file, without and with roles, and with `use` at the top. */
+export function targetSchemas(
+  clients: v.GenericSchema,
+): Record<'uniform' | 'withRoles' | 'readyMade', v.GenericSchema> {
   const uniform = { ...NODE, clients, ...COMMON };
   const withRoles = {
     roles: v.record(v.string(), ROLE),
@@ -89,5 +99,6 @@ export function targetSchemas(clients: v.GenericSchema): Record<'uniform' | 'wit
     ...LIFE_CYCLE,
   };
   ({ ...uniform, ...withRoles }) satisfies Fields<TargetDescription>;
-  return { uniform: strictFields(uniform), withRoles: strictFields(withRoles) };
+  const readyMade = strictFields({ ...READY_MADE_FIELDS, clients, ...COMMON });
+  return { uniform: strictFields(uniform), withRoles: strictFields(withRoles), readyMade };
 }

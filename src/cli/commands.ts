@@ -422,14 +422,19 @@ const heal: CommandSpec = {
 const init: CommandSpec = {
   name: 'init',
   isOptional: true,
-  positionals: { directory: 'Where the files go (default: chaos)' },
-  summary: 'Create a target, a workload, a vitest test, a suite and a nightly CI job',
+  takesMany: true,
+  positionals: {
+    path: 'Compose files and an OpenAPI document, or a directory for the sample (default: chaos)',
+  },
+  summary: 'Draft a target from a Compose file or an OpenAPI document, or create a sample',
   groups: { 'General:': GENERAL_OPTIONS },
   epilogue: `Examples:
+  faultline init compose.yaml
+      writes compose.faultline.yaml, a client description to complete; no file is ever overwritten
+  faultline init compose.yaml openapi.json
+      the same, with requests guessed from the API; with only openapi.json, a target for one server
   faultline init
-      writes chaos/ and .github/workflows/faultline.yml, and prints the first command to run
-  faultline init test/chaos
-      the same in another directory; existing files are never overwritten`,
+      writes a sample target, workload, vitest test and suite to chaos/, and a nightly CI job`,
   load: async () => (await import('./init.ts')).init,
 };
 

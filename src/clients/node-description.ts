@@ -1,10 +1,19 @@
 /** Turns the description of a role into a role, whose command fills the placeholders for each node. */
 import type { ServerAddress, ServerCommand, ServerNode, ServerRole } from '../target/server-target.ts';
-import type { NodeDescription, TargetDescription, Words } from '../target/target-description.ts';
-import { fillFields, fillText, globalValue, type Variables, wordsOf } from './template.ts';
+import type {
+  NodeDescription,
+  ReadyMadeDescription,
+  ReadyMadeName,
+  TargetDescription,
+  Words,
+} from '../target/target-description.ts';
+import { fillData, fillFields, fillText, globalValue, type Variables, wordsOf } from './template.ts';
 
 /** What every node has a placeholder for. `{ROLE.NAME}` and `{NODE.NAME}` are those of another node. */
 export const NODE_PLACEHOLDERS: readonly string[] = ['host', 'port', 'id', 'index'];
+
+/** The functions of `src/roles`. They read real files, so the simulator does not evaluate them again. */
+export type ReadyMade = Readonly<Record<ReadyMadeName, (options: object) => ServerRole>>;
 
 export interface Surroundings {
   readonly lists: TargetDescription['lists'];
@@ -44,6 +53,18 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
   return { ...role, command, ready: (node) => probe(ready, node, surroundings) };
 }
 
+export function readyMadeFrom(
+  { use, schema, schemaFile, database, port, config = {}, ...role }: ReadyMadeDescription,
+  surroundings: Surroundings,
+  readyMade: ReadyMade,
+): ServerRole {
+  const filled = (node: ServerNode): unknown => fillData(config, variablesOf(node, node, surroundings));
+  const given = Object.entries({ schema, schemaFile, database, port }).filter(
+    ([, each]) => each !== undefined,
+  );
+  return { ...readyMade[use]({ ...Object.fromEntries(given), config: filled }), ...role };
+}
+
 async function probe(request: string, node: ServerNode, surroundings: Surroundings): Promise<void> {
   const { httpDriver } = await import('./http.ts');
   const variables = variablesOf(node, node, surroundings);
@@ -65,7 +86,7 @@ function variablesOf(subject: ServerAddress, node: ServerNode, surroundings: Sur
   const partOf = (owner: ServerAddress | undefined, name: string): unknown => {
     if (owner === undefined) return undefined;
     if (name === 'port') return surroundings.portsOf(owner)[0];
-    if (name !== 'index') return owner[name as 'host' | 'id'];
+    if (name !== 'index') return owner[name as 'host' | 'id' | 'url'];
     return 1 + nodes.filter(({ role }) => role === owner.role).findIndex(({ id }) => id === owner.id);
   };
   return (name) => {

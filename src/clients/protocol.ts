@@ -62,6 +62,8 @@ export interface Address {
   readonly port: number;
   readonly user?: string | undefined;
   readonly password?: string | undefined;
+  /** The database in the URL of the node's role. */
+  readonly database?: string | undefined;
 }
 
 export interface Descriptions {

@@ -12,7 +12,7 @@ import {
 } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
 import { resolveClients } from './described-client.ts';
-import { roleFrom, type Surroundings } from './node-description.ts';
+import { type ReadyMade, readyMadeFrom, roleFrom, type Surroundings } from './node-description.ts';
 
 /** A target that `resolveTarget` has changed. */
 export interface ResolvedTarget extends ServerTarget {
@@ -45,7 +45,7 @@ export function resolveTarget(given: ServerTarget | MultiRoleTarget): ServerTarg
 }
 
 /** The target of a YAML file. The description must be valid, and have a name. */
-export function targetFrom(description: TargetDescription): ResolvedTarget {
+export function targetFrom(description: TargetDescription, readyMade: ReadyMade): ResolvedTarget {
   const {
     name = '',
     summary = '',
@@ -77,7 +77,9 @@ export function targetFrom(description: TargetDescription): ResolvedTarget {
     ...common,
     ...(node as Pick<MultiRoleTarget, 'restart' | 'startTimeoutS' | 'readyTimeoutS'>),
     ...(clientRole && { clientRole }),
-    roles: mapValues(all, (role) => roleFrom(role, surroundings)),
+    roles: mapValues(all, (role) =>
+      'use' in role ? readyMadeFrom(role, surroundings, readyMade) : roleFrom(role, surroundings),
+    ),
   });
   const target = resolveTarget(roles === undefined ? uniform() : withRoles(roles));
   return { ...target, resolvedFrom: description };

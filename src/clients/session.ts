@@ -111,6 +111,7 @@ export class Session implements ClientSession {
     const isStandard = standard !== undefined && (ports.length === 0 || ports.includes(standard));
     const filled = (text: unknown) => (text === undefined ? undefined : fillText(text, this.variables(own)));
     const port = given.port ?? (isStandard ? standard : ports[0]!);
-    return { host: node.host, port, user: filled(given.user), password: filled(given.password) };
+    const database = /\/\/.*\/(.+)$/.exec(node.url ?? '')?.[1];
+    return { host: node.host, port, user: filled(given.user), password: filled(given.password), database };
   }
 }

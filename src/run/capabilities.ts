@@ -108,15 +108,15 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
     throw new BadInputError(
       'no-capability',
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to define readClock(node), which proves ` +
-        'that the server sees the wrong time; see "Clock faults" in docs/guides/testing-a-server.md',
+        'that the server sees the wrong time; see "Clock faults" in docs/reference/servers.md',
     );
   if (isServer(target) && lacking.includes('process.upgrade'))
     throw new BadInputError(
       'no-capability',
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare ` +
         (target.kind === 'compose'
-          ? 'its next version in x-faultline.upgrade; see "Deploys" in docs/guides/compose.md'
-          : 'its versions; see "Deploys" in docs/guides/testing-a-server.md'),
+          ? 'its next version in x-faultline.upgrade; see "Deploys" in docs/reference/compose.md'
+          : 'its versions; see "Deploys" in docs/reference/servers.md'),
     );
   const reason = lacking
     .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)

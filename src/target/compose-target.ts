@@ -1,4 +1,4 @@
-/** A target that names a Compose file and brings clients for it. See docs/guides/compose.md. */
+/** A target that names a Compose file and brings clients for it. See docs/reference/compose.md. */
 import type { ServerTarget } from './server-target.ts';
 
 type Shared =

@@ -20,6 +20,19 @@ export interface NodeDescription
   readonly readyTimeoutS?: number;
 }
 
+export type ReadyMadeName = 'postgres' | 'mariadb' | 'redis';
+
+/** A ready-made role. The values of `config` may have placeholders. See docs/reference/roles.md. */
+export interface ReadyMadeDescription
+  extends Pick<NodeDescription, 'count' | 'after' | 'restart' | 'startTimeoutS' | 'readyTimeoutS'> {
+  readonly use: ReadyMadeName;
+  readonly schema?: string;
+  readonly schemaFile?: string;
+  readonly database?: string;
+  readonly config?: Readonly<Record<string, Scalar | readonly string[]>>;
+  readonly port?: number;
+}
+
 /** A placeholder that stands for one text per node, such as a list of peers. */
 export interface NodeList {
   readonly each: string;
@@ -41,7 +54,7 @@ export interface SettingDescription {
 export interface TargetDescription extends Partial<Omit<NodeDescription, 'after' | 'image'>> {
   readonly name?: string;
   readonly summary?: string;
-  readonly roles?: Readonly<Record<string, NodeDescription>>;
+  readonly roles?: Readonly<Record<string, NodeDescription | ReadyMadeDescription>>;
   readonly clientRole?: string;
   readonly install?: Installation;
   readonly lists?: Readonly<Record<string, NodeList>>;

@@ -28,6 +28,7 @@ const DEPLOYMENTS = [
   'maelstrom',
   'real',
   'clients',
+  'roles',
 ];
 const ENGINE = [...ENV, 'views', 'text', 'store', 'formats', 'rca', 'catalog', 'run'];
 
@@ -61,7 +62,7 @@ export const LAYERS: readonly Layer[] = [
   {
     name: 'catalog',
     files: /^src\/catalog[./]/,
-    imports: [...ENV, 'views', 'maelstrom', 'deployments', 'clients'],
+    imports: [...ENV, 'views', 'maelstrom', 'deployments', 'clients', 'roles'],
   },
   {
     name: 'run',

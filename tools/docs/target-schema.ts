@@ -13,12 +13,12 @@ export function targetSchema(): object {
   ]);
   const all = v.objectWithRest(Object.fromEntries(byWorkload), CLIENT_COMMAND);
   const clients = v.lazy(() => all);
-  const { uniform, withRoles } = targetSchemas(clients);
+  const { uniform, withRoles, readyMade } = targetSchemas(clients);
   const options = v.strictObject({ ...OPTIONS.entries, clients: v.optional(clients) });
   const compose = v.looseObject({ 'x-faultline': options });
   return {
     title: 'A faultline target, or a Compose file with x-faultline',
     // JSON Schema cannot express the range of a duration that has a unit.
-    ...toJsonSchema(v.union([uniform, withRoles, compose]), { ignoreActions: ['check'] }),
+    ...toJsonSchema(v.union([uniform, withRoles, readyMade, compose]), { ignoreActions: ['check'] }),
   };
 }

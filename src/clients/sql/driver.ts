@@ -30,7 +30,7 @@ export function sqlDriver(dialect: 'postgres' | 'mysql', description: SqlDescrip
       const level = filled(description.isolation)?.toLowerCase();
       if (level !== undefined && !ISOLATION_LEVELS.includes(level))
         throw new BadInputError('bad-description', unknownName('isolation level', level, ISOLATION_LEVELS));
-      const full = { ...address, database: filled(description.database) };
+      const full = { ...address, database: filled(description.database) ?? address.database };
       // A pooler such as PgBouncer does not keep a session's settings.
       if (dialect === 'postgres')
         return new SqlConnection(await connectPostgres(full), level && `BEGIN ISOLATION LEVEL ${level}`);

@@ -17,6 +17,7 @@ import { HangError } from '../../core/hang-error.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
+import { READY_MADE } from '../../roles/index.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import type { NodeProgram } from '../../runtimes/node/program.ts';
 import type { NodeRuntime } from '../../runtimes/node/runtime.ts';
@@ -299,7 +300,7 @@ export class ServerSystem implements SimSystem {
     const load = (file: string): Promise<unknown> => this.#control.loader.import(file, targetPath);
     const { resolvedFrom } = target as Partial<Resolver.ResolvedTarget>;
     const resolver = resolvedFrom === undefined ? undefined : ((await load(RESOLVER)) as typeof Resolver);
-    if (resolvedFrom) return resolver!.targetFrom(resolvedFrom);
+    if (resolvedFrom) return resolver!.targetFrom(resolvedFrom, READY_MADE);
     const exported = ((await load(targetPath)) as { default: ServerTarget & { default?: ServerTarget } })
       .default;
     return (resolver?.resolveTarget ?? withRolesResolved)(exported.default ?? exported);
