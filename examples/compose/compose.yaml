@@ -36,3 +36,12 @@ services:
 
 volumes:
   redis-data:
+
+x-faultline:
+  clientService: api
+  clients:
+    effects:
+      http:
+        port: 8080
+        submit: POST /orders/{value}
+        effects: { request: GET /shipped, result: orders }

@@ -3,11 +3,11 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import pg from 'pg';
 
-const { HOST, PORT, DATABASE_URL, ROW_LOCK } = process.env;
-const lock = ROW_LOCK === 'on' ? ' FOR UPDATE' : '';
+const [host, port] = process.argv.slice(2);
+const lock = process.env.ROW_LOCK === 'on' ? ' FOR UPDATE' : '';
 
 const pool = new pg.Pool({
-  connectionString: DATABASE_URL,
+  connectionString: process.env.DATABASE_URL,
   connectionTimeoutMillis: 2000,
   query_timeout: 2000,
   // Otherwise the locks of an instance that has lost power stay until TCP gives up.
@@ -48,4 +48,4 @@ createServer(async (request, response) => {
   } catch (error) {
     response.writeHead(500).end(JSON.stringify({ error: error.message }));
   }
-}).listen(Number(PORT), HOST);
+}).listen(Number(port), host);

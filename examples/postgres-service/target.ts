@@ -1,45 +1,7 @@
-/** A Node service and its PostgreSQL. It loses updates, unless `--set rowLock=on` selects the fix. */
-import { fileURLToPath } from 'node:url';
-import {
-  type AsyncClient,
-  type MultiRoleTarget,
-  postgres,
-  type ServerCommand,
-  type ServerNode,
-  urlOf,
-} from 'faultline';
+/** The target of target.yaml, in TypeScript. */
+import { type MultiRoleTarget, postgres, urlOf } from 'faultline';
 
-const API_PORT = 7441;
-
-function api(node: ServerNode): ServerCommand {
-  const { host, settings } = node;
-  return {
-    run: ['node', fileURLToPath(new URL('./server.mjs', import.meta.url))],
-    environment: {
-      HOST: host,
-      PORT: String(API_PORT),
-      DATABASE_URL: urlOf(node, 'db'),
-      ROW_LOCK: String(settings.rowLock),
-    },
-  };
-}
-
-async function balance({ host }: ServerNode, account: unknown, init?: RequestInit): Promise<number> {
-  const response = await fetch(`http://${host}:${API_PORT}/accounts/${account}`, init);
-  const body = (await response.json()) as { balance: number; error?: string };
-  if (!response.ok) throw new Error(`HTTP status ${response.status}: ${body.error}`);
-  return body.balance;
-}
-
-function counterClient(node: ServerNode): AsyncClient {
-  return {
-    async invoke({ f, key, value }) {
-      if (f === 'read') return { type: 'ok', value: await balance(node, key) };
-      await balance(node, key, { method: 'POST', body: JSON.stringify({ amount: value }) });
-      return { type: 'ok' };
-    },
-  };
-}
+const PORT = 7441;
 
 const target: MultiRoleTarget = {
   name: 'postgres-service',
@@ -53,12 +15,24 @@ const target: MultiRoleTarget = {
   },
   roles: {
     db: postgres({ schemaFile: `${import.meta.dirname}/schema.sql` }),
-    api: { ports: [API_PORT], command: api, after: ['db'] },
+    api: {
+      ports: [PORT],
+      after: ['db'],
+      command: (node) => ({
+        run: ['node', `${import.meta.dirname}/server.mjs`, node.host, String(PORT)],
+        environment: { DATABASE_URL: urlOf(node, 'db'), ROW_LOCK: String(node.settings.rowLock) },
+      }),
+    },
   },
   clientRole: 'api',
-  clients: { counter: counterClient },
-  // Definite because `fetch` never retries.
-  errors: { ECONNREFUSED: 'connection-refused' },
+  clients: {
+    counter: {
+      http: {
+        add: { request: 'POST /accounts/{key}', json: { amount: '{value}' } },
+        read: { request: 'GET /accounts/{key}', result: 'balance' },
+      },
+    },
+  },
 };
 
 export default target;

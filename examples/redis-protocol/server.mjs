@@ -17,6 +17,8 @@ const COMMANDS = {
     fsyncSync(directory);
     return `:${counters.get(key)}\r\n`;
   },
+  // Clients ask whether the server is still loading its data.
+  INFO: () => '$9\r\nloading:0\r\n',
   GET(key) {
     const text = String(counters.get(key) ?? 0);
     return `$${text.length}\r\n${text}\r\n`;

@@ -29,19 +29,7 @@ const target: MultiRoleTarget = {
     },
   },
   clientRole: 'api',
-  clients: {
-    set: ({ host }) => ({
-      async invoke({ f, key, value }) {
-        const url = `http://${host}:${PORT}/${key}`;
-        const response = await (f === 'add' ? fetch(`${url}/${value}`, { method: 'POST' }) : fetch(url));
-        const result = await response.json();
-        if (!response.ok) throw new Error(`HTTP status ${response.status}: ${result}`);
-        return f === 'add' ? { type: 'ok' } : { type: 'ok', value: result };
-      },
-    }),
-  },
-  // Definite because `fetch` never retries.
-  errors: { ECONNREFUSED: 'connection-refused' },
+  clients: { set: { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' } } },
 };
 
 export default target;

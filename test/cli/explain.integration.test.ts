@@ -32,7 +32,8 @@ it('names a violated assertion, and finds the bug in an unmodified Node server',
   const example = (name: string) =>
     readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
   const user = new InProcessUser({
-    'target.ts': example('target.ts'),
+    // The bug needs no concurrency, so the check of a described client would stop at it.
+    'target.ts': readFileSync(new URL('../fixtures/http-service-target.ts', import.meta.url), 'utf8'),
     'server.mjs': `import { always } from 'faultline';\n${example('server.mjs')}`
       .replace('String(registers[key]) !== expected', 'String(registers[key]) === expected')
       .replace(

@@ -15,7 +15,7 @@ import {
 } from './compose-user.ts';
 
 const RUNS = 20;
-const STACK = `test ${EXAMPLE}/compose.yaml --concurrency 1 --no-report --recovery 1`;
+const STACK = `test ${EXAMPLE}/compose.yaml -w test-commands --concurrency 1 --no-report --recovery 1`;
 const FAULTS = {
   'faults.yaml':
     '- { at: 0, fault: partition, on: [redis], for: 200 }\n- { at: 0, fault: pause, on: [api], for: 200 }',

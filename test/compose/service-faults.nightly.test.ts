@@ -101,7 +101,7 @@ describe.runIf(CAN_RUN)(title('clock faults are rejected by name'), { timeout: R
       'compose.yaml': JSON.stringify({ services: { bare: { build: '.' } } }),
       Dockerfile: 'FROM scratch\nCOPY compose.yaml /\nCMD ["/server"]\n',
     });
-    const { exitCode, stderr } = await start(user, 'test compose.yaml --nemesis clock');
+    const { exitCode, stderr } = await start(user, 'test compose.yaml -w test-commands --nemesis clock');
     expect(stderr).toMatch(/glibc 2.34 or later, which is not in the image of bare/);
     expect([exitCode, await leftovers(user)]).toEqual([254, []]);
   });

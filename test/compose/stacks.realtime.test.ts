@@ -36,8 +36,14 @@ nightly(() => {
     beforeAll(buildRedisImage, RUN_MS_MAX);
 
     it.each([
-      ['lossy.yaml', false, /^assertions: always "every acknowledged order is shipped" was false on tester/],
+      ['lossy.yaml', false, /^exactly-once: /],
       ['compose.yaml', true, /^$/],
+      [
+        'lossy.yaml -w test-commands',
+        false,
+        /^assertions: always "every acknowledged order is shipped" was false on tester/,
+      ],
+      ['compose.yaml -w test-commands', true, /^$/],
       ['lossy.ts', false, /^total-queue: /],
       ['target.ts', true, /^$/],
     ] as const)('%s is %s when the worker is killed', async (file, valid, reason) => {
@@ -45,7 +51,7 @@ nightly(() => {
       const kills = [6, 8].map((at) => `- { at: ${at}, fault: kill, on: [worker], for: 0.1 }`);
       const user = new User({ 'kills.yaml': kills.join('\n') });
       const faults = '--schedule kills.yaml -t 9 --recovery 5';
-      const load = file.endsWith('.ts') ? '--rate 30 --op-timeout 20' : '--concurrency 2';
+      const load = file.endsWith('test-commands') ? '--concurrency 2' : '--rate 30 --op-timeout 20';
       const result = await test(user, `${EXAMPLE}/${file} ${faults} ${load}`);
       expect(result.reasons[0] ?? '').toMatch(reason);
       expect(result.valid).toBe(valid);
@@ -54,7 +60,9 @@ nightly(() => {
 });
 
 describe.runIf(CAN_RUN)(title('the commands of the guide'), () => {
-  const guide = readFileSync(new URL('../../docs/guides/compose.md', import.meta.url), 'utf8');
+  const guide = ['guides', 'reference']
+    .map((part) => readFileSync(new URL(`../../docs/${part}/compose.md`, import.meta.url), 'utf8'))
+    .join('\n');
   const commands = [...guide.matchAll(/^npx --no-install faultline test (.+)$/gm)].map(([, words]) => words!);
 
   it.each(commands)('%s', async (words) => {

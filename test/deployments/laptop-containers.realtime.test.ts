@@ -49,7 +49,9 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
         'at: 3, fault: kill, on: [api, worker], for: 1',
       ]);
       const hasClients = file === 'target.ts';
-      const load = hasClients ? `--rate 30 --op-timeout 20 ${LONG_BOUND}` : '--concurrency 2';
+      const load = hasClients
+        ? `--rate 30 --op-timeout 20 ${LONG_BOUND}`
+        : '-w test-commands --concurrency 2';
       const run = await laptop.pass(`test ${file} -t 5 --recovery 3 ${faults} ${load}`);
       expect(run.output.includes(TUNNEL)).toBe(hasClients);
       expect(effective(run)).toEqual(['kill', 'partition']);

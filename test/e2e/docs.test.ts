@@ -48,7 +48,7 @@ describe('the commands of the pages', () => {
     // A soak replaces "all" with a workload for each seed.
     const { spec, options } = await parse(words.replace(/^(soak .*) --workload all/, '$1').split(' '));
     if (spec.name !== 'test' && spec.name !== 'soak') return;
-    if (page === 'docs/guides/compose.md') {
+    if (page.endsWith('/compose.md')) {
       // Resolving these needs Docker Compose; test/compose/stacks.realtime.test.ts does it.
       expect(project.has(`examples/compose/${words.split(' ')[1]}`)).toBe(true);
       return;

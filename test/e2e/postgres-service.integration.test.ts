@@ -13,7 +13,7 @@ const { runStepLines } = load('./text/explain/steps.js');
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const VERSIONS = '/usr/lib/postgresql';
-const TARGET = path.join(ROOT, 'examples/postgres-service/target.ts');
+const TARGET = path.join(ROOT, 'examples/postgres-service/target.yaml');
 const NAME = 'a service on PostgreSQL loses an update, which the steps show as SQL, unless it locks the row';
 
 const canRun =

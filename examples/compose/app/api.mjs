@@ -1,13 +1,15 @@
-// POST /orders/ID accepts an order. POST /pickups removes one shipped order. GET /shipped lists them.
+// POST /orders/ID accepts an order, once. POST /pickups removes one shipped order. GET /shipped lists them.
 import { createServer } from 'node:http';
 import { ORDERS_AS_JSON, redis } from './redis.mjs';
 
 const BUSY = `redis.call('EXISTS', 'pending', 'busy') > 0`;
+const ACCEPT = `
+  if redis.call('SADD', 'accepted', ARGV[1]) == 1 then redis.call('RPUSH', 'pending', ARGV[1]) end
+  return '{}'`;
 
 function handle({ method, url }) {
   const order = /^\/orders\/(\d+)$/.exec(url)?.[1];
-  if (method === 'POST' && order !== undefined)
-    return redis(`redis.call('RPUSH', 'pending', ARGV[1]) return '{}'`, order);
+  if (method === 'POST' && order !== undefined) return redis(ACCEPT, order);
   if (method === 'POST' && url === '/pickups')
     return redis(
       `return cjson.encode({ order = tonumber(redis.call('LPOP', 'shipped') or ''), busy = ${BUSY} })`,
