@@ -23,6 +23,7 @@ import { LIST_SEPARATOR } from '../deployments/compose/sharing.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
 import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.ts';
+import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
@@ -89,7 +90,7 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   const { clients, ...clientRole } = await composeClients({
     ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },
     files: source.files.length > 0 ? files : defaultFilesIn(directory),
-    inFile: (options.clients ?? {}) as ServerTarget['clients'],
+    inFile: withProgramsIn(directory, (options.clients ?? {}) as ServerTarget['clients']),
     module: { file, clients: given.clients },
   });
   const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);

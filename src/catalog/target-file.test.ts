@@ -101,6 +101,11 @@ clients: { set: { redis: { add: 'SADD s {value}', read: SMEMBERS s } } }`);
   });
 });
 
+it('a client that is a program can name the directory of the file', async () => {
+  const { clients } = await load(`${NODE}clients: { lock: { command: [python3, '{dir}/client.py'] } }`);
+  expect(clients.lock).toEqual({ command: ['python3', `${directory}/client.py`] });
+});
+
 it('a description sets the number of keys, and whether a queue may deliver twice', async () => {
   await load(`${SQL}  queue: { mqtt: {} }\n`);
   expect(await resolveScenario({ target: file })).toMatchObject({ keyCount: 1 });

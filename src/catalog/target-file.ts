@@ -12,6 +12,7 @@ import { READY_MADE } from '../roles/index.ts';
 import type { ServerTarget } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
 import { clientsProblem, placeholderProblems } from './client-problems.ts';
+import { withProgramsIn } from './client-programs.ts';
 import {
   isReadyMade,
   READY_MADE_FIELDS,
@@ -52,6 +53,7 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const description = {
     name: path.basename(file),
     ...given,
+    clients: withProgramsIn(path.dirname(file), clients),
     ...(from !== undefined && { install: { ...install, from: path.resolve(path.dirname(file), from) } }),
   };
   return targetFrom(description, READY_MADE);

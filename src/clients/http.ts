@@ -12,7 +12,7 @@ import {
   type Step,
 } from './protocol.ts';
 import { parseBody } from './result.ts';
-import { FILTERS, fillData, fillFields, fillText, type Variables } from './template.ts';
+import { FILTERS, fillData, fillFields, fillText, placeholdersIn, type Variables } from './template.ts';
 
 const BODY_BYTES_MAX = 256 << 20;
 
@@ -51,9 +51,9 @@ class HttpConnection implements Connection {
     );
     const path = query === '' ? filled : `${filled}${filled.includes('?') ? '&' : '?'}${query}`;
     const { body, type } = bodyOf(step, variables);
-    // The request that logs in cannot have the header with its own result.
-    const common = Object.entries(this.#headers ?? {}).filter(
-      ([, value]) => !Object.keys(step.save ?? {}).some((name) => String(value).includes(`{${name}}`)),
+    // Until `setUp` has logged in, a header with the token has no value.
+    const common = Object.entries(this.#headers ?? {}).filter(([, value]) =>
+      placeholdersIn(value).every(({ name }) => variables(name) !== undefined),
     );
     const headers = {
       ...(type !== undefined && { 'content-type': type }),

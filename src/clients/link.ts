@@ -105,7 +105,8 @@ export class Link {
     outer?.removeEventListener('abort', stop);
     // Redis would still be watching keys, or queueing commands.
     const isMidway = section.protocol === 'redis' && operations.some((each) => !each.hasRunAllSteps);
-    if (completion.type === 'info' || isMidway) this.close();
+    // A failure with a message may be a lost connection, which not every library notes.
+    if (completion.type === 'info' || completion.message !== undefined || isMidway) this.close();
     const isFinished = operations.every((each) => each.isFinished);
     return { completion, exchanges, isFinished, saved: operations.at(-1)?.saved ?? new Map() };
   }

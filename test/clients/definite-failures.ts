@@ -52,6 +52,14 @@ class Trials {
   async invoke(op: Invocation, signal?: AbortSignal): Promise<Outcome> {
     const client = this.#session.client(NODE);
     this.outcomes.push({ op, ...(await client.invoke(op, signal)) });
+    // A process keeps its client after a failure, and that client must notice a broken connection.
+    if (
+      op.f === 'add' &&
+      this.outcomes.at(-1)!.type === 'fail' &&
+      this.#proxy.hasFired &&
+      signal !== undefined
+    )
+      expect(await client.invoke({ f: 'read', key: 0 })).toMatchObject({ type: 'ok' });
     client.close!();
     return this.outcomes.at(-1)!;
   }

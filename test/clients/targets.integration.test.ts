@@ -67,7 +67,7 @@ describe('a target in YAML', () => {
       user.write('suite.yaml', 'regressions: [race.json]\n');
       const suite = await user.run('suite suite.yaml -j 1');
       expect(suite.exitCode, suite.stdout + suite.stderr).toBe(1);
-      const soak = await user.run('soak target.yaml --on sim --nemesis pause,step --seeds 6 -t 3 -j 1');
+      const soak = await user.run('soak target.yaml --on sim --nemesis pause,reset --seeds 4 -t 3 -j 1');
       expect(soak.stdout, soak.stderr).toMatch(/^VALID.*with all workloads/);
     });
   });

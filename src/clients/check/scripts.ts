@@ -37,7 +37,8 @@ function initially(expectation: Expectation): Expectation {
     if (completion.type === 'ok') return resultHint(completion) ?? 'the system must start without data';
     if (completion.message?.endsWith('404'))
       return 'check the path, or add "notFound: 404" if this is the response for a key that was never written';
-    return undefined;
+    const field = /^the response has no field "([^"]+)"(?!; did)/.exec(completion.message ?? '')?.[1];
+    return field && `if it is absent until the first write, add "notFound: { body: { ${field}: null } }"`;
   };
   return { ...expectation, hint };
 }

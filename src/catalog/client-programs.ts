@@ -1,0 +1,17 @@
+/** The clients of a YAML file that are programs. They run beside faultline, and not on a node. */
+import type { ServerClient } from '../target/server-target.ts';
+
+/** Replaces `{dir}` in their commands with the file's directory. */
+export function withProgramsIn<Client extends ServerClient>(
+  directory: string,
+  clients: Readonly<Record<string, Client>>,
+): Record<string, Client> {
+  const located = (client: Client): Client =>
+    'command' in client
+      ? {
+          ...client,
+          command: client.command.map((word) => String(word).replaceAll('{dir}', () => directory)),
+        }
+      : client;
+  return Object.fromEntries(Object.entries(clients).map(([workload, client]) => [workload, located(client)]));
+}
