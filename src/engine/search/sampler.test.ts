@@ -48,7 +48,7 @@ it('aims the brief faults of services at one link, or at the disks that everythi
     new URL('../../../test/fixtures/retrying-service/target.mjs', import.meta.url),
   );
   const shape = { kind: 'services', links: [['store-1', 'front-2']], neededNodes: ['store-1'] };
-  const scenarios = await sample({ target, on: 'sim' }, 36, 'brief', shape);
+  const scenarios = await sample({ target, on: 'sim' }, 48, 'brief', shape);
   const of = (name) => scenarios.find(({ nemeses }) => nemeses.join() === name);
   expect(Object.values(of('partition').nemesisOptions).sort()).toEqual(['front-2', 'store-1']);
   expect([of('power').nemesisTargets, of('kill').nemesisTargets]).toEqual([['store-1'], []]);

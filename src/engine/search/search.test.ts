@@ -62,6 +62,7 @@ it('tries every strategy, except those that would override what the user has giv
   const used = (input) => [...new Set(specsWith({ input }).map(strategyOf))].sort().join(' ');
   expect(used({})).toBe('adaptive branch brief fault-free long steps');
   expect(used({ nemeses: ['kill'] })).toBe('adaptive branch brief long');
+  expect(used({ nemeses: ['none'] })).toBe('branch timed');
   expect(used({ nemeses: ['step'] })).toBe('branch steps');
   for (const given of [{ timeLimitS: 10 }, { rate: 50 }, { recoveryS: 5 }])
     expect(used(given)).toBe('adaptive branch brief fault-free steps');

@@ -49,17 +49,23 @@ export function stepsSeed({ turn, round = turn, isLoadOpen }: ShortSeed): Load {
   return { ...load, nemeses: [STEP_NEMESIS], concurrency: CONCURRENCY };
 }
 
+/** These stop no correct system. What they make a program leak must add up, so they continue in an outage. */
+function isOfConnections({ needs }: Nemesis): boolean {
+  return needs[0] === 'client.disconnect' || needs[0] === 'net.reset';
+}
+
 /** `possible` are the nemeses to choose from, or those that the user has named. */
 export function briefSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load {
   const { input, shape, isLoadOpen, random } = seed;
   const nemeses = input.nemeses === undefined ? briefNemeses(possible, seed) : possible;
   const isPatient = isLoadOpen && nemeses.some(isCrashPoint) && random.chance(PATIENT_RATIO);
   const isOfServices = shape?.kind === 'services';
-  const load = isPatient ? PATIENT_BRIEF_LOAD : isOfServices ? BRIEF_LOAD : BUSY_BRIEF_LOAD;
+  const isOfLeaks = nemeses.every(isOfConnections);
+  const load = isPatient ? PATIENT_BRIEF_LOAD : isOfServices && !isOfLeaks ? BRIEF_LOAD : BUSY_BRIEF_LOAD;
   const isAimOpen = isOfServices && areOpen(input.nemesisTargets, input.nemesisOptions);
   return {
     ...load,
-    pace: 'brief',
+    ...(!isOfLeaks && { pace: 'brief' }),
     concurrency: CONCURRENCY,
     nemeses: nemeses.map(({ name }) => name).sort(),
     nemesisTargets: [],
@@ -68,18 +74,18 @@ export function briefSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load {
 }
 
 /**
- * Seeds take turns: a crash, another nemesis, and both. A leak shows only without crashes, because a restart
- * frees it. A failed write often shows only after one. A replicated system has crashes in adaptive seeds.
+ * Every second seed has no crash, because a restart would free what the program has leaked. The others have a
+ * crash, alone or after another fault such as a failed write. A replicated system has its crashes elsewhere.
  */
 function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): readonly Nemesis[] {
   const crashes = possible.filter((each) => isCrash(each) || isCrashPoint(each));
   const others = possible.filter((each) => !crashes.includes(each));
   if (crashes.length === 0 || others.length === 0) return [inTurn(possible, turn, 'brief')];
   if (shape?.kind === 'replicated') return [inTurn(others, turn, 'brief')];
-  const block = Math.floor(turn / 3);
-  if (turn % 3 === 0) return [inTurn(crashes, block, 'crash')];
-  if (turn % 3 === 1) return [inTurn(others, block, 'brief')];
-  return [inTurn(others, block, 'first'), inTurn(crashes, block, 'second')];
+  if (turn % 2 === 1) return [inTurn(others, (turn - 1) / 2, 'brief')];
+  const block = Math.floor(turn / 4);
+  const crash = inTurn(crashes, block, turn % 4 === 0 ? 'crash' : 'second');
+  return turn % 4 === 0 ? [crash] : [inTurn(others, block, 'first'), crash];
 }
 
 /**

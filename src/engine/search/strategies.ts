@@ -44,7 +44,7 @@ export const EXPECTED_COSTS: Readonly<Record<Strategy, number>> = {
 /** In percent. `env` is for the targets that have no shape. */
 const SHARES: Readonly<Record<Shape['kind'] | 'env', Shares>> = {
   // Most mistakes of a service are in what it does when one query or reply fails.
-  services: { 'fault-free': 4, steps: 66, brief: 24, long: 6 },
+  services: { 'fault-free': 4, steps: 60, brief: 30, long: 6 },
   single: { 'fault-free': 5, steps: 8, brief: 55, timed: 14, long: 12, branch: 6 },
   // Clients see a bug in replication only if the system makes progress under a series of faults.
   replicated: { 'fault-free': 3, steps: 6, brief: 5, adaptive: 68, long: 12, branch: 6 },
@@ -63,7 +63,7 @@ export function sharesOf(input: ScenarioInput, target: LoadedTarget, shape: Shap
     !traitsOf(target).hasOwnPace && areOpen(pace, schedule, quiet, rotates, triggers, input.nemesisIntervalS);
   const areFaultsOpen = areOpen(nemeses, nemesisTargets, input.nemesisOptions);
   const hasOnlySteps = nemeses?.join() === STEP_NEMESIS;
-  const hasOthers = isPaceOpen && !hasOnlySteps;
+  const hasOthers = isPaceOpen && !hasOnlySteps && nemeses?.length !== 0 && nemeses?.join() !== 'none';
   const isOpen: Record<Strategy, boolean> = {
     'fault-free': areFaultsOpen && areOpen(triggers, schedule),
     steps: isPaceOpen && (areFaultsOpen || hasOnlySteps),
@@ -76,6 +76,6 @@ export function sharesOf(input: ScenarioInput, target: LoadedTarget, shape: Shap
   const open = Object.entries(SHARES[shape?.kind ?? 'env']).filter(([each]) => isOpen[each as Strategy]);
   const shares: Shares = Object.fromEntries(open);
   const hasFaults = open.some(([each]) => each !== 'fault-free' && each !== 'branch');
-  // The user has said when faults come, so one strategy samples all that is left open.
+  // The user has said when faults come, or that none do, so one strategy samples all that is left open.
   return hasFaults ? shares : { ...shares, [pace ?? 'timed']: 100 - (shares.branch ?? 0) };
 }
