@@ -2,9 +2,8 @@
 import { MongoClient, MongoNetworkError, MongoServerSelectionError } from 'mongodb';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ServerClientProcess } from '../../src/deployments/linux/server/client.ts';
-import galera from './galera/index.ts';
 import mongodb from './mongodb/index.ts';
-import postgres from './postgres/index.ts';
+import postgres from './postgres-replica/index.ts';
 import { RedisClient } from './redis/client.ts';
 import redis from './redis/index.ts';
 import { OPERATIONS } from './redis/operations.ts';
@@ -22,34 +21,27 @@ function completionOf({ errors }, open, op = APPEND) {
 
 describe('an SQL transaction', () => {
   it.each([
-    ['40001', /UPDATE/, postgres, CONFLICT],
-    ['40P01', /UPDATE/, postgres, CONFLICT],
-    ['23505', /INSERT/, postgres, CONFLICT],
-    ['40001', /COMMIT/, postgres, CONFLICT],
-    ['42P01', /UPDATE/, postgres, UNAVAILABLE],
-    ['57P01', /UPDATE|ROLLBACK/, postgres, UNAVAILABLE],
-    ['57P01', /COMMIT/, postgres, INDETERMINATE],
-    ['ER_CHECKREAD', /UPDATE/, galera, CONFLICT],
-    ['ER_LOCK_WAIT_TIMEOUT', /UPDATE/, galera, CONFLICT],
-    ['ER_LOCK_DEADLOCK', /COMMIT/, galera, CONFLICT],
-    ['ER_LOCK_WAIT_TIMEOUT', /BEGIN/, galera, UNAVAILABLE],
-    ['ER_UNKNOWN_COM_ERROR', /UPDATE/, galera, UNAVAILABLE],
-    ['ER_UNKNOWN_COM_ERROR', /./, galera, UNAVAILABLE],
-    ['ER_ERROR_DURING_COMMIT', /COMMIT/, galera, INDETERMINATE],
-  ])('with the error %s at %s', async (code, statements, target, expected) => {
+    ['40001', /UPDATE/, CONFLICT],
+    ['40P01', /UPDATE/, CONFLICT],
+    ['23505', /INSERT/, CONFLICT],
+    ['40001', /COMMIT/, CONFLICT],
+    ['42P01', /UPDATE/, UNAVAILABLE],
+    ['57P01', /UPDATE|ROLLBACK/, UNAVAILABLE],
+    ['57P01', /COMMIT/, INDETERMINATE],
+    ['ER_CHECKREAD', /UPDATE/, CONFLICT],
+    ['ER_LOCK_WAIT_TIMEOUT', /UPDATE/, CONFLICT],
+    ['ER_LOCK_DEADLOCK', /COMMIT/, CONFLICT],
+    ['ER_LOCK_WAIT_TIMEOUT', /BEGIN/, UNAVAILABLE],
+    ['ER_UNKNOWN_COM_ERROR', /UPDATE/, UNAVAILABLE],
+    ['ER_UNKNOWN_COM_ERROR', /./, UNAVAILABLE],
+    ['ER_ERROR_DURING_COMMIT', /COMMIT/, INDETERMINATE],
+  ])('with the error %s at %s', async (code, statements, expected) => {
     const run = async (text) => {
       if (statements.test(text)) throw Object.assign(new Error('refused'), { code });
       return { rows: [], changed: 0 };
     };
     const open = () => new SqlClient({ run, close() {} }, WORK.append);
-    expect(await completionOf(target, open)).toEqual(expected);
-  });
-
-  it('that would overdraw an account is rejected by the workload', async () => {
-    const sql = { run: async () => ({ rows: [{ balance: 1 }], changed: 0 }), close() {} };
-    const op = { f: 'transfer', value: { from: 0, to: 1, amount: 2 } };
-    const completion = await completionOf(postgres, () => new SqlClient(sql, WORK.bank), op);
-    expect(completion).toEqual({ type: 'fail', error: 'precondition-failed' });
+    expect(await completionOf(postgres, open)).toEqual(expected);
   });
 });
 

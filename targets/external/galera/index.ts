@@ -1,14 +1,16 @@
 /** MariaDB Galera Cluster from Debian. Every node accepts writes, and each client stays with its own node. */
 import {
+  connectMysql,
   mariadb as mariadbRole,
   type RoleConfig,
   type ServerCommand,
   type ServerNode,
   type ServerTarget,
 } from '../../../src/index.ts';
-import { connect, PORT } from '../mariadb/connection.ts';
 import mariadb, { config as standaloneConfig } from '../mariadb/index.ts';
+import { SCHEMA } from '../postgres/clients.ts';
 
+const PORT = 3306;
 const GROUP_PORT = 4567;
 /** Incremental and full state transfers. */
 const IST_PORT = 4568;
@@ -41,7 +43,7 @@ function config(node: ServerNode): RoleConfig {
   };
 }
 
-const server = mariadbRole({ config });
+const server = mariadbRole({ schema: SCHEMA, config });
 
 function command(node: ServerNode): ServerCommand {
   const { run, ...rest } = server.command(node);
@@ -52,9 +54,8 @@ function command(node: ServerNode): ServerCommand {
 
 /** Throws until every node has joined and has the tables. */
 async function setUp(nodes: readonly ServerNode[]): Promise<void> {
-  await mariadb.setUp!(nodes);
-  for (const node of nodes) {
-    const sql = await connect(node);
+  for (const { host } of nodes) {
+    const sql = await connectMysql({ host, port: PORT, database: 'test' });
     await sql.run('SELECT 1 FROM lists, accounts, sets').finally(() => sql.close());
   }
 }

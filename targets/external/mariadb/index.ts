@@ -5,8 +5,7 @@ import {
   type ServerNode,
   type ServerTarget,
 } from '../../../src/index.ts';
-import { createTables, ERRORS, SqlClient, WORK } from '../shared/sql.ts';
-import { connect } from './connection.ts';
+import { SCHEMA, sqlClients } from '../postgres/clients.ts';
 
 export function config({ settings }: ServerNode): RoleConfig {
   return {
@@ -17,10 +16,7 @@ export function config({ settings }: ServerNode): RoleConfig {
 }
 
 // The server is the system under test, so no restart policy covers up its exits.
-const { install, ports, command, ready } = mariadbRole({ config });
-
-const client = (workload: keyof typeof WORK) => async (node: ServerNode) =>
-  new SqlClient(await connect(node), WORK[workload]);
+const { install, ports, command, ready } = mariadbRole({ schema: SCHEMA, config });
 
 const mariadb: ServerTarget = {
   name: 'mariadb',
@@ -30,12 +26,7 @@ const mariadb: ServerTarget = {
   ports,
   command,
   ready,
-  setUp: async ([node]) => {
-    const sql = await connect(node!);
-    await createTables(sql).finally(() => sql.close());
-  },
-  clients: { append: client('append'), bank: client('bank'), set: client('set') },
-  errors: ERRORS,
+  clients: sqlClients('mysql'),
   settings: {
     isolation: {
       doc: 'transaction isolation level',

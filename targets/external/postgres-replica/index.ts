@@ -11,9 +11,10 @@ import {
   type ServerTarget,
   withPostgres,
 } from '../../../src/index.ts';
-import { connect, USER } from '../postgres/connection.ts';
+import { SCHEMA } from '../postgres/clients.ts';
 import postgres, { CONFIG } from '../postgres/index.ts';
-import { SqlClient, WORK } from '../shared/sql.ts';
+import { ERRORS, SqlClient, WORK } from '../shared/sql.ts';
+import { connect, USER } from './connection.ts';
 
 /** $1: the primary, which starts concurrently. */
 const BASE_BACKUP = `
@@ -24,6 +25,7 @@ pg_basebackup --host "$1" --username ${USER} --pgdata pg --write-recovery-conf \
 const primaryOf = (node: ServerNode): ServerNode => ({ ...node, ...node.nodes[0] });
 
 const server = postgresRole({
+  schema: SCHEMA,
   config: ({ nodes, settings }) => ({
     ...CONFIG,
     synchronous_commit: settings.synchronousCommit!,
@@ -43,7 +45,6 @@ function command(node: ServerNode): ServerCommand {
 
 /** Throws until every standby has the tables. */
 async function setUp(nodes: readonly ServerNode[]): Promise<void> {
-  await postgres.setUp!(nodes);
   for (const node of nodes) {
     const sql = await connect(node);
     await sql.run('SELECT FROM lists, sets').finally(() => sql.close());
@@ -88,6 +89,7 @@ const postgresReplica: ServerTarget = {
   setUp,
   role: async (node) => (node.id === primaryOf(node).id ? 'primary' : 'replica'),
   clients: { set: (node) => client(node, 'set'), append: (node) => client(node, 'append') },
+  errors: ERRORS,
   settings: {
     isolation: {
       doc: 'transaction isolation level; a standby does not support serializable',

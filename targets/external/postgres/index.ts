@@ -1,7 +1,6 @@
 /** A single PostgreSQL server from Debian. */
-import { postgres as postgresRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
-import { createTables, ERRORS, SqlClient, WORK } from '../shared/sql.ts';
-import { connect } from './connection.ts';
+import { postgres as postgresRole, type ServerTarget } from '../../../src/index.ts';
+import { SCHEMA, sqlClients } from './clients.ts';
 
 export const CONFIG = {
   max_connections: 200,
@@ -11,11 +10,9 @@ export const CONFIG = {
 
 // The server is the system under test, so no restart policy covers up its exits.
 const { install, ports, command, ready } = postgresRole({
+  schema: SCHEMA,
   config: ({ settings }) => ({ ...CONFIG, synchronous_commit: settings.synchronousCommit! }),
 });
-
-const client = (workload: keyof typeof WORK) => async (node: ServerNode) =>
-  new SqlClient(await connect(node), WORK[workload]);
 
 const postgres: ServerTarget = {
   name: 'postgres',
@@ -25,12 +22,7 @@ const postgres: ServerTarget = {
   ports,
   command,
   ready,
-  setUp: async ([node]) => {
-    const sql = await connect(node!);
-    await createTables(sql).finally(() => sql.close());
-  },
-  clients: { append: client('append'), bank: client('bank'), set: client('set') },
-  errors: ERRORS,
+  clients: sqlClients('postgres'),
   settings: {
     isolation: {
       doc: 'transaction isolation level',

@@ -1,16 +1,13 @@
 /** A single Redis server from Debian, with an append-only file. */
-import { redis as redisRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
-import { ERRORS, type Operation, RedisClient } from './client.ts';
+import { redis as redisRole, type ServerTarget } from '../../../src/index.ts';
+import { ERRORS, RedisClient } from './client.ts';
 import { connect } from './connection.ts';
-import { OPERATIONS } from './operations.ts';
+import { OPERATIONS, SWAP } from './operations.ts';
 
 // The server is the system under test, so no restart policy covers up its exits.
 const { install, ports, command, ready } = redisRole({
   config: ({ settings }) => ({ appendfsync: settings.appendfsync! }),
 });
-
-const client = (operation: Operation) => async (node: ServerNode) =>
-  new RedisClient(await connect(node.host), operation);
 
 const redis: ServerTarget = {
   name: 'redis',
@@ -21,9 +18,17 @@ const redis: ServerTarget = {
   command,
   ready,
   clients: {
-    register: client(OPERATIONS.register),
-    set: client(OPERATIONS.set),
-    append: client(OPERATIONS.append),
+    // These descriptions are known to fit, and their check would start the server once more.
+    register: {
+      redis: {
+        read: 'GET register:{key}',
+        write: 'SET register:{key} {value}',
+        cas: { command: ['EVAL', SWAP, 1, 'register:{key}', '{expected}', '{value}'] },
+      },
+      check: false,
+    },
+    set: { redis: { add: 'SADD set:{key} {value}', read: 'SMEMBERS set:{key}' }, check: false },
+    append: async ({ host }) => new RedisClient(await connect(host), OPERATIONS.append),
   },
   errors: ERRORS,
   settings: {

@@ -4,7 +4,7 @@ import type { Completion, Invocation } from '../../../src/index.ts';
 import type { Operation } from './client.ts';
 
 /** Redis executes a script atomically. */
-const SWAP = `
+export const SWAP = `
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end
 redis.call('SET', KEYS[1], ARGV[2])
 return 1`;
