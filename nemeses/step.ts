@@ -34,8 +34,11 @@ const END: Invocation = { f: 'stop-steps', value: { nodes: [] } };
 const FAULTS_PER_ROUND = 14;
 /** A round has at most one of each, so that most nodes keep serving. A restart also costs much CPU time. */
 const OF_NODES: readonly string[] = ['pause-step', 'kill-step'];
-/** In nemesis intervals. Short delays reorder requests, and long ones outlast timeouts and leases. */
-const DURATION = { min: 0.15, max: 2 } as const;
+/**
+ * In nemesis intervals, and each is stretched to up to twice as long. Short delays reorder requests, and long
+ * ones outlast timeouts and leases.
+ */
+const DURATIONS = [0.15, 0.3, 0.6, 1] as const;
 /** A supervisor restarts a crashed process at once. */
 const DOWN_MS = 20;
 /** A retry is tested only if the attempt after it can fail too. */
@@ -106,7 +109,7 @@ function leastTried(trials: readonly Trial[], { round, counts }: State, random: 
 
 function faultOf({ kind, step, at }: Trial, options: NemesisOptions, random: Random): Invocation {
   const { intervalMs, parameters = {} } = options;
-  const intervals = DURATION.min * (DURATION.max / DURATION.min) ** random.unit();
+  const intervals = random.pick(DURATIONS) * (1 + random.unit());
   const drawnMs = kind === 'kill-step' ? DOWN_MS : Math.round(intervals * intervalMs) || DOWN_MS;
   const value = {
     ...{ nodes: [step.node], step: step.name, at },
