@@ -28,6 +28,7 @@ const commands = shown.map(
       page,
       words
         .replace('node_modules/faultline/', '')
+        .replace(/^test target\.yaml/, 'test ./mine/target.yaml')
         .replace('./mine/', 'test/fixtures/http-kv/')
         .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
         .replace('./my-target.ts', 'test/fixtures/my-target.ts')
