@@ -75,7 +75,8 @@ async function load(given: ComposeTarget, file: string): Promise<LoadedComposeTa
   const { compose, environment = {}, clientService: ownService, upgrade: ownUpgrade, ...shared } = given;
   const files = [compose].flat().map((each) => path.resolve(path.dirname(file), each));
   const missing = files.find((each) => !existsSync(each));
-  if (missing !== undefined) throw new BadInputError('no-such-file', `there is no Compose file ${missing}`);
+  if (missing !== undefined)
+    throw new BadInputError('no-such-file', `there is no Compose file or target file ${missing}`);
   const directory = directoryOf(files);
   const program = await findCompose();
   const source = { files: directory === files[0] ? [] : files, directory, environment };

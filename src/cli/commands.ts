@@ -424,7 +424,7 @@ const init: CommandSpec = {
   isOptional: true,
   takesMany: true,
   positionals: {
-    path: 'Compose files and an OpenAPI document, or a directory for the sample (default: chaos)',
+    directory: 'Where the sample goes (default: chaos); or instead Compose files and an OpenAPI document',
   },
   summary: 'Draft a target from a Compose file or an OpenAPI document, or create a sample',
   groups: { 'General:': GENERAL_OPTIONS },

@@ -20,7 +20,7 @@ const DOCUMENT = /\.(ya?ml|json)$/i;
 const LIKELY_SOURCE = /^((docker-)?compose\.ya?ml|(openapi|swagger)\.(ya?ml|json))$/;
 
 export const init: Command = async (options, { terminal }) => {
-  const paths = options.list('path') ?? [DEFAULT_DIRECTORY];
+  const paths = options.list('directory') ?? [DEFAULT_DIRECTORY];
   if (paths.every((each) => DOCUMENT.test(each))) return describe(paths, terminal);
   if (paths.length === 1) return createSample(paths[0]!, terminal);
   throw new BadInputError('bad-argument', 'init takes one directory, or files named *.yaml, *.yml or *.json');

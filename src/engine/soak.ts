@@ -76,8 +76,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
-  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed, seeds) : null;
-  const search = seedSearch && new OrderedSearch(seedSearch);
+  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed, seeds)) : null;
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs = search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds);
@@ -120,6 +119,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   for (const name of coverage.programs.missing(request.functionsOf ?? []))
     observer.note(`faultline: --functions-of has no effect for ${name}: no simulated node ran that program`);
   const invalid = firstInvalid();
+  const shape = search?.finalShape();
   for (const { error } of errors) {
     if (invalid === undefined) throw error;
     observer.note(`faultline: the soak stopped early: ${messageOf(error)}`);
@@ -138,7 +138,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
     coverage: coverage.summary,
-    ...(seedSearch?.shape && { shape: seedSearch.shape }),
+    ...(shape && { shape }),
     wallMs: Math.round(performance.now() - startMs),
   };
 }

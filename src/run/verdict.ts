@@ -251,7 +251,10 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   const effective = own.filter(({ effectCount }) => effectCount > 0);
   if (effective.length === 0 && negligible !== undefined)
     return `had too small an effect (${negligible.evidence.reason})`;
-  if (effective.length === 0) return 'injected faults, but none is proven to have taken effect';
+  const why = own.every(({ evidence }) => typeof evidence.reason === 'string')
+    ? ` (${own[0]!.evidence.reason})`
+    : '';
+  if (effective.length === 0) return `injected faults, but none is proven to have taken effect${why}`;
   if (isShrunk(run) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;
   return 'injected faults only while no client was active';
 }

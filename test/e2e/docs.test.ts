@@ -31,6 +31,7 @@ const commands = shown.map(
         .replace(/^test target\.yaml/, 'test ./mine/target.yaml')
         .replace('./mine/', 'test/fixtures/http-kv/')
         .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
+        .replace(' target.yaml', ' examples/postgres-service/target.yaml')
         .replace('./my-target.ts', 'test/fixtures/my-target.ts')
         .replace('maelstrom:nodes/', 'maelstrom:examples/maelstrom/')
         .replaceAll('./chaos/', 'examples/starter/'),

@@ -48,7 +48,7 @@ it('a hold delays one message, while the other connections keep serving', async 
 
 it('a step that never occurs proves nothing', async () => {
   const { result } = await run(`${STEPS} --nemesis-option step=COMMIT`);
-  expect(result.reasons.join()).toMatch(/none is proven to have taken effect/);
+  expect(result.reasons.join()).toMatch(/none is proven to have taken effect \(no request matched/);
 });
 
 it('shrinks to one step fault, which the conclusion names', async () => {

@@ -163,7 +163,7 @@ const NEMESIS_LAYOUT: Layout<Nemesis> = {
   rows: ({ parameters = {} }) =>
     Object.entries(parameters).map(([key, { alias, unit, choices, doc }]) => [
       codes([alias ?? [], key].flat()),
-      choices === undefined ? unit : codes(choices),
+      choices === undefined ? (unit === 'ms' ? 'duration' : unit) : codes(choices),
       doc,
     ]),
   format: (rows) => table(['Option', 'Takes', 'Meaning'], rows),

@@ -46,7 +46,7 @@ export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
 
 /** The record of a step fault has the time at which it was armed. This is when it first took effect. */
 export function firstHitOf({ evidence }: Pick<FaultRecord, 'evidence'>): StepHit | undefined {
-  const hit = (evidence.firstHit ?? {}) as Partial<StepHit>;
+  const hit = (evidence?.firstHit ?? {}) as Partial<StepHit>;
   const isWhole =
     typeof hit.atMs === 'number' && typeof hit.step === 'string' && typeof hit.node === 'string';
   return isWhole ? (hit as StepHit) : undefined;

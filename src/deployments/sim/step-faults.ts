@@ -4,8 +4,8 @@ import { ANY_STEP, type StepFault, type StepHit } from '../../core/faults/protoc
 import type { NodeId } from '../../core/node.ts';
 import type { SimEvent } from '../../sim/event-queue.ts';
 import type { Network } from '../../sim/kernel/net/stack.ts';
-import type { Machine } from '../../sim/process.ts';
 import { type StepEvent, StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
+import type { Machine } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 
 /** A reply to a client can take several writes, and its node is killed after the last. */
@@ -111,7 +111,7 @@ function isWaitingFor({ fault, hits }: Armed, { step, at }: StepEvent): boolean 
 
 function effectOf({ fault: { action }, hits }: Armed): Effect {
   const [first] = hits;
-  if (first === undefined) return { count: 0, evidence: {} };
+  if (first === undefined) return { count: 0, evidence: { reason: 'no request matched in time' } };
   const isOfNodes = action === 'pause' || action === 'kill';
   const evidence = { [EVIDENCE_OF[action]]: isOfNodes ? hits.map(({ node }) => node) : hits.length };
   return { count: hits.length, evidence: { ...evidence, firstHit: first } };

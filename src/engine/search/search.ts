@@ -129,6 +129,12 @@ export class OrderedSearch {
     this.#pending.push([spec, outcome]);
   }
 
+  /** Call when no more seeds will be chosen. The shape then covers all outcomes. */
+  finalShape(): Shape | undefined {
+    for (const outcome of this.#pending.splice(0)) this.#search.learn(...outcome);
+    return this.#search.shape;
+  }
+
   *jobs(firstSeed: number, count: number): Generator<SeedJob | typeof WAIT> {
     for (let index = 0; index < count; index++) {
       const lag = Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));

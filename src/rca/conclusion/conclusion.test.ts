@@ -132,6 +132,10 @@ describe('the words for a fault', () => {
     ['erased 9 bytes not yet synced', fault('power', 'cut-power', {}, { unsyncedBytesLost: 9 })],
     ['before its response', fault('reset', 'reset-responses', link)],
     ['killed after the grace period', fault('restart', 'terminate', {}, { killedAfterGrace: ['n2'] })],
+    [
+      `reply to n2's "COMMIT" was lost in a connection reset`,
+      fault('step', 'reset-step', { at: 'reply' }, { firstHit: { node: 'n2', step: 'COMMIT', atMs: 500 } }),
+    ],
     ['an upgrade (v1 to v2)', fault('upgrade', 'upgrade', {}, { version: { n2: 'v1 to v2' } })],
     ['Watch events were dropped', fault('watch', 'break-watch', { mode: 'dropped' })],
     ['The fault "flush" was injected on n2', fault('cache', 'flush')],
