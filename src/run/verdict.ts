@@ -251,10 +251,11 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   const effective = own.filter(({ effectCount }) => effectCount > 0);
   if (effective.length === 0 && negligible !== undefined)
     return `had too small an effect (${negligible.evidence.reason})`;
-  const why = own.every(({ evidence }) => typeof evidence.reason === 'string')
-    ? ` (${own[0]!.evidence.reason})`
-    : '';
-  if (effective.length === 0) return `injected faults, but none is proven to have taken effect${why}`;
+  if (effective.length === 0) {
+    const hasReason = own.every(({ evidence }) => typeof evidence.reason === 'string');
+    const why = hasReason ? ` (${own[0]!.evidence.reason})` : '';
+    return `injected faults, but none is proven to have taken effect${why}`;
+  }
   if (isShrunk(run) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;
   return 'injected faults only while no client was active';
 }
