@@ -5,6 +5,8 @@
 
 import { bundleWhole } from './catalog/module.ts';
 import { Catalog } from './catalog.ts';
+import { EnvironmentMask } from './clients/environment-mask.ts';
+import type { ResolvedTarget } from './clients/resolve-target.ts';
 import { mayBeAssertionLine } from './core/assertion.ts';
 import type { Cluster, LogLine } from './core/cluster.ts';
 import type { FileCoverage } from './core/code-coverage.ts';
@@ -36,7 +38,8 @@ import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { usedCapabilities } from './run/capabilities.ts';
-import { type CheckRequest, withClientCheck } from './run/client-check.ts';
+import { notingChangedFiles } from './run/changed-files.ts';
+import { type CheckRequest, rejectOldData, withClientCheck } from './run/client-check.ts';
 import { exitResults, healthResult, protocolResult, standstillResult } from './run/cluster-results.ts';
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
@@ -133,9 +136,17 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   const onPhase = (doing: string): void => request.onPhase?.(doing);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
     startCluster({ scenario, onPhase }, calm, () => {}, userErrors);
-  return withClientCheck({ ...request, catalog, start }, parts, () => {
-    const userErrors = new UserErrors(parts.hasUserCode);
-    return userErrors.watch(() => runAssembled(request, parts, userErrors));
+  const mask = new EnvironmentMask([
+    (parts.target.plugin as Partial<ResolvedTarget>).resolvedFrom,
+    describedClientOf(parts.target.plugin, parts.workload.name)?.description,
+  ]);
+  const checked = (): Promise<RunOutcome> =>
+    withClientCheck({ ...request, catalog, start }, parts, () => {
+      const userErrors = new UserErrors(parts.hasUserCode);
+      return userErrors.watch(() => runAssembled(request, parts, userErrors, mask));
+    });
+  return notingChangedFiles(parts, request.onNote?.bind(request), checked).catch((thrown) => {
+    throw mask.error(thrown);
   });
 }
 
@@ -148,7 +159,12 @@ function testedNemeses(nemeses: Parts['nemeses'], { scenario, plan }: RunRequest
   );
 }
 
-async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserErrors): Promise<RunOutcome> {
+async function runAssembled(
+  request: RunRequest,
+  parts: Parts,
+  userErrors: UserErrors,
+  mask: EnvironmentMask,
+): Promise<RunOutcome> {
   const history = new History();
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
   const logs: LogLine[] = [];
@@ -162,7 +178,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     logLines++;
     activity?.onLog(line);
     if (readsLogs || mayBeAssertionLine(line.text)) logs.push(line);
-    request.recorder?.log(line);
+    request.recorder?.log({ ...line, text: mask.text(line.text) });
   };
   const outages = new OutageLog();
   const onNodeEvent = (event: NodeEvent): void => {
@@ -174,7 +190,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   request.onCluster?.(cluster);
   const shortRecovery =
     scenario.shortRecovery && new ShortRecovery(scenario, () => cluster.trace?.length ?? 0);
-  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors };
+  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors, mask };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
@@ -207,7 +223,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
   const isInvalid = results.some(({ valid }) => valid === false);
   const caveat = isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();
   if (caveat !== undefined) results.push(caveat);
-  const record = { scenario, history, faults, results, evidence };
+  const record = { scenario, history, faults, ...mask.messages({ results, evidence }) };
   const code = cluster.codeCoverage?.() ?? [];
   const nativeFiles = cluster.nativeFiles?.() ?? [];
   const ran = {
@@ -216,7 +232,7 @@ async function runAssembled(request: RunRequest, parts: Parts, userErrors: UserE
     code,
     usedLinks: cluster.usedLinks?.(),
     durationMs,
-    ...(request.recorder && { outages: outages.before(durationMs) }),
+    ...(request.recorder && { outages: mask.messages(outages.before(durationMs)) }),
     ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
     ...(shortRecovery?.endedAtNs !== undefined && { shortRecoveryEndNs: shortRecovery.endedAtNs }),
@@ -237,6 +253,7 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
   try {
     const notReady = await asClient(() => getReady(cluster, parts));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
+    await asClient(() => rejectOldData(cluster, stage.request, parts));
     const abort = await asClient(() => drive(stage));
     const durationMs = cluster.time.nowNs() / 1e6;
     return { durationMs, observed: abort === undefined ? await afterLoad(stage) : [standstillResult(abort)] };
@@ -335,6 +352,7 @@ interface Stage {
   readonly activity: Activity | undefined;
   readonly shortRecovery: ShortRecovery | undefined;
   readonly userErrors: UserErrors;
+  readonly mask: EnvironmentMask;
 }
 
 /** Runs load and faults to their end, then heals. Returns the livelock or hang that ended them early. */
@@ -346,6 +364,7 @@ async function drive({
   activity,
   shortRecovery,
   userErrors,
+  mask,
 }: Stage): Promise<FaultlineError | undefined> {
   const { scenario, plan, recorder } = request;
   const { triggers } = cluster;
@@ -365,11 +384,13 @@ async function drive({
     opTimeoutMs: scenario.opTimeoutS * 1000,
     waitsMs: describedClientOf(parts.target.plugin, parts.workload.name)?.waitsMs,
     record(op) {
-      const index = history.append(op);
+      // A fault that fails may quote the log of a node.
+      const shown = op.process === 'nemesis' && op.type !== 'invoke' ? mask.messages(op) : op;
+      const index = history.append(shown);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
       cluster.observe?.(op);
       op.index = index;
-      recorder?.op(op);
+      recorder?.op(shown === op ? op : { ...shown, index });
       return index;
     },
   });

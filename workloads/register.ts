@@ -72,9 +72,11 @@ interface Known {
 /** An endless series of operations on one key. */
 class KeyOperations implements Generator {
   readonly #known: Known;
+  readonly #hasCas: boolean;
 
-  constructor(known: Known) {
+  constructor(known: Known, hasCas: boolean) {
     this.#known = known;
+    this.#hasCas = hasCas;
   }
 
   op(context: Context): Asked {
@@ -84,9 +86,9 @@ class KeyOperations implements Generator {
     if (kind < 2) return nextOpThen(READ, context, this);
     const [value, known] = this.#value(random);
     // A cas never expects a missing value, because not every system supports that comparison.
-    const isCas = kind === 2 && latest !== null;
+    const isCas = this.#hasCas && kind === 2 && latest !== null;
     const invocation: Invocation = isCas ? { f: 'cas', value: [latest, value] } : { f: 'write', value };
-    return nextOpThen(invocation, context, new KeyOperations(known));
+    return nextOpThen(invocation, context, new KeyOperations(known, this.#hasCas));
   }
 
   #value(random: Random): [number, Known] {
@@ -101,7 +103,7 @@ class KeyOperations implements Generator {
     const latest = valueAfter(op);
     if (latest === null || latest === this.#known.latest) return this;
     const { fresh, recent } = this.#known;
-    return new KeyOperations({ fresh, recent, latest });
+    return new KeyOperations({ fresh, recent, latest }, this.#hasCas);
   }
 }
 
@@ -155,7 +157,8 @@ function threadsPerKey({ concurrency, nodeCount, keyCount }: WorkloadOptions): n
 function generator(options: WorkloadOptions): GeneratorLike {
   const threads = threadsPerKey(options);
   const processes = Math.max(PROCESSES_MIN, 2 * threads);
-  const start = new KeyOperations({ fresh: 1, recent: [], latest: null });
+  const hasCas = !options.omittedFunctions?.includes('cas');
+  const start = new KeyOperations({ fresh: 1, recent: [], latest: null }, hasCas);
   const keys = concurrentKeys({
     threadsPerKey: threads,
     keys: (index) => index,

@@ -277,7 +277,7 @@ class Explainer {
       return `Then ${this.#whose(call)} shows that it was ${needed}, ${replaced}.`;
     });
     return [
-      `${first} the state was not ${needed}, and ${this.#couldSet(setters)} ${period}.`,
+      `${first} the state was not ${needed}, and ${this.#couldSet(setters)} to ${needed} ${period}.`,
       ...unable.map((call) => `${this.#whose(call)} was still pending, but nothing could set what it needs.`),
       ...visits,
       `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began at ${this.#began(this.#witness.last)}.`,
@@ -286,7 +286,7 @@ class Explainer {
   }
 
   #couldSet(setters: readonly Call[]): string {
-    if (setters.length === 0) return 'nothing could set it';
+    if (setters.length === 0) return 'no operation could set it';
     return `only ${abridged(setters.map((setter) => this.#whose(setter)))} could set it`;
   }
 

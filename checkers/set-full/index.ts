@@ -125,7 +125,7 @@ type Stats = ReturnType<typeof metrics> & {
 
 function conclusion(findings: Findings, stats: Stats): CheckResult {
   const { known, stable, stale, neverRead, reads, stableLatencyMs } = stats;
-  const scope = `${counted(known, 'element')}, ${stable} stable`;
+  const scope = `${counted(known, 'element')}, ${stable} visible at the end`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (reads === 0)
     return { ...unknownResult(NAME, 'no read succeeded, so there is nothing to check'), stats };

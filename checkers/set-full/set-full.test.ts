@@ -18,7 +18,7 @@ function op(f: string, value: unknown, fromMs: number, more: Partial<OpSpec> = {
 describe('set-full', () => {
   it('is valid when every element stays present once it is known', () => {
     const result = check([op('add', 1, 0), op('read', [1], 10), op('add', 2, 20), op('read', [1, 2], 30)]);
-    expect(result).toMatchObject({ valid: true, summary: '2 elements, 2 stable' });
+    expect(result).toMatchObject({ valid: true, summary: '2 elements, 2 visible at the end' });
     expect(result.stats).toEqual({
       sets: 1,
       reads: 2,
@@ -41,7 +41,7 @@ describe('set-full', () => {
       op('read', [2], 30),
     ];
     const result = check(specs);
-    expect(result.summary).toBe('2 elements, 1 stable: 1 lost');
+    expect(result.summary).toBe('2 elements, 1 visible at the end: 1 lost');
     expect(result.anomalies).toEqual([
       {
         type: 'lost',
@@ -76,7 +76,7 @@ describe('set-full', () => {
     const result = check(specs);
     expect(result).toMatchObject({
       valid: true,
-      summary: '1 element, 1 stable, 1 of them only after up to 15 ms',
+      summary: '1 element, 1 visible at the end, 1 of them only after up to 15 ms',
       stats: { stable: 1, stale: 1, stableLatencyMs: { p50: 15, max: 15 } },
     });
     const strict = check(specs, { linearizable: true });
@@ -120,12 +120,12 @@ describe('set-full', () => {
     const beside = [op('add', 1, 0, { toMs: 50 }), op('read', [], 10)];
     expect(check(beside)).toMatchObject({
       valid: 'unknown',
-      summary: 'no read shows an element: 1 element, 0 stable',
+      summary: 'no read shows an element: 1 element, 0 visible at the end',
       stats: { neverRead: 1 },
     });
     const shown = [op('add', 2, 0, { process: 9 }), op('read', [2], 10)];
     const more = check([...shown, beside[0]!]);
-    expect(more.summary).toBe('2 elements, 1 stable; 1 more not covered by a later read');
+    expect(more.summary).toBe('2 elements, 1 visible at the end; 1 more not covered by a later read');
     expect(check([...beside, op('read', [1], 60)], { linearizable: true }).valid).toBe(true);
   });
 

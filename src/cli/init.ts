@@ -38,7 +38,7 @@ async function describe(files: readonly string[], terminal: Terminal): Promise<C
     ...(isCreated
       ? [`created  ${file}`, '', summary, `Check its guesses${open.length === 0 ? '' : `, and ${todo}`}.`]
       : [`skipped  ${file} (already exists; remove it to start again)`, '']),
-    'Then run it without faults, which also checks the description against your system:',
+    `${isCreated ? 'Then run' : 'Run'} it without faults, which also checks the description against your system:`,
     `  ${next}`,
     '',
     'When that is VALID, add --nemesis kill,pause. Results go to runs/; add it to .gitignore.',

@@ -1,7 +1,7 @@
 /** The client of one process, from a description. */
 import type { AsyncClient } from '../core/client.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
-import { CHECK_CLIENT } from '../target/described-client.ts';
+import { CHECK_CLIENT, FIND_DATA } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { Link } from './link.ts';
 import type { Session } from './session.ts';
@@ -20,6 +20,10 @@ export class SessionClient implements AsyncClient {
     if (op.f === CHECK_CLIENT) {
       const { checkMapping } = await import('./check/scripts.ts');
       return { type: 'ok', value: await checkMapping(session, this.#link, signal) };
+    }
+    if (op.f === FIND_DATA) {
+      const { findOldData } = await import('./check/old-data.ts');
+      return { type: 'ok', value: await findOldData(session, this.#link, signal) };
     }
     const { completion, exchanges } = await session.pipeline.perform(this.#link, op, { signal });
     if (completion.message === undefined) return completion;

@@ -38,6 +38,9 @@ function factoryOf(
     waitsMs: waitsMsOf(description),
     hasOneKey: CONTRACTS[workload]!.hasFixedKeys === true && !sections.some(namesKey),
     isAtLeastOnce: atLeastOnce,
+    omittedFunctions: Object.keys(CONTRACTS[workload]!.operations).filter(
+      (f) => !sections.some(({ operations }) => operations.has(f)),
+    ),
     checkRequirements: () => checkRequirements(workload, sections),
     open: (options) => new Session({ workload, description, sections, portsOf }, options),
   };

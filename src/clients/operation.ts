@@ -15,6 +15,8 @@ export interface Exchange {
   /** Absent while the request is in flight. */
   response?: Response;
   error?: string;
+  /** The response matched `notFound`, and so stands for the result of a key that was never written. */
+  isNotFound?: true;
 }
 
 export interface OperationOptions {
@@ -114,10 +116,12 @@ export class Operation {
     const is = (name: keyof typeof REJECTIONS | 'ok' | 'expect') =>
       matches(step[name], response, this.#variables);
     if (is('ok')) return { type: 'ok' };
-    if (result !== undefined && result !== 'balances' && is('notFound'))
+    if (result !== undefined && result !== 'balances' && is('notFound')) {
+      this.#options.exchanges.at(-1)!.isNotFound = true;
       return result === 'message'
         ? { type: 'fail', error: 'empty' }
         : { type: 'ok', value: initialResult(result) };
+    }
     for (const [name, error] of Object.entries(REJECTIONS))
       if (is(name as keyof typeof REJECTIONS)) return { type: 'fail', error };
     if (step.expect === undefined ? response.isSuccess : is('expect')) return undefined;

@@ -1,10 +1,21 @@
 /** Keeps the credentials of a description out of messages, and so out of run directories and reports. */
 import { isObject, placeholdersIn } from './template.ts';
 
-const SECRET_NAME = /pass|secret|token|auth|api.?key|credential|cookie|signature/i;
+export const SECRET_NAME = /pass|secret|token|auth|api.?key|credential|cookie|signature/i;
 /** A shorter text would also match numbers and parts of words. */
-const LENGTH_MIN = 4;
-const MASK = '***';
+export const LENGTH_MIN = 4;
+export const MASK = '***';
+
+/** The ways in which a text may spell a secret. */
+export function formsOf(secret: string): string[] {
+  return [
+    secret,
+    encodeURIComponent(secret),
+    new URLSearchParams({ '': secret }).toString().slice(1),
+    JSON.stringify(secret).slice(1, -1),
+    Buffer.from(secret).toString('base64'),
+  ];
+}
 
 export class Secrets {
   /** Longest first, so that no part of a secret is left over. */
@@ -19,14 +30,7 @@ export class Secrets {
 
   add(secret: unknown): void {
     if (typeof secret !== 'string' || secret.length < LENGTH_MIN) return;
-    const forms = [
-      secret,
-      encodeURIComponent(secret),
-      new URLSearchParams({ '': secret }).toString().slice(1),
-      JSON.stringify(secret).slice(1, -1),
-      Buffer.from(secret).toString('base64'),
-    ];
-    this.#known = [...new Set([...this.#known, ...forms])].sort((a, b) => b.length - a.length);
+    this.#known = [...new Set([...this.#known, ...formsOf(secret)])].sort((a, b) => b.length - a.length);
   }
 
   mask(text: string): string {

@@ -35,6 +35,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly backlog?: number;
   /** Counters get amounts up to 5, and no new key replaces them. */
   readonly smallCounters?: boolean;
+  /** The optional functions that the description of the client leaves out. */
+  readonly omittedFunctions?: readonly string[];
   /** Seconds of load with faults. */
   readonly timeLimitS?: number;
   /** Set if the run has no nemesis. */

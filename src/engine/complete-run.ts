@@ -1,7 +1,5 @@
 /** Stores a run that is useful only if it is complete, such as the replay of a known failure. */
-import { existsSync, realpathSync } from 'node:fs';
-import path from 'node:path';
-import { LATEST, linkLatest, removeRun } from '../store/run-directory.ts';
+import { latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import { type Context, quietContext } from './context.ts';
 import { type RecordingRequest, recordedRun } from './recorded-run.ts';
@@ -13,8 +11,7 @@ export async function completeRun(
   context: Context,
 ): Promise<RecordedRun | null> {
   if (signal.aborted) return null;
-  const link = path.join(request.runsDir, LATEST);
-  const latest = existsSync(link) ? realpathSync(link) : null;
+  const latest = latestRun(request.runsDir);
   const { observer } = quietContext(signal, context.observer.note);
   const run = await recordedRun(request, { ...context, observer, signal });
   if (!signal.aborted || run.replayed?.same === true) return run;

@@ -2,6 +2,8 @@
  * Runs a scenario with a run directory: the history is written as it happens, a failure is replayed to prove
  * that it is deterministic, and then the result and the report are added.
  */
+import { statSync } from 'node:fs';
+import path from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -9,7 +11,7 @@ import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import { assemble } from '../run/assemble.ts';
 import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';
-import { FILES } from '../store/run-directory.ts';
+import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
 import { RunWriter } from '../store/run-writer.ts';
 import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';
@@ -53,11 +55,21 @@ export async function recordedRun(request: RecordingRequest, context: Context): 
   const tracker = context.observer.trackRun(scenario, request.position);
   try {
     const startedAt = new Date();
+    const latest = latestRun(runsDir);
     const writer = RunWriter.create({ scenario, runsDir, startedAt });
     const unregister = context.onForcedExit(() => writer.close());
-    return await record(request, { writer, tracker, startedAt }, context).finally(() => {
+    const recorded = record(request, { writer, tracker, startedAt }, context).finally(() => {
       unregister();
       closeQuietly(writer);
+    });
+    return await recorded.catch((thrown) => {
+      const isMisfit = thrown instanceof BadInputError && thrown.code === 'client-misfit';
+      // The message has the whole finding, and a run without operations has nothing to show.
+      if (isMisfit && statSync(path.join(writer.dir, FILES.history), { throwIfNoEntry: false })?.size === 0) {
+        removeRun(writer.dir);
+        if (latest !== null) linkLatest(runsDir, latest);
+      }
+      throw thrown;
     });
   } finally {
     tracker.end();

@@ -22,7 +22,7 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
   const advice =
     scenario.nodes === 1
       ? 'the system has one node, so also test with a --nemesis that does not stop it'
-      : 'also test with fewer nemeses, fewer --nemesis-targets or a longer --nemesis-interval';
+      : `also test with ${scenario.nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
   return [...ofCheckers, ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${advice}`)];
 }
 

@@ -15,6 +15,7 @@ import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { locateProgram } from '../deployments/maelstrom/program.ts';
+import { describedClientOf } from '../target/described-client.ts';
 import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { layoutOf, type NodeLayout } from '../target/server-target.ts';
 import type { Bug } from '../target/target.ts';
@@ -71,7 +72,8 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   if (!available)
     throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
   if (target.plugin.kind === 'maelstrom') locateProgram(target.plugin.maelstrom);
-  const workloadOptions = workloadOptionsOf(scenario);
+  const { omittedFunctions } = describedClientOf(target.plugin, workload.name) ?? {};
+  const workloadOptions = { ...workloadOptionsOf(scenario), ...(omittedFunctions && { omittedFunctions }) };
   return {
     target,
     bug: scenario.bug === null ? null : await catalog.findBug(target, scenario.bug),

@@ -13,6 +13,7 @@ import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   CHECK_CLIENT,
   describedClientOf,
+  FIND_DATA,
   type Misfit,
   misfitMessage,
   setUpNameOf,
@@ -32,6 +33,9 @@ export interface CheckRequest {
   start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
 }
 
+/** Undefined if the system does not start, or ends: the real run then says so, and keeps the logs. */
+type Finding = Misfit | null | undefined;
+
 const ADVICE = 'If it is right, the system fails even then; "check: false" lets the run go on and show how.';
 
 /**
@@ -50,52 +54,108 @@ export async function withClientCheck<Outcome extends { readonly valid: Verdict 
   await described.checkRequirements();
   // A run that repeats or varies another has the description of that one.
   const isRepeated = (plan ?? scenario.file ?? scenario.whatIf) !== undefined;
-  if (isRepeated || described.description.check === false || !isPath(scenario.target)) return run();
+  if (isRepeated || !isPath(scenario.target)) return run();
   const key = JSON.stringify([scenario.target, workload.name, deployment.name]);
+  const outcome = await (described.description.check === false
+    ? run()
+    : checkedRun(request, parts, key, run));
+  // Each simulated start has the same data, so another cluster shows what this run began with.
+  if (outcome.valid === false && deployment.deterministic && !signal?.aborted)
+    await catalog.once(`data ${key}`, async () => reject(parts, await misfitIn(request, parts, FIND_DATA)));
+  return outcome;
+}
+
+/**
+ * Throws `BadInputError` if real nodes that are ready have data. A simulated run is not asked, because the
+ * reads would change its trace.
+ */
+export async function rejectOldData(
+  cluster: Cluster,
+  request: Pick<CheckRequest, 'scenario' | 'signal'>,
+  parts: Parts,
+): Promise<void> {
+  if (parts.deployment.deterministic || !describedClientOf(parts.target.plugin, parts.workload.name)) return;
+  reject(parts, await ask(cluster, request, parts, FIND_DATA));
+}
+
+async function checkedRun<Outcome extends { readonly valid: Verdict }>(
+  request: CheckRequest,
+  parts: Parts,
+  key: string,
+  run: () => Promise<Outcome>,
+): Promise<Outcome> {
+  const { scenario, catalog, signal } = request;
+  const { target, workload, deployment } = parts;
+  const described = describedClientOf(target.plugin, workload.name)!;
   const { record, hasPassed } = await catalog.once(`record ${key}`, async () => {
     const inputs = [described.description, workload.name, deployment.name, scenario.settings];
     const record = new PassRecord(target.file, inputs);
     return { record, hasPassed: record.exists };
   });
   const check = () => catalog.once(`check ${key}`, () => checkClient(request, parts, record));
-  if (!hasPassed) await check().then(() => request.onPhase?.('starting the nodes'));
+  if (!hasPassed) {
+    reject(parts, await check());
+    request.onPhase?.('starting the nodes');
+  }
   const outcome = await run();
-  if (outcome.valid !== true && !signal?.aborted) await check();
+  if (outcome.valid === true || signal?.aborted) return outcome;
+  const misfit = await check();
+  // Data that the run itself has left says nothing against its verdict.
+  if (!misfit?.isOldData) reject(parts, misfit);
   return outcome;
 }
 
-async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<void> {
+async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<Finding> {
   request.onPhase?.('checking the client');
   record.remove();
-  const userErrors = new UserErrors(parts.hasUserCode);
-  const misfit = await userErrors.watch(() => misfitIn(request, parts, userErrors));
-  if (misfit)
-    throw new BadInputError('client-misfit', `${misfitMessage(parts.workload.name, misfit)}\n${ADVICE}`);
+  const misfit = await misfitIn(request, parts, CHECK_CLIENT);
   if (misfit === null) record.write();
+  return misfit;
 }
 
-/** Undefined if the system does not start, or ends: the real run then says so, and keeps the logs. */
-async function misfitIn(
-  { scenario, signal, start }: CheckRequest,
+function reject({ workload }: Parts, misfit: Finding): void {
+  if (!misfit) return;
+  const message = misfitMessage(workload.name, misfit);
+  throw new BadInputError('client-misfit', misfit.isOldData ? message : `${message}\n${ADVICE}`);
+}
+
+function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Finding> {
+  const userErrors = new UserErrors(parts.hasUserCode);
+  return userErrors.watch(() => askOwnCluster(request, parts, userErrors, f));
+}
+
+async function ask(
+  cluster: Cluster,
+  { scenario, signal }: Pick<CheckRequest, 'scenario' | 'signal'>,
+  parts: Parts,
+  f: string,
+): Promise<Finding> {
+  const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
+  let completion: Completion | undefined;
+  client.invoke({ f }, (done) => {
+    completion = done;
+  });
+  const isCutShort = (): boolean =>
+    signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
+  await cluster.time.runUntil(() => completion !== undefined || isCutShort());
+  client.close();
+  if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
+  return isCutShort() ? undefined : (completion!.value as Misfit | null);
+}
+
+async function askOwnCluster(
+  request: CheckRequest,
   parts: Parts,
   userErrors: UserErrors,
-): Promise<Misfit | null | undefined> {
+  f: string,
+): Promise<Finding> {
+  const { scenario, start } = request;
   const { triggers: _triggers, forks: _forks, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     await cluster.ready();
-    const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
-    let completion: Completion | undefined;
-    client.invoke({ f: CHECK_CLIENT }, (done) => {
-      completion = done;
-    });
-    const isCutShort = (): boolean =>
-      signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
-    await cluster.time.runUntil(() => completion !== undefined || isCutShort());
-    client.close();
-    if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
-    return isCutShort() ? undefined : (completion!.value as Misfit | null);
+    return await ask(cluster, request, parts, f);
   } catch (error) {
     const isOfSystem = error instanceof NodeFailure || error instanceof FaultlineError;
     if (!isOfSystem || error instanceof BadInputError) throw error;

@@ -1,5 +1,14 @@
 /** The layout of a run directory, and how to create a unique one. */
-import { existsSync, lstatSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readlinkSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Scenario } from '../core/scenario.ts';
 import { errnoOf, fileError, guarded } from './file-errors.ts';
@@ -58,6 +67,12 @@ export function linkLatest(runsDir: string, dir: string): void {
   } catch {
     rmSync(fresh, { force: true });
   }
+}
+
+/** The run that `latest` points at, or null. */
+export function latestRun(runsDir: string): string | null {
+  const link = join(runsDir, LATEST);
+  return existsSync(link) ? realpathSync(link) : null;
 }
 
 /** Removes a run that this process has created, and the link `latest` if that points at it. */

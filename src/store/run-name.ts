@@ -18,11 +18,11 @@ export function runName(scenario: Pick<Scenario, 'target' | 'workload' | 'seed'>
   return `${parts.join('-')}-seed${scenario.seed}`;
 }
 
-/** A target given by path is named after its file, or after its directory if the file is `index.ts`. */
+/** A target given by path is named after its file, or after the directory of `index.ts` or `target.yaml`. */
 function moduleName(target: string): string {
   const parts = target.split(/[\\/]/).filter((part) => part !== '' && part !== '.' && part !== '..');
   const file = (parts.pop() ?? '').replace(/\.[cm]?[jt]s$/, '');
-  return file === 'index' ? (parts.pop() ?? file) : file;
+  return /^(index|target\.ya?ml)$/.test(file) ? (parts.pop() ?? file) : file;
 }
 
 /** Letters, digits, dots, dashes and underscores; never empty, hidden or long. */

@@ -5,6 +5,8 @@ import type { ServerNode } from './server-target.ts';
 
 /** The function with which a run has a described client check itself. It returns a `Misfit` or null. */
 export const CHECK_CLIENT = 'check-client';
+/** The function with which a described client only reads whether the system has data. It returns the same. */
+export const FIND_DATA = 'find-data';
 
 /** A response that does not fit a description. */
 export interface Misfit {
@@ -13,6 +15,8 @@ export interface Misfit {
   readonly problem: string;
   /** The requests that show the problem, each with its response. */
   readonly exchanges: readonly { readonly request: string; readonly response: string }[];
+  /** The system has data before the first write, so the description may be right. */
+  readonly isOldData?: true;
 }
 
 export interface SessionOptions {
@@ -36,6 +40,8 @@ export interface DescribedClient {
   /** The requests name no key, so the system has only one. */
   readonly hasOneKey: boolean;
   readonly isAtLeastOnce: boolean;
+  /** The optional functions that it leaves out. */
+  readonly omittedFunctions: readonly string[];
   /** Throws `BadInputError` if a library or an environment variable is missing. */
   checkRequirements(): Promise<void>;
   open(options: SessionOptions): ClientSession;
@@ -60,10 +66,21 @@ export function setUpNameOf(workload: string): string {
   return `clients.${workload}.setUp`;
 }
 
-export function misfitMessage(workload: string, { place, problem, exchanges }: Misfit): string {
+const OLD_DATA_ADVICE: readonly string[] = [
+  'The check of the client or an earlier run has probably left it outside the data directories of the nodes,',
+  'as in {dir}, a shared volume or an external database. Make the server keep its data in its working',
+  'directory, or delete the data in "setUp". Or delete it before each run, and set "check: false".',
+];
+
+export function misfitMessage(workload: string, { place, problem, exchanges, isOldData }: Misfit): string {
+  const shown = exchanges.flatMap((each) => [`  request   ${each.request}`, `  response  ${each.response}`]);
+  if (isOldData) {
+    const headline = `the system must start without data, but clients.${workload}.${place} ${problem}`;
+    return [headline, ...shown, ...OLD_DATA_ADVICE].join('\n');
+  }
   return [
     `clients.${workload}.${place} does not fit the system: ${problem}`,
-    ...exchanges.flatMap(({ request, response }) => [`  request   ${request}`, `  response  ${response}`]),
+    ...shown,
     'These requests ran one at a time and without faults, so the mapping is the likely cause.',
   ].join('\n');
 }

@@ -1,7 +1,8 @@
 /** The check of a description blames the mapping for its mistakes, and leaves bugs to the real run. */
+import { readdirSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
 import { sample } from '../tiers.ts';
-import { describedUser, SHORT } from './described-user.ts';
+import { describedUser, SHORT, storedText, TARGET } from './described-user.ts';
 
 const MISTAKES = [
   [
@@ -14,7 +15,7 @@ const MISTAKES = [
     'counter',
     'GET /counters/',
     'GET /counter/',
-    /http\.read .*returned 0 after this "add", but the workload expects 7.*request +GET \/counter\/0/s,
+    /http\.add or http\.read .*returned 0 after this "add", .* expects 7; .* matches "notFound".*request +GET \/counter\/0/s,
   ],
   [
     'counter',
@@ -63,9 +64,9 @@ describe('a mistake in a description', () => {
   it.each([...MISTAKES.slice(0, 3), ...sample(MISTAKES.slice(3), 2)])(
     'of %s, %s as %s, is named',
     async (workload, old, wrong, message) => {
-      const { exitCode, stdout, stderr } = await describedUser([old, wrong]).run(
-        `test target.yaml -w ${workload} ${SHORT}`,
-      );
+      const user = describedUser([old, wrong]);
+      const { exitCode, stdout, stderr } = await user.run(`test target.yaml -w ${workload} ${SHORT}`);
+      expect(readdirSync(`${user.dir}/runs`)).toEqual([]);
       expect(stderr).toMatch(message);
       expect(stderr).toContain('the mapping is the likely cause');
       expect([exitCode, stdout]).toEqual([254, '']);
@@ -115,6 +116,31 @@ describe('a broken system is invalid', () => {
     expect(stdout, stderr).toMatch(message);
     expect(exitCode).toBe(1);
   });
+});
+
+it('gives no verdict on a simulated system that starts with data', async () => {
+  const { exitCode, stderr } = await describedUser().run(
+    `test target.yaml -w register --set bug=old ${SHORT}`,
+  );
+  expect(stderr).toMatch(
+    /must start without data, but clients.register.http.read returned 77 before any write/,
+  );
+  expect(exitCode).toBe(254);
+});
+
+it('sends no cas if the description has none', async () => {
+  const cas = TARGET.slice(TARGET.indexOf('      cas:'), TARGET.indexOf('  set:'));
+  const { valid, counts } = await describedUser([cas, '']).runJson(`test target.yaml -w register ${SHORT}`);
+  expect([valid, counts.fail]).toEqual([true, 0]);
+});
+
+it('stores no credential that a node logs before it exits', async () => {
+  const user = describedUser(['environment: { ', "environment: { KEY: '{env.DB_PASS}', "]);
+  vi.stubEnv('DB_PASS', 'Zq7s3cr3t/Xw+9k');
+  user.write('service.mjs', "console.log('bad directive', process.env.KEY); process.exit(1);");
+  const { stdout, stderr } = await user.run(`test target.yaml ${SHORT}`);
+  expect(stdout).toContain('bad directive ***');
+  expect(stdout + stderr + storedText(user)).not.toContain('Zq7s3cr3t');
 });
 
 describe('the check', () => {

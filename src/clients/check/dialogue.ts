@@ -1,6 +1,7 @@
 /** Sends one operation at a time, and compares each outcome with the one that the workload promises. */
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { Misfit } from '../../target/described-client.ts';
+import { ACCOUNTS, BALANCE } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
 import { isRejected, misfitOf } from '../misfit.ts';
 import { STILL_GROWING } from '../pipeline.ts';
@@ -66,6 +67,7 @@ export class Dialogue {
     for (;;) {
       const { attempt } = await this.#persistently(op);
       const { completion } = attempt;
+      if (this.#write === undefined) this.#rejectData(op, attempt);
       const seen = this.#write && { f: this.#write.f, value: JSON.stringify(completion.value) };
       if (expectation.fits(completion)) {
         this.#proof = seen;
@@ -111,6 +113,25 @@ export class Dialogue {
     throw this.#misfit(op, attempt, rejection, false);
   }
 
+  /** Reads before any write, and ends the check if that shows data or cannot tell. */
+  async readNothing(op: Invocation): Promise<void> {
+    const { attempt } = await this.#persistently(op);
+    this.#rejectData(op, attempt);
+    if (attempt.completion.type !== 'ok') throw new Ended(null);
+  }
+
+  #rejectData(op: Invocation, attempt: Attempt): void {
+    const { completion } = attempt;
+    if (completion.type !== 'ok' || !isData(this.session.mapping.workload, resultOf(op, completion))) return;
+    const problem = `${outcomeText(op, completion)} before any write`;
+    const misfit = misfitOf(this.session, this.#placeOf(nameOf(op)), [attempt], problem);
+    throw new Ended({ ...misfit, isOldData: true });
+  }
+
+  #placeOf(f: string): string {
+    return `${this.session.sectionOf(f)!.protocol}.${f}`;
+  }
+
   /** Repeats the operation while the system is unavailable. */
   async #persistently(
     op: Invocation,
@@ -138,12 +159,16 @@ export class Dialogue {
     const isAnswer = completion.message === undefined;
     const write = isAnswer && showsWrite ? this.#write : undefined;
     const after = write === undefined ? '' : ` after this "${write.f}"`;
+    const subject = write === undefined ? 'it' : `"${f}"`;
     const problem = isAnswer
-      ? `it ${outcomeText(op, completion)}${after}, but the workload expects ${expectation?.expected ?? 'success'}`
+      ? `${subject} ${outcomeText(op, completion)}${after}, but the workload expects ${expectation?.expected ?? 'success'}`
       : completion.message;
-    const hint = expectation?.hint?.(completion) ?? statusHint(attempt);
+    const hint =
+      expectation?.hint?.(completion) ?? (write ? unseenWriteHint(write.f, attempt) : statusHint(attempt));
     const attempts = write === undefined ? [attempt] : [write.attempt, attempt];
-    const place = `${this.session.sectionOf(f)!.protocol}.${f}`;
+    const place = [...(write === undefined ? [] : [write.f]), f]
+      .map((each) => this.#placeOf(each))
+      .join(' or ');
     return new Ended(
       misfitOf(this.session, place, attempts, hint === undefined ? problem : `${problem}; ${hint}`),
     );
@@ -156,10 +181,34 @@ function nameOf({ f, value }: Invocation): string {
   return (value as readonly (readonly unknown[])[])[0]![0] === 'r' ? 'read' : 'append';
 }
 
-function outcomeText(op: Invocation, { type, value, error }: Completion): string {
+function resultOf({ f }: Invocation, { value }: Completion): unknown {
+  return f === 'txn' ? (value as unknown[][])[0]![2] : value;
+}
+
+/** Whether writes of the workload can have caused the result. Any other is a mistake of the mapping. */
+function isData(workload: string, result: unknown): boolean {
+  const items = workload === 'bank' ? Object.values(result ?? {}) : [result].flat(2);
+  if (items.length === 0 || !items.every(Number.isInteger)) return false;
+  if (workload !== 'bank') return workload !== 'counter' || result !== 0;
+  // Old transfers do no harm, unless they broke the rules or `setUp` has created the accounts again.
+  const balances = items as number[];
+  const total = balances.reduce((sum, each) => sum + each, 0);
+  const isUsed =
+    balances.length === ACCOUNTS.length ? new Set(balances).size > 1 : balances.length > ACCOUNTS.length;
+  return isUsed && (total !== ACCOUNTS.length * BALANCE || balances.some((each) => each < 0));
+}
+
+function unseenWriteHint(write: string, { exchanges }: Attempt): string {
+  return exchanges.at(-1)?.isNotFound
+    ? 'its response matches "notFound", so check that condition too'
+    : `if the response to "${write}" is an error, correct the request, and describe a success with "expect"`;
+}
+
+function outcomeText(op: Invocation, completion: Completion): string {
+  const { type, value, error } = completion;
   if (type !== 'ok') return `ended with the error "${error}"`;
   if (value === undefined) return 'succeeded';
-  const text = JSON.stringify(op.f === 'txn' ? (value as unknown[][])[0]![2] : value);
+  const text = JSON.stringify(resultOf(op, completion));
   return `returned ${text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text}`;
 }
 

@@ -9,7 +9,7 @@ import { Dialogue, Ended, type Expectation } from './dialogue.ts';
 /** More elements than fit on the usual first page of a list. */
 const LONG_LIST = 130;
 /** `register` never stops taking new keys. */
-const LATE_KEY = 1000;
+export const LATE_KEY = 1000;
 /** A cache could keep the result of a first read, so that read has a key of its own where possible. */
 const UNWRITTEN_KEY = 1;
 const REPEATS = 'the workload repeats some operations on purpose';
@@ -38,7 +38,9 @@ function initially(expectation: Expectation): Expectation {
     if (completion.message?.endsWith('404'))
       return 'check the path, or add "notFound: 404" if this is the response for a key that was never written';
     const field = /^the response has no field "([^"]+)"(?!; did)/.exec(completion.message ?? '')?.[1];
-    return field && `if it is absent until the first write, add "notFound: { body: { ${field}: null } }"`;
+    if (field === undefined) return undefined;
+    const condition = `"notFound: { body: { ${field}: null } }"`;
+    return `name the right field with "result"; only if "${field}" appears after the first write, add ${condition}`;
   };
   return { ...expectation, hint };
 }

@@ -22,7 +22,11 @@ it.each([
   ],
   [['panic: nil map', 'goroutine 1 [running]:', 'main.main()'], 'panic: nil map (exit code 1)'],
   [['listening', 'FATAL: no space'], 'FATAL: no space (exit code 1)'],
-  [['retry failed', 'listening'], 'exit code 1; last log lines: retry failed'],
+  [['retry failed', 'listening'], 'exit code 1; last log lines: retry failed | listening'],
+  [
+    ['starting', '*** FATAL CONFIG ***', 'reading', 'at line 3', '>>> apendonly', 'Bad directive'],
+    'exit code 1; last log lines: *** FATAL CONFIG *** | at line 3 | >>> apendonly | Bad directive',
+  ],
   [[], 'exit code 1; it logged nothing'],
 ])('explains an exit after %j', (lines, reason) => {
   expect(exitReason('exit code 1', lines)).toBe(reason);

@@ -23,9 +23,10 @@ export function exitReason(status: string, lines: readonly string[]): string {
 
 export function lastLogLines(lines: readonly string[]): string {
   if (lines.length === 0) return 'it logged nothing';
-  const errors = lines.filter((line) => ERROR_LINE.test(line));
-  const shown = (errors.length === 0 ? lines : errors).slice(-SHOWN_LINES);
-  return `last log lines: ${shown.join(' | ').slice(0, SHOWN_CHARS_MAX)}`;
+  // The line that says "error" may be only a heading, so the very last lines are always shown.
+  const errors = lines.flatMap((line, i) => (ERROR_LINE.test(line) ? i : [])).slice(-SHOWN_LINES);
+  const shown = lines.filter((_, i) => errors.includes(i) || i >= lines.length - SHOWN_LINES);
+  return `last log lines: ${shown.map((line) => line.slice(0, SHOWN_CHARS_MAX)).join(' | ')}`;
 }
 
 /** Node prints the source line with a caret under it, the error, its stack, and its own version. */

@@ -68,7 +68,7 @@ export class GapGuard {
     return {
       checker: 'simulator-gaps',
       valid: true,
-      summary: `the simulator ${refused}; ${advice}`,
+      summary: `a note, not a check: the simulator ${refused}; ${advice}`,
       anomalies: [],
     };
   }

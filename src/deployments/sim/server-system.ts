@@ -290,7 +290,9 @@ export class ServerSystem implements SimSystem {
       if (!isNodesFault(error)) throw error;
       const exited = this.#world.exits.map(({ node }) => node);
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
-      throw hint === undefined ? error : new FaultlineError(error.code, `${error.message}; ${hint}`);
+      throw hint === undefined
+        ? error
+        : new FaultlineError(error.code, `${error.message}; if that does not explain it: ${hint}`);
     }
   }
 

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { EnvironmentMask } from './environment-mask.ts';
+
+const masked = (name, value, text = `is ${value}`) =>
+  new EnvironmentMask({ run: `db {env.${name}}` }, { [name]: value }).text(text);
+
+it.each([
+  ['DB_PASS', 'hunter'],
+  ['PW', '123456'],
+  ['LICENCE', 'Zq7s3cr3t/Xw+9k'],
+])('masks %s=%s', (name, value) => {
+  expect(masked(name, value)).toBe('is ***');
+});
+
+it.each([
+  ['DB_PASS', '1'],
+  ['AUTH', 'true'],
+  ['NODE_ENV', 'production'],
+  ['LIMIT', '100000000'],
+  ['PLACE', import.meta.dirname],
+])('keeps %s=%s', (name, value) => {
+  expect(masked(name, value)).toBe(`is ${value}`);
+});
+
+it('masks the password of a URL', () => {
+  expect(masked('DB', 'postgres://app:s3cret@db/app', 'wrong: s3cret')).toBe('wrong: ***');
+});

@@ -1,0 +1,58 @@
+/**
+ * Keeps the values of `{env.NAME}` out of what nodes say. It applies to what leaves a cluster, so it changes
+ * no trace. A log must stay readable, so a value is masked only if it may be a credential.
+ */
+import { existsSync } from 'node:fs';
+import { formsOf, LENGTH_MIN, MASK, SECRET_NAME } from './secrets.ts';
+import { isObject, placeholdersIn } from './template.ts';
+
+const SHORT_SECRET_NAME = /(^|_)(pw|pwd|key|pin|salt)$/i;
+const SWITCH = /^(true|false|none|null)$/i;
+/** Words, numbers, sizes, versions and addresses. */
+const ORDINARY = /^([a-z]{1,15}([-_.][a-z]{1,15})*|[A-Z]{1,15}|v?[\d.:]+[a-zA-Z]{0,3})$/;
+const UNNAMED_LENGTH_MIN = 8;
+const URL_PASSWORD = /:\/\/[^/:@]*:([^/@]+)@/;
+
+function isSecret(name: string, value: string): boolean {
+  if (SWITCH.test(value) || (value.startsWith('/') && existsSync(value.split(':')[0]!))) return false;
+  if (SECRET_NAME.test(name) || SHORT_SECRET_NAME.test(name)) return true;
+  return value.length >= UNNAMED_LENGTH_MIN && !ORDINARY.test(value);
+}
+
+export class EnvironmentMask {
+  /** Longest first, so that no part of a secret is left over. */
+  readonly #forms: readonly string[];
+
+  constructor(descriptions: unknown, environment: NodeJS.ProcessEnv = process.env) {
+    const secrets = placeholdersIn(descriptions).flatMap(({ name }) => {
+      const variable = /^env\.(.*)/.exec(name)?.[1];
+      const value = variable === undefined ? undefined : environment[variable];
+      if (value === undefined || !isSecret(variable!, value)) return [];
+      // A log is masked line by line.
+      return [value, ...value.split(/\r?\n/), URL_PASSWORD.exec(value)?.[1] ?? ''];
+    });
+    const forms = secrets.filter((each) => each.length >= LENGTH_MIN).flatMap(formsOf);
+    this.#forms = [...new Set(forms)].sort((a, b) => b.length - a.length);
+  }
+
+  text(text: string): string {
+    return this.#forms.reduce((masked, form) => masked.replaceAll(form, MASK), text);
+  }
+
+  /** Masks the sentences in plain data. A single word is a name, on which other code depends. */
+  messages<T>(data: T): T {
+    if (this.#forms.length === 0) return data;
+    if (typeof data === 'string') return (data.includes(' ') ? this.text(data) : data) as T;
+    if (Array.isArray(data)) return data.map((each) => this.messages(each)) as T;
+    if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
+    return Object.fromEntries(Object.entries(data).map(([name, each]) => [name, this.messages(each)])) as T;
+  }
+
+  error(thrown: unknown): unknown {
+    if (!(thrown instanceof Error) || this.text(thrown.message) === thrown.message) return thrown;
+    return Object.assign(thrown, {
+      message: this.text(thrown.message),
+      stack: this.text(thrown.stack ?? ''),
+    });
+  }
+}

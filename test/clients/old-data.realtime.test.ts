@@ -1,0 +1,25 @@
+/** A real server that keeps its data outside its data directory. */
+import { expect, it, vi } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const SERVER = `
+import { appendFileSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+const [file, host, port] = process.argv.slice(2);
+createServer(({ method, url }, response) => {
+  if (method === 'PUT') appendFileSync(file, url.slice(1) + ' ');
+  response.end([...new Set(readFileSync(file, 'utf8').split(' '))].join(' '));
+}).listen(Number(port), host);`;
+const TARGET = `
+run: node {dir}/server.mjs {dir}/db.txt {host} {port}
+ports: [18365]
+clients: { set: { http: { add: 'PUT /{value}', read: GET / } } }`;
+
+it('gets no verdict for what the check has left, and its file is named', async ({ onTestFinished }) => {
+  const user = new InProcessUser({ 'target.yaml': TARGET, 'server.mjs': SERVER, 'db.txt': '' });
+  vi.stubEnv('XDG_CACHE_HOME', `${user.dir}/.cache`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
+  expect(stderr).toMatch(/db\.txt changed during the run.*must start without data.*working\s+directory/s);
+  expect(exitCode).toBe(254);
+});
