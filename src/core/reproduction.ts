@@ -57,6 +57,13 @@ export interface Trial {
   readonly provenNs: number;
   /** The witness, as indices among all client and nemesis invocations. */
   readonly witness: readonly number[];
+  /** Set if it failed and has step faults. The indices are like those of `witness`. */
+  readonly stepFaults?: {
+    /** They did not meet their step before the failure. */
+    readonly idle: readonly number[];
+    /** They took effect, but never while an operation of the anomaly was in flight. */
+    readonly unrelated: readonly number[];
+  };
   /** Empty if it could not be run. */
   readonly traceHash: string;
   /** See `Cluster.nativeFiles`. The log of trials omits it. */

@@ -35,6 +35,11 @@ import { cutoffOf, TimeBudget } from './time-budget.ts';
 
 /** A search that has taken this long reports its interim result. */
 const SLOW_SEARCH_MS = 30_000;
+/**
+ * A caller that keeps a share of the budget records the shrunk run in its own process. Like the first trial,
+ * that starts cold, so shrinking leaves a multiple of that trial's time.
+ */
+const RECORDING_RESERVE = { factor: 2.5, shareMax: 0.7 };
 
 export interface ShrinkRequest {
   readonly stored: StoredRun;
@@ -84,14 +89,21 @@ export async function withShrunk<T>(
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);
   const { pairs } = plugins;
   const log = path.join(stored.dir, FILES.trials);
-  const pool = new TrialPool({ jobs, launcher, signal: budget.part(share).signal(), log });
+  const signal = budget.part(share).signal();
+  const pool = new TrialPool({ jobs, launcher, signal, log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
   const session = { pool, budget, tracker };
   const startMs = performance.now();
   try {
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.
     const { provenNs } = earliestProof(original.failure, stored.result!.results, stored.history);
+    const leftMs = budget.leftMs;
     const first = await pool.begin([...truncations(original, provenNs).slice(0, 1), original]);
+    if (share < 1) {
+      const { factor, shareMax } = RECORDING_RESERVE;
+      const reserveMs = Math.min(factor * (leftMs - budget.leftMs), shareMax * budget.leftMs);
+      pool.continueUntil(AbortSignal.any([signal, budget.less(reserveMs).signal()]));
+    }
     const trial = first?.trial ?? null;
     const onSmaller = (best: Reproduction) => tracker.smaller(sizeText(sizeOf(best, pairs)));
     if (first?.trial.fails) onSmaller(first.reproduction);

@@ -5,7 +5,7 @@
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { loadMsOf } from '../core/scenario.ts';
-import { isFault, missingEnds, withoutFaults } from './planned-faults.ts';
+import { isFault, missingEnds, missingStepHeal, withoutFaults } from './planned-faults.ts';
 import { STARTUP_NS, withoutPeriod } from './shorten-pauses.ts';
 
 /** Seconds to keep before and after each operation, the most aggressive first. */
@@ -24,10 +24,11 @@ export function truncations(run: Reproduction, provenNs: number): Reproduction[]
   const { ops, endNs = 0 } = run.plan;
   return AFTER_PROOF_S.map((s) => provenNs + s * 1e9)
     .filter((ns) => ns < Math.max(endNs - IDLE_NS_MIN, ops.at(-1)?.timeNs ?? 0))
-    .map((ns) => ({
-      ...run,
-      plan: { ...run.plan, ops: ops.filter(({ timeNs }) => timeNs <= ns), endNs: ns },
-    }));
+    .map((ns) => {
+      const kept = ops.filter(({ timeNs }) => timeNs <= ns);
+      // Only their heal records which step faults have taken effect.
+      return { ...run, plan: { ...run.plan, ops: [...kept, ...missingStepHeal(kept, ns)], endNs: ns } };
+    });
 }
 
 export function* focusedOnWitness(

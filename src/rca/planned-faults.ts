@@ -4,6 +4,7 @@
  */
 import { NEMESIS_THREAD } from '../core/context.ts';
 import type { FaultPair } from '../core/faults/nemesis.ts';
+import { isStepFault, STEP_HEAL } from '../core/faults/protocol-step.ts';
 import type { PlanOp } from '../core/plan.ts';
 
 export function isFault(op: PlanOp, pairs: readonly FaultPair[]): boolean {
@@ -41,10 +42,20 @@ export function missingEnds(ops: readonly PlanOp[], pairs: readonly FaultPair[],
     if (isFault(op, pairs)) open.set(op, new Set(nodesOf(op)));
     else if (op.thread === NEMESIS_THREAD) endsAny(op, open, pairs);
   }
-  return [...open].map(([{ f }, nodes]) => {
-    const { end } = pairs.find(({ begin }) => begin === f)!;
-    return { thread: NEMESIS_THREAD, timeNs, f: end, value: { nodes: [...nodes] } };
-  });
+  const ends = [...open]
+    .filter(([fault]) => !isStepFault(fault))
+    .map(([{ f }, nodes]) => {
+      const { end } = pairs.find(({ begin }) => begin === f)!;
+      return { thread: NEMESIS_THREAD, timeNs, f: end, value: { nodes: [...nodes] } };
+    });
+  return [...ends, ...missingStepHeal(ops, timeNs)];
+}
+
+/** The one operation that ends the last round of step faults, if the round is still open. */
+export function missingStepHeal(ops: readonly PlanOp[], timeNs: number): PlanOp[] {
+  const last = ops.findLast((op) => op.thread === NEMESIS_THREAD && (isStepFault(op) || op.f === STEP_HEAL));
+  if (last === undefined || last.f === STEP_HEAL) return [];
+  return [{ thread: NEMESIS_THREAD, timeNs, f: STEP_HEAL, value: { nodes: [] } }];
 }
 
 /** Whether it heals an active fault. Removes the nodes that it names from that fault. */

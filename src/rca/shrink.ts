@@ -132,6 +132,7 @@ class Shrinker {
   /** Removes time, faults and the operations that are unrelated to the witness, in few replays. */
   async coarsePass(): Promise<void> {
     await this.#truncate();
+    await this.#dropStepFaults();
     if (this.#input.areReplaysSlow === true) await this.#keepKeysOfWitness();
     if (this.#input.areReplaysSlow === true || this.best.plan.ops.length > HEAVY_OPS)
       await this.#adopt([onlyWitness(this.best, this.trial)]);
@@ -289,7 +290,17 @@ class Shrinker {
     await this.#adopt(sharingWithWitness(this.best, this.trial, 'key'));
   }
 
+  /** A run has dozens of step faults, and its trial says which of them are unlikely to matter. */
+  async #dropStepFaults(): Promise<void> {
+    for (const kind of ['idle', 'unrelated'] as const) {
+      const gone = new Set(this.trial.stepFaults?.[kind].map((index) => this.best.plan.ops[index]!));
+      if (gone.size > 0)
+        await this.#adopt([this.#changed((ops) => withoutFaults(ops, gone, this.#input.pairs))], 1);
+    }
+  }
+
   async #minimizeFaults(): Promise<void> {
+    await this.#dropStepFaults();
     const heals = unpairedHeals(this.best.plan.ops, this.#input.pairs);
     await this.#minimize(heals, keepingAmong(heals));
     const faults = this.#faults();

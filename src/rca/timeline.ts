@@ -4,12 +4,16 @@
  */
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
+import { isStepFault } from '../core/faults/protocol-step.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
+import { stepHitText } from './conclusion/wording/step-faults.ts';
 import { invocationText, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 import { eventText, valueText } from './plain-text.ts';
+import { notableHits, tracedHits } from './steps/step-hits.ts';
 
 export interface RecordedEvents {
   readonly history: History;
@@ -35,8 +39,12 @@ export function periodOf(history: History, { ops, atNs }: Anomaly): { fromMs: nu
 
 /** In time order. */
 export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: ComparedLogs): DiagramRow[] {
-  const { history, logs, faults } = run;
+  const { history, logs } = run;
   const { fromMs, untilMs } = periodOf(history, anomaly);
+  const ops = citedOperations(history, anomaly);
+  // A step fault is shown where it took effect. That is known only if it was healed.
+  const faults = run.faults.filter((each) => !isStepFault(each) || each.untilMs === null);
+  const hits = notableHits(tracedHits(history, run.faults), history, ops, untilMs);
   const near = faults.filter(
     (each) => each.atMs <= untilMs && (each.untilMs ?? untilMs) >= fromMs - BEFORE_MS,
   );
@@ -46,7 +54,8 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
     timeNs / 1e6 <= untilMs &&
     (others.passing.length > 0 || timeNs / 1e6 >= fromMs - BEFORE_MS);
   const rows = [
-    ...anomaly.ops.flatMap((invocation) => operationRows(history, invocation)),
+    ...ops.flatMap((invocation) => operationRows(history, invocation)),
+    ...[...hits].map((each) => row('fault', each.hit.atMs, [each.hit.node], stepHitText(each))),
     ...(others.passing.length > 0 ? faults.filter(({ atMs }) => atMs <= untilMs) : near).flatMap(faultRows),
     ...logRows(
       distinctiveLines(

@@ -1,10 +1,12 @@
 /** Runs a reproduction, and reports whether it fails in the same way. */
 import type { Catalog } from '../catalog.ts';
 import { FaultlineError } from '../core/errors.ts';
+import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Failure, Reproduction, Trial } from '../core/reproduction.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { run } from '../run.ts';
+import { stepFaultsField } from './trial-step-faults.ts';
 
 const NOT_RUN: Trial = { fails: false, provenNs: 0, witness: [], traceHash: '' };
 
@@ -21,14 +23,14 @@ export async function tryOut(reproduction: Reproduction, catalog: Catalog): Prom
 async function trialOf({ scenario, plan, failure }: Reproduction, catalog: Catalog): Promise<Trial> {
   const workload = await catalog.workload(scenario);
   if (workload.isFair?.(plan.ops, scenario.nodes, scenario.recoveryS) === false) return NOT_RUN;
-  const { results, history, trace, nativeFiles } = await run({
+  const { results, history, faults, trace, nativeFiles } = await run({
     scenario,
     plan,
     catalog,
     soughtChecker: failure.checker,
   });
   const ran = { traceHash: trace!.hash, ...(nativeFiles && { nativeFiles }) };
-  return { ...earliestProof(failure, results, history), ...ran };
+  return { ...earliestProof(failure, results, history, faults), ...ran };
 }
 
 /** Describes the anomaly of this kind that is proven first, which needs the least of the run. */
@@ -36,7 +38,8 @@ export function earliestProof(
   failure: Failure,
   results: readonly CheckResult[],
   history: History,
-): Pick<Trial, 'fails' | 'provenNs' | 'witness'> {
+  faults: readonly FaultRecord[] = [],
+): Pick<Trial, 'fails' | 'provenNs' | 'witness' | 'stepFaults'> {
   const anomaly = anomaliesLike(failure, results).toSorted(
     (a, b) => provenNs(history, a) - provenNs(history, b),
   )[0];
@@ -45,6 +48,7 @@ export function earliestProof(
     fails: true,
     provenNs: provenNs(history, anomaly),
     witness: planIndicesOf(history, anomaly),
+    ...stepFaultsField(history, faults, anomaly, provenNs(history, anomaly)),
   };
 }
 

@@ -1,8 +1,10 @@
 /** Step faults and the brief pace, as a user runs them. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 import { run } from './connections.ts';
 
 const SERVICE = fileURLToPath(new URL('../fixtures/retrying-service/target.mjs', import.meta.url));
@@ -61,6 +63,98 @@ it('shrinks to one step fault, which the conclusion names', async () => {
   expect(user.read('runs/latest/report.html')).toMatch(
     /reply to front-\d&#x27;s .*POST .* was lost in a connection reset/,
   );
+});
+
+describe('the explanation of a run with many step faults', () => {
+  const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
+  const { conclusionOf } = load('./rca/conclusion/conclusion.js');
+  const { truncations } = load('./rca/focus-on-witness.js');
+  const { shrink } = load('./rca/shrink.js');
+  const { timelineOf } = load('./rca/timeline.js');
+  const { tryOut } = load('./run/trial.js');
+  const { runStepLines } = load('./text/explain/steps.js');
+  const catalog = new Catalog();
+  const nodes = ['store-1', 'front-1', 'front-2'];
+  const op = (s, f, value = null) => ({ thread: 0, timeNs: s * 1e9, f, key: 0, value });
+  const arm = (s, f, step, more) => ({
+    ...{ thread: -1, timeNs: s * 1e9, f },
+    value: { nodes: ['front-1', 'front-2'], step, at: 'reply', ...more },
+  });
+  const ops = [
+    arm(0.5, 'hold-step', 'GET /counters', { durationMs: 5 }),
+    { ...op(0.51, 'read'), key: 1 },
+    ...[0.6, 0.61, 0.62].map((s) => arm(s, 'reset-step', 'COMMIT')),
+    arm(0.63, 'hold-step', 'POST', { at: 'request', durationMs: 5, times: 2 }),
+    arm(0.64, 'reset-step', 'POST'),
+    op(0.7, 'add', 3),
+    op(1.2, 'read'),
+    { thread: -1, timeNs: 2e9, f: 'stop-steps', value: { nodes: [] } },
+  ];
+  let reproduction: object;
+  let input: Parameters<typeof expectTrueConclusion>[1];
+
+  beforeAll(async () => {
+    const given = { target: SERVICE, on: 'sim', nemeses: ['step'], concurrency: 1, seed: 1 };
+    const scenario = await resolveScenario({ ...given, settings: { retries: 'true' } }, catalog);
+    const failure = { checker: 'counter', type: 'read-too-high' };
+    // The cut removes the heal, which alone records the hits.
+    [reproduction] = truncations({ scenario, plan: { version: 1, ops, endNs: 2e9 }, failure }, 1.5e9);
+    const replay = await observe(reproduction, catalog, { hasActions: true });
+    input = { ...replay, logs: replay.lines, nodes };
+  });
+
+  it('shows each hit in plain words, marks those of the witness, and omits armings and heals', () => {
+    const rows = runStepLines(stepsOfReplay(input, nodes)).filter((line) => /FAULT|HEAL/.test(line));
+    expect(rows.map((line) => line.replace(/ +[\d.]+ s +FAULT +/, ' '))).toEqual([
+      ` hold-step front-1 (the reply to front-1's "GET /counters/*" was delayed by 5 ms)`,
+      `! hold-step front-1 (a client's "POST /counters/*/*" to front-1 was delayed by 5 ms)`,
+      `! hold-step front-1 (front-1's "POST /counters/*/*" was delayed by 5 ms)`,
+      `! reset-step front-1 (the reply to front-1's "POST /counters/*/*" was lost in a connection reset)`,
+    ]);
+  });
+
+  it('shows the hits in the timeline of a run that was not replayed', () => {
+    const rows = timelineOf(input, input.anomaly, { failing: [], passing: [] });
+    const texts = rows.filter(({ kind }) => kind === 'fault').map(({ text }) => text);
+    expect(texts).toContain(`the reply to front-1's "POST /counters/*/*" was lost in a connection reset`);
+    expect(texts.filter((text) => !/was (lost|delayed)/.test(text))).toEqual([]);
+  });
+
+  it.each([
+    ['with a mechanism', 'read-too-high'],
+    ['without one', 'an-error'],
+  ])("names the fault that hit the witness's request as unconfirmed, %s", (_, type) => {
+    const given = { ...input, anomaly: { ...input.anomaly, type } };
+    const sentences = conclusionOf(given);
+    expect(sentences.join(' ')).toMatch(
+      /reply to front-1's "POST [^"]*" for "add 3" on key 0 was lost in a connection reset/,
+    );
+    expect(sentences.join(' ')).toMatch(/connection reset at \S+ s \((not confirmed|also unconfirmed)/);
+    expectTrueConclusion(sentences, given);
+    for (const [truth, lie] of [
+      ['for "add 3"', 'for "read"'],
+      ["he reply to front-1's", "he reply to front-2's"],
+      [/reset at \S+ s/g, 'reset at 0.640 s'],
+    ]) {
+      const lies = sentences.map((each) => each.replaceAll(truth, lie));
+      expect(() => expectTrueConclusion(lies, given), lie).toThrow(/is false/);
+    }
+  });
+
+  it('drops the idle faults in one trial, and the unrelated ones in the next', async () => {
+    const counts: number[] = [];
+    const pairs = ['hold-step', 'reset-step'].map((begin) => ({ begin, end: 'stop-steps' }));
+    const firstFailing = async ([candidate]) => {
+      const count = candidate?.plan.ops.filter(({ f }) => f.endsWith('-step')).length;
+      if (candidate === undefined || counts.length === 3 || counts.includes(count)) return null;
+      counts.push(count);
+      const trial = await tryOut(candidate, catalog);
+      return trial.fails ? { reproduction: candidate, trial, index: 0 } : null;
+    };
+    const { trial } = await shrink({ reproduction, pairs, simplifiers: [], trials: { firstFailing } });
+    expect(counts).toEqual([6, 3, 2]);
+    expect(trial.stepFaults).toEqual({ idle: [], unrelated: [] });
+  });
 });
 
 it('the brief pace keeps a service without replicas up for two thirds of the run', async () => {

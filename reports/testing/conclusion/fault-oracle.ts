@@ -1,9 +1,8 @@
 /** Checks a clause about a fault against the fault's record, and against the operation that injected it. */
 import { CLIENTS, type FaultRecord } from '../../../src/index.ts';
 import type { ConclusionInput } from '../../../src/rca/conclusion/conclusion.ts';
-
-export const DURATION = String.raw`[\d.]+ (?:ms|s|min|h)\b`;
-const MS_PER_UNIT: Readonly<Record<string, number>> = { ms: 1, s: 1e3, min: 6e4, h: 36e5 };
+import { DURATION, isDuration } from './durations.ts';
+import { hitsDescribedBy, stepHitsOf } from './step-fault-oracle.ts';
 
 /** The words that only a fault of this nemesis may be described with. */
 const WORDS: Readonly<Record<string, RegExp>> = {
@@ -29,16 +28,9 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   power: /lost power/,
   reset: /were reset/,
   restart: /shut down/,
-  step: /connection reset|was delayed|a pause of|was killed/,
   upgrade: /upgrade|rollback/,
   watch: /watch events/,
 };
-
-/** Whether `2.5 s` is this duration, to the precision that such a text has. */
-export function isDuration(text: string, ms: number): boolean {
-  const [amount, unit] = text.split(' ') as [string, string];
-  return Math.abs(Number(amount) - ms / MS_PER_UNIT[unit]!) <= (unit === 'ms' ? 0.501 : 0.0501);
-}
 
 function nodesIn(text: string, nodes: readonly string[]): readonly string[] {
   if (/all \w+ nodes/.test(text)) return nodes;
@@ -64,11 +56,9 @@ function hasLinks(clause: string, links: readonly string[][], nodes: readonly st
   return count === links.length && pairs.every(([from, to]) => has(from, to) && isBackTrue(has(to, from)));
 }
 
-export function describesFault(
-  clause: string,
-  fault: FaultRecord,
-  { history, nodes, logs }: ConclusionInput,
-): boolean {
+export function describesFault(clause: string, fault: FaultRecord, run: ConclusionInput): boolean {
+  if (stepHitsOf(fault).length > 0) return hitsDescribedBy(clause, fault, run).length > 0;
+  const { history, nodes, logs } = run;
   const { nemesis, f, evidence, atMs, untilMs, effectCount } = fault;
   const injections = [...history].filter(
     (op) => op.type === 'invoke' && op.f === f && op.timeNs / 1e6 === atMs,

@@ -7,8 +7,10 @@ import type { Anomaly } from '../../../src/index.ts';
 import type { ConclusionInput } from '../../../src/rca/conclusion/conclusion.ts';
 import { isTime, type PlainOp, PlainOps } from '../plain-ops.ts';
 import { expectGrammatical } from '../sentence-oracle.ts';
-import { DURATION, describesFault, isDuration } from './fault-oracle.ts';
+import { DURATION, isDuration } from './durations.ts';
+import { describesFault } from './fault-oracle.ts';
 import { expectTrueMechanism } from './mechanism/true-mechanism.ts';
+import { hitsDescribedBy, stepHitsOf } from './step-fault-oracle.ts';
 
 interface Run extends ConclusionInput {
   readonly witness: readonly PlainOp[];
@@ -135,7 +137,9 @@ const RULES: readonly Rule[] = [
       ...violationsMs(clause!, run),
       ...earlierFaults(run)
         .filter((fault) => describesFault(clause!, fault, run))
-        .flatMap(({ atMs, untilMs, evidence, nodes }) => {
+        .flatMap((fault) => {
+          const { atMs, untilMs, evidence, nodes } = fault;
+          if (evidence.firstHit) return hitsDescribedBy(clause!, fault, run).map((hit) => hit.atMs);
           if (evidence.crashed === undefined) return atMs;
           const crashes = (run.events ?? []).filter(
             ({ kind, node }) => kind === 'killed' && nodes.includes(node),
@@ -173,8 +177,11 @@ function failureMs({ anomaly, witness }: Run): number {
 
 function earlierFaults(run: Run): Run['faults'] {
   return run.faults.filter(
-    ({ atMs, effectCount, untilMs }) =>
-      atMs <= failureMs(run) && (run.isMinimal || effectCount > 0 || untilMs === null),
+    (fault) =>
+      fault.atMs <= failureMs(run) &&
+      (run.isMinimal ||
+        ((fault.effectCount > 0 || fault.untilMs === null) &&
+          (stepHitsOf(fault)[0]?.atMs ?? 0) <= failureMs(run))),
   );
 }
 
@@ -226,7 +233,7 @@ function hasTrueNote(noted: string, clause: string, clauseMs: number, run: Run):
     (fault) =>
       isAboutFault &&
       describesFault(clause, fault, run) &&
-      (fault.evidence.crashed || fault.atMs === clauseMs),
+      (fault.evidence.crashed || [fault, ...stepHitsOf(fault)].some(({ atMs }) => atMs === clauseMs)),
   );
   const isConfirmed = (fault: Run['faults'][number]): boolean | undefined =>
     run.isMinimal ||

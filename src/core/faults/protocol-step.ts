@@ -46,8 +46,23 @@ export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
 
 /** The record of a step fault has the time at which it was armed. This is when it first took effect. */
 export function firstHitOf({ evidence }: Pick<FaultRecord, 'evidence'>): StepHit | undefined {
-  const hit = (evidence?.firstHit ?? {}) as Partial<StepHit>;
-  const isWhole =
-    typeof hit.atMs === 'number' && typeof hit.step === 'string' && typeof hit.node === 'string';
-  return isWhole ? (hit as StepHit) : undefined;
+  return isHit(evidence?.firstHit) ? evidence.firstHit : undefined;
+}
+
+/** Every request or reply that a step fault has affected, in time order. Only its heal records them. */
+export function hitsOf({ evidence }: Pick<FaultRecord, 'evidence'>): StepHit[] {
+  return [evidence?.firstHit, evidence?.laterHits].flat().filter(isHit);
+}
+
+function isHit(value: unknown): value is StepHit {
+  const hit = (value ?? {}) as Partial<StepHit>;
+  return typeof hit.atMs === 'number' && typeof hit.step === 'string' && typeof hit.node === 'string';
+}
+
+/** The operation that ends all step faults. */
+export const STEP_HEAL = 'stop-steps';
+
+/** Whether a nemesis operation with this function arms a step fault. */
+export function isStepFault({ f }: { readonly f: string }): boolean {
+  return /^(reset|hold|pause|kill)-step$/.test(f);
 }

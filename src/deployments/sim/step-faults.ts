@@ -110,9 +110,10 @@ function isWaitingFor({ fault, hits }: Armed, { step, at }: StepEvent): boolean 
 }
 
 function effectOf({ fault: { action }, hits }: Armed): Effect {
-  const [first] = hits;
+  const [first, ...laterHits] = hits;
   if (first === undefined) return { count: 0, evidence: { reason: 'no request matched in time' } };
   const isOfNodes = action === 'pause' || action === 'kill';
   const evidence = { [EVIDENCE_OF[action]]: isOfNodes ? hits.map(({ node }) => node) : hits.length };
-  return { count: hits.length, evidence: { ...evidence, firstHit: first } };
+  const later = laterHits.length > 0 && { laterHits };
+  return { count: hits.length, evidence: { ...evidence, firstHit: first, ...later } };
 }

@@ -8,6 +8,7 @@ import type { ProgramAction } from '../../core/program-action.ts';
 import type { Reproduction } from '../../core/reproduction.ts';
 import type { SentMessage } from '../../core/sent-message.ts';
 import { STATE_INVARIANTS } from '../../core/state-invariant.ts';
+import { citedOperations } from '../../core/verdict/cited-operations.ts';
 import { type Anomaly, mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { changed } from '../../rca/change.ts';
 import { evidenceOf } from '../../rca/conclusion/mechanisms/mechanism.ts';
@@ -100,7 +101,9 @@ export function stepsOfReplay(
 ): RunSteps {
   const { anomaly } = replay;
   const evidence = anomaly && evidenceOf({ ...replay, nodes, anomaly });
-  return stepsOf({ ...replay, nodes, decisive, evidence, untilNs: endNsOf(replay), locate: sourceLocator() });
+  const witness = anomaly === undefined ? [] : citedOperations(replay.history, anomaly);
+  const untilNs = endNsOf(replay);
+  return stepsOf({ ...replay, witness, nodes, decisive, evidence, untilNs, locate: sourceLocator() });
 }
 
 /** The end of the witness. An anomaly without one, such as an outage, may go on after its time. */

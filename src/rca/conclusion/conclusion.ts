@@ -10,7 +10,7 @@ import { type ConclusionInput, fieldsOf, namesIn } from './facts.ts';
 import { mechanismOf } from './mechanisms/mechanism.ts';
 import { storyOf } from './story.ts';
 import { outcomeSentence } from './wording/outcome.ts';
-import { leadingSentences } from './wording/sentences.ts';
+import { leadingSentences, withOwnHit } from './wording/sentences.ts';
 
 export type { ConclusionInput };
 
@@ -19,7 +19,7 @@ export function conclusionOf(given: ConclusionInput): readonly string[] {
   const story = storyOf(input);
   const mechanism = mechanismOf(input);
   return [
-    ...(mechanism ?? leadingSentences(story, input)),
+    ...(mechanism === null ? leadingSentences(story, input) : withOwnHit(mechanism, story, input)),
     outcomeSentence(story, input, mechanism !== null),
   ];
 }

@@ -10,6 +10,7 @@ import type { Violation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly, CheckResult } from '../../core/verdict/verdict.ts';
 import type { RunSteps, Step } from '../../views/steps.ts';
 import type { Explanation } from '../explain.ts';
+import type { TracedHit } from '../steps/step-hits.ts';
 
 export interface ConclusionInput {
   readonly history: History;
@@ -53,6 +54,8 @@ export interface FaultFact extends Dated<'fault'> {
   readonly lastedMs?: number | undefined;
   /** The fault happened at an unknown time up to `atMs`. */
   readonly isTimeBound?: boolean;
+  /** Set if a step fault hit a request that an operation of the anomaly had caused. */
+  readonly ownHit?: TracedHit & { readonly operationText: string };
 }
 
 /** More faults than a sentence can list, or faults of which none stands out. */

@@ -15,6 +15,7 @@ import {
 } from './facts.ts';
 import { injectedValue } from './injected-value.ts';
 import type { Leadership } from './leadership.ts';
+import { ownHitFacts } from './own-hits.ts';
 import { endMsOf, IN_FLIGHT_MS, type Scope, scopeOf } from './scope.ts';
 
 /** More faults than this are counted by kind. */
@@ -55,7 +56,9 @@ export function faultFacts(
   if (injected.length === 0)
     return { facts: [{ kind: 'no-fault', atMs: 0, isWholeRun: faults.length === 0 }], candidates: [] };
   // Many faults count their effects only when they are healed.
-  const records = injected.filter((each) => isMinimal || each.effectCount > 0 || each.untilMs === null);
+  const hasActed = (record: FaultRecord): boolean =>
+    (record.effectCount > 0 || record.untilMs === null) && (firstHitOf(record)?.atMs ?? 0) <= scope.untilMs;
+  const records = injected.filter((each) => isMinimal || hasActed(each));
   if (records.length === 0) return { facts: [], candidates: [] };
   const all = records.map((record) => factOf(record, input, scope));
   const withLeaders = (named: readonly FaultFact[]): FaultFact[] =>
@@ -65,7 +68,8 @@ export function faultFacts(
   if (confirmed.length > 0 && confirmed.length <= NAMED_MAX)
     return { facts: withLeaders(confirmed), candidates: [] };
   const summary = { kind: 'faults', atMs: records[0]!.atMs, records, areNecessary: isMinimal } as const;
-  const named = outstanding(all, input, scope, clues);
+  const own = ownHitFacts(all, input, scope).slice(0, NEAR_MAX);
+  const named = own.length > 0 ? own : outstanding(all, input, scope, clues);
   // Every fault of a minimal run is necessary, so naming the last ones blames no innocent fault.
   if (isMinimal)
     return {

@@ -18,6 +18,8 @@ import { messageSteps } from './message-steps.ts';
 import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
 import { withRepeatsFolded } from './repeats.ts';
+import { hitSteps, withArmingsAsRoutine } from './step-fault-steps.ts';
+import { notableHits, tracedHits } from './step-hits.ts';
 import { withOthersFolded, withWitnessMarked } from './witness-steps.ts';
 
 export interface StepsInput {
@@ -66,7 +68,7 @@ export function stepsOf(input: StepsInput): RunSteps {
   const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
   const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
   const others = withRealStarts(
-    inOrder([...operations.steps(), ...files.steps, ...actions.flatMap(processSteps)]),
+    inOrder([...withArmingsAsRoutine(operations.steps()), ...files.steps, ...actions.flatMap(processSteps)]),
   );
   const relevant = relevantMessages(messages, witness, evidence, input.untilNs);
   const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));
@@ -75,7 +77,9 @@ export function stepsOf(input: StepsInput): RunSteps {
   );
   const ready = native.size === 0 ? -1 : actions.findIndex(({ kind }) => kind === 'ready');
   const isRoutine = routineTest({ ...input, nodes }, orders[0] ?? actions.length, ready);
-  const drafts = inOrder([...others, ...sent]).map((step): Draft => {
+  const hits = tracedHits(history, input.faults, messages);
+  const notable = notableHits(hits, history, [...witness], (input.untilNs ?? Infinity) / 1e6);
+  const drafts = inOrder([...others, ...sent, ...hitSteps(hits, notable, actions)]).map((step): Draft => {
     const { operation } = step;
     const named = (lane: string) =>
       lane === 'client' && operation !== undefined ? processLane(history.processAt(operation)) : lane;

@@ -1,6 +1,7 @@
 /** The phrases that name faults, and the rule that a fully shrunk run names all of its faults. */
 import type { FaultRecord } from '../../../../src/index.ts';
 import { isTime } from '../../plain-ops.ts';
+import { hitsDescribedBy, stepHitsOf } from '../step-fault-oracle.ts';
 import type { PlainRun } from './plain-run.ts';
 import { isAt, type Rule, rule } from './reading.ts';
 
@@ -13,6 +14,12 @@ const NEMESES: Readonly<Record<string, string>> = {
   'packet loss': 'drop',
   'full disk': 'disk-full',
   'disk error': 'disk-error',
+};
+const STEP_FAULTS: Readonly<Record<string, string>> = {
+  'connection reset': 'reset-step',
+  delay: 'hold-step',
+  pause: 'pause-step',
+  kill: 'kill-step',
 };
 /** The only effects that a packet fault of each name may have. */
 const PACKET_EFFECTS: Readonly<Record<string, RegExp>> = {
@@ -48,6 +55,12 @@ function crashesOf({ nodes, atMs, untilMs }: FaultRecord, run: PlainRun): { node
 
 /** `text` is such as `the pause of db at 0.500 s`. */
 function describes(text: string, fault: FaultRecord, run: PlainRun): boolean {
+  const [hit] = stepHitsOf(fault);
+  if (hit !== undefined) {
+    const [, kind, node, step, at] = /^the (.+?) at (\S+)'s "(.*?)…?" at (\S+ s)$/.exec(text) ?? [];
+    const isSame = STEP_FAULTS[kind!] === fault.f && node === hit.node && hit.step.startsWith(step!);
+    return isSame && isTime(at!, hit.atMs / 1000);
+  }
   const [, name, victims, time] = /^the (.+?) (?:of|on) (.+?) at (\d+\.\d{3} s)$/.exec(text) ?? [];
   if (name === undefined) return false;
   if (name === 'crash')
@@ -67,7 +80,8 @@ export function omittedFault(text: string, run: PlainRun): FaultRecord | undefin
   const isDated = (fault: FaultRecord): boolean =>
     times.some(
       (time) =>
-        isTime(time, fault.atMs / 1000) || crashesOf(fault, run).some(({ at }) => isAt(time, at, run)),
+        isTime(time, (stepHitsOf(fault)[0] ?? fault).atMs / 1000) ||
+        crashesOf(fault, run).some(({ at }) => isAt(time, at, run)),
     );
   return faults.find(
     (fault) => faults.some((other) => other !== fault && other.nemesis === fault.nemesis) && !isDated(fault),
@@ -90,6 +104,13 @@ export const FAULT_RULES: readonly Rule[] = [
           (fault.untilMs ?? Infinity) >= fromMs,
       );
     },
+  ),
+  rule(
+    'among the step faults, (.+? at (\\d+\\.\\d{3} s).*) \\(not confirmed as the cause\\)(?=\\.$)',
+    ([clause, time], _, { record }) =>
+      record.faults.some((fault) =>
+        hitsDescribedBy(clause!, fault, record).some(({ atMs }) => isTime(time!, atMs / 1000)),
+      ),
   ),
   rule('the failure needs (?:all (\\d+) faults of this run|(the .+ s))(?=\\.$)', ([count, list], _, run) => {
     const { faults, isMinimal = false } = run.record;

@@ -52,13 +52,13 @@ export class Recording {
   readonly crashes: readonly Crash[];
   /** Includes the writes of native programs, which are not among the calls. */
   readonly fileWrites: readonly FileWrite[];
-  readonly #history: History;
+  readonly history: History;
   readonly #requestsByIndex: ReadonlyMap<number | undefined, Request>;
 
   constructor({ history, faults, nodes, actions }: RecordedRun) {
     this.actions = withoutNativeReads(actions);
     this.faults = faults;
-    this.#history = history;
+    this.history = history;
     this.native = nativeNodesOf(actions);
     const messages = messagesOf(this.actions);
     const isInternal = ({ from, to }: Message) => nodes.includes(from) && nodes.includes(to);
@@ -103,13 +103,13 @@ export class Recording {
 
   /** The sender and the recipient of each link, if the fault lists its links. */
   linksOf(fault: FaultRecord): string[][] | undefined {
-    const { links } = injectedValue(this.#history, fault);
+    const { links } = injectedValue(this.history, fault);
     return Array.isArray(links) ? links.map((link) => [link].flat().map(String)) : undefined;
   }
 
   /** What a packet fault does to its links. */
   shapeOf(fault: FaultRecord): Fields {
-    return fieldsOf(injectedValue(this.#history, fault).shape);
+    return fieldsOf(injectedValue(this.history, fault).shape);
   }
 
   /** False if the fault lists its links, and none of them connects these two nodes. */

@@ -1,4 +1,5 @@
 /** Selects the requests that an anomaly is about, and follows each of them into background work. */
+import { citedOperations } from '../../../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { type Call, isApplied, isSameData } from './calls.ts';
 import type { Recording, Request } from './recording.ts';
@@ -44,7 +45,8 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   const attempts = writes.filter(({ value }) => id !== undefined && value === id);
   const common = { run, observer, symptom: symptomOf(anomaly.type, writes) };
   const isInTime = ({ sent }: Call) => sent < observer.responded;
-  const named = writes.filter((each) => witness.includes(each));
+  const cited = citedOperations(run.history, anomaly);
+  const named = writes.filter(({ index }) => cited.includes(index));
   const single = (request: Request): Suspect => {
     const isDistinctive =
       Number(request.value) >= DISTINCTIVE_MIN &&

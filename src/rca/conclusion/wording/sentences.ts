@@ -1,8 +1,8 @@
 /** Arranges the facts before a failure in at most two sentences, in time order. */
 import type { ConclusionInput, Fact, Story } from '../facts.ts';
 import { clauseOf } from './clauses.ts';
-import { faultCounts } from './faults.ts';
-import { sentence } from './phrases.ts';
+import { faultCounts, faultText } from './faults.ts';
+import { moment, sentence } from './phrases.ts';
 
 /** While a sentence is longer than this, minor facts are left out. */
 const SENTENCE_CHARS_MAX = 175;
@@ -12,6 +12,19 @@ export function leadingSentences(story: Story, input: ConclusionInput): string[]
   const index = story.facts.findLastIndex(isMinor);
   if (index < 0 || story.facts.length <= 2 || longest(sentences) <= SENTENCE_CHARS_MAX) return sentences;
   return leadingSentences({ ...story, facts: story.facts.toSpliced(index, 1) }, input);
+}
+
+/** Adds the most suspicious step fault to the sentences of a mechanism, which name only confirmed faults. */
+export function withOwnHit(
+  mechanism: readonly string[],
+  { facts }: Story,
+  { nodes }: ConclusionInput,
+): readonly string[] {
+  const fact = facts.find((each) => each.kind === 'fault' && each.ownHit !== undefined);
+  if (fact?.kind !== 'fault' || fact.isConfirmed) return mechanism;
+  const lead = `the step faults, ${faultText(fact, `at ${moment(fact.atMs)}`, nodes)} (not confirmed as the cause).`;
+  const [first = '', second] = mechanism;
+  return [first, second === undefined ? `Among ${lead}` : `${second.slice(0, -1)}; among ${lead}`];
 }
 
 function isMinor(fact: Fact): boolean {

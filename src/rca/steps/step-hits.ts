@@ -1,0 +1,86 @@
+/** Where step faults took effect, and whose requests they hit. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { hitsOf, isStepFault, type StepHit } from '../../core/faults/protocol-step.ts';
+import type { History } from '../../core/history/history.ts';
+import { isAnyInFlight } from '../../core/verdict/cited-operations.ts';
+import type { Message } from './messages.ts';
+
+export interface TracedHit {
+  readonly record: FaultRecord;
+  /** The value of the operation that armed the fault. */
+  readonly value: Readonly<Record<string, unknown>>;
+  readonly hit: StepHit;
+  /** The invocation that caused the request. Undefined if none did, or if that is uncertain. */
+  readonly operation?: number | undefined;
+}
+
+/** A list of steps shows at most this many hits, besides those of the witness's own requests. */
+const SHOWN_MAX = 6;
+
+/** In time order. Without messages, no hit has an operation. */
+export function tracedHits(
+  history: History,
+  faults: readonly FaultRecord[],
+  messages: readonly Message[] = [],
+): TracedHit[] {
+  // The records are in the order of their invocations.
+  const records = faults.filter(isStepFault);
+  if (records.length === 0) return [];
+  const armings = Array.from({ length: history.length }, (_, i) => i).filter(
+    (i) => !history.isClient(i) && history.typeAt(i) === 'invoke' && isStepFault({ f: history.fAt(i) }),
+  );
+  const hits = records.flatMap((record, i) => {
+    const value = Object(armings[i] === undefined ? {} : history.valueAt(armings[i]));
+    return hitsOf(record).map((hit) => {
+      const sent = messages.filter(({ timeNs }) => timeNs / 1e6 === hit.atMs);
+      const operation = operationOf(hit, value.at === 'reply', sent);
+      return { record, value, hit, operation };
+    });
+  });
+  return hits.sort((a, b) => a.hit.atMs - b.hit.atMs);
+}
+
+/** `sent` has the messages of that instant. A node may send those of several operations at once. */
+function operationOf(hit: StepHit, isReply: boolean, sent: readonly Message[]): number | undefined {
+  const requests = sent
+    .flatMap((message) => (isReply ? (message.request ?? []) : message.request ? [] : message))
+    .filter(({ from, to }) => (hit.isFromClient ? to : from) === hit.node);
+  const verb = hit.step.split(' ')[0]!.toUpperCase();
+  const named = requests.filter(({ title, body }) => `${title} ${body}`.toUpperCase().includes(verb));
+  const operations = new Set((named.length > 0 ? named : requests).map(({ operation }) => operation));
+  return operations.size === 1 ? [...operations][0] : undefined;
+}
+
+/** How long the hit held a message, or kept its node from running. The heal ends that early. */
+export function lastedMsOf({ record, value, hit }: TracedHit): number {
+  return Math.min(Number(value.durationMs ?? 0), (record.untilMs ?? Infinity) - hit.atMs);
+}
+
+/** A loss does more harm than a delay, and a lost reply leaves the sender unsure of the outcome. */
+export function suspicionOf({ record: { f }, value }: TracedHit): number {
+  const isLoss = f === 'reset-step' || f === 'kill-step';
+  return isLoss ? 1 + Number(value.at === 'reply') : 0;
+}
+
+/**
+ * The hits that are worth a row: those of the witness's own requests, and a few others before the failure.
+ * Those during an operation of the witness come first, then those on its keys, and then the most suspicious.
+ */
+export function notableHits(
+  hits: readonly TracedHit[],
+  history: History,
+  witness: readonly number[],
+  untilMs: number,
+): Set<TracedHit> {
+  const keys = new Set(witness.flatMap((op) => history.keyAt(op) ?? []));
+  const isOwn = ({ operation }: TracedHit): boolean => witness.includes(operation ?? -1);
+  const weightOf = (each: TracedHit): number => {
+    const { hit, operation } = each;
+    const isOnKey = operation !== undefined && keys.has(history.keyAt(operation)!);
+    const isDuring = isAnyInFlight(history, witness, hit.atMs, hit.atMs + lastedMsOf(each));
+    return 8 * Number(isDuring) + 4 * Number(isOnKey) + suspicionOf(each);
+  };
+  const earlier = hits.filter(({ hit }) => hit.atMs <= untilMs);
+  const others = earlier.filter((each) => !isOwn(each)).sort((a, b) => weightOf(a) - weightOf(b));
+  return new Set([...earlier.filter(isOwn), ...others.slice(-SHOWN_MAX)]);
+}
