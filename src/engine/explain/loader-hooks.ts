@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { instrumented, type Locate } from '../../rca/instrument/instrument.ts';
 
 const PACKAGE = fileURLToPath(new URL('../../..', import.meta.url));
+const OWN_CODE = /^(dist[\\/])?(src|bundle)[\\/]/;
 
 /** The first version of Node that deprecates `module.register`. */
 const SYNC_HOOKS_FROM = 26;
@@ -34,9 +35,13 @@ function rewritten(url: string, loaded: LoadFnOutput): LoadFnOutput {
   return { ...loaded, source: instrumented(code, locator(code, fileURLToPath(url))) };
 }
 
-/** A module of a simulated Node program. Installed packages are left alone. */
+/**
+ * A module of a simulated Node program. Installed packages are left alone, and so are faultline's described
+ * clients, which are outside of node_modules in a checkout or a linked package.
+ */
 export function instrumentedProgram(code: string, file: string, sourceMap: string | null): string {
-  if (file.split(path.sep).includes('node_modules')) return code;
+  if (file.split(path.sep).includes('node_modules') || OWN_CODE.test(path.relative(PACKAGE, file)))
+    return code;
   const map = sourceMap === null ? null : new SourceMap(JSON.parse(sourceMap));
   return instrumented(code, (line, column) => ({ ...locatorOf(map, file)(line, column), file }), 'script');
 }
