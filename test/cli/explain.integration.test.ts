@@ -33,7 +33,7 @@ it('names a violated assertion, and finds the bug in an unmodified Node server',
     readFileSync(new URL(`../../examples/http-service/${name}`, import.meta.url), 'utf8');
   const user = new InProcessUser({
     // The bug needs no concurrency, so the check of a described client would stop at it.
-    'target.ts': example('target.ts').replace('http: {', 'check: false, http: {'),
+    'target.ts': readFileSync(new URL('../fixtures/http-service-target.ts', import.meta.url), 'utf8'),
     'server.mjs': `import { always } from 'faultline';\n${example('server.mjs')}`
       .replace('String(registers[key]) !== expected', 'String(registers[key]) === expected')
       .replace(
