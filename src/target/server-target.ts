@@ -196,6 +196,8 @@ export interface MultiRoleTarget extends Omit<ServerTarget, 'nodeCount' | 'ports
 
 /** A Compose file or `ComposeTarget` after loading. Its roles are its services. */
 export interface LoadedComposeTarget extends ServerTarget {
+  /** Loading has turned each description into a function. */
+  readonly clients: Readonly<Record<string, ServerClientFactory | ClientCommand>>;
   readonly layout: readonly NodeLayout[];
   /** The nodes that differ in the next version, if there is one. */
   readonly upgradedNodes?: readonly NodeId[];
@@ -242,6 +244,9 @@ export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
 }
 
 /** Gives a target with roles the fields that every server target has. */
+export function withRolesResolved<T extends ServerTarget | MultiRoleTarget>(
+  target: T,
+): ServerTarget & { readonly clients: T['clients'] };
 export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
   if ('command' in target) return target;
   const roles = Object.values(target.roles);
