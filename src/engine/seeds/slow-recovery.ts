@@ -47,9 +47,9 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
   const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.
-  // A job whose worker a step fault has stopped waits for its lease, and services get few other seeds.
-  const isSearched = scenario.pace !== undefined || scenario.nemeses.includes(STEP_NEMESIS);
-  if (isServer(target) && (isSilent || isSearched)) return SILENT_RECOVERY_S;
+  // After a brief fault or a step fault, a job whose worker was stopped may have to wait for its lease.
+  const mayBeSlow = scenario.pace !== undefined || scenario.nemeses.includes(STEP_NEMESIS);
+  if (isServer(target) && (isSilent || mayBeSlow)) return SILENT_RECOVERY_S;
   return BACKOFF_RECOVERIES.find(({ intervalS }) => scenario.nemesisIntervalS >= intervalS)?.recoveryS ?? 0;
 }
 
