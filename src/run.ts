@@ -321,6 +321,7 @@ async function startCluster(
     workload: parts.workload.name,
     nodes: parts.nodes,
     ...(scenario.hosts === undefined ? {} : { hosts: scenario.hosts }),
+    ...(scenario.kubernetes && { kubernetes: scenario.kubernetes }),
     concurrency: scenario.concurrency,
     keyCount: scenario.keyCount,
     opTimeoutMs: scenario.opTimeoutS * 1000,

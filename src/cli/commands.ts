@@ -11,6 +11,7 @@ import {
   RUNS_OPTION,
 } from './common-options.ts';
 import { HOST_OPTIONS } from './host-options.ts';
+import { KUBERNETES_OPTIONS } from './kubernetes-options.ts';
 import { maelstrom } from './maelstrom/command.ts';
 import type { OptionSpecs } from './option.ts';
 import { bisect, debug, explain, keep, shrink } from './rca-commands.ts';
@@ -71,6 +72,7 @@ const test: CommandSpec = {
     'Load:': LOAD_OPTIONS,
     'Faults:': FAULT_OPTIONS,
     'Hosts (--on ssh):': HOST_OPTIONS,
+    'Cluster (--on kubernetes):': KUBERNETES_OPTIONS,
     'Run:': {
       'test-count': {
         takes: 'N',
@@ -154,6 +156,7 @@ const soak: CommandSpec = {
     'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit', 'op-timeout'),
     'Faults:': sampled(FAULT_OPTIONS, 'nemesis', 'nemesis-targets', 'nemesis-interval'),
     'Hosts (--on ssh):': HOST_OPTIONS,
+    'Cluster (--on kubernetes):': KUBERNETES_OPTIONS,
     'Run:': {
       'no-report': { doc: 'Skip the HTML report of a failure' },
       lcov: { takes: 'FILE', doc: 'Write the code coverage of a simulated Node program, as lcov' },
@@ -409,13 +412,18 @@ const heal: CommandSpec = {
       nodes: { list: true, takes: 'HOSTS', doc: 'Hosts to clean up too, as in root@10.0.0.1,10.0.0.2' },
       ...HOST_OPTIONS,
     },
+    'Runs on Kubernetes:': {
+      context: { takes: 'NAME', doc: 'Context in your kubeconfig, whose cluster is cleaned up too' },
+    },
     'General:': GENERAL_OPTIONS,
   },
   epilogue: `Examples:
   faultline heal
       stop processes and heal faults that a killed run left behind
   faultline heal --nodes-file hosts.txt
-      the same on SSH hosts whose agent was killed too; the next run there also does this`,
+      the same on SSH hosts whose agent was killed too; the next run there also does this
+  faultline heal --context staging
+      also remove the namespaces that killed runs left in that Kubernetes cluster`,
   load: async () => (await import('./heal.ts')).heal,
 };
 

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { Catalog } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
+import { healContext } from '../deployments/kubernetes/removal.ts';
 import { healLeftovers } from '../deployments/local.ts';
 import { healHosts } from '../deployments/ssh.ts';
 import { findRun, runNames } from '../store/run-list.ts';
@@ -21,6 +22,7 @@ const UNSTORED_PREFIX = 'faultline-';
 
 export const heal: Command = async (options, { terminal }) => {
   const hosts = hostsOf(options);
+  const context = options.text('context');
   const named = options.text('run');
   const dirs = named === undefined ? allDirs(runsDirOf(options)) : [findRun(named, runsDirOf(options))];
   const rejected: BadInputError[] = [];
@@ -36,10 +38,12 @@ export const heal: Command = async (options, { terminal }) => {
   });
   if (named === undefined) done.push(...(await healDeployments()));
   if (hosts !== undefined) done.push(...(await healHosts(hosts)));
+  if (context !== undefined) done.push(...(await healContext(context)));
   for (const action of done) terminal.out(action);
   if (rejected[0] !== undefined)
     throw new BadInputError(rejected[0].code, rejected.map(({ message }) => message).join('\n'));
-  const looked = [plural(dirs.length, 'run'), ...(hosts?.names ?? [])].join(', ');
+  const contexts = context === undefined ? [] : [`the context "${context}"`];
+  const looked = [plural(dirs.length, 'run'), ...(hosts?.names ?? []), ...contexts].join(', ');
   if (done.length === 0) terminal.out(`nothing to heal (looked at ${looked})`);
   return { exitCode: EXIT.valid, json: { done, folders: dirs.length } };
 };

@@ -8,6 +8,7 @@ import type { Fork } from '../core/random.ts';
 import type { QuietWindows } from '../core/scenario.ts';
 import { DEFAULTS, type ScenarioInput } from '../run/resolve.ts';
 import { hostsInput } from './host-options.ts';
+import { kubernetesInput } from './kubernetes-options.ts';
 import type { OptionSpecs, Options } from './option.ts';
 import { readSchedule } from './schedule-file.ts';
 
@@ -26,8 +27,9 @@ export const TARGET_OPTIONS = {
   on: {
     takes: 'NAME',
     doc:
-      'sim (simulator: replays exactly), local (processes), docker, netns, ssh or compose (default: ' +
-      'local for servers and non-Node Maelstrom nodes, compose for a Compose file, otherwise sim)',
+      'sim (simulator: replays exactly), local (processes), docker, netns, ssh, compose or kubernetes ' +
+      '(default: local for servers and non-Node Maelstrom nodes, compose for a Compose file, kubernetes for ' +
+      'manifests, otherwise sim)',
   },
   netns: { isHidden: true, doc: 'The same as --on netns' },
   nodes: {
@@ -171,6 +173,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     on: deploymentOf(options),
     nodes: hosts === undefined ? options.number('nodes') : undefined,
     hosts,
+    kubernetes: kubernetesInput(options),
     seed: options.number('seed'),
     concurrency: options.text('concurrency'),
     rate: options.number('rate'),

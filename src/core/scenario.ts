@@ -1,6 +1,7 @@
 /** What to run: a target, a workload, faults and a deployment, with every option resolved. */
 import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
+import type { KubernetesAccess } from './kubernetes-access.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 import type { ChosenSettings } from './setting.ts';
@@ -57,6 +58,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly clientNodes?: readonly NodeId[];
   /** The hosts of the nodes, for deployments on existing machines. */
   readonly hosts?: Hosts;
+  /** The cluster of a run on Kubernetes. */
+  readonly kubernetes?: KubernetesAccess;
   readonly concurrency: number;
   /** Operations per second that all clients together attempt. */
   readonly rate: number;

@@ -4,6 +4,7 @@ import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { TriggerSpec } from '../core/faults/trigger.ts';
 import type { FunctionWatch } from '../core/function-watch.ts';
 import type { Hosts } from '../core/hosts.ts';
+import type { KubernetesAccess } from '../core/kubernetes-access.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { NodeId } from '../core/node.ts';
@@ -32,6 +33,8 @@ export interface ClusterSpec {
   readonly nodes: readonly NodeId[];
   /** One for each node, where the deployment takes hosts. */
   readonly hosts?: Hosts;
+  /** The cluster, where the deployment takes a context. */
+  readonly kubernetes?: KubernetesAccess;
   /** Client threads; process p runs on thread p mod concurrency. */
   readonly concurrency: number;
   /** The number of active keys, which a described client may have to create. */
@@ -116,9 +119,11 @@ export interface Deployment {
   readonly deterministic?: boolean;
   /** It runs on hosts that the user names. */
   readonly takesHosts?: true;
+  /** It runs in the Kubernetes cluster of a context that the user names. */
+  readonly takesContext?: true;
   readonly runsComposeFiles?: true;
   readonly runsMaelstromNodes?: true;
-  available(hosts?: Hosts): MaybePromise<Availability>;
+  available(hosts?: Hosts, kubernetes?: KubernetesAccess): MaybePromise<Availability>;
   /** The other host that `available` would contact, if any. */
   remoteHost?(): string | undefined;
   start(spec: ClusterSpec): MaybePromise<Cluster>;

@@ -68,7 +68,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     const named = [...scenario.nemesisTargets, ...scheduled.flatMap(({ on }) => on)];
     checkTargetNeeds(nemesis, named, { layout, capabilities });
   }
-  const { available, reason } = await deployment.available(scenario.hosts);
+  const { available, reason } = await deployment.available(scenario.hosts, scenario.kubernetes);
   if (!available)
     throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
   if (target.plugin.kind === 'maelstrom') locateProgram(target.plugin.maelstrom);

@@ -50,6 +50,9 @@ export function reproduceCommand(scenario: Scenario): string {
   if (scenario.invariants === false) words.push('--no-invariants');
   option('seed', scenario.seed);
   option('branch', (scenario.forks ?? []).map(({ atNs, seed }) => `${atNs / 1e9}:${seed}`).join(','));
+  option('context', scenario.kubernetes?.context ?? '');
+  option('agent-image', scenario.kubernetes?.agentImage ?? '');
+  option('namespace-labels', pairs(scenario.kubernetes?.namespaceLabels ?? {}));
   return [...words, ...hostWords(scenario.hosts)].map(quoted).join(' ');
 }
 

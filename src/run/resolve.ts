@@ -152,6 +152,11 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   const { plugin: deployment } = await catalog.find('deployment', input.on ?? defaultOn);
   checkDeployment({ target: target.plugin, deployment });
   checkHosts(input.hosts, deployment);
+  if (input.kubernetes !== undefined && deployment.takesContext !== true)
+    throw new BadInputError(
+      'bad-option',
+      `the deployment "${deployment.name}" takes no context; use --on kubernetes`,
+    );
   const nodes = checked(
     'nodes',
     input.hosts?.names.length ?? input.nodes ?? target.plugin.nodeCount,
@@ -223,6 +228,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     nodes,
     ...naming,
     ...(input.hosts === undefined ? {} : { hosts: input.hosts }),
+    ...(input.kubernetes && { kubernetes: input.kubernetes }),
     concurrency: parseConcurrency(
       input.concurrency ?? `${defaults.threadsPerNode}n`,
       naming.clientNodes?.length ?? nodes,

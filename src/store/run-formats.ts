@@ -115,6 +115,13 @@ const scenario = v.object({
       trustAnyone: v.optional(v.boolean()),
     }),
   ),
+  kubernetes: v.optional(
+    v.object({
+      context: string,
+      agentImage: v.optional(string),
+      namespaceLabels: v.optional(v.record(string, string)),
+    }),
+  ),
   isWorkloadInTarget: v.optional(v.literal(true)),
   isRealByDefault: v.optional(v.literal(true)),
   extraCheckers: v.optional(v.array(string)),

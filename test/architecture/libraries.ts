@@ -31,7 +31,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   'import-meta-resolve': { home: /^src\/runtimes\/node\/loader\//, heavy: true },
   ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
-  '@kubernetes/client-node': { home: IN_PODS, heavy: true },
+  '@kubernetes/client-node': { home: /^(targets\/operator|src\/deployments)\/kubernetes\//, heavy: true },
   ioredis: { home: /^(src\/clients|targets\/external)\/redis/, heavy: true },
   pg: { home: /^src\/clients\/sql\//, heavy: true },
   mysql2: { home: /^src\/clients\/sql\//, heavy: true },
@@ -79,6 +79,7 @@ const ON_NODES = [
   'src/deployments/compose/kill-command.ts',
   'src/deployments/compose/copy-command.ts',
   'src/deployments/docker/tunnel/relay-process.ts',
+  'src/deployments/kubernetes/identify-process.ts',
 ];
 const TOOLS = /^(vitest|vite|fast-check)(\/|$)/;
 

@@ -7,13 +7,10 @@ import { FaultlineError } from '../../core/errors.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { attach } from './container.ts';
 import { type Engine, reasonOf } from './engine.ts';
-import { inImage } from './image.ts';
 import type { Labels } from './labels.ts';
 import { isRouted } from './reachability.ts';
-import { Multiplexer } from './tunnel/multiplexer.ts';
-import { Redirect } from './tunnel/redirect.ts';
+import { openClientTunnel, RELAY } from './tunnel/client-tunnel.ts';
 
-const RELAY = inImage(new URL('./tunnel/relay-process.ts', import.meta.url));
 const BRIDGE_NAME = 'com.docker.network.bridge.name';
 
 export interface RouteRequest {
@@ -39,37 +36,15 @@ export async function openClientRoute(request: RouteRequest): Promise<ClientRout
   const bridges = await Promise.all(networks.map((name) => bridgeOf(engine, name)));
   if (bridges.every(isRouted)) return { isTunnel: false, close: () => {} };
   spec.onNote?.('this machine has no route to the containers, so clients use a tunnel through the engine');
-  const { input, output, errors, ended } = await startRelay(request).catch((error: unknown) => {
+  const relay = await startRelay(request).catch((error: unknown) => {
     throw new FaultlineError(
       'no-container',
       `the tunnel's relay could not be started: ${reasonOf(error)}`,
       error,
     );
   });
-  let lastError = '';
-  errors.setEncoding('utf8').on('data', (text: string) => {
-    lastError = /^\w*Error\b.*/m.exec(text)?.[0] ?? lastError;
-  });
-  const lost = ended.then((how) => {
-    const message = `the tunnel to the containers is gone (${how})${lastError && `: ${lastError}`}`;
-    return new FaultlineError('agent-lost', message);
-  });
-  const tunnel = new Multiplexer(output, input);
-  const failure = await Promise.race([tunnel.ready, lost]);
-  if (failure !== undefined) throw failure;
-  const redirect = await Redirect.open(tunnel, hosts);
-  let isClosed = false;
-  // Without the tunnel, the nodes would look unavailable, and the run would blame them.
-  void lost.then((error) => isClosed || spec.events.onFailure(error));
-  return {
-    isTunnel: true,
-    close() {
-      isClosed = true;
-      redirect.close();
-      tunnel.close();
-      input.end();
-    },
-  };
+  const { close } = await openClientTunnel({ relay, routes: hosts, onFailure: spec.events.onFailure });
+  return { isTunnel: true, close };
 }
 
 /** Its name is unique to the network. Its subnet is not: this machine may run another engine. */

@@ -14,10 +14,10 @@ import type { Labels } from './labels.ts';
 import type { Privileges } from './privileges.ts';
 import type { StartCheck } from './reachability.ts';
 
-const NODE_DIR = '/var/lib/faultline';
+export const NODE_DIR = '/var/lib/faultline';
 export const INSTALL_DIR = '/opt/server';
 /** The unprivileged user of the official Node.js images. */
-const USER = { uid: 1000, gid: 1000 };
+export const USER = { uid: 1000, gid: 1000 };
 /** Resource limits, so that a runaway node cannot exhaust the machine. */
 const MEMORY_BYTES = 2 * 1024 ** 3;
 const CPUS_MAX = 2;

@@ -2,14 +2,13 @@
  * The image that nodes run in. It is built on first use from docker/Dockerfile and the compiled files, and
  * tagged with their hash, so it is never stale and later runs reuse it.
  */
-import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import type { ImageBuildOptions } from 'dockerode';
 import { FaultlineError } from '../../core/errors.ts';
 import type { Installation } from '../../target/server-target.ts';
+import { compiledFiles, hashOf } from '../linux/compiled-files.ts';
 import { compiledPath, ROOT } from '../linux/paths.ts';
 import { credentialsFor } from './credentials.ts';
 import { type Engine, reasonOf, statusOf } from './engine.ts';
@@ -91,24 +90,6 @@ function recipeOf({ image, packages = [] }: Installation): Recipe {
   if (image !== undefined) return { dockerfile: SERVER_DOCKERFILE, buildargs: { IMAGE: image } };
   if (packages.length === 0) return { dockerfile: DOCKERFILE, buildargs: {} };
   return { dockerfile: SERVER_DOCKERFILE, buildargs: { PACKAGES: packages.join(' ') } };
-}
-
-/** The files that node processes can load, which excludes reports and benchmarks. */
-function compiledFiles(): string[] {
-  return ['checkers', 'src', 'targets', 'workloads']
-    .flatMap((dir) => readdirSync(join(ROOT, 'dist', dir), { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.js'))
-    .map((entry) => relative(ROOT, join(entry.parentPath, entry.name)))
-    .sort();
-}
-
-function hashOf(files: readonly string[], recipe: string): string {
-  const hash = createHash('sha256').update(recipe);
-  for (const file of files) {
-    const content = readFileSync(join(ROOT, file));
-    hash.update(`${file} ${content.length}\n`).update(content);
-  }
-  return hash.digest('hex').slice(0, 16);
 }
 
 /** Null if the image does not exist. */

@@ -51,6 +51,11 @@ export class CleanupRegistry {
     this.#watchdog.addResource(resource);
   }
 
+  /** Call if the deployment could not remove its resources. The watchdog tries, and `heal` can try again. */
+  abandon(): Promise<void> {
+    return this.#watchdog.close();
+  }
+
   /** Call after the deployment has removed its resources itself. */
   async close(): Promise<void> {
     this.#watchdog.forgetResources();

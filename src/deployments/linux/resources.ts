@@ -19,6 +19,8 @@ export type Resource =
   | { readonly kind: 'netns'; readonly name: string }
   /** Containers, networks and volumes that carry the label of one run, including a Compose project. */
   | { readonly kind: 'docker-run'; readonly run: string }
+  /** The namespace of one run, in the cluster of a context in the user's kubeconfig. */
+  | { readonly kind: 'kubernetes-namespace'; readonly context: string; readonly run: string }
   /** Processes that inherited `MARKER_VARIABLE` with this value, wherever they were re-parented. */
   | { readonly kind: 'marked-processes'; readonly marker: string }
   /** An iptables chain and the rules that jump to it. */
@@ -45,6 +47,9 @@ const IPTABLES = ['iptables', '-w', '10'] as const;
 const DOCKER_REMOVAL_PATH = compiledPath(
   fileURLToPath(new URL('../docker/removal-process.ts', import.meta.url)),
 );
+const NAMESPACE_REMOVAL_PATH = compiledPath(
+  fileURLToPath(new URL('../kubernetes/removal-process.ts', import.meta.url)),
+);
 
 const KINDS: { readonly [K in Resource['kind']]: Kind<Extract<Resource, { kind: K }>> } = {
   netns: {
@@ -56,6 +61,15 @@ const KINDS: { readonly [K in Resource['kind']]: Kind<Extract<Resource, { kind: 
     scope: 'control',
     fields: { run: /^[0-9a-f]{8}$/ },
     remove: (resource) => run([process.execPath, DOCKER_REMOVAL_PATH, resource.run]),
+  },
+  'kubernetes-namespace': {
+    scope: 'control',
+    // The user chooses the context's name. It only selects an entry of the healing user's own kubeconfig.
+    fields: { context: /^\P{Cc}+$/u, run: /^[0-9a-f]{8}$/ },
+    remove: ({ context, run: id }) =>
+      run([process.execPath, NAMESPACE_REMOVAL_PATH, id, context]).map(
+        () => `removed the namespace faultline-${id} in the context "${context}"`,
+      ),
   },
   'marked-processes': {
     scope: 'both',

@@ -25,32 +25,43 @@ const CLAIM_MS_MAX = 10_000;
 
 type Connect = (this: Socket, ...args: unknown[]) => Socket;
 
-/** By the address that they cover. Concurrent runs have different addresses. */
-const redirects = new Map<string, Redirect>();
+/** Which connections go into the tunnel, where the nodes' addresses change during a run. */
+export interface Routes {
+  covers(host: string): boolean;
+  /** The address that the relay connects to, or undefined if the connection is refused. */
+  destinationOf(to: Address): Address | undefined;
+}
+
+/** Concurrent runs cover different addresses. */
+const redirects = new Set<Redirect>();
 let isInstalled = false;
 
 export class Redirect {
+  readonly routes: Routes;
   readonly #tunnel: Multiplexer;
   readonly #server = createServer({ allowHalfOpen: true, noDelay: true, pauseOnConnect: true });
   /** The two ends of a loopback connection appear in either order. Both are keyed by its source. */
   readonly #accepted = new Map<string, Socket>();
   readonly #claims = new Map<string, Channel>();
 
-  private constructor(tunnel: Multiplexer) {
+  private constructor(tunnel: Multiplexer, routes: Routes) {
+    this.routes = routes;
     this.#tunnel = tunnel;
     this.#server.on('connection', (socket) => this.#onAccepted(socket));
   }
 
-  static async open(tunnel: Multiplexer, hosts: readonly string[]): Promise<Redirect> {
-    const redirect = new Redirect(tunnel);
+  static async open(tunnel: Multiplexer, hosts: readonly string[] | Routes): Promise<Redirect> {
+    const routes: Routes =
+      'covers' in hosts ? hosts : { covers: (host) => hosts.includes(host), destinationOf: (to) => to };
+    const redirect = new Redirect(tunnel, routes);
     await once(redirect.#server.listen({ host: LOOPBACK, port: 0, backlog: 4096 }), 'listening');
     install();
-    for (const host of hosts) redirects.set(host, redirect);
+    redirects.add(redirect);
     return redirect;
   }
 
   close(): void {
-    for (const [host, redirect] of redirects) if (redirect === this) redirects.delete(host);
+    redirects.delete(this);
     this.#server.close();
     for (const socket of this.#accepted.values()) socket.destroy();
   }
@@ -58,7 +69,10 @@ export class Redirect {
   /** The options with which `socket` reaches `to`. */
   optionsFor(socket: Socket, to: Address): TcpNetConnectOpts {
     const lookup: LookupFunction = (_name, _options, done) => {
-      const channel = this.#tunnel.open(to);
+      const destination = this.routes.destinationOf(to);
+      if (destination === undefined)
+        return process.nextTick(done, connectError('ECONNREFUSED', to), LOOPBACK, 4);
+      const channel = this.#tunnel.open(destination);
       const abandon = (): void => channel.reset();
       socket.once('close', abandon).prependOnceListener('connect', () => {
         socket.off('close', abandon);
@@ -114,7 +128,7 @@ function install(): void {
       | (Partial<TcpNetConnectOpts> & { path?: string })
       | null;
     const [host, port] = [options?.host ?? '', Number(options?.port)];
-    const redirect = redirects.get(host);
+    const redirect = [...redirects].findLast(({ routes }) => routes.covers(host));
     const isPort = Number.isInteger(port) && port > 0 && port < 2 ** 16;
     if (redirect === undefined || options?.path || !isPort) return connect.apply(this, args);
     const listeners = given.filter((each) => typeof each === 'function');

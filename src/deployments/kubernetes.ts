@@ -1,0 +1,58 @@
+/**
+ * Pods in a new namespace of a Kubernetes cluster that the user names. The control node talks only to the
+ * API server, and nothing is installed in the cluster.
+ */
+
+import type { Hosts } from '../core/hosts.ts';
+import type { KubernetesAccess } from '../core/kubernetes-access.ts';
+import type { Availability, Deployment } from './deployment.ts';
+import { DEPLOY_CAPABILITIES } from './deploys/stops.ts';
+import { buildAdvice } from './kubernetes/agent-image.ts';
+import { podMachines } from './kubernetes/machines.ts';
+import { AgentBackend } from './linux/agent-backend.ts';
+import { RealCluster } from './linux/cluster.ts';
+import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
+import { checkBuilt } from './linux/paths.ts';
+import local from './local.ts';
+
+/** Any port works: each pod has its own network namespace. */
+const PORT = 7000;
+
+function available(_hosts?: Hosts, access?: KubernetesAccess): Availability {
+  if (access === undefined) {
+    const reason = 'name the cluster with --context NAME; faultline never uses the current context by itself';
+    return { available: false, reason };
+  }
+  if (access.agentImage !== undefined) return { available: true };
+  const reason =
+    "name faultline's node image with --agent-image NAME:TAG, after you have pushed it to a registry that the " +
+    `cluster can read: ${buildAdvice('NAME:TAG')}`;
+  return { available: false, reason };
+}
+
+const kubernetes: Deployment = {
+  name: 'kubernetes',
+  summary: 'pods in a new namespace of your cluster; needs only access to its API server',
+  // The other disk faults and the limits would need a privileged container.
+  capabilities: [
+    'net.partition',
+    'process.kill',
+    'process.pause',
+    ...NETWORK_CAPABILITIES,
+    'clock.skew',
+    'disk.corrupt',
+    ...DEPLOY_CAPABILITIES,
+  ],
+  defaultRate: local.defaultRate,
+  defaultThreadsPerNode: local.defaultThreadsPerNode,
+  takesContext: true,
+  available,
+  start(spec) {
+    checkBuilt();
+    return RealCluster.start(spec, async (backend) =>
+      AgentBackend.open(backend, { machines: await podMachines(backend), port: PORT }),
+    );
+  },
+};
+
+export default kubernetes;
