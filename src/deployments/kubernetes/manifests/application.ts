@@ -1,0 +1,45 @@
+/** What loading a user's manifests has found out, and the deployment needs to start them. */
+import type { NodeId } from '../../../core/node.ts';
+import type { KubeObject } from '../objects.ts';
+
+/** An object that keeps pods running. Its name is the role of its nodes. */
+export interface PodOwner {
+  readonly kind: 'Deployment' | 'StatefulSet' | 'ReplicaSet' | 'Pod';
+  readonly name: string;
+  /**
+   * One node for each replica. A StatefulSet's nodes have the names of its pods. The nodes of other owners
+   * are `NAME-1`, `NAME-2` and so on, or `NAME` if there is only one.
+   */
+  readonly nodes: readonly NodeId[];
+}
+
+export interface ServicePort {
+  readonly port: number;
+  /** The container's port, as a number even if the manifest gives its name. */
+  readonly targetPort: number;
+}
+
+export interface ServiceEntry {
+  readonly name: string;
+  readonly isHeadless: boolean;
+  /** The names of the owners whose pods it selects. */
+  readonly owners: readonly string[];
+  /** Its TCP ports. */
+  readonly ports: readonly ServicePort[];
+}
+
+export interface Application {
+  /**
+   * The objects to create, in the order of the manifests. They are isolated: each has a kind of `RESOURCES`,
+   * and refers to nothing outside `namespace`.
+   */
+  objectsIn(namespace: string): readonly KubeObject[];
+  readonly owners: readonly PodOwner[];
+  /** The names of the Jobs, which must complete during startup. */
+  readonly jobs: readonly string[];
+  readonly services: readonly ServiceEntry[];
+  /** The Service through which clients connect. Without one, each client connects to its node's pod. */
+  readonly clientService: ServiceEntry | undefined;
+  /** What the isolation has replaced or left out, for the console. */
+  readonly notes: readonly string[];
+}
