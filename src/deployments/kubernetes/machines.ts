@@ -1,10 +1,11 @@
 /** One pod of the node image for each node of a program on `Env`. The agent in it runs the node. */
 import type { Capability } from '../../core/cluster.ts';
 import { BadInputError } from '../../core/errors.ts';
-import { NODE_DIR, USER } from '../docker/container.ts';
+import { INSTALL_DIR, NODE_DIR, USER } from '../docker/container.ts';
 import { inImage } from '../docker/image.ts';
 import { privilegesFor } from '../docker/privileges.ts';
 import type { ClientTunnel } from '../docker/tunnel/client-tunnel.ts';
+import { archiveOf } from '../linux/archive.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import type { Machine, Machines } from '../linux/machine.ts';
 import { checkAgentImage } from './agent-image.ts';
@@ -12,6 +13,7 @@ import { RunNamespace } from './namespace.ts';
 import type { KubeObject, Pod } from './objects.ts';
 import { idleContainer, OWN_POD_LABEL, ownPod, startInPod, startOwnPods } from './own-pods.ts';
 import { RELAY_POD, relayPod, routeClients } from './relay.ts';
+import { upload } from './upload.ts';
 
 const AGENT = inImage(new URL('../linux/agent.ts', import.meta.url));
 const PART = 'node';
@@ -37,6 +39,7 @@ export async function podMachines(spec: BackendSpec): Promise<Machines> {
     const objects = spec.nodes.map((node) => nodePod(spec, node));
     const [, ...pods] = await startOwnPods(namespace, spec, [relayPod(spec), ...objects]);
     await checkAgentImage(namespace, spec, RELAY_POD);
+    await uploadInstallation(namespace, spec);
     const all = pods.map((pod) => machineOf(namespace, pod));
     tunnel = await routeClients(
       namespace,
@@ -48,6 +51,16 @@ export async function podMachines(spec: BackendSpec): Promise<Machines> {
     await remove();
     throw error;
   }
+}
+
+/** An upgrade starts from another installation of faultline, which the image does not have. */
+async function uploadInstallation(
+  namespace: RunNamespace,
+  { installFolder, nodes }: BackendSpec,
+): Promise<void> {
+  if (installFolder === undefined) return;
+  const archive = await archiveOf(installFolder, ['.']);
+  await Promise.all(nodes.map((node) => upload(namespace, node, { archive, directory: INSTALL_DIR })));
 }
 
 function nodePod(spec: BackendSpec, node: string): KubeObject {
@@ -67,7 +80,14 @@ function agentSecurity(needs: readonly Capability[]): object {
 function machineOf(namespace: RunNamespace, pod: Pod): Machine {
   const node = pod.metadata.name;
   const startAgent = () => startInPod(namespace, node, AGENT);
-  return { node, host: addressOf(pod), directory: NODE_DIR, user: USER, startAgent };
+  return {
+    node,
+    host: addressOf(pod),
+    directory: NODE_DIR,
+    installFolder: INSTALL_DIR,
+    user: USER,
+    startAgent,
+  };
 }
 
 function addressOf({ metadata, status }: Pod): string {

@@ -5,16 +5,14 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
+import { archiveOf } from '../linux/archive.ts';
 import { AGENT_PATH, REAPER_PATH, ROOT } from '../linux/paths.ts';
 import type { Host } from './host.ts';
 
 /** Matches `engines` in package.json. */
 const NODE_MIN = [20, 19] as const;
 const UPLOAD_MS_MAX = 600_000;
-const ARCHIVE_BYTES_MAX = 512 * 1024 * 1024;
 const UNUSED_DAYS = 30;
 
 /** `process.arch` to `uname -m`. */
@@ -136,14 +134,6 @@ function isNewEnough(version: string): boolean {
 /** Source maps and type declarations are not uploaded. */
 const LEFT_OUT = /\.(map|d\.ts)$/;
 const EXCLUDED = ['--exclude=*.map', '--exclude=*.d.ts'];
-
-async function archiveOf(directory: string, names: readonly string[]): Promise<Buffer> {
-  const options = { encoding: 'buffer', stripFinalNewline: false, maxBuffer: ARCHIVE_BYTES_MAX } as const;
-  const { execa } = await import('execa');
-  const { stdout } = await execa('tar', ['-ch', '-C', directory, ...names], options);
-  // Level 1 gives most of the compression in a fraction of the time; the Node binary is about 100 MB.
-  return promisify(gzip)(stdout, { level: 1 });
-}
 
 /** Hashes the names and contents of all uploaded files. */
 function packageHash(): string {
