@@ -4,16 +4,7 @@ import path from 'node:path';
 import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
-import {
-  dottedPath,
-  duration,
-  findProblem,
-  flag,
-  listOf,
-  secondsOf,
-  strictFields,
-  text,
-} from '../core/schema.ts';
+import { dottedPath, duration, findProblem, flag, listOf, strictFields, text } from '../core/schema.ts';
 import type { Setting } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
@@ -25,11 +16,11 @@ import type { ComposeTarget } from '../target/compose-target.ts';
 import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
+import { projectSettings } from './project-settings.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
 
-const START_TIMEOUT_S = 120;
 const EXTENSION = 'x-faultline';
 /** The names that Compose looks for in a directory. */
 const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -181,19 +172,9 @@ function optionsOf(model: ComposeModel): Options {
 }
 
 function settingsOf(options: Options): Record<string, Setting> {
-  const { startTimeoutS = START_TIMEOUT_S, waitForSetup, share = [], empty = [], images = [] } = options;
+  const { share = [], empty = [], images = [] } = options;
   return {
-    startTimeoutS: {
-      doc: 'Seconds for all services to become healthy.',
-      default: secondsOf(startTimeoutS),
-      min: 1,
-    },
-    waitForSetup: {
-      doc: 'Whether the load also waits for a service to report antithesis_setup.',
-      default: waitForSetup ? 'yes' : 'no',
-      choices: ['no', 'yes'],
-    },
-    template: { doc: 'The test template to run. If empty, the seed selects one.', default: '' },
+    ...projectSettings('compose', options),
     jobs: { doc: 'More services that run to completion during startup, as in a:b.', default: '' },
     share: {
       doc: 'Paths, volumes, networks and privileges that the run uses as they are, as in ./data:backend.',

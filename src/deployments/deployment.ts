@@ -16,7 +16,7 @@ import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
-import type { LoadedTarget } from '../target/kinds.ts';
+import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { Bug } from '../target/target.ts';
 
 export interface ClusterSpec {
@@ -108,7 +108,7 @@ export interface Deployment {
   /** It can give each node a root file system of its own. */
   readonly hasPrivateRoots?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
-  whyNotServer?(target: LoadedTarget<'server' | 'compose'>): string | undefined;
+  whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
   /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */
   isOptInFor?(target: LoadedTarget, workload: string): boolean;
   /** The default number of operations per second. */
@@ -122,6 +122,7 @@ export interface Deployment {
   /** It runs in the Kubernetes cluster of a context that the user names. */
   readonly takesContext?: true;
   readonly runsComposeFiles?: true;
+  readonly runsManifests?: true;
   readonly runsMaelstromNodes?: true;
   available(hosts?: Hosts, kubernetes?: KubernetesAccess): MaybePromise<Availability>;
   /** The other host that `available` would contact, if any. */

@@ -6,7 +6,7 @@ import type { Nemesis } from '../core/faults/nemesis.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
-import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
+import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 
 export interface TargetDeployment {
   readonly target: LoadedTarget;
@@ -26,7 +26,7 @@ export function capabilitiesOf({ target, deployment, workload }: TargetDeploymen
         (each) =>
           each !== 'clock.skew' ||
           deployment.deterministic === true ||
-          target.kind === 'compose' ||
+          isProject(target) ||
           target.readClock !== undefined,
       )
       .filter((each) => each !== 'process.upgrade' || (target.versions ?? []).length > 1)
@@ -59,6 +59,12 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
     throw new BadInputError(
       'no-capability',
       `"${target.name}" is a Compose project, which the deployment "${deployment.name}" cannot run; omit --on, or use --on sim`,
+    );
+  if (target.kind === 'manifests' && deployment.runsManifests !== true)
+    throw new BadInputError(
+      'no-capability',
+      `"${target.name}" consists of Kubernetes manifests, which the deployment "${deployment.name}" cannot run; ` +
+        'omit --on, and name a cluster with --context',
     );
   if (!isServer(target)) return;
   if (target.privateRoot === true && deployment.hasPrivateRoots !== true)
@@ -113,7 +119,7 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to define readClock(node), which proves ` +
         'that the server sees the wrong time; see "Clock faults" in docs/reference/servers.md',
     );
-  if (isServer(target) && lacking.includes('process.upgrade'))
+  if (isServer(target) && target.kind !== 'manifests' && lacking.includes('process.upgrade'))
     throw new BadInputError(
       'no-capability',
       `the nemesis "${nemesis.name}" needs the target "${target.name}" to declare ` +

@@ -4,6 +4,7 @@ import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import { type TargetKind, traitsOf } from '../target/kinds.ts';
 
 export const NODE_HEALTH = 'node-health';
 const EARLY_EXIT = 'before any fault or successful operation, so its set-up may be the cause';
@@ -18,8 +19,8 @@ const PROBES: Readonly<Record<NodeHealth['probe'], string>> = {
 };
 
 /** What these results call a node of the target. */
-export function nounOf({ kind }: { readonly kind?: string }): string {
-  return kind === 'compose' ? 'service' : 'node';
+export function nounOf(target: { readonly kind: TargetKind }): string {
+  return traitsOf(target).noun;
 }
 
 /**

@@ -16,7 +16,7 @@ import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
 import { describedClientOf } from '../target/described-client.ts';
-import { isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
+import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
 import { checkDeployment, type TargetDeployment } from './capabilities.ts';
@@ -65,8 +65,7 @@ interface Load {
 
 function defaultLoadOf({ target, deployment }: TargetDeployment, workload: string): Load {
   // A test command is a process, and may be a whole test suite.
-  if (target.kind === 'compose' && workload === TEST_COMMANDS)
-    return { threadsPerNode: 2, rate: 5, overtimeS: 60 };
+  if (isProject(target) && workload === TEST_COMMANDS) return { threadsPerNode: 2, rate: 5, overtimeS: 60 };
   const {
     threadsPerNode = deployment.defaultThreadsPerNode,
     rate = deployment.defaultRate,
@@ -83,7 +82,7 @@ function defaultLoadOf({ target, deployment }: TargetDeployment, workload: strin
 const NATIVE_RECOVERY_RATE = 25;
 
 function runsHostPrograms(target: LoadedTarget): boolean {
-  if (target.kind === 'compose') return true;
+  if (isProject(target)) return true;
   return target.kind === 'server' && (target.install?.programs ?? []).length > 0;
 }
 

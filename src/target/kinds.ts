@@ -5,17 +5,20 @@
 import type { Capability } from '../core/cluster.ts';
 import { SIMULATOR } from '../core/scenario.ts';
 import type { MaelstromTarget } from './maelstrom-target.ts';
-import type { LoadedComposeTarget, ServerTarget } from './server-target.ts';
+import type { LoadedComposeTarget, LoadedManifestsTarget, ServerTarget } from './server-target.ts';
 import type { Target } from './target.ts';
 
 interface Definitions {
   env: Target;
   server: ServerTarget;
   compose: LoadedComposeTarget;
+  manifests: LoadedManifestsTarget;
   maelstrom: MaelstromTarget;
 }
 
 export type TargetKind = keyof Definitions;
+export type ProjectKind = 'compose' | 'manifests';
+export type ServerKind = 'server' | ProjectKind;
 
 export type LoadedTarget<K extends TargetKind = TargetKind> = {
   [Each in K]: Definitions[Each] & { readonly kind: Each };
@@ -35,6 +38,8 @@ export interface DefaultLoad {
 export interface Traits {
   readonly defaultDeployment: string;
   readonly defaultLoad: DefaultLoad;
+  /** What messages call one of its nodes. */
+  readonly noun: 'node' | 'service' | 'pod';
   /**
    * Its nodes and clients are not written against `Env`. The nodes take time to start and may fail to, and
    * the clients are ordinary code, which may throw or assert.
@@ -58,6 +63,7 @@ export interface Traits {
 const ENV: Traits = {
   defaultDeployment: SIMULATOR,
   defaultLoad: {},
+  noun: 'node',
   isExternal: false,
   takesBugs: true,
   freeChecks: ['client-errors'],
@@ -73,6 +79,7 @@ const SERVER: Traits = {
   defaultDeployment: 'local',
   // Servers are slower than programs on `Env`, and need less load to show anomalies.
   defaultLoad: { threadsPerNode: 5, rate: 1000, simulatedRate: 100 },
+  noun: 'node',
   isExternal: true,
   takesBugs: false,
   freeChecks: ['client-errors', 'partial-outages'],
@@ -91,6 +98,14 @@ const TRAITS: Readonly<Record<TargetKind, Traits>> = {
     ...SERVER,
     defaultDeployment: 'compose',
     defaultLoad: { simulatedRate: 100 },
+    noun: 'service',
+    hasCodeCoverage: false,
+  },
+  manifests: {
+    ...SERVER,
+    defaultDeployment: 'kubernetes',
+    defaultLoad: {},
+    noun: 'pod',
     hasCodeCoverage: false,
   },
   // Maelstrom nodes are held to Maelstrom's rules, and to no others.
@@ -111,8 +126,13 @@ export function traitsOf({ kind }: { readonly kind: TargetKind }): Traits {
 }
 
 /** Narrows to the kinds that are defined by a `ServerTarget`. */
-export function isServer(target: LoadedTarget): target is LoadedTarget<'server' | 'compose'> {
-  return target.kind === 'server' || target.kind === 'compose';
+export function isServer(target: LoadedTarget): target is LoadedTarget<ServerKind> {
+  return target.kind === 'server' || isProject(target);
+}
+
+/** Narrows to the kinds whose own files define their nodes, start order, restarts and test commands. */
+export function isProject(target: LoadedTarget): target is LoadedTarget<ProjectKind> {
+  return target.kind === 'compose' || target.kind === 'manifests';
 }
 
 /**

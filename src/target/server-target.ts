@@ -13,7 +13,7 @@ import type { Setting, Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Workload } from '../core/workload.ts';
 import type { ClientDescription } from './client-description.ts';
-import { isServer, type LoadedTarget } from './kinds.ts';
+import { isProject, isServer, type LoadedTarget, type ServerKind } from './kinds.ts';
 import type { Target } from './target.ts';
 
 /** A node's name and, if the target has roles, its role. */
@@ -205,13 +205,19 @@ export interface LoadedComposeTarget extends ServerTarget {
   readonly stack: unknown;
 }
 
+/** Kubernetes manifests after loading. Its roles are the objects that own pods. */
+export interface LoadedManifestsTarget extends Omit<LoadedComposeTarget, 'stack'> {
+  /** The isolated objects, which only the deployment reads. */
+  readonly application: unknown;
+}
+
 /** The definition of a program on `Env` or of an external server, loaded or not. */
 export type AnyTarget = Target | ServerTarget;
 
 /** The nodes of a run, in order. `count` applies only to a target without roles. */
 export function layoutOf(target: LoadedTarget, count: number, settings?: Settings): readonly NodeLayout[] {
   if (target.kind === 'maelstrom') return target.nodeNames(count, settings).map((id) => ({ id }));
-  if (target.kind === 'compose') return target.layout;
+  if (isProject(target)) return target.layout;
   if (target.kind === 'env' || target.roles === undefined) return nodeIds(count).map((id) => ({ id }));
   return Object.entries(target.roles).flatMap(([role, { count = 1 }]) =>
     Array.from({ length: count }, (_, i) => ({ id: `${role}-${i + 1}`, role })),
@@ -269,7 +275,7 @@ export function installationOf(target: LoadedTarget): Installation {
 }
 
 /** Narrows a target that is known to be a server. */
-export function serverTarget(target: LoadedTarget): LoadedTarget<'server' | 'compose'> {
+export function serverTarget(target: LoadedTarget): LoadedTarget<ServerKind> {
   assert(isServer(target), `${target.name} is a program on Env, not an external server`);
   return target;
 }

@@ -2,6 +2,7 @@
 import { BadInputError } from '../../core/errors.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
+import { traitsOf } from '../../target/kinds.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { FoundCommand } from './find-commands.ts';
 import type { ComposeService, Replica } from './model.ts';
@@ -43,14 +44,15 @@ export function awaitedBy({ depends_on: needs }: ComposeService, replicas: reado
 /** Services with test commands get no faults, unless the user has selected the nodes. */
 export function sparedOf(
   spec: ClusterSpec,
-  nodes: readonly Replica[],
+  nodes: readonly unknown[],
   found: readonly FoundCommand[],
 ): Set<NodeId> {
   const spared = new Set(spec.hasSelectedNodes ? [] : found.map(({ service }) => service));
   if (spec.needs.length === 0 || spared.size < nodes.length) return spared;
+  const { noun } = traitsOf(spec.target);
   throw new BadInputError(
     'bad-option',
-    'every service contains test commands, and such services get no faults by default; ' +
+    `every ${noun} contains test commands, and such ${noun}s get no faults by default; ` +
       `name the ones to inject faults into with --nemesis-targets (${[...spared].join(', ')})`,
   );
 }
@@ -68,10 +70,10 @@ export function inStartOrder({ model, replicas }: Stack): Replica[] {
 }
 
 /** How the supervisor's messages name a service, and the limit of its start that is in force. */
-export function serviceWording({ startTimeoutS }: Pick<ClusterSpec, 'startTimeoutS'>): {
+export function serviceWording({ target, startTimeoutS }: Pick<ClusterSpec, 'target' | 'startTimeoutS'>): {
   readonly noun: string;
   readonly timeoutName: string;
 } {
   const timeoutName = startTimeoutS === undefined ? '--set startTimeoutS=N' : '--start-timeout';
-  return { noun: 'service', timeoutName };
+  return { noun: traitsOf(target).noun, timeoutName };
 }

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { NodeView } from '../../core/context.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
-import { isServer, type LoadedTarget } from '../../target/kinds.ts';
+import { isProject, isServer, type LoadedTarget } from '../../target/kinds.ts';
 import {
   addressAt,
   layoutOf,
@@ -26,7 +26,7 @@ export class NodeVersions {
     const declared = isServer(target) ? (target.versions ?? []) : [];
     if (!needs.includes('process.upgrade')) return new NodeVersions(declared.slice(-1), []);
     if (!isServer(target)) return new NodeVersions(['previous', 'current'], nodes);
-    const changing = target.kind === 'compose' ? target.upgradedNodes! : changingServers(target, spec);
+    const changing = isProject(target) ? target.upgradedNodes! : changingServers(target, spec);
     if (changing.length > 0) return new NodeVersions(declared, changing);
     const message = `every node is started in the same way in the versions ${declared.join(' and ')}`;
     throw new BadInputError('bad-option', `${message}, so there is nothing to upgrade`);

@@ -6,7 +6,7 @@ import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts
 import { whyNoAddon } from '../../runtimes/native/tracer/addon.ts';
 import { type CheckContext, NATIVE_ADVICE } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
-import type { LoadedTarget } from '../../target/kinds.ts';
+import type { LoadedTarget, ServerKind } from '../../target/kinds.ts';
 import { addressAt, layoutOf } from '../../target/server-target.ts';
 import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
@@ -15,7 +15,7 @@ import { rejectedFields } from './compose/fields.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
-type Server = LoadedTarget<'server' | 'compose'>;
+type Server = LoadedTarget<ServerKind>;
 type CheckedCommand = readonly [words: string[], context: CheckContext];
 
 /** The reason why it cannot, if any. */

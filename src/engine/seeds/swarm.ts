@@ -12,7 +12,7 @@ import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import { defaultDeploymentOf, resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { nemesisNames } from '../../run/resolve-faults.ts';
-import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
+import { isProject, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 
 /** Default seconds of load with faults in each seed. */
 export const SOAK_TIME_LIMIT_S = 20;
@@ -36,7 +36,7 @@ export async function swarm(
   const random = new KeyedRandom(seed, 'swarm').at(0);
   const { plugin: target } = await catalog.target(input.target);
   const nodeCount = target.nodeCount;
-  const hasRoles = target.kind === 'compose' || (target.kind === 'server' && target.roles !== undefined);
+  const hasRoles = isProject(target) || (target.kind === 'server' && target.roles !== undefined);
   const served = Object.keys(target.clients);
   const workload =
     input.workload === ALL ? new KeyedRandom(seed, 'workload').at(0).pick(served) : input.workload;

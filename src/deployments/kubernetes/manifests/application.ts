@@ -1,5 +1,7 @@
 /** What loading a user's manifests has found out, and the deployment needs to start them. */
+import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import type { LoadedTarget } from '../../../target/kinds.ts';
 import type { KubeObject } from '../objects.ts';
 
 /** An object that keeps pods running. Its name is the role of its nodes. */
@@ -42,4 +44,12 @@ export interface Application {
   readonly clientService: ServiceEntry | undefined;
   /** What the isolation has replaced or left out, for the console. */
   readonly notes: readonly string[];
+}
+
+type Manifests = LoadedTarget<'manifests'> & { readonly application: Application };
+
+export function manifestsTarget(target: LoadedTarget): Manifests {
+  if (target.kind === 'manifests') return target as Manifests;
+  const message = `the deployment "kubernetes" runs servers from their manifests, and "${target.name}" names none`;
+  throw new BadInputError('no-capability', message);
 }

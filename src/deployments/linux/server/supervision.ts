@@ -1,6 +1,7 @@
 /** Connects the supervisor of servers to real processes and real time. */
 import type { Recovery } from '../../../core/cluster.ts';
 import type { RealTime } from '../../../env/real/real-time.ts';
+import { isProject } from '../../../target/kinds.ts';
 import { serverTarget } from '../../../target/server-target.ts';
 import { serviceWording } from '../../compose/service-roles.ts';
 import type { ClusterSpec } from '../../deployment.ts';
@@ -23,11 +24,11 @@ export function realSupervisor(
   return new Supervisor({
     nodes: backend.servers!,
     clock: REAL_CLOCK,
-    hasSingleDeadline: target.kind === 'compose',
+    hasSingleDeadline: isProject(target),
     lifeCycleOf(node) {
       const lifeCycle = lifeCycleOf(target, node, (declaredS) => startLimitS(spec, declaredS));
-      if (target.kind !== 'compose') return lifeCycle;
-      // The Compose file has the order and the restart policies, and one setting limits the whole start.
+      if (!isProject(target)) return lifeCycle;
+      // The project's files have the order and the restart policies, and one setting limits the whole start.
       const declaredS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
       const readyTimeoutS = startLimitS(spec, declaredS);
       const after = backend.nodes.get(node.id)!.after ?? [];
