@@ -56,7 +56,7 @@ install_browser() {
 # install_from_conda PROGRAM PACKAGE USE, for programs that Debian lacks or links dynamically. The prefix goes last
 # in PATH, so that its libraries' tools shadow nothing.
 install_from_conda() {
-  local prefix=$PWD/.cache/$2
+  local prefix=$PWD/.cache/${2%%=*}
   export PATH=$PATH:$prefix/bin
   if command -v "$1" >/dev/null; then return; fi
   if command -v micromamba >/dev/null &&
@@ -77,6 +77,17 @@ install_promtool() {
   echo '!!! NO PROMTOOL: the unit tests of the alert rules are NOT TESTED'
 }
 
+# For the confined cluster of test/kubernetes. containerd and runc come with the container engine.
+# The release of Kubernetes is one that was tried with Debian 12's containerd 1.6.
+install_kubernetes() {
+  install_from_conda kubelet kubernetes=1.34 'Kubernetes'
+  install_from_conda coredns coredns 'Kubernetes'
+  # Debian's kubectl is too old for this cluster.
+  export PATH=$PWD/.cache/kubernetes/bin:$PATH
+  if can_install && install_packages containernetworking-plugins catatonit openssl; then return; fi
+  echo '!!! The CNI plug-ins and catatonit may be missing: Kubernetes is then NOT TESTED'
+}
+
 install_nightly_programs() {
   if ! command -v javac >/dev/null && ! { can_install && install_packages default-jdk-headless; }; then
     echo '!!! NO JDK: the replay of the JVM is NOT TESTED'
@@ -84,7 +95,7 @@ install_nightly_programs() {
   install_promtool
   install_from_conda go go-nocgo 'Go in the simulator'
   install_from_conda prometheus prometheus "the clusters' monitoring"
-  install_from_conda kube-apiserver kubernetes-server 'the operator on a real API server'
+  install_kubernetes
   if ! { can_install && install_packages beanstalkd influxdb mosquitto strace; }; then
     echo '!!! beanstalkd, InfluxDB and Mosquitto may be missing: their findings are then NOT TESTED'
   fi

@@ -24,7 +24,7 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      # .ci/run installs MongoDB and the Kubernetes control plane with it.
+      # .ci/run installs MongoDB and Kubernetes and CoreDNS with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
