@@ -106,6 +106,11 @@ export class ConnectionFilter {
     await this.#writeRules();
   }
 
+  /** Applies the resets of responses to the current peers. */
+  async refresh(): Promise<void> {
+    if (this.#responseFlows.length > 0) await this.#writeRules();
+  }
+
   async remove(): Promise<void> {
     await Promise.all([this.#rules.remove(), this.#queue.close()]);
   }

@@ -4,11 +4,16 @@
  *
  * A program on `Env` sends each message over a connection that the sender opened to the receiver's port, so
  * dropping packets to that port cuts exactly one direction. An external server may use any port and protocol.
+ *
+ * In a pod the sender drops them too, because its replies may reach the receiver from a Service's address.
  */
 import { CLIENTS } from '../../../core/cluster.ts';
 import type { Flow } from './protocol.ts';
 import { NO_RULES, type RuleOwner, RuleSet } from './rule-set.ts';
 import type { Traffic } from './traffic.ts';
+
+/** The kernel discards the packets of a queue that no process reads, and does not tell their sender. */
+const SILENT_DROP = '-j NFQUEUE --queue-num 65535';
 
 export class Firewall {
   readonly #traffic: Traffic;
@@ -17,6 +22,7 @@ export class Firewall {
   readonly #cut = new Map<string, Flow>();
   /** The packets that replaced rules have dropped. */
   #dropped = 0;
+  #outgoingDrop = '-j DROP';
 
   constructor(traffic: Traffic, owner: RuleOwner, envPort: number | undefined) {
     this.#traffic = traffic;
@@ -25,27 +31,39 @@ export class Firewall {
   }
 
   /** Fails if the machine has no iptables, or does not permit it. */
-  prepare(): Promise<void> {
-    return this.#rules.replace({ in: ['-j RETURN'], out: [] });
+  async prepare(): Promise<void> {
+    await this.#rules.replace({ in: ['-j RETURN'], out: [] });
+    if (!this.#traffic.isPod) return;
+    this.#outgoingDrop = await this.#rules.probe({ in: [], out: [SILENT_DROP] }).then(
+      () => SILENT_DROP,
+      () => this.#outgoingDrop,
+    );
   }
 
   async cut(flows: readonly Flow[]): Promise<void> {
     const { size } = this.#cut;
-    for (const flow of flows)
-      if (flow.direction === 'in' || flow.peer === CLIENTS) this.#cut.set(JSON.stringify(flow), flow);
+    this.#add(flows);
     if (this.#cut.size === size) return;
     if (size > 0) await this.#count();
-    const replies = this.#envPort === undefined ? [] : [`-p tcp --sport ${this.#envPort} -j RETURN`];
-    const rules = this.#traffic.rules([...this.#cut.values()].map((flow) => ({ flow, action: '-j DROP' })));
-    await this.#rules.replace({ ...rules, in: [...replies, ...rules.in] });
+    await this.#writeRules();
+  }
+
+  /** Applies the cuts to the current peers. `flows` replace the cuts, with no gap for those that remain. */
+  async refresh(flows: readonly Flow[] = [...this.#cut.values()]): Promise<void> {
+    if (this.#cut.size + flows.length === 0) return;
+    await this.#count();
+    this.#cut.clear();
+    this.#add(flows);
+    await this.#writeRules();
   }
 
   /** Heals all cuts. Resolves to the number of packets that were dropped. */
   async mend(): Promise<number> {
-    if (this.#cut.size === 0) return 0;
-    await this.#count();
-    await this.#rules.replace(NO_RULES);
-    this.#cut.clear();
+    if (this.#cut.size > 0) {
+      await this.#count();
+      await this.#rules.replace(NO_RULES);
+      this.#cut.clear();
+    }
     const dropped = this.#dropped;
     this.#dropped = 0;
     return dropped;
@@ -55,7 +73,23 @@ export class Firewall {
     return this.#rules.remove();
   }
 
+  #add(flows: readonly Flow[]): void {
+    for (const flow of flows)
+      if (flow.direction === 'in' || flow.peer === CLIENTS || this.#traffic.isPod)
+        this.#cut.set(JSON.stringify(flow), flow);
+  }
+
+  #writeRules(): Promise<void> {
+    const replies = this.#envPort === undefined ? [] : [`-p tcp --sport ${this.#envPort} -j RETURN`];
+    const actions = { in: '-j DROP', out: this.#outgoingDrop };
+    const rules = this.#traffic.rules(
+      [...this.#cut.values()].map((flow) => ({ flow, action: actions[flow.direction] })),
+    );
+    return this.#rules.replace({ ...rules, in: [...replies, ...rules.in] });
+  }
+
   async #count(): Promise<void> {
-    this.#dropped += (await this.#rules.counters()).DROP ?? 0;
+    const { DROP = 0, NFQUEUE = 0 } = await this.#rules.counters();
+    this.#dropped += DROP + NFQUEUE;
   }
 }

@@ -7,7 +7,7 @@ import { ConnectionFilter } from './connection-filter.ts';
 import { DnsFilter } from './dns-filter.ts';
 import { Firewall } from './firewall.ts';
 import { PacketShaper } from './packet-shaper.ts';
-import type { NetworkCalls, NetworkSetup } from './protocol.ts';
+import type { NetworkCalls, NetworkSetup, Peers } from './protocol.ts';
 import { RuleSet } from './rule-set.ts';
 import { Traffic } from './traffic.ts';
 
@@ -17,6 +17,7 @@ export class NodeNetwork {
   readonly shaper: PacketShaper;
   readonly connections: ConnectionFilter;
   readonly dns: DnsFilter;
+  readonly #traffic: Traffic;
   readonly #blackout: Blackout;
   readonly #tracking: RuleSet;
   readonly #setup: NetworkSetup;
@@ -26,6 +27,7 @@ export class NodeNetwork {
     const traffic = new Traffic(setup);
     const owner = { id: setup.id, willMake };
     this.#setup = setup;
+    this.#traffic = traffic;
     this.firewall = new Firewall(traffic, owner, setup.envPort);
     this.shaper = new PacketShaper(traffic, owner);
     this.connections = new ConnectionFilter(traffic, owner);
@@ -36,7 +38,7 @@ export class NodeNetwork {
 
   /** Throws a `FaultlineError` if this machine cannot inject a fault that the run needs. */
   prepare(): Promise<void> {
-    const { needs, envPort, clientPorts } = this.#setup;
+    const { needs, envPort, clientPorts, isPod } = this.#setup;
     const has = (...any: Capability[]): boolean => any.some((need) => needs.includes(need));
     return this.inTurn(async () => {
       if (has('net.partition')) await this.firewall.prepare();
@@ -45,7 +47,7 @@ export class NodeNetwork {
       if (has('net.reset', 'net.drop')) await this.connections.prepare();
       if (has('net.dns')) await this.dns.prepare();
       // The kernel tracks connections only while a rule asks for it, and must see who opens each.
-      if (has('net.clients', 'disk.power-failure') && clientPorts === undefined)
+      if (isPod ? has('net.shape') : has('net.clients', 'disk.power-failure') && clientPorts === undefined)
         await this.#tracking.replace({ in: ['-m conntrack --ctstate NEW -j RETURN'], out: [] });
     });
   }
@@ -55,6 +57,14 @@ export class NodeNetwork {
     const result = this.#last.then(change);
     this.#last = result.catch(() => {});
     return result;
+  }
+
+  /** The active faults move to the new addresses. Each set of rules is replaced atomically. */
+  setPeers(peers: Peers): Promise<void> {
+    return this.inTurn(async () => {
+      this.#traffic.peers = peers;
+      await Promise.all([this.firewall.refresh(), this.shaper.refresh(), this.connections.refresh()]);
+    });
   }
 
   /** Resolves to false on a machine without iptables, where a power failure closes connections. */

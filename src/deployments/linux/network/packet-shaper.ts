@@ -3,7 +3,8 @@
  * link between nodes; without netem, and for one port or the clients, they wait in the agent.
  *
  * Between nodes, the sender delays packets and the receiver loses them: a drop at the sender is reported to
- * the sending socket, unlike a loss.
+ * the sending socket, unlike a loss. Between pods, the end that has accepted a TCP connection shapes both of
+ * its directions, because the other end may see only a Service's address. The receiver shapes other packets.
  */
 import { CLIENTS, type LinkShape } from '../../../core/cluster.ts';
 import { messageOf } from '../../../core/errors.ts';
@@ -12,12 +13,20 @@ import { Netem } from '../agent/netem.ts';
 import { PacketQueue, type QueuedPacket, SKIP_OWN_PACKETS } from './packet-queue.ts';
 import { TCP } from './packets.ts';
 import type { Flow, ShapeOutcome, ShapeRequest } from './protocol.ts';
-import { NO_RULES, type RuleOwner, RuleSet } from './rule-set.ts';
+import { NO_RULES, type RuleOwner, RuleSet, type Rules } from './rule-set.ts';
 import { SlowLink } from './slow-link.ts';
 import { type FlowRule, PEER_ADDRESS, type Traffic } from './traffic.ts';
 
 /** A raw socket does not fragment. The kernel has already segmented TCP. */
 const UNFRAGMENTED_BYTES_MAX = 1280;
+
+/** In a pod, these rules skip the packets that the other end shapes. */
+const OF_OTHER_END: Rules = {
+  in: ['-p tcp -m conntrack --ctdir REPLY -j RETURN'],
+  out: ['! -p tcp -j RETURN', '-m conntrack --ctdir ORIGINAL -j RETURN'],
+};
+/** The copy of an incoming packet arrives through the loopback interface. */
+const LOOPBACK = '127.0.0.1';
 
 interface Shaped {
   readonly flow: Flow;
@@ -54,7 +63,9 @@ export class PacketShaper {
   /** Fails if the machine has no iptables. Sets up netem if it has that. */
   async prepare(): Promise<void> {
     await this.#rules.probe({ in: [`${randomly(1)} -j DROP`], out: [] });
-    const { peers, sparedPorts } = this.#traffic;
+    const { peers, sparedPorts, isPod } = this.#traffic;
+    // netem delays only at the sender, and only for fixed addresses.
+    if (isPod) return;
     const hosts = new Map(Object.values(peers).flatMap((all) => all.map((each) => [each, each] as const)));
     const { id: port, willMake } = this.#owner;
     const netem = new Netem({ hosts, port, shapesAllTraffic: true, sparedPorts, willMake });
@@ -73,6 +84,18 @@ export class PacketShaper {
       replaced?.link?.flush();
       this.#shaped = [{ flow, actions, link }, ...this.#shaped.filter((each) => each !== replaced)];
     }
+    await this.#writeRules();
+    return outcome;
+  }
+
+  /** Applies the shapes to the current peers. */
+  async refresh(): Promise<void> {
+    if (this.#shaped.length === 0) return;
+    await this.#count();
+    await this.#writeRules();
+  }
+
+  #writeRules(): Promise<void> {
     const filtered = this.#shaped.flatMap(({ flow, actions }) => actions.map((action) => ({ flow, action })));
     const queued = this.#shaped.flatMap(({ flow, link }): FlowRule[] =>
       link === undefined ? [] : [{ flow, action: this.#queue.action }],
@@ -80,8 +103,11 @@ export class PacketShaper {
     const rules = this.#traffic.rules([...filtered, ...queued]);
     // A delayed packet is sent again, and passes these rules a second time.
     const skipsOwn = queued.length > 0 && rules.out.length > 0;
-    await this.#rules.replace({ ...rules, out: [...(skipsOwn ? [SKIP_OWN_PACKETS] : []), ...rules.out] });
-    return outcome;
+    const skipped = this.#traffic.isPod ? OF_OTHER_END : NO_RULES;
+    return this.#rules.replace({
+      in: [...skipped.in, ...rules.in],
+      out: [...(skipsOwn ? [SKIP_OWN_PACKETS] : []), ...skipped.out, ...rules.out],
+    });
   }
 
   /** Packets that wait in the agent are delivered at once. */
@@ -101,7 +127,7 @@ export class PacketShaper {
   }
 
   async #slowDown(flow: Flow, shape: LinkShape, outcome: Outcome): Promise<SlowLink | undefined> {
-    if (flow.direction === 'in' && flow.peer !== CLIENTS) return undefined;
+    if (flow.direction === 'in' && flow.peer !== CLIENTS && !this.#traffic.isPod) return undefined;
     const { lossRatio, duplicateRatio, ...slowness } = shape;
     const isSlow = (shape.delayMs ?? shape.jitterMs ?? shape.bytesPerSecond) !== undefined;
     if (this.#netem !== undefined && flow.peer !== CLIENTS && flow.port === undefined) {
@@ -123,17 +149,19 @@ export class PacketShaper {
 
   async #actionsFor({ peer, direction }: Flow, shape: LinkShape, outcome: Outcome): Promise<string[]> {
     const { lossRatio, duplicateRatio } = shape;
+    const { isPod } = this.#traffic;
     const actions: string[] = [];
-    if (lossRatio !== undefined && (direction === 'in' || peer === CLIENTS))
+    if (lossRatio !== undefined && (direction === 'in' || peer === CLIENTS || isPod))
       actions.push(`${randomly(lossRatio)} -j DROP`);
     if (duplicateRatio !== undefined && peer === CLIENTS) outcome.unsupported.push('duplication for clients');
-    else if (duplicateRatio !== undefined && direction === 'out') {
+    else if (duplicateRatio !== undefined && (direction === 'out' || isPod)) {
+      const gateway = direction === 'out' ? PEER_ADDRESS : LOOPBACK;
       this.#duplicationProbe ??= failureOf(
-        this.#rules.probe({ in: [], out: ['-j TEE --gateway 127.0.0.1'] }),
+        this.#rules.probe({ in: [], out: [`-j TEE --gateway ${LOOPBACK}`] }),
       );
       if ((await this.#duplicationProbe) !== undefined)
         outcome.unsupported.push('duplication (the kernel has no xt_TEE)');
-      else actions.push(`${randomly(duplicateRatio)} -j TEE --gateway ${PEER_ADDRESS}`);
+      else actions.push(`${randomly(duplicateRatio)} -j TEE --gateway ${gateway}`);
     }
     if (actions.length > 0) outcome.via.push('iptables');
     return actions;

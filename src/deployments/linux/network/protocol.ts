@@ -24,6 +24,11 @@ export interface NetworkSetup {
   readonly envPort?: number;
   /** The ports that clients connect to. Default: any, which needs connection tracking. */
   readonly clientPorts?: readonly number[];
+  /**
+   * Set in a pod of a user's Kubernetes manifests. Its peers change, and include `CLIENTS`. A connection may
+   * be opened to a Service's address, so only the end that has accepted it is sure to see its peer's address.
+   */
+  readonly isPod?: boolean;
 }
 
 export type Direction = 'in' | 'out';

@@ -1,6 +1,7 @@
 /**
  * Decides which traffic of this machine belongs to a flow: as iptables rules, and for a given connection.
  * A client is whatever connects to the node and is not a node, because its address may be translated.
+ * In a pod, the clients have a known address, so that the kubelet's probes are not taken for them.
  */
 import { CLIENTS } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
@@ -25,19 +26,31 @@ export interface FlowRule {
 }
 
 export class Traffic {
-  readonly peers: Peers;
+  readonly isPod: boolean;
   readonly #setup: NetworkSetup;
-  readonly #nodeAt: ReadonlyMap<string, NodeId>;
+  #peers: Peers = {};
+  #nodeAt: ReadonlyMap<string, NodeId> = new Map();
   /** SSH may carry the agent's own connection, even from a node: its host may be the jump host. */
   readonly sparedPorts: readonly number[];
 
   constructor(setup: NetworkSetup, sshConnection: string = process.env.SSH_CONNECTION ?? '') {
     this.peers = setup.peers;
+    this.isPod = setup.isPod ?? false;
     this.#setup = setup;
+    const sshPorts = [...new Set([SSH_PORT, Number(/ (\d+)$/.exec(sshConnection)?.[1] ?? SSH_PORT)])];
+    this.sparedPorts = this.isPod ? [] : sshPorts;
+  }
+
+  get peers(): Peers {
+    return this.#peers;
+  }
+
+  /** The rules that were made for the earlier peers must be written again. */
+  set peers(peers: Peers) {
+    this.#peers = peers;
     this.#nodeAt = new Map(
-      Object.entries(setup.peers).flatMap(([node, all]) => all.map((address) => [address, node] as const)),
+      Object.entries(peers).flatMap(([node, all]) => all.map((address) => [address, node] as const)),
     );
-    this.sparedPorts = [...new Set([SSH_PORT, Number(/ (\d+)$/.exec(sshConnection)?.[1] ?? SSH_PORT)])];
   }
 
   /** Both directions, to every node and to the clients. */
@@ -59,7 +72,7 @@ export class Traffic {
     const has = (wanted: number): boolean => local.port === wanted || remote.port === wanted;
     if (peer !== this.peerOf(connection) || this.sparedPorts.some(has)) return false;
     if (![port, envPort].every((wanted) => wanted === undefined || has(wanted))) return false;
-    if (peer !== CLIENTS) return true;
+    if (this.#hasAddresses(peer)) return this.#nodeAt.has(remote.address);
     const isLoopback = remote.address.startsWith('127.') || remote.address === local.address;
     return (envPort !== undefined || !isLoopback) && (clientPorts?.includes(local.port) ?? isAccepted);
   }
@@ -73,21 +86,26 @@ export class Traffic {
     if (own.length === 0) return [];
     const { remote, device } = FLAGS[direction];
     const ofNodes = own.flatMap(({ flow, action }) =>
-      (flow.peer === CLIENTS ? [] : this.peers[flow.peer]!).flatMap((address) =>
+      (this.#hasAddresses(flow.peer) ? this.peers[flow.peer]! : []).flatMap((address) =>
         this.#portMatches(flow).map(
           (ports) => `! ${device} lo ${remote} ${address} ${ports} ${action.replace(PEER_ADDRESS, address)}`,
         ),
       ),
     );
     const ofClients = own.flatMap(({ flow, action }) =>
-      flow.peer === CLIENTS ? this.#clientMatches(flow).map((match) => `${match} ${action}`) : [],
+      this.#hasAddresses(flow.peer) ? [] : this.#clientMatches(flow).map((match) => `${match} ${action}`),
     );
     const notClients = [...this.#nodeAt.keys()].map((address) => `${remote} ${address} -j RETURN`);
+    const spared = this.sparedPorts.join(',');
     return [
-      `-p tcp -m multiport --ports ${this.sparedPorts.join(',')} -j RETURN`,
+      ...(spared === '' ? [] : [`-p tcp -m multiport --ports ${spared} -j RETURN`]),
       ...ofNodes,
       ...(ofClients.length === 0 ? [] : [...notClients, ...ofClients]),
     ];
+  }
+
+  #hasAddresses(peer: NodeId): boolean {
+    return peer !== CLIENTS || this.isPod;
   }
 
   #portMatches({ port }: Flow): string[] {

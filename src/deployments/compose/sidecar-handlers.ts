@@ -1,0 +1,53 @@
+/** The calls that the agent in a Compose sidecar and the one in a Kubernetes pod have in common. */
+import { assert } from '../../core/errors.ts';
+import { sendToControl } from '../linux/agent/agent-process.ts';
+import { NodeNetwork, networkHandlers } from '../linux/network/node-network.ts';
+import type { Handlers } from '../linux/protocol.ts';
+import { unreadRequests } from '../linux/unread-requests.ts';
+import { AssertionOutput } from './assertion-output.ts';
+import { portStates } from './port-state.ts';
+import type { SidecarCalls, SidecarSetup } from './sidecar-protocol.ts';
+
+export class Sidecar {
+  #output: AssertionOutput | undefined;
+  #network: NodeNetwork | undefined;
+
+  readonly handlers: Handlers<SidecarCalls> = {
+    prepare: (setup) => this.#prepare(setup),
+    ...networkHandlers(() => this.network),
+    unreadRequests: () => unreadRequests() ?? null,
+    portStates,
+    powerOff: () => this.network.powerOff(),
+    powerOn: () => this.network.powerOn().then(() => null),
+    reply: (file) => {
+      this.#output?.reply(file);
+      return null;
+    },
+    openOutput: async (file) => {
+      await this.#output?.open(file);
+      return null;
+    },
+    finishOutput: async (file) => {
+      await (file === null ? this.#output?.finishAll() : this.#output?.finish(file));
+      return null;
+    },
+  };
+
+  get network(): NodeNetwork {
+    assert(this.#network !== undefined, 'the sidecar has not been prepared');
+    return this.#network;
+  }
+
+  async heal(): Promise<void> {
+    await this.#network?.heal();
+  }
+
+  async #prepare({ outputDirectory, network }: SidecarSetup): Promise<null> {
+    this.#output = new AssertionOutput(outputDirectory, (log) => sendToControl({ log }));
+    await this.#output.prepare();
+    // Its rules disappear with the sidecar.
+    this.#network = new NodeNetwork(network, () => {});
+    await this.#network.prepare();
+    return null;
+  }
+}

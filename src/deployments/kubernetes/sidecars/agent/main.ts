@@ -1,0 +1,63 @@
+/**
+ * The agent in the sidecar of a user's pod. It injects network and process faults, and follows the assertion
+ * files. It heals all faults when its lease expires, and when its input ends.
+ */
+import { writeFileSync } from 'node:fs';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Sidecar } from '../../../compose/sidecar-handlers.ts';
+import { serveAgent } from '../../../linux/agent/agent-process.ts';
+import type { Handlers } from '../../../linux/protocol.ts';
+import { type FaultCounts, NO_FAULTS, type PodCalls, READY_FILE, STOP_SIGNAL } from '../protocol.ts';
+import { commandFiles } from './command-files.ts';
+import { containerProcesses, incarnationOf, killMarked, PodProcesses } from './containers.ts';
+import { adopt } from './lasting-faults.ts';
+import { installLauncher } from './launcher.ts';
+
+const sidecar = new Sidecar();
+const processes = new PodProcesses();
+let launcher: Promise<readonly string[]> | undefined;
+let reportCounts = (_counts: FaultCounts): void => {};
+
+const handlers: Handlers<PodCalls> = {
+  ...sidecar.handlers,
+  setPeers: (peers) => sidecar.network.setPeers(peers).then(() => null),
+  adopt: (faults) => adopt(sidecar.network, faults),
+  release() {
+    writeFileSync(READY_FILE, `${process.pid}\n`);
+    return null;
+  },
+  lastCounts: () =>
+    new Promise((resolve) => {
+      reportCounts = resolve;
+    }),
+  kill: () => processes.kill(),
+  pause: () => processes.pause(),
+  resume: () => processes.resume(),
+  commandFiles: (directory) =>
+    [...containerProcesses()].flatMap(([name, { pid }]) =>
+      commandFiles(name, `/proc/${pid}/root`, directory),
+    ),
+  launcher() {
+    launcher ??= installLauncher();
+    return launcher;
+  },
+  incarnation: incarnationOf,
+  killMarked,
+};
+
+async function heal(): Promise<void> {
+  await Promise.all([processes.resume(), sidecar.heal()]);
+}
+
+/** After the grace period, the kubelet stops the sidecar beside the others. The faults must outlast them. */
+async function leave(): Promise<void> {
+  await processes.untilEnded();
+  await handlers.finishOutput(null);
+  const counts = await adopt(sidecar.network, NO_FAULTS);
+  reportCounts({ ...counts, dropped: await handlers.mend(undefined) });
+  await nextTurn();
+  await new Promise((resolve) => process.stdout.write('', resolve));
+}
+
+process.once(`SIG${STOP_SIGNAL}`, () => void leave().finally(() => process.exit(0)));
+serveAgent({ handlers, heal, close: heal });

@@ -1,0 +1,105 @@
+/**
+ * Adds faultline's sidecar to a pod. It is a native sidecar, so the kubelet starts it before the pod's own
+ * containers and stops it after them, and nothing has to be installed in the cluster.
+ */
+import { BadInputError } from '../../../core/errors.ts';
+import { MAIN_OUTPUT } from '../../compose/assertion-output.ts';
+import { STOP_FAULTS } from '../../compose/quiet-periods.ts';
+import { assertionEnvironment } from '../../linux/assertion-files.ts';
+import type { BackendSpec } from '../../linux/backend.ts';
+import type { Container, PodSpec, PodTemplate } from '../objects.ts';
+import { AGENT_CONTAINER, idleContainer } from '../own-pods.ts';
+import { OUTPUT_DIRECTORY, READY_FILE, SHARED_DIRECTORY, STOP_SIGNAL } from './protocol.ts';
+
+const VOLUME = 'faultline-shared';
+const MOUNT = { name: VOLUME, mountPath: SHARED_DIRECTORY };
+const ENVIRONMENT: Readonly<Record<string, string>> = {
+  ...assertionEnvironment(OUTPUT_DIRECTORY, MAIN_OUTPUT),
+  ANTITHESIS_STOP_FAULTS: `${OUTPUT_DIRECTORY}/${STOP_FAULTS}`,
+};
+/** The explicit limit keeps the default of a LimitRange from starving the agent. */
+const RESOURCES = { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } };
+
+/** The agent dies with the main process, which therefore waits until the agent has sent its last report. */
+const ON_TERM =
+  `read agent < ${READY_FILE} && kill -${STOP_SIGNAL} $agent && ` +
+  'while kill -0 $agent; do sleep 0.05; done; exit 0';
+const MAIN = ['sh', '-c', `trap '{ ${ON_TERM}; } 2>/dev/null' TERM; sleep infinity & wait`];
+
+/** The probe waits for the file, so that the containers start without waiting for the next period. */
+const STARTUP_PROBE = {
+  exec: { command: ['sh', '-c', `until [ -s ${READY_FILE} ]; do sleep 0.05; done`] },
+  periodSeconds: 1,
+  timeoutSeconds: 30,
+  failureThreshold: 100_000,
+};
+
+/** To read assertion files of any owner. */
+const OUTPUT_CAPABILITIES = ['DAC_OVERRIDE'];
+/** To signal processes of any user, and to find test commands through /proc/PID/root. */
+const PROCESS_CAPABILITIES = ['KILL', 'SYS_PTRACE'];
+const NETWORK_CAPABILITIES = ['NET_ADMIN', 'NET_RAW'];
+
+/** For the pods of nodes. Throws `BadInputError` if the pod uses one of the sidecar's names. */
+export function withSidecar(template: PodTemplate, spec: BackendSpec): PodTemplate {
+  const filters = spec.needs.some((need) => need.startsWith('net.'));
+  const capabilities = [...PROCESS_CAPABILITIES, ...(filters ? NETWORK_CAPABILITIES : [])];
+  // Process 1 cannot be killed or stopped from inside its own namespace.
+  return {
+    ...template,
+    spec: { ...injected(template.spec, spec, capabilities), shareProcessNamespace: true },
+  };
+}
+
+/** For the pods of Jobs, whose sidecar only follows the assertion files. It ends when their containers do. */
+export function withAssertionOutput(template: PodTemplate, spec: BackendSpec): PodTemplate {
+  return { ...template, spec: injected(template.spec, spec, []) };
+}
+
+function injected(pod: PodSpec, spec: BackendSpec, capabilities: readonly string[]): PodSpec {
+  const volumes = listIn<{ name: string }>(pod.volumes);
+  if (volumes.some(({ name }) => name === VOLUME)) throw clash(`a volume is named "${VOLUME}"`);
+  const securityContext = {
+    runAsUser: 0,
+    runAsGroup: 0,
+    runAsNonRoot: false,
+    capabilities: { drop: ['ALL'], add: [...OUTPUT_CAPABILITIES, ...capabilities] },
+  };
+  const sidecar: Container = {
+    ...idleContainer(spec, securityContext),
+    command: MAIN,
+    restartPolicy: 'Always',
+    startupProbe: STARTUP_PROBE,
+    resources: RESOURCES,
+    volumeMounts: [MOUNT],
+  };
+  return {
+    ...pod,
+    initContainers: [sidecar, ...(pod.initContainers ?? []).map(withOutput)],
+    containers: pod.containers.map(withOutput),
+    volumes: [...volumes, { name: VOLUME, emptyDir: {} }],
+  };
+}
+
+function withOutput(container: Container): Container {
+  if (container.name === AGENT_CONTAINER) throw clash(`a container is named "${AGENT_CONTAINER}"`);
+  const mounts = listIn<{ mountPath?: string }>(container.volumeMounts);
+  const inside = mounts.find(({ mountPath }) => `${mountPath}/`.startsWith(`${SHARED_DIRECTORY}/`));
+  if (inside !== undefined)
+    throw clash(`the container "${container.name}" mounts a volume at ${inside.mountPath}`);
+  const others = listIn<{ name: string }>(container.env).filter(
+    ({ name }) => !Object.hasOwn(ENVIRONMENT, name),
+  );
+  // A variable can refer only to earlier ones.
+  const env = [...Object.entries(ENVIRONMENT).map(([name, value]) => ({ name, value })), ...others];
+  return { ...container, env, volumeMounts: [...mounts, MOUNT] };
+}
+
+function listIn<T>(field: unknown): readonly T[] {
+  return (field ?? []) as readonly T[];
+}
+
+function clash(what: string): BadInputError {
+  const message = `${what}, but faultline needs that name for the sidecar of each pod; rename it`;
+  return new BadInputError('name-clash', message);
+}
