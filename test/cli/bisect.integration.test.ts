@@ -6,6 +6,7 @@ import path from 'node:path';
 import { execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { bisectJson } from '../../src/text/bisect.ts';
+import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -117,21 +118,23 @@ describe('a regression', () => {
   });
 });
 
-it('a suite bisects a new failure from its last green commit', { timeout: TIMEOUT_MS }, async () => {
-  const project = new Project();
-  const test =
-    'targets: ./server.ts, nemeses: kill, nemesis-interval: 0.3, time-limit: 2, recovery: 1, op-timeout: 0.2, rate: 50';
-  project.write('suite.yaml', `name: nightly\ntests:\n  - { ${test}, seeds: 3 }\n`);
-  const good = project.commit('Add the server');
-  // A process of its own loads this version of the server, because a module is loaded only once.
-  const first = await project.start('suite suite.yaml --night a -j 1 --json');
-  expect(JSON.parse(first.stdout)).toMatchObject({ valid: true });
-  project.edit(RENAME, WRONG_RENAME);
-  const bad = project.commit('Rename the files');
-  const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect --results b.md');
-  expect(project.read('b.md')).toMatch(
-    new RegExp(`npx --no-install faultline bisect runs/suites/\\S+ --good ${good.slice(0, 10)}\n`),
-  );
-  expect(stdout).toContain(`First bad commit: ${bad.slice(0, 10)} Rename the files`);
-  expect(exitCode).toBe(1);
+nightly(() => {
+  it('a suite bisects a new failure from its last green commit', { timeout: TIMEOUT_MS }, async () => {
+    const project = new Project();
+    const test =
+      'targets: ./server.ts, nemeses: kill, nemesis-interval: 0.3, time-limit: 2, recovery: 1, op-timeout: 0.2, rate: 50';
+    project.write('suite.yaml', `name: nightly\ntests:\n  - { ${test}, seeds: 3 }\n`);
+    const good = project.commit('Add the server');
+    // A process of its own loads this version of the server, because a module is loaded only once.
+    const first = await project.start('suite suite.yaml --night a -j 1 --json');
+    expect(JSON.parse(first.stdout)).toMatchObject({ valid: true });
+    project.edit(RENAME, WRONG_RENAME);
+    const bad = project.commit('Rename the files');
+    const { stdout, exitCode } = await project.run('suite suite.yaml --night b -j 1 --bisect --results b.md');
+    expect(project.read('b.md')).toMatch(
+      new RegExp(`npx --no-install faultline bisect runs/suites/\\S+ --good ${good.slice(0, 10)}\n`),
+    );
+    expect(stdout).toContain(`First bad commit: ${bad.slice(0, 10)} Rename the files`);
+    expect(exitCode).toBe(1);
+  });
 });

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
+import { nightly } from '../tiers.ts';
 import { CAN_RUN, historyText, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 /** Each start prints what all earlier ones have written to the volume. */
@@ -67,27 +68,29 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     expect(await leftovers(user)).toEqual([]);
   });
 
-  it('whose next version keeps exiting is invalid, and is rolled back', async () => {
-    const healthcheck = { test: ['CMD', 'test', '-e', '/tmp/ready'], interval: '1s' };
-    const command = ['sh', '-c', 'touch /tmp/ready; exec sleep infinity'];
-    const services = { api: { ...IDLE, command, healthcheck, restart: 'always' } };
-    const user = new User({
-      'compose.yaml': JSON.stringify({
-        services,
-        'x-faultline': { upgrade: 'next.yaml', startTimeoutS: 15 },
-      }),
-      'next.yaml': JSON.stringify({ services: { api: { command: ['false'] } } }),
-      'faults.yaml': JSON.stringify([
-        { at: 1, for: 0.1, fault: 'upgrade', grace: '300ms' },
-        { at: 1.5, for: 0.1, fault: 'rollback', grace: '300ms' },
-      ]),
+  nightly(() => {
+    it('whose next version keeps exiting is invalid, and is rolled back', async () => {
+      const healthcheck = { test: ['CMD', 'test', '-e', '/tmp/ready'], interval: '1s' };
+      const command = ['sh', '-c', 'touch /tmp/ready; exec sleep infinity'];
+      const services = { api: { ...IDLE, command, healthcheck, restart: 'always' } };
+      const user = new User({
+        'compose.yaml': JSON.stringify({
+          services,
+          'x-faultline': { upgrade: 'next.yaml', startTimeoutS: 15 },
+        }),
+        'next.yaml': JSON.stringify({ services: { api: { command: ['false'] } } }),
+        'faults.yaml': JSON.stringify([
+          { at: 1, for: 0.1, fault: 'upgrade', grace: '300ms' },
+          { at: 1.5, for: 0.1, fault: 'rollback', grace: '300ms' },
+        ]),
+      });
+      const words = 'test compose.yaml --schedule faults.yaml --time-limit 2 --recovery 1 --no-report';
+      const { exitCode, stdout, stderr } = await start(user, words);
+      expect(exitCode, stdout + stderr).toBe(1);
+      expect(stdout).toContain('service api did not get ready in version "next"');
+      expect(historyText(user)).toContain('next to current');
+      expect(await leftovers(user)).toEqual([]);
     });
-    const words = 'test compose.yaml --schedule faults.yaml --time-limit 2 --recovery 1 --no-report';
-    const { exitCode, stdout, stderr } = await start(user, words);
-    expect(exitCode, stdout + stderr).toBe(1);
-    expect(stdout).toContain('service api did not get ready in version "next"');
-    expect(historyText(user)).toContain('next to current');
-    expect(await leftovers(user)).toEqual([]);
   });
 
   it.each([

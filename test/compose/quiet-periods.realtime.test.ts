@@ -56,28 +56,33 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     await expectValid(user, `compose.yaml --schedule kill.yaml ${DRIVER_TIME_LIMIT}`);
   });
 
-  it('is healthy if a kill ends while a quiet period is still restarting its services', async () => {
-    const listen = 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)';
-    const reach = 'bash -c ": </dev/tcp/db/7000"';
-    const volumes = ['./state:/state'];
-    const slowRestart = 'mkdir /state/first || { mkdir /state/second; sleep 5; }';
-    const services = {
-      db: {
-        ...IDLE,
-        command: ['sh', '-c', `${slowRestart}; exec node -e '${listen}'`],
-        healthcheck: { test: reach, interval: '0.5s', retries: 200 },
-        volumes,
-      },
-      api: { ...IDLE, depends_on: { db: { condition: 'service_healthy' } } },
-      tester: { ...IDLE, volumes: [TEST_VOLUME, ...volumes] },
-    };
-    const user = new User({
-      'compose.yaml': JSON.stringify({ services }),
-      'kill.yaml': '- { at: 0.5, fault: kill, on: [db, api], for: 4 }',
+  nightly(() => {
+    it('is healthy if a kill ends while a quiet period is still restarting its services', async () => {
+      const listen = 'require("net").createServer((s) => s.on("error", () => {})).listen(7000)';
+      const reach = 'bash -c ": </dev/tcp/db/7000"';
+      const volumes = ['./state:/state'];
+      const slowRestart = 'mkdir /state/first || { mkdir /state/second; sleep 5; }';
+      const services = {
+        db: {
+          ...IDLE,
+          command: ['sh', '-c', `${slowRestart}; exec node -e '${listen}'`],
+          healthcheck: { test: reach, interval: '0.5s', retries: 200 },
+          volumes,
+        },
+        api: { ...IDLE, depends_on: { db: { condition: 'service_healthy' } } },
+        tester: { ...IDLE, volumes: [TEST_VOLUME, ...volumes] },
+      };
+      const user = new User({
+        'compose.yaml': JSON.stringify({ services }),
+        'kill.yaml': '- { at: 0.5, fault: kill, on: [db, api], for: 4 }',
+      });
+      const outage = `while ${reach} && [ ! -e /state/second ]; do sleep 0.1; done`;
+      writeCommand(user, 'singleton_driver_ask', `${outage}; "$ANTITHESIS_STOP_FAULTS" 60`);
+      await expectValid(
+        user,
+        `compose.yaml --schedule kill.yaml ${DRIVER_TIME_LIMIT} --set startTimeoutS=60`,
+      );
     });
-    const outage = `while ${reach} && [ ! -e /state/second ]; do sleep 0.1; done`;
-    writeCommand(user, 'singleton_driver_ask', `${outage}; "$ANTITHESIS_STOP_FAULTS" 60`);
-    await expectValid(user, `compose.yaml --schedule kill.yaml ${DRIVER_TIME_LIMIT} --set startTimeoutS=60`);
   });
 
   // In CI, the tests above ask for a quiet period during a kill.

@@ -63,33 +63,35 @@ describe.runIf(CAN_RUN)(title('test commands'), { timeout: RUN_MS_MAX }, () => {
   });
 });
 
-describe.runIf(CAN_RUN)(title('a suite of a Compose file'), { timeout: RUN_MS_MAX }, () => {
-  it('runs on compose, draws faults, and gives each seed fresh files', async () => {
-    const tester = {
-      ...IDLE,
-      // A network fault needs traffic to take effect, and may be over before the engine has started a driver.
-      command: ['bash', '-c', 'while sleep 0.05; do echo > /dev/udp/db/1; done'],
-      volumes: [TEST_VOLUME, './data:/data'],
-    };
-    const test = {
-      targets: './compose.yaml',
-      seeds: 2,
-      'time-limit': 3,
-      recovery: 1,
-      'nemesis-interval': 0.5,
-    };
-    const user = new User({
-      'compose.yaml': JSON.stringify({ services: { db: IDLE, tester } }),
-      'suite.yaml': JSON.stringify({ shrink: 0, tests: [test] }),
+nightly(() => {
+  describe.runIf(CAN_RUN)(title('a suite of a Compose file'), { timeout: RUN_MS_MAX }, () => {
+    it('runs on compose, draws faults, and gives each seed fresh files', async () => {
+      const tester = {
+        ...IDLE,
+        // A network fault needs traffic to take effect, and may be over before the engine has started a driver.
+        command: ['bash', '-c', 'while sleep 0.05; do echo > /dev/udp/db/1; done'],
+        volumes: [TEST_VOLUME, './data:/data'],
+      };
+      const test = {
+        targets: './compose.yaml',
+        seeds: 2,
+        'time-limit': 3,
+        recovery: 1,
+        'nemesis-interval': 0.5,
+      };
+      const user = new User({
+        'compose.yaml': JSON.stringify({ services: { db: IDLE, tester } }),
+        'suite.yaml': JSON.stringify({ shrink: 0, tests: [test] }),
+      });
+      writeCommand(user, 'first_create', 'mkdir /data/orders');
+      writeCommand(user, 'parallel_driver_connect', 'timeout 0.5 bash -c ": </dev/tcp/db/1"; true');
+      const { exitCode, stdout, stderr } = await start(
+        user,
+        'suite suite.yaml --jobs 1 --night fixed --out out',
+      );
+      expect(exitCode, stdout + stderr).toBe(0);
+      const lines = user.read('out', 'results.jsonl').trim().split('\n');
+      expect(lines.map((line) => JSON.parse(line).faultCount > 0)).toEqual([true, true]);
     });
-    writeCommand(user, 'first_create', 'mkdir /data/orders');
-    writeCommand(user, 'parallel_driver_connect', 'timeout 0.5 bash -c ": </dev/tcp/db/1"; true');
-    const { exitCode, stdout, stderr } = await start(
-      user,
-      'suite suite.yaml --jobs 1 --night fixed --out out',
-    );
-    expect(exitCode, stdout + stderr).toBe(0);
-    const lines = user.read('out', 'results.jsonl').trim().split('\n');
-    expect(lines.map((line) => JSON.parse(line).faultCount > 0)).toEqual([true, true]);
   });
 });

@@ -39,7 +39,7 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
     });
   });
 
-  it.each(EXHAUSTIVE ? ['target.ts', 'compose.yaml'] : ['target.ts'])(
+  it.runIf(EXHAUSTIVE).each(['target.ts', 'compose.yaml'])(
     'the Compose example passes under partitions and kills: %s',
     async (file) => {
       await buildRedisImage();
