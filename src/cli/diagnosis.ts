@@ -44,8 +44,7 @@ async function examine(deployment: Deployment): Promise<Finding> {
       reason: `it uses the host ${host}; "faultline list deployments" contacts that`,
     };
   const { available, reason = 'not available' } = await deployment.available();
-  // The simulator runs Compose files too, but needs Compose for no other target.
-  if (available && deployment.runsComposeFiles && !deployment.deterministic) await findCompose();
+  if (available && deployment.needsCompose) await findCompose();
   return findingOf(available ? undefined : reason);
 }
 

@@ -22,12 +22,16 @@ function durationMs(given: ClientDescription['wait'], defaultS: number): number 
   return 1000 * parseDuration(given ?? defaultS, 's')!;
 }
 
+/** How long the final read waits for the next missing effect. */
+function patienceMsOf({ wait, settle }: ClientDescription): number {
+  return durationMs(wait, DEFAULTS_S.effects) + durationMs(settle, DEFAULTS_S.settle);
+}
+
 /** By function, how much longer than `--op-timeout` an operation may take. */
-export function waitsMsOf({ wait, settle }: ClientDescription): Record<string, number> {
-  const patienceMs = durationMs(wait, DEFAULTS_S.effects) + durationMs(settle, DEFAULTS_S.settle);
+export function waitsMsOf(description: ClientDescription): Record<string, number> {
   return {
-    effects: patienceMs + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
-    dequeue: durationMs(wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS,
+    effects: patienceMsOf(description) + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
+    dequeue: durationMs(description.wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS,
   };
 }
 
@@ -57,7 +61,7 @@ export class Pipeline {
 
   async #effects(link: Link, op: Invocation, signal: AbortSignal | undefined): Promise<Attempt> {
     const settleMs = durationMs(this.#description.settle, DEFAULTS_S.settle);
-    const patienceMs = durationMs(this.#description.wait, DEFAULTS_S.effects) + settleMs;
+    const patienceMs = patienceMsOf(this.#description);
     const endMs = nowMs() + patienceMs + BACKLOG_MS_MAX;
     let fewest = { missing: Infinity, sinceMs: nowMs() };
     const timeoutMs = Math.max(this.#opTimeoutMs, READ_TIMEOUT_MS);

@@ -34,6 +34,7 @@ const compose: Deployment = {
   defaultRate: 200,
   defaultThreadsPerNode: 5,
   runsComposeFiles: true,
+  needsCompose: true,
   available: docker.available,
   remoteHost: remoteEngineHost,
   start(spec) {

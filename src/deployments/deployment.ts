@@ -122,6 +122,8 @@ export interface Deployment {
   /** It runs in the Kubernetes cluster of a context that the user names. */
   readonly takesContext?: true;
   readonly runsComposeFiles?: true;
+  /** It runs no target without Docker Compose. */
+  readonly needsCompose?: true;
   readonly runsManifests?: true;
   readonly runsMaelstromNodes?: true;
   available(hosts?: Hosts, kubernetes?: KubernetesAccess): MaybePromise<Availability>;

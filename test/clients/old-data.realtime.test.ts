@@ -1,5 +1,6 @@
 /** A real server that keeps its data outside its data directory. */
 import { expect, it, vi } from 'vitest';
+import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
 const SERVER = `
@@ -10,9 +11,10 @@ createServer(({ method, url }, response) => {
   if (method === 'PUT') appendFileSync(file, url.slice(1) + ' ');
   response.end([...new Set(readFileSync(file, 'utf8').split(' '))].join(' '));
 }).listen(Number(port), host);`;
+const [PORT] = await freePorts(1);
 const TARGET = `
 run: node {dir}/server.mjs {dir}/db.txt {host} {port}
-ports: [18365]
+ports: [${PORT}]
 clients: { set: { http: { add: 'PUT /{value}', read: GET / } } }`;
 
 it('gets no verdict for what the check has left, and its file is named', async ({ onTestFinished }) => {

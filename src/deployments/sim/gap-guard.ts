@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { Launcher, Refusal } from '../../runtimes/program-runtime.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { crossCheckAdvice, listed } from './gap-hint.ts';
+import { crossCheckAdvice, type GapContext, LOCAL_PROGRAMS, listed } from './gap-hint.ts';
 
 /** A started node that runs for this long after a refusal has survived it. */
 const SURVIVAL_NS = 1e9;
@@ -16,16 +16,16 @@ const SURVIVAL_NS = 1e9;
 export class GapGuard {
   readonly #world: SimWorld;
   readonly #launcher: Launcher;
-  readonly #crossCheckOn: string;
+  readonly #context: GapContext;
   /** The names of refusals. A node has no entry until it is ready: an earlier failure is unknown anyway. */
   readonly #survived = new Map<NodeId, Set<string>>();
   /** The nodes whose present incarnation has started. */
   readonly #started = new Set<NodeId>();
 
-  constructor(world: SimWorld, launcher: Launcher, crossCheckOn = 'local') {
+  constructor(world: SimWorld, launcher: Launcher, context: GapContext = LOCAL_PROGRAMS) {
     this.#world = world;
     this.#launcher = launcher;
-    this.#crossCheckOn = crossCheckOn;
+    this.#context = context;
     world.observers.push({
       afterTurn: () => {},
       onHappening: ({ id }, { kind }) => (kind === 'killed' || kind === 'exited') && this.#onEnd(id),
@@ -50,11 +50,11 @@ export class GapGuard {
     const survived = this.#survived.get(node);
     const suspects = this.#refusedCalls(node).filter(({ name }) => survived?.has(name) === false);
     if (suspects.length === 0) return undefined;
-    const noun = this.#crossCheckOn === 'compose' ? 'service' : 'node';
+    const noun = this.#context.areServices ? 'service' : 'node';
     return new BadInputError(
       'not-simulated',
       `${noun} ${node} cannot be simulated: the simulator ${listed('refused', 'call', suspects)}, ` +
-        `and the ${noun} then ${predicate}; use --on ${this.#crossCheckOn}`,
+        `and the ${noun} then ${predicate}; use --on ${this.#context.crossCheckOn}`,
     );
   }
 
@@ -65,7 +65,7 @@ export class GapGuard {
     );
     const [refused] = listed('refused', 'call', all);
     if (refused === undefined) return undefined;
-    const advice = `programs usually fall back; ${crossCheckAdvice(this.#crossCheckOn)}`;
+    const advice = `programs usually fall back; ${crossCheckAdvice(this.#context.crossCheckOn)}`;
     return {
       checker: 'simulator-gaps',
       valid: true,

@@ -4,6 +4,16 @@ import type { Machine } from '../../sim/process.ts';
 
 const LISTED_MAX = 6;
 
+/** What the messages about the simulator's gaps must know about the target. */
+export interface GapContext {
+  /** The real deployment on which the user can cross-check a failure. */
+  readonly crossCheckOn: string;
+  /** The nodes are the containers of a project's services. */
+  readonly areServices: boolean;
+}
+
+export const LOCAL_PROGRAMS: GapContext = { crossCheckOn: 'local', areServices: false };
+
 /**
  * Undefined if no native program has run on these machines. After a fault, the fault is the likelier cause,
  * so only those refusals count that no earlier start of the node has met.
@@ -11,13 +21,14 @@ const LISTED_MAX = 6;
 export function gapHint(
   launcher: Launcher,
   machines: readonly Machine[],
-  { isFaultFree, crossCheckOn = 'local' }: { readonly isFaultFree: boolean; readonly crossCheckOn?: string },
+  { isFaultFree }: { readonly isFaultFree: boolean },
+  { crossCheckOn, areServices }: GapContext = LOCAL_PROGRAMS,
 ): string | undefined {
   const lists = machines.map((each) => launcher.refusalsOf?.(each)).filter((each) => each !== undefined);
   const refusals = lists.flat().filter(({ isNew }) => isFaultFree || isNew);
   if (lists.length === 0 || (!isFaultFree && refusals.length === 0)) return undefined;
   const gaps = [...listed('refused', 'call', refusals), ...listed('lacks', 'path', refusals)];
-  if (crossCheckOn === 'compose') gaps.push('gives containers no Internet');
+  if (areServices) gaps.push('gives containers no Internet');
   const what = gaps.length === 0 ? 'has refused nothing that the program asked for' : gaps.join(', and ');
   return `the simulator ${what}; ${crossCheckAdvice(crossCheckOn)}`;
 }

@@ -38,7 +38,7 @@ import { simClientLauncher } from './client-launcher.ts';
 import { simConnectionFaults, simDnsFaults } from './connection-faults.ts';
 import { diskReachResult } from './disk-reach.ts';
 import { GapGuard } from './gap-guard.ts';
-import { gapHint } from './gap-hint.ts';
+import { type GapContext, gapHint } from './gap-hint.ts';
 import type { NodeSet, NodeSetParts, SimNode } from './node-set.ts';
 import { logOutput } from './program-output.ts';
 import { Launchers, type LoadedRuntimes } from './runtimes.ts';
@@ -113,7 +113,7 @@ export class ServerSystem implements SimSystem {
     this.#launcher = launcher;
     this.#runtime = launcher.of(NODE_RUNTIME);
     this.guard = this.#runtime.turns;
-    this.gaps = new GapGuard(world, launcher, this.#crossCheckOn);
+    this.gaps = new GapGuard(world, launcher, this.#gapContext);
     this.clientNodes = clientNodesOf(target, spec.nodes.length);
     const installFolder = installFolderOf(spec);
     this.#kernel.files.expose(installFolder);
@@ -169,16 +169,15 @@ export class ServerSystem implements SimSystem {
     });
   }
 
-  get #crossCheckOn(): string {
+  get #gapContext(): GapContext {
     const target = serverTarget(this.#spec.target);
-    if (target.kind === 'compose') return 'compose';
-    return target.privateRoot === true ? 'docker' : 'local';
+    if (target.kind === 'compose') return { crossCheckOn: 'compose', areServices: true };
+    return { crossCheckOn: target.privateRoot === true ? 'docker' : 'local', areServices: false };
   }
 
   #gapHint(nodes: readonly NodeId[]): string | undefined {
     const machines = nodes.map((node) => this.#world.machine(node));
-    const crossCheckOn = this.#crossCheckOn;
-    return gapHint(this.#launcher, machines, { isFaultFree: this.#world.isFaultFree, crossCheckOn });
+    return gapHint(this.#launcher, machines, this.#world, this.#gapContext);
   }
 
   /**
