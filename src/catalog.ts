@@ -7,6 +7,14 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Compose from './catalog/compose.ts';
+import type * as Manifests from './catalog/manifests.ts';
+import {
+  type InputSource,
+  isManifestsDirectory,
+  isManifestsFile,
+  isManifestsTargetFile,
+  STANDARD_INPUT,
+} from './catalog/manifests-files.ts';
 import { importOwn, importUser } from './catalog/module.ts';
 import { currentPath } from './catalog/moved-paths.ts';
 import { checkedServer } from './catalog/server.ts';
@@ -23,7 +31,7 @@ import type { CheckerPlugin } from './core/verdict/checker.ts';
 import type { Workload } from './core/workload.ts';
 import type { Deployment } from './deployments/deployment.ts';
 import { type LoadedTarget, withKind } from './target/kinds.ts';
-import type { LoadedComposeTarget, ServerTarget } from './target/server-target.ts';
+import type { LoadedComposeTarget, LoadedManifestsTarget, ServerTarget } from './target/server-target.ts';
 import type { Bug, Target } from './target/target.ts';
 import type { ReportPlugin } from './views/report.ts';
 import type { SitePlugin } from './views/site.ts';
@@ -112,7 +120,7 @@ function loaded<K extends Kind>(kind: K, plugin: unknown): Kinds[K] {
 
 /** Whether a plug-in's name is the path of a user's module. */
 export function isPath(name: string): boolean {
-  return name.startsWith('.') || name.includes('/') || /\.([cm]?[jt]s|ya?ml)$/.test(name);
+  return name.startsWith('.') || name.includes('/') || /\.([cm]?[jt]s|ya?ml|json)$/.test(name);
 }
 
 export class Catalog {
@@ -125,9 +133,11 @@ export class Catalog {
   readonly #folders = new Map<string, Map<string, string>>();
   readonly #kinds = new Map<Kind, Promise<unknown[]>>();
   readonly #checkers: readonly CheckerPlugin[];
+  readonly #stdin: InputSource | undefined;
 
-  /** `checkers`: bundled ones that are loaded already, and are not imported again. */
-  constructor(checkers: readonly CheckerPlugin[] = []) {
+  /** `checkers`: bundled ones that are loaded already, and are not imported again. `stdin` has the manifests `-`. */
+  constructor(checkers: readonly CheckerPlugin[] = [], stdin?: InputSource) {
+    this.#stdin = stdin;
     this.#checkers = checkers;
   }
 
@@ -165,9 +175,15 @@ export class Catalog {
       const plugin = withKind('maelstrom', await loadMaelstromTarget(name, command));
       return { plugin, file: path.resolve(command.program) };
     }
+    if (name === STANDARD_INPUT)
+      return this.#manifests([name], (each) => each.loadManifests([name], this.#stdin));
     if (isPath(name)) {
       const files = filesIn(name).map((each) => currentPath(path.resolve(each)));
       const file = files[0]!;
+      if (files.length === 1 && isYamlFile(file) && isManifestsTargetFile(file))
+        return this.#manifests(files, (each) => each.loadManifestsFile(file, this.#stdin));
+      if (isProjectDirectory(file) ? isManifestsDirectory(file) : files.some(isManifestsFile))
+        return this.#manifests(files, (each) => each.loadManifests(files, this.#stdin));
       if (files.length === 1 && isTargetFile(file)) {
         const load = async () => (await import('./catalog/target-file.ts')).loadTargetFile(file);
         return { plugin: withKind('server', await this.once(file, load)), file };
@@ -177,6 +193,8 @@ export class Catalog {
       const plugin = existsSync(file) ? (await this.#imported(file)).default : undefined;
       if (isObject(plugin) && 'compose' in plugin)
         return this.#compose(files, (compose) => compose.loadComposeModule(plugin, file));
+      if (isObject(plugin) && 'manifests' in plugin)
+        return this.#manifests(files, (each) => each.loadManifestsModule(plugin, file, this.#stdin));
       return this.#fromPath(
         isObject(plugin) && ['command', 'roles', 'ports'].some((field) => field in plugin)
           ? 'server'
@@ -193,12 +211,20 @@ export class Catalog {
   /** The workload of a scenario: bundled, in a file of its own, or defined by the target. */
   async workload(scenario: Pick<Scenario, 'target' | 'workload' | 'isWorkloadInTarget'>): Promise<Workload> {
     if (scenario.isWorkloadInTarget !== true) return (await this.find('workload', scenario.workload)).plugin;
-    const { plugin: target, file } = await this.target(scenario.target);
+    const { plugin: target, file } = await this.#withWorkloads(scenario.target);
     const own = target.workloads ?? [];
     const workload = own.find(({ name }) => name === scenario.workload);
     if (workload !== undefined) return checkedWorkload(workload, file);
     const known = own.map(({ name }) => name);
     throw new BadInputError('unknown-name', unknownName(`workload in ${file}`, scenario.workload, known));
+  }
+
+  /** A stored run is checked without its manifests, which may have come from standard input. */
+  async #withWorkloads(name: string): Promise<Found<Pick<Target, 'workloads'>>> {
+    const file = path.resolve(name);
+    const isModule = /\.[cm]?[jt]s$/.test(name) && maelstromCommandOf(name) === undefined && existsSync(file);
+    const plugin = isModule ? (await this.#imported(file)).default : undefined;
+    return isObject(plugin) && 'manifests' in plugin ? { plugin: plugin as object, file } : this.target(name);
   }
 
   /** Does costly work on a plug-in once for all runs that use this catalog. */
@@ -215,6 +241,14 @@ export class Catalog {
   ): Promise<Found<LoadedTarget<'compose'>>> {
     const target = this.once(JSON.stringify(files), () => import('./catalog/compose.ts').then(load));
     return { plugin: withKind('compose', await target), file: files[0]! };
+  }
+
+  async #manifests(
+    files: readonly string[],
+    load: (manifests: typeof Manifests) => Promise<LoadedManifestsTarget>,
+  ): Promise<Found<LoadedTarget<'manifests'>>> {
+    const target = this.once(JSON.stringify(files), () => import('./catalog/manifests.ts').then(load));
+    return { plugin: withKind('manifests', await target), file: path.resolve(files[0]!) };
   }
 
   async all<K extends Exclude<Kind, 'bug'>>(kind: K): Promise<Kinds[K][]> {

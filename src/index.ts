@@ -336,6 +336,7 @@ export type {
 } from './target/client-description.ts';
 
 export type { ComposeTarget } from './target/compose-target.ts';
+export type { ManifestsTarget } from './target/manifests-target.ts';
 export {
   type AnyTarget,
   type ClientCommand,

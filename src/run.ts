@@ -5,8 +5,7 @@
 
 import { bundleWhole } from './catalog/module.ts';
 import { Catalog } from './catalog.ts';
-import { EnvironmentMask } from './clients/environment-mask.ts';
-import type { ResolvedTarget } from './clients/resolve-target.ts';
+import type { EnvironmentMask } from './clients/environment-mask.ts';
 import { mayBeAssertionLine } from './core/assertion.ts';
 import type { Cluster, LogLine } from './core/cluster.ts';
 import type { FileCoverage } from './core/code-coverage.ts';
@@ -28,12 +27,12 @@ import { loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
 import type { StateInvariants } from './core/state-invariant.ts';
+import { TEST_COMMANDS } from './core/test-command.ts';
 import type { Turn } from './core/turn.ts';
 import type { Reasoned } from './core/verdict/reason.ts';
 import type { RunEvidence } from './core/verdict/run-evidence.ts';
 import type { Counts } from './core/verdict/run-result.ts';
 import type { CheckResult } from './core/verdict/verdict.ts';
-import { serviceVariablesOf } from './deployments/compose/stack.ts';
 import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
@@ -51,12 +50,12 @@ import {
 import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
+import { maskOf } from './run/mask.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
-import { describedClientOf } from './target/described-client.ts';
 import { traitsOf } from './target/kinds.ts';
 
 /** Records a run as it happens. */
@@ -148,11 +147,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   const onPhase = (doing: string): void => request.onPhase?.(doing);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
     startCluster({ scenario, onPhase }, calm, () => {}, userErrors);
-  const descriptions = [
-    (parts.target.plugin as Partial<ResolvedTarget>).resolvedFrom,
-    describedClientOf(parts.target.plugin, parts.workload.name)?.description,
-  ];
-  const mask = new EnvironmentMask(descriptions, process.env, serviceVariablesOf(parts.target.plugin));
+  const mask = maskOf(parts.target.plugin, parts.workload.name);
   const checked = (): Promise<RunOutcome> =>
     withClientCheck({ ...request, catalog, start }, parts, () => {
       const userErrors = new UserErrors(parts.hasUserCode);
@@ -198,7 +193,8 @@ async function runAssembled(
     outages.add(event);
     request.onNodeEvent?.(event);
   };
-  const watched = request.recorder === undefined ? request : { ...request, onNodeEvent };
+  const onNote = (text: string): void => request.onNote?.(mask.text(text));
+  const watched = { ...request, onNote, ...(request.recorder !== undefined && { onNodeEvent }) };
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const shortRecovery =
@@ -401,8 +397,9 @@ async function drive({
     opTimeoutMs: scenario.opTimeoutS * 1000,
     waitsMs: waitsMsOf(parts.target.plugin, parts.workload.name),
     record(op) {
-      // A fault that fails may quote the log of a node.
-      const shown = op.process === 'nemesis' && op.type !== 'invoke' ? mask.messages(op) : op;
+      // A fault that fails may quote the log of a node, and a test command that fails has its output.
+      const mayQuote = op.process === 'nemesis' || parts.workload.name === TEST_COMMANDS;
+      const shown = mayQuote && op.type !== 'invoke' ? mask.messages(op) : op;
       const index = history.append(shown);
       if (op.process !== 'nemesis' && op.type !== 'invoke') counts[op.type]++;
       cluster.observe?.(op);

@@ -154,6 +154,7 @@ export {
   type LogLine,
   limit,
   MalformedError,
+  type ManifestsTarget,
   type MaybePromise,
   type MemberFaults,
   type MqttDescription,

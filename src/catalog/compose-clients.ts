@@ -1,15 +1,12 @@
 /** The client descriptions of a Compose project, from `x-faultline` and from a target's module. */
 import path from 'node:path';
-import { resolveClients } from '../clients/described-client.ts';
 import { isObject } from '../clients/template.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Path, Problem } from '../core/schema.ts';
 import type { ComposeModel } from '../deployments/compose/model.ts';
 import type { ClientSources } from '../deployments/compose/stack.ts';
-import { isClientDescription } from '../target/described-client.ts';
 import type { ServerTarget } from '../target/server-target.ts';
-import { clientsProblem } from './client-problems.ts';
-import { unfinishedProblem } from './unfinished.ts';
+import { projectClients } from './project-clients.ts';
 import { readYaml, type YamlFile } from './yaml-file.ts';
 
 type Clients = ServerTarget['clients'];
@@ -37,23 +34,16 @@ export async function composeClients(
   const ports = Object.fromEntries(services.map((name) => [name, portsOf(model, name)]));
   const sources = Object.keys(input.inFile).length === 0 ? [] : await readAll(input.files);
   const inFile = inWrittenOrder(unescaped(input.inFile) as Clients, sources);
-  const unfinished = unfinishedProblem(
-    { clientService: input.clientService, clients: inFile },
-    AT.slice(0, 1),
-  );
-  if (unfinished !== undefined) throw located(unfinished, sources);
-  const all = { ...module.clients, ...inFile, ...module.clients };
-  const serving = services.filter((name) => ports[name]!.length > 0);
-  const isInferred = serving.length === 1 && Object.values(all).some(isClientDescription);
-  const clientRole = input.clientService ?? (isInferred ? serving[0] : undefined);
-  const around = { settings, ports, clientRole, clientRoleField: 'clientService' };
-  const ofFile = clientsProblem(inFile, around, AT);
-  if (ofFile !== undefined) throw located(ofFile, sources);
-  const ofModule = clientsProblem(module.clients, around);
-  if (ofModule !== undefined)
-    throw new BadInputError('module-failed', `the module ${module.file}: ${ofModule.message}`);
-  const clients = resolveClients(all, ({ role }) => ports[role!]!);
-  return { clients, inFile, ports, ...(clientRole && { clientRole }) };
+  const file = {
+    clients: inFile,
+    at: AT.slice(0, 1),
+    errorOf: (problem: Problem) => located(problem, sources),
+  };
+  return {
+    ...projectClients({ ports, clientRole: input.clientService, settings, file, module }),
+    inFile,
+    ports,
+  };
 }
 
 function portsOf(model: ComposeModel, service: string): number[] {

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import * as v from 'valibot';
+import { DEFAULT_COMPOSE_FILES } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { dottedPath, duration, findProblem, flag, listOf, strictFields, text } from '../core/schema.ts';
@@ -22,8 +23,6 @@ import { CLIENTS } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
 
 const EXTENSION = 'x-faultline';
-/** The names that Compose looks for in a directory. */
-const DEFAULT_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
 
 const FIRST_STARTS = ['cached', 'each'] as const;
 
@@ -130,22 +129,22 @@ function resolved(upgrade: UpgradeSource | undefined, directory: string): Upgrad
 /** Compose would go on to search the parents of a directory, and find another project. */
 function directoryOf([first = '', ...others]: readonly string[]): string {
   if (others.length > 0 || !statSync(first).isDirectory()) return path.dirname(first);
-  const hasFile = [...DEFAULT_FILES, '.env'].some((name) => existsSync(path.join(first, name)));
+  const hasFile = [...DEFAULT_COMPOSE_FILES, '.env'].some((name) => existsSync(path.join(first, name)));
   if (hasFile || process.env.COMPOSE_FILE) return first;
-  const message = `${first} is a directory without ${DEFAULT_FILES[0]}; name a Compose file or a target's module`;
+  const message = `${first} is a directory without ${DEFAULT_COMPOSE_FILES[0]}; name a Compose file or a target's module`;
   throw new BadInputError('no-such-file', message);
 }
 
 function defaultFilesIn(directory: string): string[] {
-  const overrides = DEFAULT_FILES.map((name) => name.replace(/ya?ml$/, 'override.$&'));
-  return [...DEFAULT_FILES, ...overrides]
+  const overrides = DEFAULT_COMPOSE_FILES.map((name) => name.replace(/ya?ml$/, 'override.$&'));
+  return [...DEFAULT_COMPOSE_FILES, ...overrides]
     .map((name) => path.join(directory, name))
     .filter((file) => existsSync(file));
 }
 
 function notesOn(files: readonly string[]): string[] {
   const [file = ''] = files;
-  if (files.length !== 1 || !DEFAULT_FILES.includes(path.basename(file))) return [];
+  if (files.length !== 1 || !DEFAULT_COMPOSE_FILES.includes(path.basename(file))) return [];
   return ['yaml', 'yml']
     .map((extension) => file.replace(/ya?ml$/, `override.${extension}`))
     .filter((override) => existsSync(override))

@@ -83,12 +83,17 @@ function lastKey(path: Path): string {
 
 /** Results of pasting text, for which the library's message does not name the cause. */
 const PASTE_MISTAKES: readonly (readonly [RegExp, string])[] = [
+  [/^manifests: +-\s*$/m, `quote the dash, as in manifests: '-'`],
   [/^```/m, 'remove the Markdown code fence'],
   [/^ *\t\s*[^\s#]/m, 'the line is indented with a tab; YAML needs spaces'],
   [/(^ *-?|:)\u00a0/m, 'the line has a no-break space (U+00A0) where YAML needs a plain space'],
 ];
 
-function syntaxError({ code, message, pos }: Yaml.YAMLError, text: string, errorAt: ErrorAt): BadInputError {
+export function syntaxError(
+  { code, message, pos }: Yaml.YAMLError,
+  text: string,
+  errorAt: ErrorAt,
+): BadInputError {
   if (code === 'MULTIPLE_DOCS')
     return errorAt(pos[0], 'a second YAML document starts here; the file must hold one');
   const start = text.lastIndexOf('\n', pos[0] - 1) + 1;
@@ -102,7 +107,6 @@ function syntaxError({ code, message, pos }: Yaml.YAMLError, text: string, error
   return errorAt(pos[0], message);
 }
 
-/** UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
 function readText(file: string, option: string): string {
   let bytes: Buffer | null;
   try {
@@ -112,11 +116,16 @@ function readText(file: string, option: string): string {
   }
   if (bytes === null || bytes.length > YAML_BYTES_MAX)
     throw new BadInputError('too-large', `${option}: ${file} exceeds the limit of ${YAML_BYTES_MAX} bytes`);
+  return decodeText(bytes);
+}
+
+/** UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes. */
+export function decodeText(bytes: Buffer): string {
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, '\n');
 }
 
-function lineFinder(yaml: Library, text: string): (offset: number) => number {
+export function lineFinder(yaml: Library, text: string): (offset: number) => number {
   const lines = new yaml.LineCounter();
   lines.addNewLine(0);
   for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
@@ -124,7 +133,7 @@ function lineFinder(yaml: Library, text: string): (offset: number) => number {
 }
 
 /** The library composes documents recursively, so depth is checked first, on the parser's explicit stack. */
-function checkNesting(yaml: Library, text: string, errorAt: ErrorAt): void {
+export function checkNesting(yaml: Library, text: string, errorAt: ErrorAt): void {
   const parser = new yaml.Parser();
   // The stack also holds the document and the current scalar.
   const stackMax = YAML_DEPTH_MAX + 2;
@@ -142,7 +151,7 @@ interface Extent {
 }
 
 /** Measures the document as it would be with its aliases expanded, without expanding them. */
-function checkExpansion(yaml: Library, document: Yaml.Document, errorAt: ErrorAt): void {
+export function checkExpansion(yaml: Library, document: Yaml.Document, errorAt: ErrorAt): void {
   const anchors = new Map<string, Extent>();
   let aliases = 0;
   const measure = (node: unknown): Extent => {
@@ -190,7 +199,7 @@ function nodeAt(yaml: Library, document: Yaml.Document, start: unknown, path: Pa
   return sources.map((source) => nodeAt(yaml, document, source, path)).find((found) => found !== undefined);
 }
 
-function offsetOf(yaml: Library, document: Yaml.Document, path: Path): number {
+export function offsetOf(yaml: Library, document: Yaml.Document, path: Path): number {
   let node: unknown = document.contents;
   let offset = 0;
   for (const key of path) {

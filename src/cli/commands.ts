@@ -43,7 +43,8 @@ const READING_OPTIONS = {
   'sort-by-time': { doc: 'Use the times of the operations and ignore their order' },
 } as const satisfies OptionSpecs;
 
-const TARGET_DOC = 'Name of a system to test (faultline list), or the path of your own module';
+const TARGET_DOC =
+  'Name of a system (faultline list), path of a module, Compose file or manifests, or - for piped manifests';
 
 const test: CommandSpec = {
   name: 'test',

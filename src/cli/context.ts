@@ -10,7 +10,13 @@ import { shrinkProgress } from './progress/shrink-progress.ts';
 import { stepProgress } from './progress/step-progress.ts';
 
 export function contextOf(session: Session): Context {
-  const { terminal, interrupt, catalog = new Catalog(), clock = WALL_CLOCK, launcher } = session;
+  const {
+    terminal,
+    interrupt,
+    catalog = new Catalog([], session.stdin),
+    clock = WALL_CLOCK,
+    launcher,
+  } = session;
   const { signal } = interrupt;
   const observer: Observer = {
     note: (message) => terminal.note(message),

@@ -117,7 +117,7 @@ function unexpected(word: string, spec: CommandSpec, words: readonly string[]): 
       : 'lists are written without spaces, as in partition,kill';
   const hint =
     'target' in spec.positionals && words.every(isYamlFile)
-      ? `several Compose files are written as ${words.join(':')}`
+      ? `several Compose files are written as ${words.join(':')}, and so are manifests`
       : general;
   const message = `unexpected argument "${word}": ${spec.name} takes ${takesOf(spec).join(' ')} and options (${hint})`;
   return new BadInputError('unexpected-argument', message);

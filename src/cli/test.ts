@@ -1,6 +1,8 @@
 /** `faultline test`: runs one scenario, or a shrunk run and its variants. */
 
 import path from 'node:path';
+import { isManifestsFile } from '../catalog/manifests-files.ts';
+import { filesIn } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -30,7 +32,8 @@ const SHORT_RUN_OPS = 50_000;
 export const test: Command = async (options, session) => {
   const { terminal } = session;
   const file = options.text('target');
-  if (isReproductionFile(file)) return testFile(file, options, session);
+  if (isReproductionFile(file) && !filesIn(file).some(isManifestsFile))
+    return testFile(file, options, session);
   const misplaced = ['module', 'exact'].find((name) => options.has(name));
   if (misplaced !== undefined)
     throw new BadInputError('bad-option', `--${misplaced} applies only to the file of a shrunk run`);

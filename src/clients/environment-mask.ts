@@ -1,7 +1,7 @@
 /**
- * Keeps the values of `{env.NAME}`, and the credentials of Compose services, out of what nodes say. It
- * applies to what leaves a cluster, so it changes no trace. A log must stay readable, so a value is masked
- * only if it may be a credential.
+ * Keeps the values of `{env.NAME}`, and the credentials of Compose services and manifests, out of what nodes
+ * say. It applies to what leaves a cluster, so it changes no trace. A log must stay readable, so a value is
+ * masked only if it may be a credential.
  */
 import { existsSync } from 'node:fs';
 import { formsOf, LENGTH_MIN, MASK, SECRET_NAME } from './secrets.ts';
@@ -13,6 +13,8 @@ const SWITCH = /^(true|false|none|null)$/i;
 const ORDINARY = /^([a-z]{1,15}([-_.][a-z]{1,15})*|[A-Z]{1,15}|v?[\d.:]+[a-zA-Z]{0,3})$/;
 const UNNAMED_LENGTH_MIN = 8;
 const URL_PASSWORD = /:\/\/[^/:@]*:([^/@]+)@/;
+/** A name and its value in a configuration file, of any common format. */
+const FIELD = /(?<![\w.-])([\w.-]+)(?=["']?(?:[ \t]*[:=][ \t]*|[ \t]+)["']?([^\s"',;&]{1,500}))/g;
 
 function isSecret(name: string, value: string): boolean {
   if (SWITCH.test(value) || (value.startsWith('/') && existsSync(value.split(':')[0]!))) return false;
@@ -30,15 +32,38 @@ function credentialsIn(variables: readonly (readonly [string, string])[]): strin
     .filter((value) => !ORDINARY.test(value));
 }
 
+/** A Secret may hold a whole file, of which a log shows a line or a field. */
+function partsOfSecret([key, value]: readonly [string, string]): string[] {
+  const lines = value.split(/\r?\n/).map((line) => line.trim());
+  const fields = [...value.matchAll(FIELD)].map(([, name, given]) => [name!, given!] as const);
+  const isPlain = ORDINARY.test(value.trim()) && !SECRET_NAME.test(key) && !SHORT_SECRET_NAME.test(key);
+  if (isPlain || SWITCH.test(value.trim())) return [];
+  return [
+    ...[
+      value,
+      value.trim(),
+      ...lines.filter((line) => line.length >= UNNAMED_LENGTH_MIN && !ORDINARY.test(line)),
+    ],
+    ...lines.map((line) => URL_PASSWORD.exec(line)?.[1] ?? ''),
+    ...credentialsIn(fields),
+  ];
+}
+
 export class EnvironmentMask {
   /** Longest first, so that no part of a secret is left over. */
   readonly #forms: readonly string[];
+  /** The forms of Secrets that cannot be mistaken for a name. */
+  readonly #distinctive: readonly string[];
 
-  /** `ofServices` are the names and values of the variables of Compose services. */
+  /**
+   * `ofServices` are the names and values of the variables of Compose services or pods, and `ofSecrets` the
+   * keys and values of Kubernetes Secrets.
+   */
   constructor(
     descriptions: unknown,
     environment: NodeJS.ProcessEnv = process.env,
     ofServices: readonly (readonly [string, string])[] = [],
+    ofSecrets: readonly (readonly [string, string])[] = [],
   ) {
     const secrets = placeholdersIn(descriptions).flatMap(({ name }) => {
       const variable = /^env\.(.*)/.exec(name)?.[1];
@@ -47,22 +72,35 @@ export class EnvironmentMask {
       // A log is masked line by line.
       return [value, ...value.split(/\r?\n/), URL_PASSWORD.exec(value)?.[1] ?? ''];
     });
-    const all = [...secrets, ...credentialsIn(ofServices)];
+    const stored = ofSecrets.flatMap(partsOfSecret);
+    const all = [...secrets, ...credentialsIn(ofServices), ...stored];
     const forms = all.filter((each) => each.length >= LENGTH_MIN).flatMap(formsOf);
     this.#forms = [...new Set(forms)].sort((a, b) => b.length - a.length);
+    this.#distinctive = stored
+      .filter((each) => each.length >= UNNAMED_LENGTH_MIN && !ORDINARY.test(each))
+      .flatMap(formsOf);
   }
 
   text(text: string): string {
     return this.#forms.reduce((masked, form) => masked.replaceAll(form, MASK), text);
   }
 
-  /** Masks the sentences in plain data. A single word is a name, on which other code depends. */
-  messages<T>(data: T): T {
+  /**
+   * Masks the sentences in plain data. A single word is a name, on which other code depends, unless it has a
+   * Secret or is the `output` of a test command.
+   */
+  messages<T>(data: T, isOutput = false): T {
     if (this.#forms.length === 0) return data;
-    if (typeof data === 'string') return (data.includes(' ') ? this.text(data) : data) as T;
-    if (Array.isArray(data)) return data.map((each) => this.messages(each)) as T;
+    if (typeof data === 'string') {
+      const isName =
+        !isOutput && !data.includes(' ') && !this.#distinctive.some((form) => data.includes(form));
+      return (isName ? data : this.text(data)) as T;
+    }
+    if (Array.isArray(data)) return data.map((each) => this.messages(each, isOutput)) as T;
     if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
-    return Object.fromEntries(Object.entries(data).map(([name, each]) => [name, this.messages(each)])) as T;
+    return Object.fromEntries(
+      Object.entries(data).map(([name, each]) => [name, this.messages(each, name === 'output')]),
+    ) as T;
   }
 
   error(thrown: unknown): unknown {

@@ -20,6 +20,7 @@ export function runName(scenario: Pick<Scenario, 'target' | 'workload' | 'seed'>
 
 /** A target given by path is named after its file, or after the directory of `index.ts` or `target.yaml`. */
 function moduleName(target: string): string {
+  if (target === '-') return 'stdin';
   const parts = target.split(/[\\/]/).filter((part) => part !== '' && part !== '.' && part !== '..');
   const file = (parts.pop() ?? '').replace(/\.[cm]?[jt]s$/, '');
   return /^(index|target\.ya?ml)$/.test(file) ? (parts.pop() ?? file) : file;

@@ -209,6 +209,8 @@ export interface LoadedComposeTarget extends ServerTarget {
 export interface LoadedManifestsTarget extends Omit<LoadedComposeTarget, 'stack'> {
   /** The isolated objects, which only the deployment reads. */
   readonly application: unknown;
+  /** Identifies the content of the manifests, which may have no file. */
+  readonly digest: string;
 }
 
 /** The definition of a program on `Env` or of an external server, loaded or not. */

@@ -3,6 +3,7 @@ import { toJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { DESCRIPTIONS } from '../../src/catalog/client-schema.ts';
 import { OPTIONS } from '../../src/catalog/compose.ts';
+import { manifestsFileSchema } from '../../src/catalog/manifests.ts';
 import { CLIENT_COMMAND } from '../../src/catalog/server.ts';
 import { targetSchemas } from '../../src/catalog/target-schema.ts';
 
@@ -19,6 +20,8 @@ export function targetSchema(): object {
   return {
     title: 'A faultline target, or a Compose file with x-faultline',
     // JSON Schema cannot express the range of a duration that has a unit.
-    ...toJsonSchema(v.union([uniform, withRoles, readyMade, compose]), { ignoreActions: ['check'] }),
+    ...toJsonSchema(v.union([uniform, withRoles, readyMade, manifestsFileSchema(clients), compose]), {
+      ignoreActions: ['check'],
+    }),
   };
 }

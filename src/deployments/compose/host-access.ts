@@ -3,7 +3,7 @@ import { type ComposeService, without } from './model.ts';
 import type { Sharing } from './sharing.ts';
 
 /** They act on the kernel or the hardware, which no namespace confines. */
-const HOST_CAPABILITIES = /^(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME))$/i;
+export const HOST_CAPABILITIES: RegExp = /^(CAP_)?(ALL|SYS_(ADMIN|BOOT|MODULE|RAWIO|TIME))$/i;
 const HOST_GATEWAY = /([=:])host-gateway$/;
 /** Loopback, so that connections meant for the host end in the service's own namespace. */
 export const NO_HOST = '127.0.0.254';

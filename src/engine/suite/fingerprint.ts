@@ -40,14 +40,19 @@ export async function fingerprintOf(
   catalog: Catalog,
 ): Promise<Fingerprint> {
   const files = new Set<string>();
+  const manifests = new Set<string>();
   for (const { target, ...rest } of cells.map(inputOf)) {
-    files.add((await catalog.target(target)).file);
+    const { file, plugin } = await catalog.target(target);
+    files.add(file);
+    if (plugin.kind === 'manifests') manifests.add(plugin.digest);
     for (const name of [...filesIn(target).slice(1), ...modulesOf(rest)]) files.add(path.resolve(name));
   }
   const projects = new Set([...files].map(projectOf));
   return {
     tests: digest(JSON.stringify([budgetS, cells.map(({ work }) => work), ...acknowledged])),
-    code: digest([[...files].map(fileDigest), await Promise.all([...projects].map(projectDigest))].join()),
+    code: digest(
+      [[...files].map(fileDigest), ...manifests, await Promise.all([...projects].map(projectDigest))].join(),
+    ),
   };
 }
 

@@ -3,6 +3,7 @@ import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { LoadedTarget } from '../../../target/kinds.ts';
 import type { KubeObject } from '../objects.ts';
+import type { Credentials } from './credentials.ts';
 
 /** An object that keeps pods running. Its name is the role of its nodes. */
 export interface PodOwner {
@@ -44,6 +45,9 @@ export interface Application {
   readonly clientService: ServiceEntry | undefined;
   /** What the isolation has replaced or left out, for the console. */
   readonly notes: readonly string[];
+  /** The entries of the target's `share`. */
+  readonly shared: readonly string[];
+  readonly credentials: Credentials;
 }
 
 type Manifests = LoadedTarget<'manifests'> & { readonly application: Application };

@@ -1,0 +1,117 @@
+/** Collects what the isolation rejects and replaces, so that the user sees all of it at once. */
+import { BadInputError } from '../../../core/errors.ts';
+import { unknownName } from '../../../core/nearest.ts';
+import type { Path } from '../../../core/schema.ts';
+import { type Manifest, titleOf } from './manifest.ts';
+
+export const BAD_MANIFESTS = 'bad-manifests';
+/** Entries of `share` that only the cluster can confirm. */
+export const SHARED_CLASS = 'StorageClass/';
+
+/** The fields of a target that let a run go on without a change to the manifests. */
+export interface Exceptions {
+  readonly omit?: readonly string[] | undefined;
+  readonly share?: readonly string[] | undefined;
+}
+
+type Field = keyof Exceptions;
+
+export interface Place {
+  readonly manifest: Manifest;
+  readonly path?: Path;
+}
+
+export class Findings {
+  readonly #exceptions: Exceptions;
+  /** The entries that would have an effect. */
+  readonly #known = { omit: new Set<string>(), share: new Set<string>() };
+  readonly #offered = { omit: new Set<string>(), share: new Set<string>() };
+  /** Names, by what happens to them. */
+  readonly #notes = new Map<string, Set<string>>();
+  readonly #problems = new Set<string>();
+
+  constructor(exceptions: Exceptions) {
+    this.#exceptions = exceptions;
+  }
+
+  isOmitted(manifest: Manifest): boolean {
+    return this.#isListed('omit', [manifest.object.kind, titleOf(manifest)]);
+  }
+
+  /** Whether the user shares the resource, under any of its names. */
+  isShared(...names: readonly string[]): boolean {
+    return this.#isListed('share', names);
+  }
+
+  /** Like `isShared`, for a name that no message may show. */
+  isSharedSecretly(name: string): boolean {
+    const isShared = this.#exceptions.share?.includes(name) === true;
+    if (isShared) this.#known.share.add(name);
+    return isShared;
+  }
+
+  get hasProblems(): boolean {
+    return this.#problems.size > 0;
+  }
+
+  #isListed(field: Field, names: readonly string[]): boolean {
+    for (const name of names) this.#known[field].add(name);
+    const listed = names.find((name) => this.#exceptions[field]?.includes(name));
+    const what = field === 'omit' ? 'left out, as requested' : 'used as it is, as requested';
+    if (listed !== undefined) this.note(what, listed);
+    return listed !== undefined;
+  }
+
+  note(what: string, name: string): void {
+    this.#notes.set(what, (this.#notes.get(what) ?? new Set<string>()).add(name));
+  }
+
+  /** `predicate` follows the object's name. `remedy` is the entry that would let the run go on. */
+  reject(
+    { manifest, path = [] }: Place,
+    predicate: string,
+    remedy: Partial<Record<Field, string>> = {},
+  ): void {
+    this.rejectInput(`${manifest.placeOf(path)}: ${titleOf(manifest)} ${predicate}`);
+    for (const [field, entry] of Object.entries(remedy)) this.#offered[field as Field].add(entry);
+  }
+
+  rejectUnlessShared(place: Place, predicate: string, share: string): void {
+    if (!this.isShared(share)) this.reject(place, predicate, { share });
+  }
+
+  rejectInput(message: string): void {
+    this.#problems.add(message);
+  }
+
+  /** Returns the notes. Throws one `BadInputError` for all that was rejected. */
+  finish(): string[] {
+    const problems = [...this.#unknown('omit'), ...this.#problems];
+    // A rejected object is not examined further, so the entries that concern it are not known yet.
+    if (problems.length === 0) problems.push(...this.#unknown('share'));
+    if (problems.length === 0) return [...this.#notes].map(([what, of]) => `${what}: ${[...of].join(', ')}`);
+    const lines =
+      problems.length === 1 ? problems : [`the manifests have ${problems.length} problems:`, ...problems];
+    const advice = [
+      ...this.#advice('omit', 'run without those objects'),
+      ...this.#advice('share', 'let the run affect what is outside its namespace'),
+    ];
+    throw new BadInputError(BAD_MANIFESTS, [lines.join('\n  '), ...advice].join('\n'));
+  }
+
+  #unknown(field: Field): string[] {
+    return (this.#exceptions[field] ?? [])
+      .filter(
+        (name) => !this.#known[field].has(name) && !(field === 'share' && name.startsWith(SHARED_CLASS)),
+      )
+      .map((name) => unknownName(`entry of "${field}"`, name, [...this.#known[field]]));
+  }
+
+  #advice(field: Field, purpose: string): string[] {
+    if (this.#offered[field].size === 0) return [];
+    const entries = [...(this.#exceptions[field] ?? []), ...this.#offered[field]];
+    return [
+      `To ${purpose}, add this to a target file with "manifests:":\n  ${field}: [${entries.join(', ')}]`,
+    ];
+  }
+}

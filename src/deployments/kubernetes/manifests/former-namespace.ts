@@ -1,0 +1,136 @@
+/**
+ * Replaces the namespace for which the manifests were written in their texts. A name such as `db.prod.svc`
+ * would otherwise reach the user's real application.
+ */
+import type { Findings } from './findings.ts';
+import { fixedAddressesOf } from './host-access.ts';
+import { type HostName, hostNamesIn, mayBeNamespace, namespaceVariablesIn } from './host-names.ts';
+import { type Manifest, namesOf, ofKind, titleOf } from './manifest.ts';
+import { type Text, textsOf } from './texts.ts';
+
+const DEFAULT = 'default';
+const NAMESPACE_VARIABLE = /namespace|(^|_)ns$/i;
+const HOST_VARIABLE = /(host(name)?|addr(ess)?|server|endpoint)$/i;
+/** A flag or a shell variable, and its value. */
+const ASSIGNMENT = /((?:--[\w.-]{0,40}namespace[= ]|NAMESPACE=)["']?)([a-z0-9-]+)(?![\w.-])/g;
+
+export class FormerNamespace {
+  readonly name: string;
+  readonly #manifests: readonly Manifest[];
+  readonly #findings: Findings;
+  readonly #services: readonly string[];
+  readonly #texts: readonly (Text & { readonly hosts: readonly HostName[] })[];
+  /** The variables that complete DNS names. */
+  readonly #variables: ReadonlySet<string>;
+
+  constructor(manifests: readonly Manifest[], findings: Findings) {
+    this.#manifests = manifests;
+    this.#findings = findings;
+    this.#services = namesOf(manifests, 'Service');
+    this.#texts = textsOf(manifests).map((text) => ({
+      ...text,
+      hosts: hostNamesIn(text.value, HOST_VARIABLE.test(text.name)),
+    }));
+    this.#variables = new Set(this.#texts.flatMap(({ value }) => namespaceVariablesIn(value)));
+    this.name = this.#declared() ?? this.#inferred() ?? DEFAULT;
+  }
+
+  #declared(): string | undefined {
+    const [first, ...others] = this.#manifests.filter(({ object }) => object.metadata.namespace);
+    const name = first?.object.metadata.namespace;
+    for (const manifest of others.filter(({ object }) => object.metadata.namespace !== name))
+      this.#findings.reject(
+        { manifest, path: ['metadata', 'namespace'] },
+        `is in the namespace "${manifest.object.metadata.namespace}", and ${titleOf(first!)} in "${name}"; ` +
+          'a run has only one namespace',
+        { omit: titleOf(manifest) },
+      );
+    return name;
+  }
+
+  /** Many charts put the namespace only into the names of their own Services. */
+  #inferred(): string | undefined {
+    const ofHosts = this.#texts
+      .flatMap(({ hosts }) => hosts)
+      .filter((host) => this.#isDefined(host) && !host.isInComment && this.#hasNamespace(host))
+      .filter(({ service, namespace }) => !this.#findings.isSharedSecretly(`${service}.${namespace}`))
+      .map(({ namespace }) => namespace);
+    const ofVariables = this.#texts.filter((text) => this.#completesNames(text)).map(({ value }) => value);
+    const [sole, ...others] = new Set([...ofHosts, ...ofVariables].filter((each) => each !== DEFAULT));
+    return others.length === 0 ? sole : undefined;
+  }
+
+  #isDefined({ service }: HostName): boolean {
+    return this.#services.includes(service ?? '');
+  }
+
+  /** In `db-0.db`, the last label is a Service. */
+  #hasNamespace({ form, namespace }: HostName): boolean {
+    return (
+      form === 'full' || (form !== 'word' && mayBeNamespace(namespace) && !this.#services.includes(namespace))
+    );
+  }
+
+  #completesNames({ name, value }: Text): boolean {
+    return this.#variables.has(name) && /^[a-z0-9-]+$/.test(value);
+  }
+
+  /** Changes the texts of the manifests. */
+  replaceBy(namespace: string): void {
+    for (const text of this.#texts) {
+      const isNamed = NAMESPACE_VARIABLE.test(text.name) || this.#completesNames(text);
+      const isWhole = isNamed && text.value.trim() === this.name;
+      if (!isWhole && this.#completesNames(text)) this.#rejectUnlessShared(text, text.value);
+      const replaced = isWhole
+        ? namespace
+        : text.hosts
+            .filter((host) => this.#isReplaced(host, text))
+            .reduceRight(
+              (value, { index, namespace: old }) =>
+                value.slice(0, index) + namespace + value.slice(index + old.length),
+              text.value,
+            )
+            .replace(ASSIGNMENT, (whole, start, value) => (value === this.name ? start + namespace : whole));
+      if (replaced === text.value) continue;
+      text.replace(replaced);
+      this.#findings.note(
+        `the run's namespace replaces "${this.name}" in the texts of`,
+        titleOf(text.manifest),
+      );
+    }
+  }
+
+  /** Rejects a name of another namespace. */
+  #isReplaced(host: HostName, text: Text): boolean {
+    const { service, namespace, form, isInComment } = host;
+    const name = service === undefined ? namespace : `${service}.${namespace}`;
+    if (name === 'kubernetes.default') return false;
+    const isDefined = this.#isDefined(host);
+    const isOwn = namespace === this.name || (namespace === DEFAULT && isDefined);
+    const isName = this.#hasNamespace(host) || (isOwn && isDefined);
+    if (!isName) return false;
+    if (isOwn) return !this.#findings.isSharedSecretly(name);
+    if (!isInComment && (form !== 'host' || isDefined)) this.#rejectUnlessShared(text, name);
+    return false;
+  }
+
+  #rejectUnlessShared(text: Text, name: string): void {
+    const { kind, metadata } = text.manifest.object;
+    if (kind !== 'Secret') {
+      this.#findings.rejectUnlessShared(text, `refers to ${name}, which is outside its namespace`, name);
+      return;
+    }
+    const share = `${metadata.name}.${text.name}`;
+    if (!this.#findings.isShared(share) && !this.#findings.isSharedSecretly(name))
+      this.#findings.reject(text, `refers to another namespace in its key "${text.name}"`, { share });
+  }
+
+  /** The run's Services get new addresses, so a fixed one still leads to the real Service. */
+  rejectFixedAddresses(): void {
+    for (const service of ofKind(this.#manifests, 'Service'))
+      for (const address of fixedAddressesOf(service.object))
+        for (const text of this.#texts.filter(({ value }) => value.includes(address)))
+          if (text.value.split(address.includes(':') ? /[^\da-f:]/ : /[^\d.]/).includes(address))
+            this.#findings.reject(text, `has the cluster IP of ${titleOf(service)}; use the Service's name`);
+  }
+}
