@@ -1,4 +1,4 @@
-/** A target that names Kubernetes manifests and brings clients for them. */
+/** The definition of a target whose nodes are the pods of Kubernetes manifests. */
 import type { ServerTarget } from './server-target.ts';
 
 type Shared = 'name' | 'workloads' | 'setUp' | 'role' | 'errors' | 'settings' | 'readyTimeoutS';

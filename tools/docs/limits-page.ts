@@ -141,7 +141,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['The same for a server in the simulator', 'src/deployments/server DEFAULT_TIMEOUT_S', 's', UNKNOWN],
 
     ["Installation of a server's packages", 'src/deployments INSTALL_MS_MAX', 'ms', FAILS],
-    ['Startup of a Compose project by default', 'src/catalog/compose START_TIMEOUT_S', 's', UNKNOWN],
+    ['Startup of a Compose project by default', 'src/catalog/project-settings START_TIMEOUT_S', 's', UNKNOWN],
     [
       'Time by which a test command may outlast the load',
       'src/deployments/compose GRACE_MS',
