@@ -3,6 +3,7 @@
  * containers and stops it after them, and nothing has to be installed in the cluster.
  */
 import { BadInputError } from '../../../core/errors.ts';
+import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import { MAIN_OUTPUT } from '../../compose/assertion-output.ts';
 import { STOP_FAULTS } from '../../compose/quiet-periods.ts';
 import { assertionEnvironment } from '../../linux/assertion-files.ts';
@@ -24,7 +25,7 @@ const RESOURCES = { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: 
 const ON_TERM =
   `read agent < ${READY_FILE} && kill -${STOP_SIGNAL} $agent && ` +
   'while kill -0 $agent; do sleep 0.05; done; exit 0';
-const MAIN = ['sh', '-c', `trap '{ ${ON_TERM}; } 2>/dev/null' TERM; sleep infinity & wait`];
+const MAIN = ['sh', '-c', `trap '{ ${ON_TERM}; } 2>/dev/null' TERM; while :; do sleep infinity & wait; done`];
 
 /** The probe waits for the file, so that the containers start without waiting for the next period. */
 const STARTUP_PROBE = {
@@ -36,14 +37,30 @@ const STARTUP_PROBE = {
 
 /** To read assertion files of any owner. */
 const OUTPUT_CAPABILITIES = ['DAC_OVERRIDE'];
-/** To signal processes of any user, and to find test commands through /proc/PID/root. */
-const PROCESS_CAPABILITIES = ['KILL', 'SYS_PTRACE'];
+const PROCESS_CAPABILITIES = ['KILL'];
+/** To read /proc/PID/root and /proc/PID/environ. */
+const COMMAND_CAPABILITIES = ['SYS_PTRACE'];
 const NETWORK_CAPABILITIES = ['NET_ADMIN', 'NET_RAW'];
+
+export function filtersPackets(needs: BackendSpec['needs']): boolean {
+  return needs.some((need) => need.startsWith('net.'));
+}
+
+/**
+ * Other workloads look for test commands only to spare their pods. That is not worth a capability that the
+ * Pod Security level `baseline` forbids, unless the network faults need more than that level anyway.
+ */
+export function findsCommands({ workload, needs }: Pick<BackendSpec, 'workload' | 'needs'>): boolean {
+  return workload === TEST_COMMANDS || filtersPackets(needs);
+}
 
 /** For the pods of nodes. Throws `BadInputError` if the pod uses one of the sidecar's names. */
 export function withSidecar(template: PodTemplate, spec: BackendSpec): PodTemplate {
-  const filters = spec.needs.some((need) => need.startsWith('net.'));
-  const capabilities = [...PROCESS_CAPABILITIES, ...(filters ? NETWORK_CAPABILITIES : [])];
+  const capabilities = [
+    ...PROCESS_CAPABILITIES,
+    ...(findsCommands(spec) ? COMMAND_CAPABILITIES : []),
+    ...(filtersPackets(spec.needs) ? NETWORK_CAPABILITIES : []),
+  ];
   // Process 1 cannot be killed or stopped from inside its own namespace.
   return {
     ...template,

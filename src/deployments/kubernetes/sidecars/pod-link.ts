@@ -14,7 +14,7 @@ import type { Pod } from '../objects.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { PodCalls } from './protocol.ts';
 
-const AGENT = inImage(new URL('./agent/main.ts', import.meta.url));
+const AGENT = inImage(new URL('./agent/sidecar-process.ts', import.meta.url));
 const CONNECT_ATTEMPTS = 3;
 const CONNECT_MS_MAX = 20_000;
 const RETRY_MS = 500;

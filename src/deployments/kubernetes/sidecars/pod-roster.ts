@@ -2,6 +2,7 @@
  * Follows the pods of a run, and keeps their agents up to date: each has the faults of its pod's node, and
  * the addresses of the other nodes. A pod's own containers start only once every agent knows the pod.
  */
+import { isIPv4 } from 'node:net';
 import { CLIENTS } from '../../../core/cluster.ts';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
@@ -11,6 +12,7 @@ import type { Pod } from '../objects.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { Placement } from '../pods/placement.ts';
 import { RELAY_POD } from '../relay.ts';
+import { filtersPackets } from './injection.ts';
 import { NodeHost } from './node-host.ts';
 import { type PodAccess, PodLink } from './pod-link.ts';
 import { type FaultCounts, NO_FAULTS, OUTPUT_DIRECTORY } from './protocol.ts';
@@ -118,7 +120,7 @@ export class PodRoster {
     const { link } = member;
     member.stage = 'preparing';
     const needs = jobOf(link.pod) === undefined ? this.#options.needs : [];
-    if (needs.some((need) => need.startsWith('net.'))) checkIpv4(link.pod);
+    if (filtersPackets(needs)) checkIpv4(link.pod);
     await link.connect();
     const network = { needs, peers: {}, id: NETWORK_ID, isPod: true };
     if ((await link.call('prepare', { outputDirectory: OUTPUT_DIRECTORY, network })) === undefined) return;
@@ -158,9 +160,8 @@ export class PodRoster {
       ...members.sort((a, b) => rank(a) - rank(b)).map(({ link, node }) => [link.pod, node] as const),
       [relay, CLIENTS] as const,
     ];
-    return new Map(
-      claims.flatMap(([pod, owner]) => (pod?.status?.podIP ? [[pod.status.podIP, owner] as const] : [])),
-    );
+    const all = claims.map(([pod, owner]) => [pod?.status?.podIP ?? '', owner] as const);
+    return new Map(all.filter(([address]) => isIPv4(address)));
   }
 
   /** Every node is listed, because a pod may still have flows of its previous node when it gets the list. */
@@ -195,7 +196,7 @@ function canConnect({ pod: { status }, isLeaving }: PodLink): boolean {
 }
 
 function checkIpv4({ metadata, status }: Pod): void {
-  if (!status?.podIP?.includes(':')) return;
+  if (isIPv4(status?.podIP ?? '')) return;
   const message = `the pod ${metadata.name} uses IPv6, and network faults cover only IPv4`;
   throw new BadInputError('no-capability', message);
 }

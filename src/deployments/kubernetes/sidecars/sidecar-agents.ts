@@ -6,6 +6,7 @@ import type { PortQuery, PortState } from '../../compose/sidecar-protocol.ts';
 import { AgentNetwork } from '../../linux/agent-net.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { Placement } from '../pods/placement.ts';
+import { findsCommands } from './injection.ts';
 import type { PodAgents } from './pod-agents.ts';
 import { PodCommands } from './pod-commands.ts';
 import type { PodAccess, PodLink } from './pod-link.ts';
@@ -13,7 +14,7 @@ import { PodRoster } from './pod-roster.ts';
 
 export interface SidecarAgentsOptions {
   readonly namespace: PodAccess;
-  readonly spec: Pick<BackendSpec, 'needs' | 'events'>;
+  readonly spec: Pick<BackendSpec, 'workload' | 'needs' | 'events'>;
   readonly placement: Placement;
   /**
    * The agents' faults pass through `periods`, and so must the backend's own. When a quiet period begins,
@@ -26,6 +27,7 @@ export class SidecarAgents implements PodAgents {
   readonly faults: PodAgents['faults'];
   readonly commands: PodCommands;
   readonly #events: BackendSpec['events'];
+  readonly #findsCommands: boolean;
   readonly #roster: PodRoster;
   readonly #net: AgentNetwork;
   readonly #quiet: NonNullable<SidecarAgentsOptions['quiet']>;
@@ -34,7 +36,9 @@ export class SidecarAgents implements PodAgents {
   /** The ids of the containers that have been killed. The watch reports their end a little later. */
   readonly #killed = new Set<string | undefined>();
 
-  constructor({ namespace, spec: { needs, events }, placement, quiet }: SidecarAgentsOptions) {
+  constructor({ namespace, spec, placement, quiet }: SidecarAgentsOptions) {
+    const { needs, events } = spec;
+    this.#findsCommands = findsCommands(spec);
     this.#events = events;
     const onWithheld = (): void => {
       for (const node of placement.nodes) events.onSpared(node);
@@ -74,7 +78,8 @@ export class SidecarAgents implements PodAgents {
     return this.#resume([...this.#paused].flatMap(([link, each]) => (each === node ? link : [])));
   }
 
-  findCommands(node: NodeId): Promise<FoundCommand[]> {
+  async findCommands(node: NodeId): Promise<FoundCommand[]> {
+    if (!this.#findsCommands) return [];
     return this.commands.find(node, this.#runningPod(node) ?? this.#roster.linksOf(node)[0]);
   }
 

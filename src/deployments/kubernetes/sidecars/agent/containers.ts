@@ -121,7 +121,7 @@ function containerOf(pid: number): string | undefined {
   return TERMINATION_MESSAGE.exec(read(`/proc/${pid}/mountinfo`))?.[1];
 }
 
-/** Undefined for a process that has exited. A security module may hide that of another container. */
+/** Undefined for a process that has exited. Without SYS_PTRACE, that of another container is hidden. */
 function mountNamespaceOf(pid: number): string | undefined {
   try {
     return readlinkSync(`/proc/${pid}/ns/mnt`);

@@ -59,5 +59,7 @@ async function leave(): Promise<void> {
   await new Promise((resolve) => process.stdout.write('', resolve));
 }
 
+// The pod's own scripts see this process, and may look for one named `node`.
+process.title = 'faultline-agent';
 process.once(`SIG${STOP_SIGNAL}`, () => void leave().finally(() => process.exit(0)));
 serveAgent({ handlers, heal, close: heal });
