@@ -16,6 +16,7 @@ import { RELAY_POD } from '../../src/deployments/kubernetes/relay.ts';
 import { withAssertionOutput, withSidecar } from '../../src/deployments/kubernetes/sidecars/injection.ts';
 import { READY_FILE } from '../../src/deployments/kubernetes/sidecars/protocol.ts';
 import { SidecarAgents } from '../../src/deployments/kubernetes/sidecars/sidecar-agents.ts';
+import type { BackendSpec } from '../../src/deployments/linux/backend.ts';
 import { PAUSE_IMAGE } from './cluster/configuration.ts';
 import { CAN_RUN, SERVERS_IMAGE, SETUP_MS, titled, useCluster } from './cluster/index.ts';
 
@@ -27,7 +28,7 @@ const TEMPLATE = '/opt/antithesis/test/v1/main';
 const REPORT = (name: string) => `echo '{"${name}":true}' >> "$ANTITHESIS_SDK_LOCAL_OUTPUT"`;
 const FILES = {
   'peer.mjs': readFileSync(new URL('./fixtures/pod-peer.mjs', import.meta.url), 'utf8'),
-  parallel_driver_fails: `#!/bin/sh\n${REPORT('command')}\necho "$0 $(id -u) $OWN"\nprintf last >&2\nexit 3\n`,
+  parallel_driver_fails: `#!/bin/sh\n${REPORT('command')}\necho "$0 $(id -u) $OWN"\necho error >&2\nprintf last\nexit 3\n`,
   parallel_driver_hangs: '#!/bin/sh\nenv -i sleep 4001 &\n(setsid sleep 4002 &)\necho started\nwait\n',
   anytime_daemon: '#!/bin/sh\nsleep 4003 &\nexit 3\n',
   anytime_quiet: '#!/bin/sh\n"$ANTITHESIS_STOP_FAULTS" 0\n',
@@ -37,7 +38,7 @@ const STATIC_FILES = { anytime_static: '#!/pause -h\n' };
 
 let namespace: RunNamespace;
 let agents: SidecarAgents;
-let spec;
+let spec: BackendSpec;
 /** While it is set, no agent receives anything from the control process. */
 let isSilent = false;
 const logs: string[] = [];
@@ -390,7 +391,7 @@ describe.runIf(CAN_RUN)(titled("the agents in a user's pods"), { timeout: 180_00
     it("runs with its container's user and environment", async () => {
       const { exitCode, lines } = await run('parallel_driver_fails');
       expect(exitCode).toBe(3);
-      expect(lines.sort()).toEqual([`${TEMPLATE}/parallel_driver_fails 999 own`, 'last']);
+      expect(lines.sort()).toEqual([`${TEMPLATE}/parallel_driver_fails 999 own`, 'error', 'last']);
       expect(logs).toContain('c {"command":true}');
     });
 

@@ -2,12 +2,11 @@
  * The connection to the agent of one pod. An agent that ends with its pod is normal, and calls to it have no
  * effect. An agent that ends in a live pod has taken its faults with it, which fails the run.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError, messageOf } from '../../../core/errors.ts';
 import { inImage } from '../../docker/image.ts';
 import { AgentClient } from '../../linux/agent-client.ts';
 import type { Answer, Argument } from '../../linux/protocol.ts';
-import { REAL_CLOCK, withTimeout } from '../../server/timeout.ts';
+import { REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import type { PodProcess } from '../api.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { Pod } from '../objects.ts';
@@ -154,7 +153,7 @@ export class PodLink {
       try {
         return await withTimeout(CONNECT_MS_MAX, () => this.#namespace.exec(request), REAL_CLOCK);
       } catch (error) {
-        if (attempt < CONNECT_ATTEMPTS) await sleep(RETRY_MS * attempt);
+        if (attempt < CONNECT_ATTEMPTS) await sleep(RETRY_MS * attempt, REAL_CLOCK);
         if (attempt < CONNECT_ATTEMPTS && !this.isLeaving && !this.#isClosing) continue;
         throw new FaultlineError(
           'agent-lost',

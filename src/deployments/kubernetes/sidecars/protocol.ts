@@ -52,8 +52,8 @@ export interface PodCalls extends SidecarCalls {
   resume(): number | null;
   /** `directory` has the templates. */
   commandFiles(directory: string): CommandFile[];
-  /** Returns a program that works like `env` in any image, with its first arguments. */
-  launcher(): readonly string[];
+  /** The command that runs a shell in the container, whatever its image has. Null if it is not running. */
+  shell(container: string): readonly string[] | null;
   /** Identifies the container's main process, so that a restart can be detected. Null if it has none. */
   incarnation(container: string): string | null;
   /** Kills the processes that have this marker in their environment, and their descendants. */

@@ -25,6 +25,10 @@ export function commandFiles(container: string, root: string, directory: string)
   );
 }
 
+export function existsIn(root: string, path: string): boolean {
+  return resolve(root, path) !== undefined;
+}
+
 function namesIn(root: string, directory: string): string[] {
   const found = resolve(root, directory);
   if (!found?.stats.isDirectory()) return [];

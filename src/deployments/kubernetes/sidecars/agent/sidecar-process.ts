@@ -6,16 +6,17 @@ import { writeFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Sidecar } from '../../../compose/sidecar-handlers.ts';
 import { serveAgent } from '../../../linux/agent/agent-process.ts';
+import { isEnding } from '../../../linux/proc.ts';
 import type { Handlers } from '../../../linux/protocol.ts';
 import { type FaultCounts, NO_FAULTS, type PodCalls, READY_FILE, STOP_SIGNAL } from '../protocol.ts';
 import { commandFiles } from './command-files.ts';
 import { containerProcesses, incarnationOf, killMarked, PodProcesses } from './containers.ts';
 import { adopt } from './lasting-faults.ts';
-import { installLauncher } from './launcher.ts';
+import { Shells } from './shell.ts';
 
 const sidecar = new Sidecar();
 const processes = new PodProcesses();
-let launcher: Promise<readonly string[]> | undefined;
+const shells = new Shells();
 let reportCounts = (_counts: FaultCounts): void => {};
 
 const handlers: Handlers<PodCalls> = {
@@ -37,9 +38,13 @@ const handlers: Handlers<PodCalls> = {
     [...containerProcesses()].flatMap(([name, { pid }]) =>
       commandFiles(name, `/proc/${pid}/root`, directory),
     ),
-  launcher() {
-    launcher ??= installLauncher();
-    return launcher;
+  shell(container) {
+    const main = containerProcesses().get(container);
+    if (main === undefined) return null;
+    return shells.commandIn(`/proc/${main.pid}/root`).catch((error: unknown) => {
+      if (isEnding(main.pid)) return null;
+      throw error;
+    });
   },
   incarnation: incarnationOf,
   killMarked,
