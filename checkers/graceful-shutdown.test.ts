@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { gracefulShutdown } from './graceful-shutdown.ts';
-import { contextOf, faultOf, historyOf, stopOf } from './testing/history.ts';
+import { contextOf, faultOf, historyOf, rolloutOf, stopOf } from './testing/history.ts';
 
 const LOST = { f: 'add', node: 'n1', fromMs: 4990, toMs: 5002, outcome: 'info', error: 'client-error' };
 const ANSWERED = { ...LOST, outcome: 'ok', error: undefined };
@@ -24,6 +24,21 @@ it('blames a node that serves on until it is killed, if that cuts a request off'
   expect(check([ANSWERED, late], [overdue]).anomalies).toMatchObject([{ type: 'killed-after-grace' }]);
   expect(check([ANSWERED], [overdue]).valid).toBe(true);
   expect(check([ANSWERED, late], [overdue, faultOf(6000, 6500)]).valid).toBe(true);
+});
+
+it('behind a Service, blames every request without a response that no other fault explains', () => {
+  const rollout = rolloutOf(4000, 6000);
+  const refused = { ...LOST, node: undefined, outcome: 'fail', error: 'connection-refused' };
+  const { anomalies, stats } = check(
+    [LOST, refused, ANSWERED, { ...refused, error: 'unavailable' }],
+    [rollout],
+  );
+  expect(anomalies).toMatchObject([{ type: 'dropped-request', ops: [0, 1] }]);
+  expect(stats).toMatchObject({ requests: 4, dropped: 2 });
+  expect(check([ANSWERED, { ...LOST, fromMs: 6001, toMs: 6002 }], [rollout]).valid).toBe(true);
+  expect(check([LOST], [faultOf(1000, 3000), rollout]).valid).toBe('unknown');
+  const direct = { ...rollout, evidence: { ...rollout.evidence, service: undefined } };
+  expect(check([LOST], [direct]).valid).toBe('unknown');
 });
 
 it('takes no response for proof that may have come before the signal', () => {

@@ -8,6 +8,8 @@
  *
  * A real deployment delays the signal until the clients have sent their requests. If they stay busy, the
  * fault's evidence says so, and no request counts as sent.
+ *
+ * On Kubernetes the clients' Service is such a load balancer, so there every request must get a response.
  */
 import {
   type CheckContext,
@@ -22,6 +24,7 @@ import {
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
+import { type Replacement, replacementsIn } from './lib/dropped-requests.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
 import { Findings, unknownResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
@@ -67,6 +70,8 @@ const plugin: CheckerPlugin = {
   summary: 'a server that is stopped gracefully responds to the requests that it has already read',
   anomalies: {
     'lost-in-flight': 'A node had read a request before it was asked to stop, and never responded to it.',
+    'dropped-request':
+      "A request got no response while Kubernetes replaced pods behind the clients' Service.",
     'killed-after-grace': 'A node outlasted its grace period, and the kill that followed cut requests off.',
   },
   measuresDurations: () => true,
@@ -81,6 +86,8 @@ const plugin: CheckerPlugin = {
 export default plugin;
 
 function check(history: History, { faults }: CheckContext, options: GracefulShutdownOptions): CheckResult {
+  if (faults.some(({ evidence }) => 'oldPods' in evidence))
+    return checkReplacements(history, replacementsIn(history, faults, options.graceMs ?? GRACE_MS));
   const stops = faults.flatMap(stopOf);
   const afterSends = stops.filter(({ fault }) => fault.evidence.clientsBusy !== true);
   collectInFlight(history, { stops: afterSends, faults }, options);
@@ -99,7 +106,9 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
   const scope = `${counted(stats.stops, 'graceful stop')} with ${counted(stats.inFlight, 'request')} in flight`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (stops.length === 0)
-    return untested('no server was stopped gracefully by itself; add --nemesis restart');
+    return untested(
+      'no server was stopped gracefully by itself; add --nemesis restart, or rollout on Kubernetes',
+    );
   if (afterSends.length === 0)
     return untested(
       'the clients were too busy to show what they had sent before a signal; use a lower --rate',
@@ -111,6 +120,45 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
     );
   const summary = `${scope}; no node lost a request that it is known to have read`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
+}
+
+function checkReplacements(history: History, replacements: readonly Replacement[]): CheckResult {
+  if (replacements.length === 0)
+    return untested(
+      "no pod was replaced behind the clients' Service while another was ready; name a Service with a cluster " +
+        'IP as clientService, and add --nemesis rollout',
+    );
+  const findings = new Findings();
+  const stats = { replacements: replacements.length, requests: 0, dropped: 0 };
+  for (const replacement of replacements) {
+    stats.requests += replacement.requests;
+    stats.dropped += replacement.dropped.length;
+    if (replacement.dropped.length > 0)
+      findings.add('dropped-request', () => explainDrops(history, replacement));
+  }
+  const scope = `${counted(stats.requests, 'request')} during ${counted(stats.replacements, 'replacement')} of pods`;
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  if (stats.requests === 0)
+    return untested('another fault was near each replacement of pods; use fewer nemeses');
+  return { checker: NAME, valid: true, summary: `${scope}; each got a response`, anomalies: [], stats };
+}
+
+function explainDrops(history: History, { fault, requests, dropped }: Replacement) {
+  const shown = dropped.slice(0, SHOWN_OPS);
+  const what =
+    fault.nemesis === 'rollout' ? 'rollout' : fault.nemesis === 'pod-evict' ? 'eviction' : 'deletion';
+  return {
+    message:
+      `${dropped.length} of ${counted(requests, 'request')} to the Service ${fault.evidence.service} got no ` +
+      `response during the ${what} that began at ${seconds(fault.atMs)}`,
+    steps: [
+      ...shown.map((op) => describeLoss(history, op)),
+      'No other fault was active. A pod receives requests for a moment after its deletion, so it needs a preStop ' +
+        'delay, and must then finish its requests. A new pod needs a readiness probe.',
+    ],
+    ops: shown.map(({ index }) => index),
+    detail: { atMs: fault.atMs, lost: dropped.length },
+  };
 }
 
 function untested(why: string): CheckResult {

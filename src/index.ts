@@ -78,6 +78,7 @@ export { evidenceTotals, nameInWords, type Total, withStartsCredited } from './c
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
+export { gracefulStops } from './core/faults/graceful-stops.ts';
 export {
   type HitAndHeal,
   healAll,
@@ -88,6 +89,7 @@ export {
 export { aimedLinks, LINK_PARAMETERS, type LinksValue, linksIn, portOf } from './core/faults/links.ts';
 export type { FaultPair, FaultValue, Nemesis, NemesisOptions, TriggerAim } from './core/faults/nemesis.ts';
 export type { FaultParameter, FaultParameters } from './core/faults/parameters.ts';
+export { podRemoval } from './core/faults/pod-removal.ts';
 export {
   ANY_STEP,
   hitsOf,

@@ -146,7 +146,12 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     request.onNote?.(note);
   const onPhase = (doing: string): void => request.onPhase?.(doing);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
-    startCluster({ scenario, onPhase }, calm, () => {}, userErrors);
+    startCluster(
+      { scenario, onPhase, ...(request.signal && { signal: request.signal }) },
+      calm,
+      () => {},
+      userErrors,
+    );
   const mask = maskOf(parts.target.plugin, parts.workload.name);
   const checked = (): Promise<RunOutcome> =>
     withClientCheck({ ...request, catalog, start }, parts, () => {
@@ -210,6 +215,7 @@ async function runAssembled(
     nemeses: testedNemeses(parts.nemeses, request).map(({ name }) => name),
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
+    ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
     ...(lastWords.length > 0 && { lastWords }),
     ...request.inherited,
   };
@@ -352,6 +358,7 @@ async function startCluster(
     onLog,
     onUserError: (thrown) => userErrors.recordUncaught(thrown),
     onMessage: recorder?.message?.bind(recorder),
+    signal: request.signal,
     onPhase: (doing) => request.onPhase?.(doing),
     onNote: (text) => request.onNote?.(text),
   });

@@ -91,6 +91,12 @@ export function stopOf(atMs: number, unread: number | null): FaultRecord {
   };
 }
 
+/** A rollout that replaced the pod of n1, behind the clients' Service. */
+export function rolloutOf(atMs: number, untilMs: number): FaultRecord {
+  const evidence = { service: 'api', stopped: ['n1'], oldPods: { n1: 'api-x (uid 1)' } };
+  return { nemesis: 'rollout', f: 'start-rollout', nodes: ['n1'], atMs, untilMs, effectCount: 1, evidence };
+}
+
 export function faultOf(atMs: number, untilMs: number | null): FaultRecord {
   return { nemesis: 'partition', f: 'halves', nodes: ['n1'], atMs, untilMs, effectCount: 3, evidence: {} };
 }

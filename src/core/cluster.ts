@@ -42,6 +42,9 @@ export type Capability =
   // The nodes have several versions; one of them may be another installation of faultline.
   | 'process.upgrade'
   | 'process.installation'
+  | 'pod.delete'
+  | 'pod.evict'
+  | 'pod.rollout'
   | 'clock.skew'
   | 'disk.corrupt'
   | 'disk.full'
@@ -186,6 +189,26 @@ export interface StopOptions {
 export interface DeployFaults {
   /** Signals the nodes that are up and waits until they have ended, which is no crash. Counts them. */
   stop(nodes: readonly NodeId[], options: StopOptions): Promise<Effect> | Eventual<Effect>;
+}
+
+/** What Kubernetes does to pods. Their controllers replace them, and the nodes keep their names. */
+export interface PodFaults {
+  /**
+   * Deletes the pods of the nodes that are up, and waits until they are gone. Counts them. `graceMs` replaces
+   * their own grace period.
+   */
+  delete(nodes: readonly NodeId[], graceMs?: number): Promise<Effect>;
+  /** Like `delete`, through the Eviction API. An eviction that is refused counts 0. */
+  evict(nodes: readonly NodeId[], graceMs?: number): Promise<Effect>;
+  /** Waits briefly for the pods that replace the deleted ones, and names them. Counts 0. */
+  replace(nodes: readonly NodeId[]): Promise<Effect>;
+  /** Has the controllers of these nodes replace all of their pods. Counts 0, because none is replaced yet. */
+  startRollout(nodes: readonly NodeId[]): Promise<Effect>;
+  /**
+   * Waits until the rollouts of these nodes are complete or have stalled, and counts the pods that they have
+   * replaced. It has an error if another fault may be holding one up.
+   */
+  finishRollout(nodes: readonly NodeId[]): Promise<Effect>;
 }
 
 /** A wall clock that oscillates: `offsetMs` ahead for one period, correct for the next. */
@@ -333,6 +356,7 @@ export interface Faults {
   readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;
   readonly deploys?: DeployFaults;
+  readonly pods?: PodFaults;
   readonly clock?: ClockFaults;
   readonly disk?: DiskFaults;
   readonly resources?: ResourceFaults;
@@ -423,6 +447,8 @@ export interface Cluster {
   readonly triggers?: TriggerSource | undefined;
   /** The latest client errors and node log lines, as messages. Only for external servers. */
   lastWords?(): readonly string[];
+  /** Set if the deployment itself has kept a node down while no fault was active: how it did. */
+  readonly heldUp?: string | undefined;
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */

@@ -21,6 +21,8 @@ export interface NodeView {
   readonly isSpared?: true;
   /** Set for a server that is starting, and is not ready yet. */
   readonly isStarting?: true;
+  /** On Kubernetes: the Deployment or StatefulSet whose rollout replaces its pod. */
+  readonly controller?: string;
   /** In a run with upgrades: which of its versions it runs, from 0 for the oldest. */
   readonly version?: { readonly index: number; readonly count: number };
 }

@@ -85,6 +85,8 @@ export interface ClusterSpec {
   readonly onLog: (line: LogLine) => void;
   /** Receives the uncaught errors of clients that run in the simulator. */
   readonly onUserError?: (thrown: unknown) => void;
+  /** The user has ended the run, so a slow start need not finish. */
+  readonly signal?: AbortSignal | undefined;
   /** Receives the name of each slow step, such as `building the image`. */
   readonly onPhase?: (doing: string) => void;
   /** Receives what the user should know about the set-up, such as a resource that was replaced. */

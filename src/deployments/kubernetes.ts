@@ -5,10 +5,14 @@
 
 import type { Hosts } from '../core/hosts.ts';
 import type { KubernetesAccess } from '../core/kubernetes-access.ts';
-import type { Availability, Deployment } from './deployment.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
+import type { Availability, ClusterSpec, Deployment } from './deployment.ts';
 import { DEPLOY_CAPABILITIES } from './deploys/stops.ts';
 import { buildAdvice } from './kubernetes/agent-image.ts';
 import { podMachines } from './kubernetes/machines.ts';
+import { manifestsTarget } from './kubernetes/manifests/application.ts';
+import { ManifestsBackend } from './kubernetes/pods/backend.ts';
+import { POD_CAPABILITIES } from './kubernetes/pods/permissions.ts';
 import { AgentBackend } from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { NETWORK_CAPABILITIES } from './linux/network/protocol.ts';
@@ -30,6 +34,16 @@ function available(_hosts?: Hosts, access?: KubernetesAccess): Availability {
   return { available: false, reason };
 }
 
+function startManifests(spec: ClusterSpec): Promise<RealCluster> {
+  const target = manifestsTarget(spec.target);
+  let backend: ManifestsBackend;
+  const clients = { ...target.clients, [TEST_COMMANDS]: () => backend.commands!.client() };
+  return RealCluster.start({ ...spec, target: { ...target, clients } }, async (opened) => {
+    backend = await ManifestsBackend.open(opened);
+    return backend;
+  });
+}
+
 const kubernetes: Deployment = {
   name: 'kubernetes',
   summary: 'pods in a new namespace of your cluster; needs only access to its API server',
@@ -43,12 +57,24 @@ const kubernetes: Deployment = {
     'disk.corrupt',
     ...DEPLOY_CAPABILITIES,
   ],
+  serverCapabilities: [
+    'net.partition',
+    ...NETWORK_CAPABILITIES,
+    'net.dns',
+    'process.kill',
+    'process.pause',
+    ...POD_CAPABILITIES,
+  ],
+  whyNotServer: ({ kind }) =>
+    kind === 'manifests' ? undefined : 'it runs a server only from its Kubernetes manifests',
+  runsManifests: true,
   defaultRate: local.defaultRate,
   defaultThreadsPerNode: local.defaultThreadsPerNode,
   takesContext: true,
   available,
   start(spec) {
     checkBuilt();
+    if (spec.target.kind === 'manifests') return startManifests(spec);
     return RealCluster.start(spec, async (backend) =>
       AgentBackend.open(backend, { machines: await podMachines(backend), port: PORT }),
     );

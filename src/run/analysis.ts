@@ -37,9 +37,17 @@ export function runCheckers(
     mayBeOverloaded,
     ...(logs === undefined ? {} : { logs }),
   };
-  return checkers.map((checker) =>
-    checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
-  );
+  return checkers.map((checker) => {
+    const result = checkSafely(checker, () => withServingNodes(checker.check(history, context), history));
+    return evidence?.heldUp === undefined ? result : afterHoldUp(result, checker, evidence.heldUp);
+  });
+}
+
+/** An anomaly that more time may have cured proves nothing if the deployment has taken that time away. */
+function afterHoldUp(result: CheckResult, { curableByWaiting }: Checker, heldUp: string): CheckResult {
+  const isCurable = result.anomalies.every(({ type }) => curableByWaiting?.includes(type) !== false);
+  if (result.valid !== false || !isCurable) return result;
+  return { ...result, valid: 'unknown', summary: `${result.summary}; but ${heldUp}`, anomalies: [] };
 }
 
 /**

@@ -127,6 +127,18 @@ export function checkCapabilities(nemesis: Nemesis, setup: TargetDeployment): vo
           ? 'its next version in x-faultline.upgrade; see "Deploys" in docs/reference/compose.md'
           : 'its versions; see "Deploys" in docs/reference/servers.md'),
     );
+  if (target.kind === 'manifests' && lacking.includes('process.stop'))
+    throw new BadInputError(
+      'no-capability',
+      `the nemesis "${nemesis.name}" does not apply to manifests, because Kubernetes stops a container ` +
+        'gracefully only with its pod; use the nemesis "pod-delete", or "rollout"',
+    );
+  if (lacking.every((need) => need.startsWith('pod.')))
+    throw new BadInputError(
+      'no-capability',
+      `the nemesis "${nemesis.name}" needs ${lacking.join(' and ')}, which applies only to Kubernetes ` +
+        `manifests, and "${target.name}" names none; use the nemesis "restart"`,
+    );
   const reason = lacking
     .filter((need) => need !== 'disk.loss' || target.survivesLostDisks !== true)
     .map((need) =>

@@ -199,6 +199,7 @@ const evidence = v.object({
   replayDifference: v.optional(string),
   recordedReasons: v.optional(strings),
   lastWords: v.optional(strings),
+  heldUp: v.optional(v.string()),
 });
 
 const result = v.object({

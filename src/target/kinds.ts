@@ -104,7 +104,8 @@ const TRAITS: Readonly<Record<TargetKind, Traits>> = {
   manifests: {
     ...SERVER,
     defaultDeployment: 'kubernetes',
-    defaultLoad: {},
+    // Every request passes through the API server.
+    defaultLoad: { threadsPerNode: 5, rate: 200 },
     noun: 'pod',
     hasCodeCoverage: false,
   },

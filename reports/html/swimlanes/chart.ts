@@ -30,7 +30,7 @@ const SCREENS: readonly Screen[] = [
   { name: 'phone', widthPx: 340 },
 ];
 /** These names of nemeses say what happened. Others, such as `clock`, only name what was affected. */
-const NOUNS = ['kill', 'partition', 'pause'];
+const NOUNS = ['kill', 'partition', 'pause', 'rollout'];
 const REQUEST_CHARS_MAX = 40;
 const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
 

@@ -112,6 +112,12 @@ const LIVENESS: Claims = {
       op.outcome === 'info' && 1000 * op.fromS < killedMs && 1000 * op.toS! >= killedMs - 1e-6;
     return 'killedAfterGrace' in stop!.evidence && named.length > 0 && named.every(isCutOff);
   },
+  'Requests got no response while pods were replaced': ({ named, faults: [rollout] }) =>
+    named.length > 0 &&
+    named.every(
+      (op) =>
+        op.outcome === 'info' && 1000 * op.fromS <= rollout!.untilMs! && 1000 * op.toS! >= rollout!.atMs,
+    ),
   'Low availability'({ says, ops }) {
     const [ok, all, required] = says(/(\d+) of (\d+) .* is (\S+)$/) as [number, number, number];
     return ops.all.filter(isOk).length === ok && ops.all.length === all && ok / all < required;

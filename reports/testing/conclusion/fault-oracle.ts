@@ -24,10 +24,13 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   packet: /network added/,
   partition: /partition (cut|blocked)/,
   pause: /paused/,
+  'pod-delete': /pods? .*deleted/,
+  'pod-evict': /pods? .*evicted/,
   pods: /^pods/,
   power: /lost power/,
   reset: /were reset/,
   restart: /shut down/,
+  rollout: /a rollout/,
   upgrade: /upgrade|rollback/,
   watch: /watch events/,
 };

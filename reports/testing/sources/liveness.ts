@@ -1,5 +1,5 @@
 /** Histories for the checkers of liveness, load and timing. */
-import { faultOf, historyOf, stopOf } from '../../../checkers/testing/history.ts';
+import { faultOf, historyOf, rolloutOf, stopOf } from '../../../checkers/testing/history.ts';
 import { History, type NewOp } from '../../../src/index.ts';
 import { type Draft, type Sources, scheduled, times, unreliable } from './source.ts';
 
@@ -113,7 +113,11 @@ export const LIVENESS: Sources = {
         ...(random.chance(0.6) && ({ outcome: 'info', error: 'client-error' } as const)),
       })),
     ),
-    faults: [random.chance(0.7) ? stopOf(35, random.int(2)) : overdue(stopOf(5, 1))],
+    faults: [
+      random.chance(0.6)
+        ? stopOf(35, random.int(2))
+        : random.pick([overdue(stopOf(5, 1)), rolloutOf(15, 45)]),
+    ],
   }),
 
   unbroken: (random) => ({

@@ -16,6 +16,8 @@ export interface RunEvidence {
   readonly isAborted?: true;
   /** Why the run, as it was executed or stored, or the one that was replayed, is not whole. */
   readonly incomplete?: string;
+  /** How the deployment itself kept a node down while no fault was active. */
+  readonly heldUp?: string;
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */

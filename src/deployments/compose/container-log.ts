@@ -4,20 +4,19 @@ import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
+import { LastLines } from './last-lines.ts';
 
 /** The engine's prefix of each log entry. */
 const TIMESTAMP = /^(\S{19})\.(\d{9})Z /;
 /** The engine reports an exit before the last lines of the log have been read. */
 const CATCH_UP_MS = 1000;
-const KEPT_LINES = 5;
-const LINE_CHARS_MAX = 200;
 
 export class ContainerLog {
   readonly #container: Container;
   readonly #hasTty: boolean;
   readonly #onLine: (line: string) => void;
   readonly #onError: (error: unknown) => void;
-  readonly #last: string[] = [];
+  readonly #last = new LastLines();
   #sinceNs = 0n;
   #following: Promise<void> = Promise.resolve();
 
@@ -47,7 +46,7 @@ export class ContainerLog {
   }
 
   get lastLines(): string {
-    return this.#last.length === 0 ? 'it logged nothing' : `its last log lines: ${this.#last.join(' | ')}`;
+    return this.#last.text;
   }
 
   async #read(): Promise<void> {
@@ -86,8 +85,7 @@ export class ContainerLog {
   #emit(raw: string): void {
     const line = raw.trimEnd();
     if (line === '') return;
-    this.#last.push(line.slice(0, LINE_CHARS_MAX));
-    if (this.#last.length > KEPT_LINES) this.#last.shift();
+    this.#last.add(line);
     this.#onLine(line);
   }
 }

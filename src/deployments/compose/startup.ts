@@ -67,7 +67,10 @@ export async function untilReady({ nodes, jobs, up, timeoutS, isSetUp, signal }:
 }
 
 /** Lets the probes see what the ports do before the first fault. A port that stays closed is not an error. */
-export async function untilPortsOpen(nodes: readonly ServiceNode[], signal: AbortSignal): Promise<void> {
+export async function untilPortsOpen(
+  nodes: readonly Pick<ServiceNode, 'ports' | 'view' | 'probe'>[],
+  signal: AbortSignal,
+): Promise<void> {
   const endMs = performance.now() + PORTS_MS_MAX;
   while (!signal.aborted && performance.now() < endMs) {
     const starting = nodes.filter(({ ports, view }) => ports?.mayBeStarting && view.state === 'up');

@@ -4,7 +4,7 @@
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { isServer } from '../../target/kinds.ts';
-import { clientNodesOf } from '../../target/server-target.ts';
+import { clientNodesOf, type ServerNode } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
 import { portsOf, type ServerMachine, serverNodes } from '../linux/server/nodes.ts';
 import { isOpen } from '../linux/server/process.ts';
@@ -17,10 +17,11 @@ export interface ProgramPorts {
   close(): void;
 }
 
-/** Undefined if the clients run in the control process. */
+/** Undefined if the clients run in the control process. By default the target declares the ports. */
 export async function openProgramPorts(
   spec: BackendSpec,
   machines: readonly ServerMachine[],
+  portsAt: (node: ServerNode) => readonly number[] = (node) => portsOf(spec, node),
 ): Promise<ProgramPorts | undefined> {
   const { target, workload, events } = spec;
   if (!isServer(target) || typeof target.clients[workload] === 'function') return undefined;
@@ -35,7 +36,7 @@ export async function openProgramPorts(
   };
   try {
     for (const node of nodes)
-      for (const port of portsOf(spec, node)) {
+      for (const port of portsAt(node)) {
         const [from, to] = [hosts.get(node.id)!, node.host].map((host) => ({ host, port }));
         // On BSD, a listener on one address would shadow another server's on all addresses.
         if (await isOpen(from!)) throw new Error(`another server listens on ${from!.host}:${port}`);

@@ -96,14 +96,14 @@ export class RunNamespace {
 
   /**
    * Throws `BadInputError` if the cluster rejects the object. `isDryRun` only asks whether it would, and
-   * `what` names the object in that error.
+   * `what` names the object in that error. `hasAgent` is false if it has only the user's containers.
    */
-  create<T>(object: KubeObject, { isDryRun = false, what = '' } = {}): Promise<T> {
+  create<T>(object: KubeObject, { isDryRun = false, what = '', hasAgent = true } = {}): Promise<T> {
     const { kind, metadata } = object;
     const path = `${this.path(kind as Kind)}?fieldValidation=Strict${isDryRun ? '&dryRun=All' : ''}`;
     const own = { ...object, metadata: { ...metadata, namespace: this.name } };
     return this.api.create<T>(path, own).catch((error: unknown) => {
-      throw asRejection(error, what || `the ${kind} "${metadata.name}"`);
+      throw asRejection(error, what || `the ${kind} "${metadata.name}"`, hasAgent);
     });
   }
 

@@ -12,6 +12,7 @@ export interface Metadata {
   readonly generation?: number;
   readonly creationTimestamp?: string;
   readonly deletionTimestamp?: string;
+  readonly deletionGracePeriodSeconds?: number;
   readonly ownerReferences?: readonly { readonly kind: string; readonly name: string }[];
 }
 
@@ -97,6 +98,8 @@ export interface KubeEvent {
   readonly type?: string;
   readonly reason?: string;
   readonly message?: string;
+  readonly count?: number;
+  readonly lastTimestamp?: string;
 }
 
 export function conditionOf({ status }: Pod, type: string): Condition | undefined {

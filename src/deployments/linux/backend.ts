@@ -51,8 +51,17 @@ export interface BackendEvents {
   onRestart(node: NodeId, reason: string): void;
   /** The backend has withheld or ended the faults of a node, as its system asked. */
   onSpared(node: NodeId): void;
+  /** A node is no longer ready. If a fault is active, its heal waits until the node is ready again. */
+  onUnready(node: NodeId): void;
   /** The backend itself failed, and the run cannot continue. */
   onFailure(error: unknown): void;
+}
+
+/** What a backend may know about the faults of the run. */
+export interface FaultActivity {
+  /** The time since the last heal was complete: 0 while a fault is active, and Infinity before the first. */
+  faultFreeMs(): number;
+  hasNetworkFault(): boolean;
 }
 
 /**
@@ -65,6 +74,7 @@ export interface BackendSpec extends ClusterSpec {
   readonly installFolder?: string;
   readonly versions: NodeVersions;
   readonly events: BackendEvents;
+  readonly activity: FaultActivity;
 }
 
 export interface NodeBackend {
@@ -73,6 +83,12 @@ export interface NodeBackend {
   readonly servers?: readonly ServerNode[];
   /** Where client programs reach the nodes, if not at the nodes' own addresses. */
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
+  /** Set if clients connect to this host of a load balancer, so that the serving node is unknown. */
+  readonly balancerHost?: string | undefined;
+  /** The total time for which the backend itself has delayed the starts of nodes. No timeout counts it. */
+  excusedMs?(): number;
+  /** See `Cluster.heldUp`. */
+  readonly heldUp?: string | undefined;
   /** All faults except process faults, which are the same on every backend. */
   readonly faults: Omit<Faults, 'process'>;
   /** Heals all faults of the backend. */

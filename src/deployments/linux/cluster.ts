@@ -26,7 +26,7 @@ import { LateExits } from '../exits/late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
-import type { BackendEvents, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
+import type { BackendEvents, FaultActivity, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
 import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
 import { loadableModules, type ModulePaths } from './modules.ts';
@@ -109,11 +109,11 @@ export class RealCluster implements Cluster {
   static async start(spec: ClusterSpec, openBackend: OpenBackend): Promise<RealCluster> {
     const state = new RunState(spec);
     try {
-      const { token, events, runDir, versions } = state;
+      const { token, events, activity, runDir, versions } = state;
       const files = isServer(spec.target)
         ? await installDirectoryOf(spec.target, runDir)
         : await programFiles(spec, runDir);
-      const backend = await openBackend({ ...spec, ...files, token, events, runDir, versions });
+      const backend = await openBackend({ ...spec, ...files, token, events, activity, runDir, versions });
       return new RealCluster(spec, backend, state);
     } catch (error) {
       state.removeDirectory();
@@ -128,6 +128,10 @@ export class RealCluster implements Cluster {
     const { onNodeEvent } = this.#clientHost.spec;
     this.#endWatch ??=
       onNodeEvent && watchProcesses([...this.#backend.nodes.values()], this.time, onNodeEvent);
+  }
+
+  get heldUp(): string | undefined {
+    return this.#backend.heldUp;
   }
 
   lastWords(): readonly string[] {
@@ -215,6 +219,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     workload,
     nodes: backend.servers,
     programHosts: backend.programHosts,
+    balancerHost: backend.balancerHost,
     concurrency: spec.concurrency,
     keyCount: spec.keyCount,
     opTimeoutMs: spec.opTimeoutMs,
@@ -237,6 +242,10 @@ class RunState {
   readonly exits: NodeExit[] = [];
   readonly runDir: string;
   readonly events: BackendEvents;
+  readonly activity: FaultActivity = {
+    faultFreeMs: () => this.supervisor?.faultFreeMs ?? Infinity,
+    hasNetworkFault: () => this.supervisor?.hasNetworkFault ?? false,
+  };
   readonly versions: NodeVersions;
   readonly lateExits = new LateExits(() => this.#nowNs);
   /** Starts a node that has exited. */
@@ -278,6 +287,9 @@ class RunState {
       },
       onSpared: (id) => {
         if (!this.isClosing) this.supervisor?.onSpared(id);
+      },
+      onUnready: (id) => {
+        if (!this.isClosing) this.supervisor?.onUnready(id);
       },
       onFailure: (error) => this.time.fail(error),
     };

@@ -52,7 +52,7 @@ export async function healthOf(
   const timeoutS = readyTimeoutS + (isRestarting ? startTimeoutS + STABLE_MS / 1000 : 0);
   const isAbandoned = (): boolean => (isFinal && hasBeenChecked) || finalProblem() !== undefined;
   const silence = `did not respond to its check within ${timeoutS} s`;
-  const last = await poll({ check, silence, timeoutS, clock, isAbandoned });
+  const last = await poll({ check, silence, timeoutS, clock, isAbandoned, excusedMs: driver.excusedMs });
   const problem = last && (finalProblem() ?? last);
   return {
     node: id,

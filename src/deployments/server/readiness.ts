@@ -13,6 +13,8 @@ export interface Polling {
   readonly silence: string;
   readonly timeoutS: number;
   readonly clock: ControlClock;
+  /** A running total of time that does not count towards the timeout. */
+  readonly excusedMs?: (() => number) | undefined;
   /** The result no longer matters. */
   isAbandoned(): boolean;
 }
@@ -36,12 +38,14 @@ export async function poll({
   timeoutS,
   clock,
   isAbandoned,
+  excusedMs = () => 0,
 }: Polling): Promise<string | undefined> {
-  const deadlineMs = clock.monotonicMs() + timeoutS * 1000;
+  const nowMs = (): number => clock.monotonicMs() - excusedMs();
+  const deadlineMs = nowMs() + timeoutS * 1000;
   let problem: string | undefined = silence;
-  while (clock.monotonicMs() < deadlineMs && !isAbandoned()) {
+  while (nowMs() < deadlineMs && !isAbandoned()) {
     try {
-      problem = await withTimeout(deadlineMs - clock.monotonicMs(), check, clock);
+      problem = await withTimeout(deadlineMs - nowMs(), check, clock);
       if (problem === undefined) break;
     } catch (error) {
       // The last attempt is usually cut short by the deadline; an earlier problem says more.

@@ -23,6 +23,8 @@ export interface NodeDriver {
   isListening(): boolean | Promise<boolean>;
   /** The deployment's own health check. */
   readonly probe?: (() => Promise<NodeHealth>) | undefined;
+  /** The total time for which the deployment itself has delayed starts. No timeout counts it. */
+  readonly excusedMs?: (() => number) | undefined;
   /** What the user can do if a restart takes too long. */
   readonly slowStartAdvice?: string;
   /** Its last log lines, for error messages. */
@@ -124,7 +126,13 @@ export class SupervisedNode {
     const { clock } = this.#supervision;
     const { readyTimeoutS: timeoutS, timeoutName = 'readyTimeoutS' } = this.lifeCycle;
     for (const check of this.checks) {
-      const problem = await poll({ ...check, timeoutS, clock, isAbandoned });
+      const problem = await poll({
+        ...check,
+        timeoutS,
+        clock,
+        isAbandoned,
+        excusedMs: this.driver.excusedMs,
+      });
       if (problem === undefined || isAbandoned()) continue;
       const predicate = `did not get ready within ${timeoutS} s (${timeoutName}): ${problem}`;
       throw this.#startError('start-timeout', [predicate, ...this.driver.lastLines()].join('; '));

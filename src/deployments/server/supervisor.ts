@@ -141,6 +141,21 @@ export class Supervisor {
     if ((phase === 'down' || phase === 'exited') && driver.state() === 'up') this.start([id]);
   }
 
+  /** The deployment says that the node is no longer ready. If a fault may be the cause, its heal waits. */
+  onUnready(id: NodeId): void {
+    if (this.faultFreeMs === 0 && this.#node(id).phase === 'up') this.start([id]);
+  }
+
+  /** The time since the nodes were ready after the last heal: 0 until then, and Infinity before any fault. */
+  get faultFreeMs(): number {
+    if (this.#faultCount === 0) return Infinity;
+    return this.#isQuiet && this.#recoveredMs !== undefined ? this.#nowMs - this.#recoveredMs : 0;
+  }
+
+  get hasNetworkFault(): boolean {
+    return this.unresolving.size > 0 || Object.values(this.faultyLinks).some((links) => links.length > 0);
+  }
+
   /** The node has exited by itself. Returns whether its policy restarts it. */
   onExit(id: NodeId, reason: string, isFailure: boolean, isFinal = false): boolean {
     return this.#nodes.get(id)?.onExit(reason, isFailure, isFinal) ?? false;

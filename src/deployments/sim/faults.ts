@@ -138,7 +138,10 @@ class SimClockFaults implements ClockFaults {
 
 export interface SimFaults
   extends Required<
-    Omit<Faults, 'deploys' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns' | 'steps'>
+    Omit<
+      Faults,
+      'deploys' | 'pods' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns' | 'steps'
+    >
   > {
   readonly process: SimProcessFaults;
   readonly disk: SimDiskFaults;

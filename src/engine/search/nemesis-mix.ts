@@ -21,6 +21,8 @@ const OUTAGE_WEIGHTS: Partial<Record<Capability, number>> = {
   'disk.power-failure': 4,
   'process.pause': 2,
   'process.stop': 2,
+  'pod.delete': 2,
+  'pod.rollout': 2,
   'net.reset': 4,
   'net.drop': 2,
   'client.disconnect': 2,

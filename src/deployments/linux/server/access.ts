@@ -37,6 +37,8 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly nodes: readonly ServerNode[];
   /** Where client programs reach the nodes, if not at the nodes' own addresses. */
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
+  /** Set if clients connect to this host of a load balancer, so that the serving node is unknown. */
+  readonly balancerHost?: string | undefined;
   /** Default: client programs are real processes. */
   readonly launchClient?: ClientLauncher | undefined;
   /** The number of concurrent clients. */
@@ -86,18 +88,18 @@ export class ServerAccess {
   }
 
   client(id: string, nodeId: NodeId): Client & { close(): Promise<void> } {
-    const { target, workload, onDone } = this.#options;
+    const { target, workload, balancerHost, onDone } = this.#options;
     const factory = target.clients[workload];
-    const node = this.#node(nodeId);
+    const node = this.#asClientsReach(this.#node(nodeId));
     const open = (): AsyncClient | Promise<AsyncClient> =>
       this.#session?.client(node) ??
       (typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId));
     return new ServerClientProcess({
-      node: nodeId,
+      node: balancerHost === undefined ? nodeId : undefined,
       open,
       errors: target.errors ?? {},
       onDone,
-      onError: (message) => this.#onClientError(id, `${nodeId}: ${message}`),
+      onError: (message) => this.#onClientError(id, `${balancerHost ?? nodeId}: ${message}`),
     });
   }
 
@@ -109,7 +111,7 @@ export class ServerAccess {
     let misfit: Misfit | undefined;
     if (this.#session !== undefined)
       await this.#runSetUp(setUpNameOf(workload), async () => {
-        misfit = await this.#session!.setUp(this.#clientNodes);
+        misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
@@ -151,6 +153,11 @@ export class ServerAccess {
   get #clientNodes(): readonly ServerNode[] {
     const { target, nodes } = this.#options;
     return nodes.filter(({ role }) => target.clientRole === undefined || role === target.clientRole);
+  }
+
+  #asClientsReach(node: ServerNode): ServerNode {
+    const { balancerHost: host } = this.#options;
+    return host === undefined ? node : { ...node, host };
   }
 
   #node(id: NodeId): ServerNode {

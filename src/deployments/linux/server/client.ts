@@ -12,8 +12,8 @@ import type { NodeId } from '../../../core/node.ts';
 import { formatFrame, framesOf } from '../../../core/stack.ts';
 
 export interface ServerClientOptions {
-  /** The node that the client is opened for. */
-  readonly node: NodeId;
+  /** The node that the client is opened for. Undefined behind a load balancer. */
+  readonly node: NodeId | undefined;
   readonly open: () => AsyncClient | Promise<AsyncClient>;
   readonly errors: Readonly<Record<string, string>>;
   /** Receives a description of each failed connection and each undeclared error. */
@@ -36,7 +36,7 @@ export class ServerClientProcess implements Client {
     this.#options = options;
   }
 
-  get servingNode(): NodeId {
+  get servingNode(): NodeId | undefined {
     return this.#connected?.servingNode ?? this.#options.node;
   }
 

@@ -14,7 +14,7 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
-const CRASHES = ['kill', 'power', 'crash-point', 'restart', 'lost-disk'];
+const CRASHES = ['kill', 'power', 'crash-point', 'restart', 'lost-disk', 'pod-delete', 'pod-evict'];
 const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;

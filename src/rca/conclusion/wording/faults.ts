@@ -125,6 +125,12 @@ function shutdown(parts: Parts): string {
   return `${who} ${was} asked to shut down ${when}${end}`;
 }
 
+function podRemoval({ fact, evidence, was, when, their }: Parts): string {
+  const isOverdue = namesIn(evidence.killedAfterGrace).length === fact.victims.length;
+  const how = fact.record.nemesis === 'pod-evict' ? 'evicted' : 'deleted';
+  return `${their('pod')} ${was} ${how} ${when}${isOverdue ? ' and killed after the grace period' : ''}`;
+}
+
 function upgrade({ fact, evidence, who, was, when }: Parts): string {
   const [change] = Object.values(fieldsOf(evidence.version));
   const what = fact.record.f === 'rollback' ? 'a rollback' : 'an upgrade';
@@ -196,10 +202,16 @@ const KINDS: ReadonlyMap<string, FaultKind> = new Map(
       wording: ({ fact, nodes, during }) => `${partitionText(fact, nodes)} ${during}`,
     },
     pause: { noun: 'pause', wording: ({ who, was, during }) => `${who} ${was} paused ${during}` },
+    'pod-delete': { noun: 'pod deletion', wording: podRemoval },
+    'pod-evict': { noun: 'pod eviction', wording: podRemoval },
     pods: { noun: 'pod fault', wording: failpoint },
     power: { noun: 'power failure', wording: power },
     reset: { noun: 'connection reset', wording: reset },
     restart: { noun: 'graceful restart', wording: shutdown },
+    rollout: {
+      noun: 'rollout',
+      wording: ({ their, when }) => `a rollout began to replace ${their('pod')} ${when}`,
+    },
     step: { noun: 'step fault', wording: ({ fact, when }) => stepFaultText(fact, when) },
     upgrade: { noun: 'version change', wording: upgrade },
     watch: { noun: 'watch fault', wording: failpoint },

@@ -1,0 +1,46 @@
+/**
+ * The requests that got no response while Kubernetes replaced pods behind the clients' Service. The Service
+ * exists to hide that from clients, so it does not matter which pod a request reached, or whether any did.
+ */
+import { type FaultRecord, type History, NONE } from '../../src/index.ts';
+import { type ClientOp, eachClientOp } from './client-ops.ts';
+import { overlapsFault, spanOf } from './fault-overlap.ts';
+
+/** A rollout, or a deletion or an eviction that left the Service another ready pod. */
+export interface Replacement {
+  readonly fault: FaultRecord;
+  /** The requests that overlapped it, and no other fault. */
+  requests: number;
+  readonly dropped: ClientOp[];
+}
+
+/** `graceMs`: how long after its heal a fault of another kind still explains a request without a response. */
+export function replacementsIn(
+  history: History,
+  faults: readonly FaultRecord[],
+  graceMs: number,
+): Replacement[] {
+  const all = faults.filter(isReplacement).map((fault): Replacement => ({ fault, requests: 0, dropped: [] }));
+  if (all.length === 0) return all;
+  const effective = faults.filter(
+    ({ effectCount, evidence }) => effectCount > 0 || !('leftRunning' in evidence),
+  );
+  eachClientOp(history, (op) => {
+    const error = op.completion === NONE ? 'run-ended' : history.errorAt(op.completion);
+    if (error === 'run-ended') return;
+    const span = spanOf(history, op);
+    const [fault, other] = effective.filter((each) =>
+      overlapsFault(each, span, isReplacement(each) ? 0 : graceMs),
+    );
+    const replacement = other === undefined ? all.find((each) => each.fault === fault) : undefined;
+    if (replacement === undefined) return;
+    replacement.requests++;
+    // Any other definite failure is a response.
+    if (op.outcome === 'info' || error === 'connection-refused') replacement.dropped.push({ ...op });
+  });
+  return all;
+}
+
+function isReplacement({ evidence, effectCount }: FaultRecord): boolean {
+  return effectCount > 0 && typeof evidence.service === 'string';
+}

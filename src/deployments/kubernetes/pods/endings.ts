@@ -1,0 +1,70 @@
+/** Records how long each deleted pod took to end, and how it ended, for the evidence of a fault. */
+import type { Effect } from '../../../core/cluster.ts';
+import type { NodeId } from '../../../core/node.ts';
+import type { Pod } from '../objects.ts';
+import { exitText, graceSOf, isTerminating, lastingStatusesOf, podLabel, runningIdsOf } from './pod-state.ts';
+import type { PodSlots } from './slots.ts';
+
+const SIGKILL_EXIT = 137;
+/** The kubelet counts the grace period in whole seconds. */
+const ROUNDING_MS = 1000;
+const OVERDUE = 'SIGKILL after the grace period';
+
+interface Ending {
+  readonly sinceMs: number;
+  readonly graceMs: number;
+  /** Set once its containers have ended. */
+  tookMs?: number;
+  /** Its latest state. */
+  pod: Pod;
+  isGone: boolean;
+}
+
+export class PodEndings {
+  /** By uid. */
+  readonly #endings = new Map<string | undefined, Ending>();
+
+  constructor(slots: Pick<PodSlots, 'onChange'>, nowMs: () => number = () => performance.now()) {
+    slots.onChange((_node, pod, isDeleted) => {
+      if (!isDeleted && !isTerminating(pod)) return;
+      const { uid } = pod.metadata;
+      const ending = this.#endings.get(uid) ?? { sinceMs: nowMs(), graceMs: 1000 * graceSOf(pod) };
+      const next: Ending = { ...ending, pod, isGone: isDeleted };
+      if (isDeleted || runningIdsOf(pod).length === 0) next.tookMs ??= nowMs() - next.sinceMs;
+      this.#endings.set(uid, next);
+    });
+  }
+
+  isGone({ metadata }: Pod): boolean {
+    return this.#endings.get(metadata.uid)?.isGone === true;
+  }
+
+  /** Counts those of the pods that are gone. */
+  effectOf(pods: ReadonlyMap<NodeId, Pod>): Effect {
+    const gone = [...pods].flatMap(([node, pod]) =>
+      this.isGone(pod) ? { node, ...this.#endings.get(pod.metadata.uid)! } : [],
+    );
+    if (gone.length === 0) return { count: 0, evidence: {} };
+    const byNode = (of: (ending: Ending) => unknown): Record<NodeId, unknown> =>
+      Object.fromEntries(gone.map((each) => [each.node, of(each)]));
+    const overdue = gone.filter((each) => statusOf(each) === OVERDUE).map(({ node }) => node);
+    const evidence = {
+      stopped: gone.map(({ node }) => node),
+      ended: byNode(statusOf),
+      shutdownMs: byNode(({ tookMs = 0 }) => Math.floor(tookMs)),
+      ...(overdue.length > 0 && { killedAfterGrace: overdue }),
+      oldPods: byNode(({ pod }) => podLabel(pod)),
+    };
+    return { count: gone.length, evidence };
+  }
+}
+
+function statusOf({ pod, tookMs = 0, graceMs }: Ending): string {
+  const exits = lastingStatusesOf(pod)
+    .flatMap(({ state }) => state?.terminated ?? [])
+    .filter(({ reason }) => reason !== 'ContainerStatusUnknown');
+  const worst = exits.toSorted((a, b) => b.exitCode - a.exitCode)[0];
+  if (worst === undefined) return 'no exit code reported';
+  const isKilled = exits.some(({ exitCode, reason }) => exitCode === SIGKILL_EXIT && reason !== 'OOMKilled');
+  return isKilled && tookMs >= graceMs - ROUNDING_MS ? OVERDUE : exitText(worst);
+}
