@@ -1,4 +1,4 @@
-/** The bookkeeping of the agents, with fake pods. `test/kubernetes` has the tests of the faults themselves. */
+/** The bookkeeping of the agents, with fake pods. `test/kubernetes` tests the faults themselves. */
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { CLIENTS } from '../../../core/cluster.ts';
