@@ -8,7 +8,7 @@
  * `bisect` and of `explain`'s fault localization change their process, so they are always forked.
  */
 import { createRequire } from 'node:module';
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 import type * as interrupt from '../../src/cli/interrupt.ts';
 import type * as invocation from '../../src/cli/invocation.ts';
 import { ownArguments } from '../../src/cli/own-arguments.ts';
@@ -35,10 +35,14 @@ export class InProcessUser extends User {
   /**
    * In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. The user
    * interrupts the command when that clock reaches `interruptMs`. The process has taken `startupMs` to start.
+   * `input` is its standard input.
    */
-  runHere(words: string, { jobMs = 0, interruptMs = Infinity, startupMs = 0 } = {}): Promise<CliResult> {
+  runHere(
+    words: string,
+    { jobMs = 0, interruptMs = Infinity, startupMs = 0, input = '' } = {},
+  ): Promise<CliResult> {
     const args = words.split(' ').filter((word) => word !== '');
-    const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs, startupMs));
+    const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs, startupMs, input));
     queue = answer.catch(() => {});
     return answer;
   }
@@ -50,6 +54,7 @@ async function runIn(
   jobMs: number,
   interruptMs: number,
   startupMs: number,
+  input: string,
 ): Promise<CliResult> {
   const [stdout, stderr] = [capture(), capture()];
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
@@ -70,6 +75,7 @@ async function runIn(
       interrupt,
       clock,
       launcher,
+      stdin: () => Readable.from([Buffer.from(input)]),
     }).run();
     return { exitCode, stdout: stdout.text(), stderr: stderr.text() };
   } finally {

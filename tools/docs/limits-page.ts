@@ -141,7 +141,12 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['The same for a server in the simulator', 'src/deployments/server DEFAULT_TIMEOUT_S', 's', UNKNOWN],
 
     ["Installation of a server's packages", 'src/deployments INSTALL_MS_MAX', 'ms', FAILS],
-    ['Startup of a Compose project by default', 'src/catalog/project-settings START_TIMEOUT_S', 's', UNKNOWN],
+    [
+      'Startup of a Compose project or of manifests by default',
+      'src/catalog/project-settings START_TIMEOUT_S',
+      's',
+      UNKNOWN,
+    ],
     [
       'Time by which a test command may outlast the load',
       'src/deployments/compose GRACE_MS',
@@ -157,13 +162,13 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Establishing an SSH connection', 'src/deployments/ssh CONNECT_TIMEOUT_MS', 'ms', FAILS],
     [
       'Size of the files that are uploaded to an SSH host',
-      'src/deployments/ssh ARCHIVE_BYTES_MAX',
+      'src/deployments/linux/archive ARCHIVE_BYTES_MAX',
       'bytes',
       FAILS,
     ],
     [
       "A node's data that is collected, compressed and in base64",
-      'src/deployments/linux ARCHIVE_BYTES_MAX',
+      'src/deployments/linux/agent ARCHIVE_BYTES_MAX',
       'bytes',
       'not collected; the log says so',
     ],

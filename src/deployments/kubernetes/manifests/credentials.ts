@@ -25,3 +25,16 @@ export function credentialsOf(manifests: readonly Manifest[]): Credentials {
   });
   return { variables: entries(flags), secrets: entries(secretTextsOf(manifests)) };
 }
+
+/**
+ * A Secret in which `namespace` has replaced the former one differs in every run. Returns its parts around
+ * the host names, which do not.
+ */
+export function constantPartsOf(manifests: readonly Manifest[], namespace: string): Entry[] {
+  const hostName = new RegExp(`(?<![\\w.-])[\\w.-]*${namespace}[\\w.-]*(?::\\d+)?`);
+  return secretTextsOf(manifests)
+    .filter(({ value }) => value.includes(namespace))
+    .flatMap(({ value }) => value.split(hostName))
+    .filter((part) => !/^[\w:]+:\/\/$/.test(part))
+    .map((part) => ['', part]);
+}

@@ -9,7 +9,12 @@ import { type Manifest, namesOf, ofKind, titleOf } from './manifest.ts';
 import { type Text, textsOf } from './texts.ts';
 
 const DEFAULT = 'default';
+const LABEL = /^[a-z0-9-]+$/;
 const NAMESPACE_VARIABLE = /namespace|(^|_)ns$/i;
+/** Other such variables may name the namespaces of metrics or of a workflow engine. */
+const OWN_NAMESPACE_VARIABLE = /^(MY_)?((POD|K8S|KUBE|KUBERNETES|RELEASE)_)?NAMESPACE$/;
+/** Every pod may use them anyway. */
+const CLUSTER_SERVICES = ['kubernetes.default', 'kube-dns.kube-system', 'coredns.kube-system'];
 const HOST_VARIABLE = /(host(name)?|addr(ess)?|server|endpoint)$/i;
 /** A flag or a shell variable, and its value. */
 const ASSIGNMENT = /((?:--[\w.-]{0,40}namespace[= ]|NAMESPACE=)["']?)([a-z0-9-]+)(?![\w.-])/g;
@@ -55,7 +60,12 @@ export class FormerNamespace {
       .filter((host) => this.#isDefined(host) && !host.isInComment && this.#hasNamespace(host))
       .filter(({ service, namespace }) => !this.#findings.isSharedSecretly(`${service}.${namespace}`))
       .map(({ namespace }) => namespace);
-    const ofVariables = this.#texts.filter((text) => this.#completesNames(text)).map(({ value }) => value);
+    const ofVariables = this.#texts
+      .filter(
+        (text) =>
+          this.#completesNames(text) || (OWN_NAMESPACE_VARIABLE.test(text.name) && LABEL.test(text.value)),
+      )
+      .map(({ value }) => value);
     const [sole, ...others] = new Set([...ofHosts, ...ofVariables].filter((each) => each !== DEFAULT));
     return others.length === 0 ? sole : undefined;
   }
@@ -72,7 +82,7 @@ export class FormerNamespace {
   }
 
   #completesNames({ name, value }: Text): boolean {
-    return this.#variables.has(name) && /^[a-z0-9-]+$/.test(value);
+    return this.#variables.has(name) && LABEL.test(value);
   }
 
   /** Changes the texts of the manifests. */
@@ -104,10 +114,11 @@ export class FormerNamespace {
   #isReplaced(host: HostName, text: Text): boolean {
     const { service, namespace, form, isInComment } = host;
     const name = service === undefined ? namespace : `${service}.${namespace}`;
-    if (name === 'kubernetes.default') return false;
+    if (CLUSTER_SERVICES.includes(name)) return false;
     const isDefined = this.#isDefined(host);
     const isOwn = namespace === this.name || (namespace === DEFAULT && isDefined);
-    const isName = this.#hasNamespace(host) || (isOwn && isDefined);
+    const isOwnName = isOwn && (isDefined || (form !== 'word' && !this.#services.includes(namespace)));
+    const isName = isOwnName || this.#hasNamespace(host);
     if (!isName) return false;
     if (isOwn) return !this.#findings.isSharedSecretly(name);
     if (!isInComment && (form !== 'host' || isDefined)) this.#rejectUnlessShared(text, name);

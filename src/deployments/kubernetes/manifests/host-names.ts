@@ -8,13 +8,15 @@ export interface HostName {
   readonly index: number;
   /**
    * `full` names have `.svc`. The others may be something else: an `address` has a port or is the value of a
-   * host's variable, a `host` is part of a URL or starts with a pod's name, and a `word` is neither.
+   * host's variable, a `host` stands where host names do, and a `word` is neither.
    */
   readonly form: 'full' | 'address' | 'host' | 'word';
   readonly isInComment: boolean;
 }
 
-const DOTTED = /(?<![\w-])[\w-]+(?:\.[\w-]+)+/g;
+const DOTTED = /(?<![\w-])[\w-]+(?:\.[\w-]+)+|(?<=[)}]\.)[\w-]+/g;
+/** Such as `host: ` or `-h `, at the end of the text before a name. */
+const HOST_FIELD = /((host(name)?|addr(ess)?|server|endpoint)s?["']?\s?[:=]\s*|\s(-h|--host) )["']?$/i;
 const LABEL = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/i;
 /** Common top-level domains and file extensions. */
 const NO_NAMESPACE = new RegExp(
@@ -28,7 +30,8 @@ const CONTEXT_CHARS = 200;
 export function hostNamesIn(text: string, isHostValue = false): HostName[] {
   return [...text.matchAll(DOTTED)].flatMap(({ 0: name, index: start }): HostName | [] => {
     const before = text.slice(Math.max(0, start - CONTEXT_CHARS), start).replace(/^.*\n/s, '');
-    const hasPort = /^\.?:\d/.test(text.slice(start + name.length, start + name.length + 3));
+    const after = text.slice(start + name.length, start + name.length + 3);
+    const hasPort = /^\.?:\d/.test(after);
     const labels = name.toLowerCase().split('.');
     const end = labels.findLastIndex(
       (label, i) => label === 'svc' || labels.slice(i, i + 2).join() === 'pod,cluster',
@@ -39,16 +42,18 @@ export function hostNamesIn(text: string, isHostValue = false): HostName[] {
     if (at < 0 || (at === 0 && startsInVariable) || !LABEL.test(labels[at]!)) return [];
     const isFile = /(^|[^/])\/$/.test(before) && !hasPort;
     const isBare = at === 0 && !before.endsWith('.') && labels[2] !== 'cluster';
-    if (end < 0 ? isFile : isBare) return [];
+    const isKey = /^( ?=|: )/.test(after);
+    if (end < 0 ? isFile || isKey : isBare) return [];
     const isInUrl = /:\/\/([^\s/]*[@,])?$/.test(before);
     const isItem = /(^|[=,])$/.test(before) && !text.includes('\n');
     const isAddress = (hasPort && (isInUrl || isItem)) || (isHostValue && name === text);
-    const isHost = hasPort || isInUrl || (at === 2 && /-\d+$/.test(labels[0]!));
+    const isHost =
+      at < 2 ? hasPort || isInUrl || HOST_FIELD.test(before) : at === 2 && /-\d+$/.test(labels[0]!);
     return {
       service: at === 1 && startsInVariable ? undefined : labels[at - 1],
       namespace: labels[at]!,
       index: start + labels.slice(0, at).reduce((sum, label) => sum + label.length + 1, 0),
-      form: end >= 0 ? 'full' : isAddress && at === 1 ? 'address' : isHost && at <= 2 ? 'host' : 'word',
+      form: end >= 0 ? 'full' : isAddress && at === 1 ? 'address' : isHost ? 'host' : 'word',
       isInComment: /^\s*(#|\/\/)/.test(before),
     };
   });

@@ -1,7 +1,7 @@
 /** Turns a user's manifests into an application that touches nothing outside the run's namespace. */
 import type { KubeObject } from '../objects.ts';
 import type { Application } from './application.ts';
-import { credentialsOf } from './credentials.ts';
+import { constantPartsOf, credentialsOf } from './credentials.ts';
 import { type Exceptions, Findings } from './findings.ts';
 import { FormerNamespace } from './former-namespace.ts';
 import { confineToNamespace } from './host-access.ts';
@@ -37,12 +37,13 @@ function isolateIn(
   const all = namedObjects(copies, findings);
   const selection = select(all, findings);
   const { created } = selection;
-  const credentials = credentialsOf(created);
+  const { variables, secrets } = credentialsOf(created);
   fixReplicas(created, all, findings);
   checkReferences(selection, findings);
   const former = new FormerNamespace(created, findings);
   former.rejectFixedAddresses();
   former.replaceBy(namespace);
+  const credentials = { variables, secrets: [...secrets, ...constantPartsOf(created, namespace)] };
   const definition = all.find(
     ({ object }) => object.kind === 'Namespace' && object.metadata.name === former.name,
   );

@@ -77,6 +77,13 @@ function isAccepted(manifest: Manifest, findings: Findings): boolean {
   const { kind, apiVersion } = manifest.object;
   const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
   const own = Object.hasOwn(RESOURCES, kind) ? RESOURCES[kind as Kind] : undefined;
+  const meant = Object.keys(RESOURCES).find(
+    (each) => each !== kind && each.toLowerCase() === kind.toLowerCase(),
+  );
+  if (meant !== undefined) {
+    findings.reject({ manifest, path: ['kind'] }, `has an unknown kind; did you mean "${meant}"?`);
+    return false;
+  }
   if (own === undefined || ![own.group, '', 'extensions'].includes(group!)) {
     const reason = CLUSTER_SCOPED.test(kind)
       ? 'belongs to the whole cluster, and a run changes only its own namespace'

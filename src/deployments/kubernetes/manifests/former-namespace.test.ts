@@ -1,0 +1,133 @@
+/** No name in the manifests may lead to the user's real application. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { isolated, object, POD_KINDS, RUN, rejection, service, WEB, workload } from './testing/samples.ts';
+
+const base64 = (text) => Buffer.from(text).toString('base64');
+
+function app(value, namespace, name = 'A') {
+  return [workload('Pod', 'p', { container: { env: [{ name, value }] } }), service('db', {}, { namespace })];
+}
+
+const rewritten = (objects, exceptions) =>
+  isolated(objects, exceptions).objects[0].spec.containers[0].env[0].value;
+
+it.each([
+  'db.NS.svc.cluster.local',
+  'db.NS.svc:5432',
+  'db-0.db.NS',
+  'postgres://app:x@db.NS/app',
+  'a=http://db-0.db.NS.svc.k8s.corp:1,b=http://db-1.db.NS:2',
+  '$(POD).db.NS.svc',
+  'host: db.NS',
+])('rewrites %s, whether the namespace is declared, only implied or the default', (text) => {
+  for (const [declared, used] of [
+    ['prod', 'prod'],
+    [undefined, 'prod'],
+    [undefined, 'default'],
+    ['prod', 'default'],
+    ['db', 'db'],
+  ])
+    expect(rewritten(app(text.replaceAll('NS', used), declared))).toBe(text.replaceAll('NS', RUN));
+});
+
+it.each([
+  ['A', 'nc -z db.NS 5432'],
+  ['A', 'cache.NS.svc'],
+  ['A', 'cache.NS:6379'],
+  ['A', 'redis-cli -h cache.NS'],
+  ['A', '$(SERVICE).NS:80'],
+  ['A', 'NS.svc.cluster.local'],
+  ['A', '10-0-0-1.NS.pod.cluster.local'],
+  ['A', 'run --peer-namespace=NS'],
+  ['CACHE_HOST', 'cache.NS'],
+  ['REPMGR_NAMESPACE', 'NS'],
+])('rewrites %s=%s in a declared namespace', (name, text) => {
+  expect(rewritten(app(text.replace('NS', 'prod'), 'prod', name))).toBe(text.replace('NS', RUN));
+});
+
+it.each([
+  'prod',
+  'https://kubernetes.default.svc',
+  'resolver kube-dns.kube-system.svc.cluster.local;',
+  'db-0.db:5432',
+  'db.production.example.com:5432',
+  'https://db.io:443',
+  '/etc/app/db.prod',
+  'db.prod.yaml',
+  'db.prod = 1',
+  'application.prod',
+  'db.$NS.svc',
+  'db.$(ns).svc',
+  '# see db.other.svc\nport 1',
+])('keeps %j', (text) => {
+  expect(rewritten(app(text, 'prod'))).toBe(text);
+});
+
+it.each([
+  ['x.other.svc', 'x.other'],
+  ['db.other.svc.cluster.local', 'db.other'],
+  ['http://jaeger.observability:4317', 'jaeger.observability'],
+  ['db-0.db.other', 'db.other'],
+  ['x.default.svc', 'x.default'],
+])('rejects %s unless it is shared', (text, name) => {
+  expect(rejection(app(text, 'prod'))).toMatch(
+    new RegExp(`Pod/p refers to ${name},.*share: \\[${name}\\]`, 's'),
+  );
+  expect(rewritten(app(text, 'prod'), { share: [name] })).toBe(text);
+});
+
+it('follows a variable that completes a name, and does not guess between two namespaces', () => {
+  const using = (value, namespace) => [
+    ...app(value, namespace, 'WHERE'),
+    workload('Pod', 'q', { container: { args: ['db.$(WHERE).svc'] } }),
+  ];
+  expect(rewritten(using('prod'))).toBe(RUN);
+  expect(rewritten(app('prod', undefined, 'POD_NAMESPACE'))).toBe(RUN);
+  expect(rewritten(app('shop', undefined, 'METRICS_NAMESPACE'))).toBe('shop');
+  expect(rejection(using('other', 'prod'))).toContain('refers to other');
+  expect(rejection(app('db.a.svc db.b.svc'))).toContain('share: [db.a, db.b]');
+});
+
+it("quotes no part of a Secret's value", () => {
+  const secret = (data) => [WEB, object('Secret', 's', { data })];
+  const objects = secret({ url: base64('postgres://app:k4J8s@hidden.elsewhere.svc/app') });
+  expect(rejection(objects)).toMatch(/Secret\/s refers to another namespace in its key "url".*\[s\.url\]/s);
+  expect(rejection(objects)).not.toMatch(/k4J8s|hidden|elsewhere/);
+  expect(isolated(objects, { share: ['s.url'] }).objects[1].data).toEqual(objects[1].data);
+  expect(rejection(secret({ pin: 987654 }))).not.toContain('987654');
+});
+
+it('leaves no name of the former namespace in any text, and changes nothing else', () => {
+  const places = [
+    (text) => ({ container: { env: [{ name: 'A', value: text }] } }),
+    (text) => ({ container: { command: ['sh', '-c', text] } }),
+    (text) => ({ container: { readinessProbe: { exec: { command: [text] } } } }),
+    (text) => ({ container: { lifecycle: { preStop: { httpGet: { host: text } } } } }),
+    (text) => ({ pod: { initContainers: [{ name: 'i', args: [text] }] } }),
+  ];
+  const holders = [
+    ...POD_KINDS.flatMap((kind) => places.map((place) => (text) => workload(kind, 'x', place(text)))),
+    (text) => object('ConfigMap', 'x', { data: { a: text }, binaryData: { b: base64(text), c: '/w==' } }),
+    (text) => object('Secret', 'x', { stringData: { a: text }, data: { b: base64(text) } }),
+  ];
+  const name = fc.tuple(
+    fc.constantFrom('', ' ', '"', 'é ', 'tcp://', 'u:p@', '--peer=', '\n'),
+    fc.constantFrom('db.NS', 'db-1.db.NS', '$(POD).db.NS'),
+    fc.constantFrom('', '.svc', '.svc.cluster.local', '.svc.cluster.local.'),
+    fc.constantFrom(' ', ':80,', '/path ', '"\n', ';'),
+  );
+  const texts = fc.array(name, { minLength: 1, maxLength: 4 }).map((parts) => parts.flat().join(''));
+  const namespaces = fc.constantFrom('prod', 'default', 'db', 'team-1', 'local', '7');
+  const property = fc.property(fc.constantFrom(...holders), texts, namespaces, (holder, text, namespace) => {
+    const given = [holder(text.replaceAll('NS', namespace)), WEB, service('db', {}, { namespace })];
+    const before = JSON.stringify(given);
+    const expected = holder(text.replaceAll('NS', RUN));
+    expect(isolated(given).objects[0]).toEqual({
+      ...expected,
+      metadata: { ...expected.metadata, namespace: RUN },
+    });
+    expect(JSON.stringify(given)).toBe(before);
+  });
+  fc.assert(property, { seed: 1, numRuns: 150 });
+});
