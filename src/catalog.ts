@@ -135,7 +135,10 @@ export class Catalog {
   readonly #checkers: readonly CheckerPlugin[];
   readonly #stdin: InputSource | undefined;
 
-  /** `checkers`: bundled ones that are loaded already, and are not imported again. `stdin` has the manifests `-`. */
+  /**
+   * `checkers`: bundled ones that are loaded already, and are not imported again. `stdin` is opened only for
+   * manifests that are piped in.
+   */
   constructor(checkers: readonly CheckerPlugin[] = [], stdin?: InputSource) {
     this.#stdin = stdin;
     this.#checkers = checkers;

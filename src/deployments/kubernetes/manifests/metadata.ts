@@ -12,7 +12,8 @@ const EXPORTED = 'created without the state of their export';
 const OF_CONTROLLER = /^[^/]*\.[^/]*\//;
 const HARMLESS_ANNOTATION = new RegExp(
   '^(kubectl\\.kubernetes\\.io/default-|kubernetes\\.io/(description|service-account\\.name)$|' +
-    'container\\.apparmor\\.|service\\.alpha\\.kubernetes\\.io/tolerate-unready|(sidecar|proxy)\\.istio\\.io/|' +
+    'container\\.apparmor\\.|service\\.alpha\\.kubernetes\\.io/tolerate-unready|' +
+    '(sidecar|proxy)\\.istio\\.io/|' +
     '(config\\.)?linkerd\\.io/|cluster-autoscaler\\.kubernetes\\.io/safe-to-evict$|karpenter\\.sh/do-not-)',
 );
 /** They only record what a tool has done. */
