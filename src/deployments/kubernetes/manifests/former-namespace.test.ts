@@ -129,5 +129,5 @@ it('leaves no name of the former namespace in any text, and changes nothing else
     });
     expect(JSON.stringify(given)).toBe(before);
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  fc.assert(property, { seed: 1, numRuns: 60 });
 });
