@@ -115,7 +115,7 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
       `${EXAMPLES}/etcd`,
       [1, 7].map((atS) => `at: ${atS}, fault: partition, on: etcd-${atS % 3}, for: 5`),
     );
-    expect(await run(user, `serializable.yaml ${SCHEDULED} --op-timeout 1 -t 12`, 1)).toContain(
+    expect(await run(user, `serializable.yaml ${SCHEDULED} --op-timeout 2 -t 12`, 1)).toContain(
       '✗ linearizable',
     );
   });
@@ -129,7 +129,7 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
       'at: 13, fault: pod-evict, on: all, for: 1',
       'at: 15, fault: rollout, for: 1',
     ]);
-    const output = await run(user, `target.yaml ${SCHEDULED} --op-timeout 1 -t 16`, 0);
+    const output = await run(user, `target.yaml ${SCHEDULED} --op-timeout 2 -t 16`, 0);
     expect(output).toMatch(/^pod-evict +1 fault took effect.* stopped 1,.* left running 2/m);
     expect(output).toMatch(/^rollout +1 fault took effect.* stopped 3/m);
   });

@@ -46,6 +46,33 @@ it.each([0, 6, 15])('allows the whole timeout after the heal of a fault of %i s'
   expect(await recover({ db: 9, api: 13 }, faultS)).toEqual([[], 13]);
 });
 
+it('waits for a node that a fault has made unready, and does not count the time that is excused', async () => {
+  let [readyMs, excusedUntilMs] = [0, 0];
+  const startMs = Date.now();
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    hasSingleDeadline: true,
+    lifeCycleOf: () => ({ startTimeoutS: 10, readyTimeoutS: 10, restart: 'no', after: [] }),
+    driverOf: () => ({
+      state: () => 'up',
+      start: async () => {},
+      probe: async () => ({ problem: Date.now() - startMs < readyMs ? 'fails' : undefined }),
+      excusedMs: () => Math.min(Date.now() - startMs, excusedUntilMs),
+    }),
+    defer: (fn) => fn(),
+  });
+  await Promise.all([supervisor.startAll(), vi.runAllTimersAsync()]);
+  [readyMs, excusedUntilMs] = [15_000, 8000];
+  supervisor.onUnready('db');
+  expect([supervisor.isUnready('db'), supervisor.faultFreeMs]).toEqual([false, Infinity]);
+  supervisor.onFault();
+  supervisor.onUnready('db');
+  supervisor.onHeal(true);
+  await Promise.all([supervisor.untilRecovered(), vi.runAllTimersAsync()]);
+  expect([supervisor.isUnready('db'), Math.floor((Date.now() - startMs) / 1000)]).toEqual([false, 15]);
+});
+
 /** Upgrades `api` to a version that never opens its port, as a real deployment does. */
 async function upgrade({ restartsDb }) {
   let apiStarts = 0;

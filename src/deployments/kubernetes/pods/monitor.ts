@@ -9,6 +9,7 @@ import type { FaultActivity } from '../../linux/backend.ts';
 import type { RunNamespace } from '../namespace.ts';
 import { conditionOf, type KubeEvent, type Pod } from '../objects.ts';
 import { Obstacles, setUpFailureOf } from '../obstacles.ts';
+import { RELAY_POD } from '../relay.ts';
 import { BACK_OFF_S_MAX, type ContainerExits } from './exits.ts';
 import {
   graceSOf,
@@ -88,7 +89,7 @@ export class ClusterMonitor {
   /** Throws a `FaultlineError` if the cluster has failed. */
   async check(nowMs: number): Promise<void> {
     const { namespace, slots } = this.#options;
-    const pods = namespace.pods.all;
+    const pods = namespace.pods.all.filter(({ metadata }) => metadata.name !== RELAY_POD);
     const share = Math.max(0, ...pods.map((pod) => this.#delayShareOf(pod)));
     this.excusedMs += share * (nowMs - (this.#nowMs ?? nowMs));
     [this.#nowMs, this.#previous, this.#sinceMs] = [nowMs, this.#sinceMs, new Map()];

@@ -113,6 +113,20 @@ describe('the monitor', () => {
     expect(monitor.heldUp).toMatch(/kept db-0 down with no fault active/);
   });
 
+  it('finds nothing to excuse or report while all pods run', async () => {
+    const { pods, monitor } = stage();
+    const relay = pods.create(
+      { kind: 'Pod', name: 'faultline-clients' },
+      { container: { name: 'faultline' } },
+    );
+    pods.setStatus(relay, {
+      containerStatuses: [{ name: 'faultline', containerID: 'r', state: { running: {} } }],
+    });
+    await monitor.check(0);
+    await monitor.check(1_000_000);
+    expect(monitor.excusedMs).toBe(0);
+  });
+
   it('ends the run if anything but a fault removes a pod', () => {
     const { pods, uid, seen, state } = stage();
     state.isExpected = true;
