@@ -61,6 +61,7 @@ export interface ContainerState {
     readonly reason?: string;
     readonly message?: string;
     readonly containerID?: string;
+    readonly finishedAt?: string;
   };
 }
 

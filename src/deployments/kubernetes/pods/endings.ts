@@ -6,12 +6,14 @@ import { exitText, graceSOf, isTerminating, lastingStatusesOf, podLabel, running
 import type { PodSlots } from './slots.ts';
 
 const SIGKILL_EXIT = 137;
-/** The kubelet counts the grace period in whole seconds. */
+/** Kubernetes records times and grace periods in whole seconds. */
 const ROUNDING_MS = 1000;
 const OVERDUE = 'SIGKILL after the grace period';
 
 interface Ending {
   readonly sinceMs: number;
+  /** By the cluster's clock. */
+  readonly deletedAtMs: number;
   readonly graceMs: number;
   /** Set once its containers have ended. */
   tookMs?: number;
@@ -28,9 +30,12 @@ export class PodEndings {
     slots.onChange((_node, pod, isDeleted) => {
       if (!isDeleted && !isTerminating(pod)) return;
       const { uid } = pod.metadata;
-      const ending = this.#endings.get(uid) ?? { sinceMs: nowMs(), graceMs: 1000 * graceSOf(pod) };
+      const graceMs = 1000 * graceSOf(pod);
+      const deletedAtMs = Date.parse(pod.metadata.deletionTimestamp ?? '') - graceMs;
+      const ending = this.#endings.get(uid) ?? { sinceMs: nowMs(), deletedAtMs, graceMs };
       const next: Ending = { ...ending, pod, isGone: isDeleted };
-      if (isDeleted || runningIdsOf(pod).length === 0) next.tookMs ??= nowMs() - next.sinceMs;
+      if (isDeleted || runningIdsOf(pod).length === 0)
+        next.tookMs ??= Math.min(nowMs() - next.sinceMs, reportedMsMax(next));
       this.#endings.set(uid, next);
     });
   }
@@ -57,6 +62,13 @@ export class PodEndings {
     };
     return { count: gone.length, evidence };
   }
+}
+
+/** The kubelet reports the exits only when it has torn the whole pod down, but it says when they were. */
+function reportedMsMax({ pod, deletedAtMs }: Ending): number {
+  const exitsMs = lastingStatusesOf(pod).map(({ state }) => Date.parse(state?.terminated?.finishedAt ?? ''));
+  const tookMs = Math.max(...exitsMs) - deletedAtMs;
+  return tookMs >= 0 ? tookMs + ROUNDING_MS : Infinity;
 }
 
 function statusOf({ pod, tookMs = 0, graceMs }: Ending): string {

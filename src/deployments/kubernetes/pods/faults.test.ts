@@ -69,6 +69,12 @@ describe('a deletion', () => {
     expect((await removals.delete(['db-0'])).evidence.ended).toEqual({ 'db-0': 'exit code 137' });
   });
 
+  it('does not count the time that the kubelet takes to report an exit', async () => {
+    const { pods, removals } = stage();
+    pods.finishedAt = '1970-01-01T00:00:00Z';
+    expect((await removals.delete(['db-0'])).evidence.shutdownMs).toEqual({ 'db-0': 1000 });
+  });
+
   it('spares a bare Pod and a paused one', async () => {
     const { removals, requests, state } = stage();
     state.paused = ['db-0'];

@@ -7,6 +7,8 @@ export const BARE = { kind: 'Pod', name: 'bare', nodes: ['bare'] };
 
 export class FakePods {
   events = [];
+  /** The time of the next exits. Every deletion is at the start of 1970. */
+  finishedAt: string | undefined;
   readonly slots;
   readonly namespace;
   readonly #pods = new Map();
@@ -72,7 +74,7 @@ export class FakePods {
 
   exit(uid, exitCode, reason = 'Error') {
     const [before] = this.#pods.get(uid).status.containerStatuses;
-    const terminated = { exitCode, reason, containerID: before.containerID };
+    const terminated = { exitCode, reason, containerID: before.containerID, finishedAt: this.finishedAt };
     this.#setContainer(uid, { ...before, ready: false, state: { terminated } });
   }
 
@@ -82,10 +84,11 @@ export class FakePods {
   }
 
   terminate(uid, deletionGracePeriodSeconds = 30) {
+    const deletionTimestamp = new Date(1000 * deletionGracePeriodSeconds).toISOString();
     const pod = this.#pods.get(uid);
     this.#put({
       ...pod,
-      metadata: { ...pod.metadata, deletionTimestamp: 'now', deletionGracePeriodSeconds },
+      metadata: { ...pod.metadata, deletionTimestamp, deletionGracePeriodSeconds },
     });
   }
 
