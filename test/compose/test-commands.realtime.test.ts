@@ -68,7 +68,7 @@ nightly(() => {
     it('runs on compose, draws faults, and gives each seed fresh files', async () => {
       const tester = {
         ...IDLE,
-        // A network fault needs traffic to take effect, and may be over before the engine has started a driver.
+        // A network fault needs traffic, and may be over before the engine has started a driver.
         command: ['bash', '-c', 'while sleep 0.05; do echo > /dev/udp/db/1; done'],
         volumes: [TEST_VOLUME, './data:/data'],
       };

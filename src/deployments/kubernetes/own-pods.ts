@@ -1,4 +1,4 @@
-/** Pods of the node image. Their main process only waits, and faultline runs its programs in them with exec. */
+/** Pods of the node image. Their main process only waits, and faultline runs its programs with exec. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import type { BackendSpec } from '../linux/backend.ts';
@@ -49,7 +49,7 @@ export function ownPod(name: string, part: string, container: Container, more: o
   };
 }
 
-/** Creates the pods, and resolves to them once all run. Throws `BadInputError` if the cluster cannot run one. */
+/** Resolves to the pods once all of them run. Throws `BadInputError` if the cluster cannot run one. */
 export async function startOwnPods(
   namespace: RunNamespace,
   spec: BackendSpec,

@@ -1,4 +1,4 @@
-/** The permissions that a run needs. They are checked first, so that one message lists all that are missing. */
+/** The permissions that a run needs. They are checked first, so that one error lists the missing ones. */
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { hasStatus, type KubeApi, STATUS } from './api.ts';
 import { type Kind, RESOURCES } from './resources.ts';
@@ -53,11 +53,11 @@ export async function checkPermissions(
   throw new BadInputError(
     'no-permission',
     `the user of the context "${api.context}" lacks permissions that the run needs: ${listed}; ` +
-      `the ClusterRole in ${ROLE_FILE} of the faultline package grants them`,
+      `the ClusterRoles in node_modules/faultline/${ROLE_FILE} grant them`,
   );
 }
 
-/** A first request that fails is the user's to correct: the cluster is down, or the credentials have expired. */
+/** The user must correct a first request that fails: the cluster is down, or the credentials are wrong. */
 export function asBadAccess(api: KubeApi, error: unknown): unknown {
   if (hasStatus(error, STATUS.unauthorized, STATUS.forbidden)) {
     const message = `the cluster of the context "${api.context}" has rejected its user: ${messageOf(error)}`;

@@ -1,4 +1,4 @@
-/** Removes the namespaces of runs. A namespace counts as a run's only if its name and its label both say so. */
+/** Removes the namespaces of runs. A namespace is a run's only if its name and its label both say so. */
 import { isAbandoned, RUN_LABEL } from '../docker/labels.ts';
 import { KubeApi } from './api.ts';
 import { hasExpired, SILENCE_S_MAX } from './heartbeat.ts';
