@@ -107,7 +107,12 @@ describe.runIf(CAN_RUN)(titled('beside a real application'), { timeout: TIMEOUT_
         '-c',
         'cat /proc/[0-9]*/stat || true',
       ]);
-    await vi.waitFor(async () => expect(await states()).toContain('(redis-server) T'), EVENTUALLY);
+    const paused = vi.waitFor(async () => expect(await states()).toContain('(redis-server) T'), EVENTUALLY);
+    const earlyEnd = await Promise.race([
+      paused.then(() => {}),
+      control.then(({ stdout, stderr }) => stdout + stderr),
+    ]);
+    expect(earlyEnd).toBeUndefined();
     return { user, control, namespace, states };
   }
 

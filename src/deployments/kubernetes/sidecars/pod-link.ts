@@ -9,8 +9,9 @@ import type { Answer, Argument } from '../../linux/protocol.ts';
 import { REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import type { PodProcess } from '../api.ts';
 import type { RunNamespace } from '../namespace.ts';
-import type { Pod } from '../objects.ts';
+import type { ContainerStatus, Pod } from '../objects.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
+import { hasEnded, isTerminating } from '../pods/pod-state.ts';
 import type { PodCalls } from './protocol.ts';
 
 const AGENT = inImage(new URL('./agent/sidecar-process.ts', import.meta.url));
@@ -72,14 +73,15 @@ export class PodLink {
     return this.#client !== undefined && !this.#hasEnded;
   }
 
-  /** The pod is terminating, has ended, or is gone. */
+  /** The pod is terminating, has done its work, or is gone. */
   get isLeaving(): boolean {
-    return this.#isGone || this.#pod.metadata.deletionTimestamp !== undefined || hasFinished(this.#pod);
+    const pod = this.#pod;
+    return this.#isGone || isTerminating(pod) || hasEnded(pod) || haveContainersFinished(pod);
   }
 
   /** None of its containers runs any more, so another pod may get its address. */
   get isOver(): boolean {
-    return (this.#isGone || hasFinished(this.#pod)) && !this.isConnected;
+    return (this.#isGone || hasEnded(this.#pod)) && !this.isConnected;
   }
 
   /** `pod` is undefined once it no longer exists. */
@@ -176,6 +178,11 @@ export class PodLink {
   }
 }
 
-function hasFinished({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
+/** The kubelet then stops the sidecar. The pod's phase follows only after all of its sidecars have exited. */
+function haveContainersFinished({ spec, status }: Pod): boolean {
+  const isFinal = ({ state }: ContainerStatus): boolean =>
+    state?.terminated !== undefined &&
+    (spec.restartPolicy === 'Never' ||
+      (spec.restartPolicy === 'OnFailure' && state.terminated.exitCode === 0));
+  return status?.containerStatuses?.every(isFinal) ?? false;
 }

@@ -184,6 +184,21 @@ describe('a pod that goes away', () => {
     await agents.heal();
   });
 
+  it('may lose its agent when its containers have finished, however late its phase follows', async () => {
+    const { spec, status } = pods.get('b-1');
+    await change('b-1', {
+      spec: { ...spec, restartPolicy: 'OnFailure' },
+      status: {
+        ...status,
+        phase: 'Running',
+        containerStatuses: [{ state: { terminated: { exitCode: 0 } } }],
+      },
+    });
+    agentOf('b-1').disconnect();
+    await after(60_000);
+    expect(failures).toEqual([]);
+  });
+
   it('does not hold up a fault if its agent is silent', async () => {
     agentOf('b-1').held.add('cut');
     const onCut = vi.fn();
