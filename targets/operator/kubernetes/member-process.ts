@@ -10,11 +10,12 @@ import { MemberProgram } from '../member-program.ts';
 import { databaseOfMember, memberName, reportCondition, slotOf } from '../members.ts';
 import { loadApi } from './load-api.ts';
 import { ADDRESS_SLOTS, envFor } from './pod-env.ts';
-import { onCrash, onLog } from './pod-process.ts';
+import { onCrash, onLog, onTerminate } from './pod-process.ts';
 
 const TICK_MS = 250;
 
 async function main([name = '', ...founders]: readonly string[]): Promise<void> {
+  process.on('SIGTERM', onTerminate);
   const database = databaseOfMember(name);
   const env = envFor(database, {
     id: memberName(database, slotOf(name, ADDRESS_SLOTS)),
@@ -44,7 +45,7 @@ async function main([name = '', ...founders]: readonly string[]): Promise<void> 
   createServer(({ url }, response) =>
     response.writeHead(url === '/alive' || member.isReady ? 200 : 503).end(),
   ).listen(POD.probePort);
-  process.on('SIGTERM', () => member.resign(() => process.exit(0)));
+  process.on('SIGTERM', () => member.resign(onTerminate)).off('SIGTERM', onTerminate);
 }
 
 main(process.argv.slice(2)).catch(onCrash);

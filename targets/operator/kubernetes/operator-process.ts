@@ -12,7 +12,7 @@ import { type Message, protocol } from '../messages.ts';
 import { DiskVault } from '../vault/vault.ts';
 import { loadApi } from './load-api.ts';
 import { ADDRESS_SLOTS, envFor } from './pod-env.ts';
-import { onCrash, onLog } from './pod-process.ts';
+import { onCrash, onLog, onTerminate } from './pod-process.ts';
 
 const USAGE = 'operator-process.js --backups DIR [--image NAME] [--kubeconfig FILE] [--bundled CLUSTER.json]';
 const TEXT = { type: 'string' } as const;
@@ -36,6 +36,7 @@ function optionsOf(args: string[]) {
 }
 
 async function main(args: string[]): Promise<void> {
+  process.on('SIGTERM', onTerminate);
   const { backups, image, kubeconfig, cluster } = optionsOf(args);
   const id = `operator@${randomBytes(6).toString('hex')}`;
   const env = envFor('', { id, dataDirectory: backups, onLog, onCrash });
@@ -72,7 +73,6 @@ async function main(args: string[]): Promise<void> {
   });
   stored.start();
   candidate.start();
-  process.on('SIGTERM', () => process.exit(0));
 }
 
 main(process.argv.slice(2)).catch(onCrash);
