@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { execa } from 'execa';
+import { execa, type Options, type ResultPromise } from 'execa';
 import { CONTEXT, kubeconfigOf, NODE_NAME, type PodSecurityLevel } from './configuration.ts';
 import { FIRST_ID, fillDirectory, SCRIPTS } from './directory.ts';
 import { ImageStore } from './image-store.ts';
@@ -75,13 +75,15 @@ export class ConfinedCluster {
 
   /** Runs kubectl as the administrator. A string is split at spaces, and an object is sent as JSON. */
   async kubectl(args: string | readonly string[], input: string | object = ''): Promise<string> {
-    const options = [`--kubeconfig=${this.kubeconfig}`, `--context=${CONTEXT}`];
-    const all = [...options, ...(typeof args === 'string' ? args.split(' ') : args)];
-    const { stdout } = await execa(this.#file('bin/kubectl'), all, {
-      input: typeof input === 'string' ? input : JSON.stringify(input),
-      env: { KUBECACHEDIR: this.#file('kubectl-cache') },
-    });
-    return stdout;
+    const text = typeof input === 'string' ? input : JSON.stringify(input);
+    return String(
+      (await this.#kubectl(typeof args === 'string' ? args.split(' ') : args, { input: text })).stdout,
+    );
+  }
+
+  /** Starts kubectl with open streams, for a watch or a long command. Its failure is in the result. */
+  spawnKubectl(args: readonly string[]): ResultPromise {
+    return this.#kubectl(args, { reject: false });
   }
 
   /** Resolves to a kubeconfig file with only the permissions of this existing service account. */
@@ -126,6 +128,11 @@ export class ConfinedCluster {
   /** Resolves to the name of an image with Redis, etcd, their clients, sh and node. */
   loadServersImage(): Promise<string> {
     return loadServersImage(this.images);
+  }
+
+  #kubectl(args: readonly string[], options: Options): ResultPromise {
+    const all = [`--kubeconfig=${this.kubeconfig}`, `--context=${CONTEXT}`, ...args];
+    return execa(this.#file('bin/kubectl'), all, { ...options, env: { KUBECACHEDIR: this.#file('cache') } });
   }
 
   #file(name: string): string {

@@ -10,6 +10,7 @@ import { findProgram } from './requirements.ts';
 /** Debian's redis-server, redis-cli, etcd and etcdctl, with sh, node, ip and iptables. */
 export const SERVERS_IMAGE = 'local.invalid/servers:1';
 const MACHINE_IMAGE = 'local.invalid/machine:1';
+const DEPENDENCIES_IMAGE = 'local.invalid/dependencies:1';
 const SERVERS_STAGE = `
 FROM machine AS servers
 RUN apt-get update \\
@@ -19,8 +20,6 @@ RUN apt-get update \\
 /** The directories of `dist` that src/deployments/docker/image.ts puts into the node image. */
 const COMPILED = ['checkers', 'src', 'targets', 'workloads'];
 
-const dockerfile = () => readFileSync(path.join(ROOT, 'docker/Dockerfile'), 'utf8');
-
 /** Process 1 of each pod, which reaps orphans. */
 export function loadPauseImage(store: ImageStore): Promise<void> {
   const files = new Map([['pause', readFileSync(findProgram('catatonit')!)]]);
@@ -28,18 +27,38 @@ export function loadPauseImage(store: ImageStore): Promise<void> {
 }
 
 export async function loadServersImage(store: ImageStore): Promise<string> {
-  await store.copy(await buildOnMachine(SERVERS_STAGE), SERVERS_IMAGE);
+  await store.copy(await build([stage('machine'), SERVERS_STAGE]), SERVERS_IMAGE);
   return SERVERS_IMAGE;
 }
 
 /** The stage `node` only copies files, so it is added as one layer, which is much faster than a build. */
 export async function loadNodeImage(store: ImageStore): Promise<string> {
-  await store.copy(await buildOnMachine(''), MACHINE_IMAGE);
+  await store.copy(await build([stage('machine')]), MACHINE_IMAGE);
   const files = compiledFiles();
-  const Entrypoint = JSON.parse(/ AS node\n.*?^ENTRYPOINT (.*?)$/ms.exec(dockerfile())![1]!);
+  const Entrypoint = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(stage('node'))![1]!);
   const name = `local.invalid/faultline-node:${digestOf(await archiveOf(files)).slice(0, 16)}`;
   await store.add(name, { base: MACHINE_IMAGE, files, config: { Entrypoint, Cmd: null } });
   return name;
+}
+
+/**
+ * The stage `control`, under each of these names. It is built without our own files, which are added
+ * afterwards, so that an edit does not install the dependencies again.
+ */
+export async function loadControlImage(store: ImageStore, names: readonly string[]): Promise<void> {
+  const manifests = ['package.json', 'package-lock.json', '.npmrc'];
+  const context = new Map(manifests.map((name) => [name, readFileSync(path.join(ROOT, name))]));
+  for (const name of ['dist', 'reports']) context.set(`${name}/.empty`, Buffer.alloc(0));
+  const stages = [stage('machine'), stage('node'), stage('control')];
+  // npm trusts the same certificate authorities in the build as on this machine.
+  const { NODE_EXTRA_CA_CERTS: authorities } = process.env;
+  if (authorities) {
+    context.set('authorities.crt', readFileSync(authorities));
+    stages.splice(2, 0, 'COPY authorities.crt /etc/\nENV NODE_EXTRA_CA_CERTS=/etc/authorities.crt\n');
+  }
+  await store.copy(await build(stages, context), DEPENDENCIES_IMAGE);
+  const files = compiledFiles();
+  for (const name of names) await store.add(name, { base: DEPENDENCIES_IMAGE, files });
 }
 
 function compiledFiles(): Files {
@@ -51,9 +70,15 @@ function compiledFiles(): Files {
   return new Map(names.map((name) => [`opt/faultline/${name}`, readFileSync(path.join(ROOT, name))]));
 }
 
-/** Builds the first stage of docker/Dockerfile and then these lines. Resolves to the image's id. */
-async function buildOnMachine(lines: string): Promise<string> {
-  const input = dockerfile().split(/^(?=FROM machine )/m)[0] + lines;
+/** The text of one stage of docker/Dockerfile. The classic builder would build the unused ones too. */
+function stage(name: string): string {
+  const stages = readFileSync(path.join(ROOT, 'docker/Dockerfile'), 'utf8').split(/^(?=FROM )/m);
+  return stages.find((text) => text.split('\n')[0]!.endsWith(` AS ${name}`))!;
+}
+
+/** Resolves to the image's id. */
+async function build(stages: readonly string[], context: Files = new Map()): Promise<string> {
+  const input = await archiveOf(new Map([...context, ['Dockerfile', Buffer.from(stages.join(''))]]));
   const options = { input, env: { DOCKER_BUILDKIT: '0' } };
-  return (await execa('docker', ['build', '--quiet', '--network=host', '-'], options)).stdout;
+  return (await execa('docker', ['build', '--quiet', '--force-rm', '--network=host', '-'], options)).stdout;
 }
