@@ -29,6 +29,7 @@ const commands = shown.map(
       words
         .replace('node_modules/faultline/', '')
         .replace(/^test target\.yaml/, 'test ./mine/target.yaml')
+        .replace(' redis/', ' examples/kubernetes/redis/')
         .replace('./mine/', 'test/fixtures/http-kv/')
         .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
         .replace(' target.yaml', ' examples/postgres-service/target.yaml')
