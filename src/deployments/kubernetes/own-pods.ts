@@ -64,6 +64,8 @@ export async function startOwnPods(
     const pods = created.map((own) => all.find(({ metadata }) => metadata.uid === own.metadata.uid) ?? own);
     const waiting = pods.filter(({ status }) => status?.phase !== 'Running' || status.podIP === undefined);
     if (waiting.length === 0) return pods;
+    if (spec.signal?.aborted)
+      throw new FaultlineError('interrupted', 'the run was interrupted before the pods were ready');
     obstacles.check(waiting);
     const ended = waiting.find(({ status }) => status?.phase === 'Failed' || status?.phase === 'Succeeded');
     if (ended !== undefined) throw endedError(ended);
