@@ -8,7 +8,6 @@ import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
-import { startLimitS } from '../linux/start-timeout.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
 import { type CommandClients, commandClients } from './command-clients.ts';
@@ -25,7 +24,14 @@ import { RunningProject } from './running-project.ts';
 import { ServiceFaults } from './service-faults.ts';
 import { ServiceNode } from './service-node.ts';
 import { ServiceProber } from './service-prober.ts';
-import { awaitedBy, jobsOf, SETUP_COMPLETE, sparedOf } from './service-roles.ts';
+import {
+  awaitedBy,
+  jobsOf,
+  mayFinish,
+  projectStartTimeoutS,
+  SETUP_COMPLETE,
+  sparedOf,
+} from './service-roles.ts';
 import { composeTarget, type Stack } from './stack.ts';
 import { untilPortsOpen, untilReady } from './startup.ts';
 import { ServiceUpgrades } from './upgrades.ts';
@@ -159,7 +165,6 @@ export class ComposeBackend implements NodeBackend {
     const info = await container.inspect();
     const service = this.#stack.model.services![replica.service]!;
     const hasHealthCheck = HealthCheck.of(container, info) !== undefined;
-    const isServer = hasCommands || service.ports !== undefined || hasHealthCheck;
     const awaited = awaitedBy(service, this.#stack.replicas);
     const isJob = this.#jobs.includes(replica.service);
     const isProbed = this.commands instanceof ServiceProber;
@@ -169,7 +174,7 @@ export class ComposeBackend implements NodeBackend {
         : undefined;
     const node = new ServiceNode({
       ...{ replica, service, container, info, agent, events, awaited, ports, isSpared },
-      mayFinish: isJob || !isServer,
+      mayFinish: mayFinish(service, { isJob, hasCommands, hasHealthCheck }),
       // `restart: "no"` proves nothing: it is the default, and workers have it too.
       isOneShot: isJob,
       project: { start: () => this.#start(), halt: () => this.#halt() },
@@ -231,17 +236,13 @@ export class ComposeBackend implements NodeBackend {
         return all.find((each) => each.problem !== undefined)?.problem;
       },
       silence: 'did not respond',
-      timeoutS: this.#startTimeoutS,
+      timeoutS: projectStartTimeoutS(this.#spec),
       clock: REAL_CLOCK,
       isAbandoned: () => this.#project.signal.aborted,
     });
     if (problem !== undefined) return;
     await node.start();
     this.#events.onSpared(node.id);
-  }
-
-  get #startTimeoutS(): number {
-    return startLimitS(this.#spec, Number(this.#spec.settings.startTimeoutS));
   }
 
   #start(): Promise<void> {
@@ -255,7 +256,7 @@ export class ComposeBackend implements NodeBackend {
       nodes: [...this.#containers.values()],
       jobs: this.#jobs,
       up: this.#project.startServices(),
-      timeoutS: this.#startTimeoutS,
+      timeoutS: projectStartTimeoutS(this.#spec),
       isSetUp: () => this.#isSetUp,
       signal: this.#project.signal,
     }).finally(() => this.#serviceFaults.checkClashes());

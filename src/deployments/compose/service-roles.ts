@@ -22,6 +22,23 @@ export function jobsOf({ settings }: ClusterSpec, { replicas }: Stack): string[]
   return [...named, ...replicas.flatMap(({ service, isJob }) => (isJob ? [service] : []))];
 }
 
+/** Whether an exit with code 0 is no crash: the service is a job, or nothing shows that it is a server. */
+export function mayFinish(
+  { ports }: ComposeService,
+  {
+    isJob,
+    hasCommands,
+    hasHealthCheck,
+  }: Readonly<Record<'isJob' | 'hasCommands' | 'hasHealthCheck', boolean>>,
+): boolean {
+  return isJob || !(hasCommands || hasHealthCheck || ports !== undefined);
+}
+
+/** The limit on the start of all services: `--start-timeout`, or else the project's setting. */
+export function projectStartTimeoutS(spec: Pick<ClusterSpec, 'startTimeoutS' | 'settings'>): number {
+  return spec.startTimeoutS ?? Number(spec.settings.startTimeoutS);
+}
+
 export function jobHint({ service }: Replica): string {
   return ` (if it is meant to exit, list it under x-faultline.jobs or pass --set jobs=${service})`;
 }

@@ -2,11 +2,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError } from '../../core/errors.ts';
 import { excerptOf } from './exec.ts';
+import { PORTS_MS_MAX } from './published-ports.ts';
 import type { ServiceNode } from './service-node.ts';
 import { jobHint } from './service-roles.ts';
 
 const POLL_MS = 250;
-const PORTS_MS_MAX = 10_000;
 /** Compose gives up on an unhealthy service, however long faultline would wait. */
 const UNHEALTHY_ADVICE =
   'if it is only slow to start, raise `start_period` or `retries` of its health check, not --start-timeout';

@@ -20,7 +20,7 @@ const HARMLESS_ANNOTATION = new RegExp(
 const BOOKKEEPING = /^((meta\.)?helm\.sh|kompose\.\w+|(kubectl|deployment|pv|app|batch)\.kubernetes\.io)\//;
 /** They give a cloud identity, or make a controller of the cluster adopt the object. */
 const OUTWARD_LABEL =
-  /^(azure\.workload\.identity\/|aadpodidbinding$|argocd\.argoproj\.io\/|\w+\.toolkit\.fluxcd\.io\/|grafana_)/;
+  /^((azure\.workload\.identity|argocd\.argoproj\.io|\w+\.toolkit\.fluxcd\.io)\/|aadpodidbinding$|grafana_)/;
 const JOB_LABELS = ['controller-uid', 'job-name'].flatMap((name) => [name, `batch.kubernetes.io/${name}`]);
 const FORMER_CLASS = 'volume.beta.kubernetes.io/storage-class';
 

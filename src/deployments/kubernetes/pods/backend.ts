@@ -8,10 +8,14 @@ import { type CommandClients, commandClients } from '../../compose/command-clien
 import { PublishedPorts } from '../../compose/published-ports.ts';
 import { QuietPeriods } from '../../compose/quiet-periods.ts';
 import { ServiceProber } from '../../compose/service-prober.ts';
-import { SETUP_COMPLETE, serviceWording, sparedOf } from '../../compose/service-roles.ts';
+import {
+  projectStartTimeoutS,
+  SETUP_COMPLETE,
+  serviceWording,
+  sparedOf,
+} from '../../compose/service-roles.ts';
 import { untilPortsOpen } from '../../compose/startup.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
-import { startLimitS } from '../../linux/start-timeout.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import { type Application, manifestsTarget } from '../manifests/application.ts';
 import { checkVolumes } from '../manifests/check-volumes.ts';
@@ -82,7 +86,7 @@ export class ManifestsBackend implements NodeBackend {
     const rollouts = new Rollouts({
       ...parts,
       objects: this.#objects,
-      timeoutS: this.#timeoutS,
+      timeoutS: projectStartTimeoutS(this.#spec),
       chargedMs: () => this.#chargedMs,
       isObstructed: () => activity.hasNetworkFault() || slots.nodes.some((id) => stateOf(id) === 'paused'),
     });
@@ -154,10 +158,6 @@ export class ManifestsBackend implements NodeBackend {
     return performance.now() - this.excusedMs();
   }
 
-  get #timeoutS(): number {
-    return startLimitS(this.#spec, Number(this.#spec.settings.startTimeoutS));
-  }
-
   #podSpecOf(id: NodeId): PodSpec {
     const { kind, name } = this.#slots.ownerOf(id);
     return templateOf(this.#objects.find((each) => each.kind === kind && each.metadata.name === name)!)!.spec;
@@ -219,7 +219,7 @@ export class ManifestsBackend implements NodeBackend {
     await untilReady({
       ...{ namespace: this.#namespace, slots: this.#slots, logs: this.#logs, monitor: this.#monitor },
       ...{ nodes, jobs: this.#application.jobs, isSetUp: this.#isSetUp, signal },
-      timeoutS: this.#timeoutS,
+      timeoutS: projectStartTimeoutS(this.#spec),
       timeoutName: serviceWording(this.#spec).timeoutName,
       chargedMs: () => this.#chargedMs,
     });

@@ -12,6 +12,8 @@ import {
   awaitedBy,
   inStartOrder,
   jobsOf,
+  mayFinish,
+  projectStartTimeoutS,
   SETUP_COMPLETE,
   serviceWording,
   sparedOf,
@@ -78,7 +80,13 @@ export class SimProject implements NodeSet {
     this.#commands = spec.workload === TEST_COMMANDS ? this.#commandClients(found) : undefined;
     for (const each of this.#checks.values()) each.probePorts(this.#commands instanceof ServiceProber);
     this.#startup = new ProjectStartup({
-      ...{ services: this.#services, checks: this.#checks, control, clock, timeoutS: this.#startTimeoutS },
+      ...{
+        services: this.#services,
+        checks: this.#checks,
+        control,
+        clock,
+        timeoutS: projectStartTimeoutS(this.#parts.spec),
+      },
       timeoutName: serviceWording(spec).timeoutName,
       isSetUp: () => this.#isSetUp,
       onPhase: (doing) => control.outside(() => spec.onPhase?.(doing)),
@@ -88,11 +96,6 @@ export class SimProject implements NodeSet {
 
   get #nodes(): SimService[] {
     return [...this.#checks.keys()].map((id) => this.#services.get(id)!);
-  }
-
-  get #startTimeoutS(): number {
-    const { startTimeoutS, settings } = this.#parts.spec;
-    return startTimeoutS ?? Number(settings.startTimeoutS);
   }
 
   #assignRoles(found: readonly FoundCommand[]): void {
@@ -107,8 +110,8 @@ export class SimProject implements NodeSet {
       const { replica, health, service: definition } = service.plan;
       const isOneShot = jobs.includes(replica.service);
       const hasCommands = found.some((each) => each.service === service.id);
-      const isServer = hasCommands || definition.ports !== undefined || health !== undefined;
-      service.role = { isSpared: spared.has(service.id), mayFinish: isOneShot || !isServer, isOneShot };
+      const signs = { isJob: isOneShot, hasCommands, hasHealthCheck: health !== undefined };
+      service.role = { isSpared: spared.has(service.id), mayFinish: mayFinish(definition, signs), isOneShot };
     }
   }
 
@@ -169,7 +172,7 @@ export class SimProject implements NodeSet {
 
   lifeCycleOf(target: ServerTarget, { id }: ServerNode): LifeCycle {
     const { service, restart, restartsMax } = this.#services.get(id)!.plan;
-    const startTimeoutS = this.#startTimeoutS;
+    const startTimeoutS = projectStartTimeoutS(this.#parts.spec);
     const readyTimeoutS =
       this.#parts.spec.startTimeoutS ?? Math.max(target.readyTimeoutS ?? 0, startTimeoutS);
     // Compose restarts a service in order, but an engine applies a restart policy regardless of dependencies.

@@ -5,6 +5,7 @@
 import { FaultlineError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
+import { PORTS_MS_MAX } from '../../compose/published-ports.ts';
 import { Restarts } from '../../server/restarts.ts';
 import type { Supervisor } from '../../server/supervisor.ts';
 import { type ControlClock, sleep } from '../../server/timeout.ts';
@@ -16,7 +17,6 @@ const POLL_MS = 50;
 const CONTAINER_START_MS = 500;
 /** A service that exits this soon after the last start has failed to start, and has not crashed. */
 const SETTLE_MS = 1000;
-const PORTS_MS_MAX = 10_000;
 
 export interface StartupParts {
   readonly services: ReadonlyMap<NodeId, SimService>;
