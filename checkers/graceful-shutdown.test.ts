@@ -41,6 +41,20 @@ it('behind a Service, blames every request without a response that no other faul
   expect(check([LOST], [direct]).valid).toBe('unknown');
 });
 
+it('blames no rollout for a database that was deleted during it, and may still be starting', () => {
+  const rollout = rolloutOf(1000, 20_000);
+  const deletion = { ...rolloutOf(2000, 3000), nemesis: 'pod-delete', evidence: { oldPods: {} } };
+  const [early, late] = [1500, 15_000].map((fromMs) => ({ ...LOST, fromMs, toMs: fromMs + 1 }));
+  expect(check([{ ...early, outcome: 'ok', error: undefined }, late], [rollout, deletion])).toMatchObject({
+    valid: true,
+    stats: { requests: 1 },
+    warnings: [expect.stringContaining('has not judged 1 replacement of pods')],
+  });
+  expect(check([late], [rollout, deletion]).valid).toBe('unknown');
+  expect(check([early, late], [rollout, deletion]).anomalies).toMatchObject([{ ops: [0] }]);
+  expect(check([late], [{ ...rollout, atMs: 7000 }, deletion]).valid).toBe(false);
+});
+
 it('takes no response for proof that may have come before the signal', () => {
   const late = { ...STOP, evidence: { ...STOP.evidence, signalDelayMs: 5 } };
   expect(check([ANSWERED], [late]).valid).toBe('unknown');

@@ -9,7 +9,7 @@
  * A real deployment delays the signal until the clients have sent their requests. If they stay busy, the
  * fault's evidence says so, and no request counts as sent.
  *
- * On Kubernetes the clients' Service is such a load balancer, so there every request must get a response.
+ * On Kubernetes the clients' Service is such a load balancer, so there no request may fail.
  */
 import {
   type CheckContext,
@@ -70,8 +70,7 @@ const plugin: CheckerPlugin = {
   summary: 'a server that is stopped gracefully responds to the requests that it has already read',
   anomalies: {
     'lost-in-flight': 'A node had read a request before it was asked to stop, and never responded to it.',
-    'dropped-request':
-      "A request got no response while Kubernetes replaced pods behind the clients' Service.",
+    'dropped-request': "A request failed while Kubernetes replaced pods behind the clients' Service.",
     'killed-after-grace': 'A node outlasted its grace period, and the kill that followed cut requests off.',
   },
   measuresDurations: () => true,
@@ -87,7 +86,7 @@ export default plugin;
 
 function check(history: History, { faults }: CheckContext, options: GracefulShutdownOptions): CheckResult {
   if (faults.some(({ evidence }) => 'oldPods' in evidence))
-    return checkReplacements(history, replacementsIn(history, faults, options.graceMs ?? GRACE_MS));
+    return checkReplacements(history, faults, options.graceMs ?? GRACE_MS);
   const stops = faults.flatMap(stopOf);
   const afterSends = stops.filter(({ fault }) => fault.evidence.clientsBusy !== true);
   collectInFlight(history, { stops: afterSends, faults }, options);
@@ -122,11 +121,12 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
 
-function checkReplacements(history: History, replacements: readonly Replacement[]): CheckResult {
+function checkReplacements(history: History, faults: readonly FaultRecord[], graceMs: number): CheckResult {
+  const replacements = replacementsIn(history, faults, graceMs);
   if (replacements.length === 0)
     return untested(
       "no pod was replaced behind the clients' Service while another was ready; name a Service with a cluster " +
-        'IP as clientService, and add --nemesis rollout',
+        'IP as clientService, and add --nemesis rollout --nemesis-targets DEPLOYMENT',
     );
   const findings = new Findings();
   const stats = { replacements: replacements.length, requests: 0, dropped: 0 };
@@ -136,11 +136,25 @@ function checkReplacements(history: History, replacements: readonly Replacement[
     if (replacement.dropped.length > 0)
       findings.add('dropped-request', () => explainDrops(history, replacement));
   }
-  const scope = `${counted(stats.requests, 'request')} during ${counted(stats.replacements, 'replacement')} of pods`;
+  const judged = replacements.filter(({ requests }) => requests > 0).length;
+  const scope = `${counted(stats.requests, 'request')} during ${counted(judged, 'replacement')} of pods`;
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   if (stats.requests === 0)
     return untested('another fault was near each replacement of pods; use fewer nemeses');
-  return { checker: NAME, valid: true, summary: `${scope}; each got a response`, anomalies: [], stats };
+  const unjudged =
+    faults.filter((each) => each.effectCount > 0 && 'oldPods' in each.evidence).length - judged;
+  const warning =
+    `graceful-shutdown has not judged ${counted(unjudged, 'replacement')} of pods, which met another fault, hit ` +
+    "pods behind another Service, or left the clients' Service no ready pod; name one nemesis and its targets";
+  const summary = `${scope}; none was dropped`;
+  return {
+    checker: NAME,
+    valid: true,
+    summary,
+    anomalies: [],
+    stats,
+    ...(unjudged > 0 && { warnings: [warning] }),
+  };
 }
 
 function explainDrops(history: History, { fault, requests, dropped }: Replacement) {
@@ -149,12 +163,12 @@ function explainDrops(history: History, { fault, requests, dropped }: Replacemen
     fault.nemesis === 'rollout' ? 'rollout' : fault.nemesis === 'pod-evict' ? 'eviction' : 'deletion';
   return {
     message:
-      `${dropped.length} of ${counted(requests, 'request')} to the Service ${fault.evidence.service} got no ` +
-      `response during the ${what} that began at ${seconds(fault.atMs)}`,
+      `${dropped.length} of ${counted(requests, 'request')} to the Service ${fault.evidence.service} failed ` +
+      `during the ${what} that began at ${seconds(fault.atMs)}, with no other fault active`,
     steps: [
       ...shown.map((op) => describeLoss(history, op)),
-      'No other fault was active. A pod receives requests for a moment after its deletion, so it needs a preStop ' +
-        'delay, and must then finish its requests. A new pod needs a readiness probe.',
+      'The usual causes are an old pod that stops listening while it still receives requests (a preStop delay ' +
+        'helps), one that exits with requests in progress, and a new pod that is ready too early.',
     ],
     ops: shown.map(({ index }) => index),
     detail: { atMs: fault.atMs, lost: dropped.length },

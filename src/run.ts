@@ -144,7 +144,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   const parts = await assemble(request.scenario, catalog);
   for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
     request.onNote?.(note);
-  const onPhase = (doing: string): void => request.onPhase?.(doing);
+  const onPhase = (doing: string): void => request.onPhase?.(`checking the client: ${doing}`);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
     startCluster(
       { scenario, onPhase, ...(request.signal && { signal: request.signal }) },

@@ -1,6 +1,6 @@
 /**
- * The requests that got no response while Kubernetes replaced pods behind the clients' Service. The Service
- * exists to hide that from clients, so it does not matter which pod a request reached, or whether any did.
+ * The requests that failed while Kubernetes replaced pods behind the clients' Service. The Service exists to
+ * hide that from clients, so it does not matter which pod a request reached, or whether any did.
  */
 import { type FaultRecord, type History, NONE } from '../../src/index.ts';
 import { type ClientOp, eachClientOp } from './client-ops.ts';
@@ -14,7 +14,7 @@ export interface Replacement {
   readonly dropped: ClientOp[];
 }
 
-/** `graceMs`: how long after its heal a fault of another kind still explains a request without a response. */
+/** `graceMs`: how long after its heal a fault of another kind still explains a failed request. */
 export function replacementsIn(
   history: History,
   faults: readonly FaultRecord[],
@@ -25,12 +25,13 @@ export function replacementsIn(
   const effective = faults.filter(
     ({ effectCount, evidence }) => effectCount > 0 || !('leftRunning' in evidence),
   );
+  const lasting = untilLastHeal(faults);
   eachClientOp(history, (op) => {
     const error = op.completion === NONE ? 'run-ended' : history.errorAt(op.completion);
     if (error === 'run-ended') return;
     const span = spanOf(history, op);
     const [fault, other] = effective.filter((each) =>
-      overlapsFault(each, span, isReplacement(each) ? 0 : graceMs),
+      overlapsFault(lasting.get(each)!, span, isReplacement(each) ? 0 : graceMs),
     );
     const replacement = other === undefined ? all.find((each) => each.fault === fault) : undefined;
     if (replacement === undefined) return;
@@ -39,6 +40,21 @@ export function replacementsIn(
     if (op.outcome === 'info' || error === 'connection-refused') replacement.dropped.push({ ...op });
   });
   return all;
+}
+
+/**
+ * Each fault, extended to the next moment without any active fault. Only the last heal waits until the pods
+ * are ready, so a database that was deleted during a rollout may be down for all the rest of it.
+ */
+function untilLastHeal(faults: readonly FaultRecord[]): Map<FaultRecord, FaultRecord> {
+  const inOrder = [...faults].sort((a, b) => a.atMs - b.atMs);
+  const extended = (fault: FaultRecord): FaultRecord => {
+    let untilMs = fault.untilMs ?? Infinity;
+    for (const other of inOrder)
+      if (other.atMs <= untilMs) untilMs = Math.max(untilMs, other.untilMs ?? Infinity);
+    return { ...fault, untilMs };
+  };
+  return new Map(faults.map((fault) => [fault, extended(fault)]));
 }
 
 function isReplacement({ evidence, effectCount }: FaultRecord): boolean {

@@ -16,7 +16,7 @@ const HEADLINES: ReadonlyMap<string, string> = new Map(
     'half-migrated': 'Partially migrated row',
     internal: 'Internal inconsistency: a transaction contradicts itself',
     interrupted: 'An operation did not succeed under tolerated faults',
-    'dropped-request': 'Requests got no response while pods were replaced',
+    'dropped-request': 'Requests failed while pods were replaced',
     'killed-after-grace': 'A server outlasted its grace period, and lost requests',
     'log-pattern': 'A log line matches the pattern',
     lost: 'Acknowledged data was lost',

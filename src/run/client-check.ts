@@ -139,6 +139,7 @@ async function ask(
     signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
   await cluster.time.runUntil(() => completion !== undefined || isCutShort());
   client.close();
+  if (signal?.aborted) return undefined;
   if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
   return isCutShort() ? undefined : (completion!.value as Misfit | null);
 }

@@ -135,8 +135,8 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
   });
 
   it.each([
-    [0, 1, /dropped-request: \d+ of \d+ requests to the Service api got no response during the rollout/],
-    [5000, 0, /graceful-shutdown.* each got a response/],
+    [0, 1, /dropped-request: \d+ of \d+ requests to the Service api failed during the rollout/],
+    [5000, 0, /graceful-shutdown.* none was dropped/],
   ])('a rollout of pods that drain for %i ms exits with %i', async (drainMs, exitCode, result) => {
     const user = userOf(SHOP, ['at: 2, fault: rollout, on: api, for: 1'], (text) =>
       unchecked(text).replace('DRAIN_TIME', drainMs),

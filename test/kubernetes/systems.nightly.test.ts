@@ -59,7 +59,7 @@ describe.runIf(CAN_RUN)(titled('in pods'), { timeout: TIMEOUT_MS }, () => {
     expect(stdout).toMatch(/^pause +1 fault took effect; on n2; paused 1, resumed 1/m);
     expect(stdout).toMatch(/^packet +1 fault took effect/m);
     expect(stdout).toMatch(/^restart +3 faults took effect; on n1 n2 n3; stopped 3/m);
-    expect(stdout).toMatch(/^upgrade +3 faults took effect; on n1 n2 n3/m);
+    expect(stdout).toMatch(/^upgrade +3 faults took effect;.* on n1 n2 n3/m);
   });
 
   it.each(BUGS)('%s with %s is invalid', async (target, bug, workload, faults) => {

@@ -112,7 +112,7 @@ const LIVENESS: Claims = {
       op.outcome === 'info' && 1000 * op.fromS < killedMs && 1000 * op.toS! >= killedMs - 1e-6;
     return 'killedAfterGrace' in stop!.evidence && named.length > 0 && named.every(isCutOff);
   },
-  'Requests got no response while pods were replaced': ({ named, faults: [rollout] }) =>
+  'Requests failed while pods were replaced': ({ named, faults: [rollout] }) =>
     named.length > 0 &&
     named.every(
       (op) =>

@@ -220,6 +220,7 @@ export class ManifestsBackend implements NodeBackend {
       ...{ namespace: this.#namespace, slots: this.#slots, logs: this.#logs, monitor: this.#monitor },
       ...{ nodes, jobs: this.#application.jobs, isSetUp: this.#isSetUp, signal },
       timeoutS: projectStartTimeoutS(this.#spec),
+      onPhase: (doing) => this.#spec.onPhase?.(doing),
       timeoutName: serviceWording(this.#spec).timeoutName,
       chargedMs: () => this.#chargedMs,
     });

@@ -30,6 +30,7 @@ export interface Startup {
   chargedMs(): number;
   /** False while the run waits for the system to announce `antithesis_setup`. */
   isSetUp(): boolean;
+  onPhase(doing: string): void;
   readonly signal: AbortSignal;
 }
 
@@ -43,10 +44,14 @@ export async function untilReady(startup: Startup): Promise<void> {
   const { nodes, slots, timeoutS, chargedMs, isSetUp, signal } = startup;
   const endMs = chargedMs() + 1000 * timeoutS;
   let { jobs } = startup;
+  let shown = '';
   for (let unreadyMs = performance.now(); ; await sleep(POLL_MS)) {
     signal.throwIfAborted();
     jobs = await stillRunning(jobs, startup);
     const pending = nodes.filter(({ isReady }) => !isReady);
+    const awaited = [...pending.map(({ id }) => id), ...jobs].join(', ');
+    if (awaited !== shown && awaited !== '') startup.onPhase(`starting the pods, waiting for ${awaited}`);
+    shown = awaited;
     const ended = pending.find(({ id }) => slots.podsOf(id).some(hasEnded));
     if (ended !== undefined)
       throw new FaultlineError('node-died', `pod ${ended.id} ${await ended.problem()}`);
