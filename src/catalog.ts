@@ -208,7 +208,11 @@ export class Catalog {
     const [targets, servers] = [this.names('target'), this.names('server')];
     if (servers.includes(name)) return this.find('server', name);
     if (targets.includes(name)) return this.find('target', name);
-    throw new BadInputError('unknown-name', unknownName('target', name, [...targets, ...servers]));
+    const message =
+      existsSync(name) && statSync(name).isDirectory()
+        ? `unknown target "${name}"; to name the directory, write ./${name}`
+        : unknownName('target', name, [...targets, ...servers]);
+    throw new BadInputError('unknown-name', message);
   }
 
   /** The workload of a scenario: bundled, in a file of its own, or defined by the target. */

@@ -51,6 +51,7 @@ import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import { maskOf } from './run/mask.ts';
+import { withMissedRoles } from './run/missed-roles.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
@@ -234,7 +235,7 @@ async function runAssembled(
     results.push(...exitResults(exits, testStartNs(stage), nounOf(parts.target.plugin)));
     results.push(...[cluster.invariants, cluster.diskReach?.()].filter((each) => each !== undefined));
   }
-  results.push(...observed);
+  results.push(...(scenario.schedule === undefined ? withMissedRoles(observed, faults, parts) : observed));
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));
   const isInvalid = results.some(({ valid }) => valid === false);
   const caveat = isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();

@@ -18,6 +18,6 @@ export function checkerWarnings(valid: Verdict, results: readonly CheckResult[])
 
 /** The warnings that the other seeds of a soak would make up for. */
 export function singleRunWarnings(valid: Verdict, results: readonly CheckResult[]): string[] {
-  const warning = results.find(({ checker }) => checker === UNSYNCED_DATA)?.stats?.singleRunWarning;
-  return valid !== false && typeof warning === 'string' ? [warning] : [];
+  const warnings = results.map(({ stats }) => stats?.singleRunWarning);
+  return valid === false ? [] : warnings.filter((warning) => typeof warning === 'string');
 }

@@ -26,7 +26,8 @@ export async function loadClient(name: string): Promise<Client> {
   const context = contexts.find((each) => each.name === name);
   if (context === undefined) {
     const known = contexts.map((each) => each.name);
-    throw new BadInputError('unknown-name', unknownName(`context in ${files.join(' and ')}`, name, known));
+    const message = `${unknownName('context', name, known)} (the kubeconfig is ${files.join(' and ')})`;
+    throw new BadInputError('unknown-name', message);
   }
   const cluster = configs.flatMap((each) => each.clusters).find((each) => each.name === context.cluster);
   if (cluster === undefined)
