@@ -3,6 +3,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { scenarioInput } from '../../src/cli/scenario-options.ts';
+import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { InProcessUser } from './in-process.ts';
 
 const PASSWORD = 'Zq7-s3cr3t';
@@ -85,4 +87,11 @@ it('finds the workloads of a module without its manifests, as checking a stored 
 it.each(['test', 'soak'])('%s takes manifests in JSON, which the simulator rejects', async (command) => {
   const { exitCode, stderr } = await user.runHere(`${command} app.json --on sim`);
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('consists of Kubernetes manifests')]);
+});
+
+it('a test of a suite names its cluster', async () => {
+  user.write('suite.yaml', 'tests: [{ targets: app.json, context: staging, agent-image: agent }]');
+  const { tests } = await readSuite(path.join(user.dir, 'suite.yaml'));
+  const { kubernetes } = await scenarioInput(tests[0].options);
+  expect(kubernetes).toEqual({ context: 'staging', agentImage: 'agent' });
 });

@@ -2,6 +2,7 @@
 import * as v from 'valibot';
 import { duration, flag, integerFrom, strictFields, text } from '../../core/schema.ts';
 import { optionFields } from '../config-file.ts';
+import { KUBERNETES_OPTIONS } from '../kubernetes-options.ts';
 import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../scenario-options.ts';
 
 function field<S extends v.GenericSchema>(schema: S, doc: string) {
@@ -16,7 +17,7 @@ const names = oneOrMore(text, 'a name or a list of names');
 
 /** The other fields of a test are options of `faultline soak`, under the same names. */
 const TEST_OPTIONS = Object.fromEntries(
-  Object.entries({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS }).filter(
+  Object.entries({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS, ...KUBERNETES_OPTIONS }).filter(
     ([name]) =>
       !['workload', 'nemesis', 'nemeses', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
   ),
