@@ -19,7 +19,7 @@ import { parseManifests } from './manifests-yaml.ts';
 import { decodeText } from './yaml-file.ts';
 
 const INPUT_NAME = 'standard input';
-const PIPE = 'pipe them in, as in "helm template CHART | faultline test -"';
+const PIPE = 'pipe them into this command, as in "helm template CHART | faultline …"';
 
 /** A process can read its input only once, and a command may have several catalogs. It stays in memory. */
 const INPUTS = new WeakMap<InputSource, Promise<string>>();

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
-import { scenarioInput } from '../../src/cli/scenario-options.ts';
+import { kubernetesInput } from '../../src/cli/kubernetes-options.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { InProcessUser } from './in-process.ts';
 
@@ -92,6 +92,5 @@ it.each(['test', 'soak'])('%s takes manifests in JSON, which the simulator rejec
 it('a test of a suite names its cluster', async () => {
   user.write('suite.yaml', 'tests: [{ targets: app.json, context: staging, agent-image: agent }]');
   const { tests } = await readSuite(path.join(user.dir, 'suite.yaml'));
-  const { kubernetes } = await scenarioInput(tests[0].options);
-  expect(kubernetes).toEqual({ context: 'staging', agentImage: 'agent' });
+  expect(kubernetesInput(tests[0].options)).toEqual({ context: 'staging', agentImage: 'agent' });
 });

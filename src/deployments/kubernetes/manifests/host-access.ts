@@ -90,7 +90,7 @@ function confineService(manifest: Manifest<ResourceOf<'Service'>>, findings: Fin
   if (isExposed) spec.type = 'ClusterIP';
   for (const port of spec.ports ?? []) removeFields(port, ['nodePort']);
   if (removeFields(spec, EXPOSURE).includes('externalIPs') || isExposed)
-    findings.note('reachable only inside the cluster', titleOf(manifest));
+    findings.note('created as ClusterIP Services, so that nothing is published', titleOf(manifest));
   if (fixedAddressesOf(manifest.object).length === 0) return;
   removeFields(spec, ['clusterIP', 'clusterIPs']);
   findings.note('given a new cluster IP', titleOf(manifest));

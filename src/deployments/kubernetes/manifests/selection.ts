@@ -118,6 +118,6 @@ export function fixReplicas(
     const spec = owner?.object.spec as { replicas?: unknown } | undefined;
     if (spec === undefined || spec.replicas !== undefined || !Number.isInteger(minimum)) continue;
     spec.replicas = Math.max(1, Number(minimum));
-    findings.note("given the autoscaler's minimum of replicas", titleOf(owner!));
+    findings.note('started with the minReplicas of their autoscalers, which are left out', titleOf(owner!));
   }
 }
