@@ -10,7 +10,7 @@ import type { BackendSpec } from '../linux/backend.ts';
 import type { Machine, Machines } from '../linux/machine.ts';
 import { checkAgentImage } from './agent-image.ts';
 import { RunNamespace } from './namespace.ts';
-import type { KubeObject, Pod } from './objects.ts';
+import { ipv4Of, type KubeObject, type Pod } from './objects.ts';
 import { idleContainer, OWN_POD_LABEL, ownPod, startInPod, startOwnPods } from './own-pods.ts';
 import { RELAY_POD, relayPod, routeClients } from './relay.ts';
 import { upload } from './upload.ts';
@@ -90,9 +90,9 @@ function machineOf(namespace: RunNamespace, pod: Pod): Machine {
   };
 }
 
-function addressOf({ metadata, status }: Pod): string {
-  const address = status?.podIPs?.find(({ ip }) => !ip.includes(':'))?.ip;
+function addressOf(pod: Pod): string {
+  const address = ipv4Of(pod);
   if (address !== undefined) return address;
-  const message = `the pod ${metadata.name} has no IPv4 address, and faultline's agent supports only IPv4`;
+  const message = `the pod ${pod.metadata.name} has no IPv4 address, and faultline's agent supports only IPv4`;
   throw new BadInputError('no-capability', message);
 }

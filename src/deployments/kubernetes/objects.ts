@@ -111,3 +111,12 @@ export function conditionOf({ status }: Pod, type: string): Condition | undefine
 export function containerStatusesOf({ status }: Pod): ContainerStatus[] {
   return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
 }
+
+/** The name of the pod's Job, if it has one. */
+export function jobOf({ metadata }: Pod): string | undefined {
+  return metadata.ownerReferences?.find(({ kind }) => kind === 'Job')?.name;
+}
+
+export function ipv4Of({ status }: Pod): string | undefined {
+  return status?.podIPs?.find(({ ip }) => !ip.includes(':'))?.ip;
+}

@@ -20,7 +20,7 @@ import { REAL_CLOCK } from '../../server/timeout.ts';
 import { type Application, manifestsTarget } from '../manifests/application.ts';
 import { checkVolumes } from '../manifests/check-volumes.ts';
 import { RunNamespace } from '../namespace.ts';
-import type { KubeObject, PodSpec } from '../objects.ts';
+import { jobOf, type KubeObject, type PodSpec } from '../objects.ts';
 import type { PodAgents } from '../sidecars/pod-agents.ts';
 import { SidecarAgents } from '../sidecars/sidecar-agents.ts';
 import { ClientAccess } from './client-access.ts';
@@ -35,7 +35,7 @@ import { declaredPortsOf, hasReadinessProbe } from './pod-state.ts';
 import { PodRemovals } from './removals.ts';
 import { Rollouts } from './rollouts.ts';
 import { PodSlots } from './slots.ts';
-import { jobOf, untilReady } from './startup.ts';
+import { untilReady } from './startup.ts';
 import { templateOf } from './templates.ts';
 
 const NOT_LISTENING = { isListening: false, status: null } as const;

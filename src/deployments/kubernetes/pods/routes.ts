@@ -6,7 +6,7 @@ import type { NodeId } from '../../../core/node.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import type { Routes } from '../../docker/tunnel/redirect.ts';
 import type { ServiceEntry } from '../manifests/application.ts';
-import type { Pod } from '../objects.ts';
+import { ipv4Of, type Pod } from '../objects.ts';
 import { hasEnded, isReady, isRunning } from './pod-state.ts';
 import type { PodSlots } from './slots.ts';
 
@@ -97,8 +97,8 @@ function namesOf({ metadata, spec, status }: Pod): string[] {
 }
 
 function addressOf(pod: Pod | undefined, port: number): Address | undefined {
-  const addresses = pod === undefined || hasEnded(pod) ? [] : (pod.status?.podIPs ?? []);
+  if (pod === undefined || hasEnded(pod)) return undefined;
   // The network faults cover only IPv4.
-  const address = addresses.find(({ ip }) => !ip.includes(':')) ?? addresses[0];
-  return address && { host: address.ip, port };
+  const host = ipv4Of(pod) ?? pod.status?.podIPs?.[0]?.ip;
+  return host === undefined ? undefined : { host, port };
 }

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError } from '../../../core/errors.ts';
 import type { RunNamespace } from '../namespace.ts';
-import type { Condition, Pod } from '../objects.ts';
+import { type Condition, jobOf } from '../objects.ts';
 import { type ClusterMonitor, creationFailureOf } from './monitor.ts';
 import type { PodLogs } from './pod-logs.ts';
 import type { PodNode } from './pod-node.ts';
@@ -32,11 +32,6 @@ export interface Startup {
   isSetUp(): boolean;
   onPhase(doing: string): void;
   readonly signal: AbortSignal;
-}
-
-/** Undefined for a pod of no Job. */
-export function jobOf({ metadata }: Pod): string | undefined {
-  return metadata.ownerReferences?.find(({ kind }) => kind === 'Job')?.name;
 }
 
 /** Throws a `FaultlineError` that names the pod and quotes its log, or else the reason of the signal. */

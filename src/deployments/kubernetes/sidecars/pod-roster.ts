@@ -8,7 +8,7 @@ import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { Peers } from '../../linux/network/protocol.ts';
-import type { Pod } from '../objects.ts';
+import { jobOf, type Pod } from '../objects.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { Placement } from '../pods/placement.ts';
 import { RELAY_POD } from '../relay.ts';
@@ -184,10 +184,6 @@ export class PodRoster {
 
 function hasSidecar({ spec }: Pod): boolean {
   return spec.initContainers?.some(({ name }) => name === AGENT_CONTAINER) ?? false;
-}
-
-function jobOf({ metadata }: Pod): string | undefined {
-  return metadata.ownerReferences?.find(({ kind }) => kind === 'Job')?.name;
 }
 
 function canConnect({ pod: { status }, isLeaving }: PodLink): boolean {
