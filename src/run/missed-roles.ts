@@ -1,6 +1,6 @@
 /**
  * A short run deletes only a few pods, because each takes long to replace. If it has missed the database, a
- * valid verdict says nothing about the data, so the user is told.
+ * valid verdict says nothing about the data, so the run gets a warning.
  */
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';

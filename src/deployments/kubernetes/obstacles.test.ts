@@ -1,4 +1,4 @@
-/** Obstacles of the cluster are told apart from failures of the system, and get some time to pass. */
+/** An obstacle in the cluster is not a failure of the system, and ends the run only after a timeout. */
 import { describe, expect, it } from 'vitest';
 import { BadInputError } from '../../core/errors.ts';
 import { Obstacles, obstacleOf } from './obstacles.ts';

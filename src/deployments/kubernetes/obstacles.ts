@@ -6,7 +6,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { conditionOf, containerStatusesOf, type KubeEvent, type Pod } from './objects.ts';
 
 /** The time for a volume to be provisioned, or for a terminating pod to make room. */
-const PATIENCE_S = 20;
+const TIMEOUT_S = 20;
 const FINAL_IMAGE_REASONS = ['ErrImageNeverPull', 'InvalidImageName'];
 const IMAGE_REASONS = [...FINAL_IMAGE_REASONS, 'ErrImagePull', 'ImagePullBackOff'];
 /** The events with which the kubelet reports that it cannot prepare a pod. */
@@ -64,14 +64,14 @@ export function setUpFailureOf(pod: Pod, events: readonly KubeEvent[]): Obstacle
 /** Gives the cluster some time to overcome each obstacle. */
 export class Obstacles {
   readonly #agentImage: string;
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
   /** When each pod, by uid, was first seen with its present kind of obstacle. */
   readonly #since = new Map<string | undefined, { readonly code: string; readonly timeMs: number }>();
 
-  /** `startTimeoutS`: the user's `--start-timeout`, which replaces the default patience. */
-  constructor(agentImage: string, startTimeoutS: number = PATIENCE_S) {
+  /** `startTimeoutS`: the user's `--start-timeout`, which replaces the default timeout. */
+  constructor(agentImage: string, startTimeoutS: number = TIMEOUT_S) {
     this.#agentImage = agentImage;
-    this.#patienceMs = 1000 * startTimeoutS;
+    this.#timeoutMs = 1000 * startTimeoutS;
   }
 
   /** Call it repeatedly. Throws `BadInputError` for an obstacle that is final, or has lasted too long. */
@@ -85,7 +85,7 @@ export class Obstacles {
       }
       const { code, message, isFinal } = obstacle;
       if (this.#since.get(uid)?.code !== code) this.#since.set(uid, { code, timeMs: nowMs });
-      if (isFinal || nowMs - this.#since.get(uid)!.timeMs >= this.#patienceMs)
+      if (isFinal || nowMs - this.#since.get(uid)!.timeMs >= this.#timeoutMs)
         throw new BadInputError(code, message);
     }
   }

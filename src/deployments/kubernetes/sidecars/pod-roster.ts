@@ -72,7 +72,7 @@ export class PodRoster {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // The watch goes on, because it shows whether an agent that has just been lost has ended with its pod.
+    // The watch continues, because it shows whether a lost agent has ended with its pod.
     await Promise.all(this.links.map((link) => link.close()));
     for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
