@@ -47,12 +47,12 @@ import {
   protocolResult,
   standstillResult,
 } from './run/cluster-results.ts';
-import { ineffectiveFaults } from './run/cluster-size.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
 import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
+import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { UserErrors } from './run/user-errors.ts';

@@ -9,9 +9,9 @@ import { dottedPath, duration, findProblem, flag, listOf, strictFields, text } f
 import type { Setting } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
+import { nextVersionOf, type UpgradeSource } from '../deployments/compose/faults/next-version.ts';
+import { LIST_SEPARATOR } from '../deployments/compose/isolation/sharing.ts';
 import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
-import { nextVersionOf, type UpgradeSource } from '../deployments/compose/next-version.ts';
-import { LIST_SEPARATOR } from '../deployments/compose/sharing.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
 import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.ts';

@@ -9,7 +9,7 @@ import type { BudgetClock } from '../engine/time-budget.ts';
 import type { CommandOutcome } from './command-outcome.ts';
 import type { Interrupt } from './interrupt.ts';
 import type { Isolation } from './isolation/protocol.ts';
-import type { OptionSpecs, Options } from './option.ts';
+import type { OptionSpecs, Options } from './options/option.ts';
 import type { Terminal } from './terminal.ts';
 
 /** The environment of a command. */

@@ -1,6 +1,7 @@
 /** The commands with their arguments, options and examples, as --help shows them. */
 
 import type { CommandSpec } from './command.ts';
+import { maelstrom } from './maelstrom/command.ts';
 import {
   CONFIG_OPTION,
   EXIT_CODES,
@@ -9,13 +10,12 @@ import {
   RESULTS_OPTION,
   RUN_DOC,
   RUNS_OPTION,
-} from './common-options.ts';
-import { HOST_OPTIONS } from './host-options.ts';
-import { KUBERNETES_OPTIONS } from './kubernetes-options.ts';
-import { maelstrom } from './maelstrom/command.ts';
-import type { OptionSpecs } from './option.ts';
+} from './options/common-options.ts';
+import { HOST_OPTIONS } from './options/host-options.ts';
+import { KUBERNETES_OPTIONS } from './options/kubernetes-options.ts';
+import type { OptionSpecs } from './options/option.ts';
+import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './options/scenario-options.ts';
 import { bisect, debug, explain, keep, shrink } from './rca-commands.ts';
-import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from './scenario-options.ts';
 import { merge, suite } from './suite-commands.ts';
 
 /** How a history file is read. */
@@ -106,7 +106,7 @@ const test: CommandSpec = {
       your own system, with options from a file such as:  nemesis: [partition, kill]
 
 ${EXIT_CODES}`,
-  load: async () => (await import('./test.ts')).test,
+  load: async () => (await import('./commands/test.ts')).test,
 };
 
 const soak: CommandSpec = {
@@ -184,7 +184,7 @@ const soak: CommandSpec = {
 The first invalid seed is run again and stored with its report. An unknown seed does not stop
 the soak. The outcome does not depend on --jobs.
 ${EXIT_CODES}`,
-  load: async () => (await import('./soak.ts')).soak,
+  load: async () => (await import('./commands/soak.ts')).soak,
 };
 
 const replay: CommandSpec = {
@@ -208,7 +208,7 @@ const replay: CommandSpec = {
       after a change to your system: does it still fail, and how?
 
 ${EXIT_CODES}`,
-  load: async () => (await import('./replay.ts')).replay,
+  load: async () => (await import('./commands/replay.ts')).replay,
 };
 
 const check: CommandSpec = {
@@ -288,7 +288,7 @@ const check: CommandSpec = {
       the stored run with the checkers of its workload; also works on an unfinished run
 
 ${EXIT_CODES}`,
-  load: async () => (await import('./check.ts')).check,
+  load: async () => (await import('./commands/check.ts')).check,
 };
 
 const exportHistory: CommandSpec = {
@@ -316,7 +316,7 @@ const exportHistory: CommandSpec = {
       the log of another tool as JSON Lines
   faultline export latest --endpoint http://localhost:4318
       operations, faults and anomalies as spans, for Jaeger`,
-  load: async () => (await import('./export.ts')).exportHistory,
+  load: async () => (await import('./commands/export.ts')).exportHistory,
 };
 
 const report: CommandSpec = {
@@ -340,7 +340,7 @@ const report: CommandSpec = {
       for an issue or a wiki
 
 It exits with 0 once the report is written, whatever the verdict. "faultline check" exits with the verdict.`,
-  load: async () => (await import('./report.ts')).report,
+  load: async () => (await import('./commands/report.ts')).report,
 };
 
 const serve: CommandSpec = {
@@ -363,7 +363,7 @@ const serve: CommandSpec = {
       the same as files, for an artifact of a CI job
 
 Anyone who can reach the port can read all runs, so it listens on loopback by default.`,
-  load: async () => (await import('./serve.ts')).serve,
+  load: async () => (await import('./commands/serve.ts')).serve,
 };
 
 const list: CommandSpec = {
@@ -386,7 +386,7 @@ const list: CommandSpec = {
       what each of its planted bugs does
   faultline list deployments --details
       the deployments available here, and the faults that each supports`,
-  load: async () => (await import('./list.ts')).list,
+  load: async () => (await import('./commands/list.ts')).list,
 };
 
 const doctor: CommandSpec = {
@@ -399,7 +399,7 @@ const doctor: CommandSpec = {
       tries each runtime of the simulator; changes nothing, and contacts no other host
 
 It exits with 0 if the simulator runs Node programs, whatever else is unavailable, and otherwise with 1.`,
-  load: async () => (await import('./doctor.ts')).doctor,
+  load: async () => (await import('./commands/doctor.ts')).doctor,
 };
 
 const heal: CommandSpec = {
@@ -425,7 +425,7 @@ const heal: CommandSpec = {
       the same on SSH hosts whose agent was killed too; the next run there also does this
   faultline heal --context staging
       also remove the namespaces that killed runs left in that Kubernetes cluster`,
-  load: async () => (await import('./heal.ts')).heal,
+  load: async () => (await import('./commands/heal.ts')).heal,
 };
 
 const cache: CommandSpec = {
@@ -443,7 +443,7 @@ const cache: CommandSpec = {
       free the space; the next run imports or prepares what it needs
 
 Beyond 10GiB, or the size in FAULTLINE_IMAGE_CACHE, the least recently used images are removed.`,
-  load: async () => (await import('./cache.ts')).cache,
+  load: async () => (await import('./commands/cache.ts')).cache,
 };
 
 const init: CommandSpec = {
@@ -462,7 +462,7 @@ const init: CommandSpec = {
       the same, with requests guessed from the API; with only openapi.json, a target for one server
   faultline init
       writes a sample target, workload, vitest test and suite to chaos/, and a nightly CI job`,
-  load: async () => (await import('./init.ts')).init,
+  load: async () => (await import('./commands/init.ts')).init,
 };
 
 /** The commands under the headings of the overview, which leads with those that most users need. */

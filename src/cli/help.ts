@@ -3,8 +3,8 @@
 import { wrapLine } from '../text/wrap.ts';
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMAND_GROUPS, COMMANDS, OVERVIEW } from './commands.ts';
-import { TIME_DOC } from './common-options.ts';
-import { type OptionSpec, visibleOptions } from './option.ts';
+import { TIME_DOC } from './options/common-options.ts';
+import { type OptionSpec, visibleOptions } from './options/option.ts';
 
 const INDENT = 2;
 const GAP = 2;

@@ -9,7 +9,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
-import { type GivenValue, type OptionSpecs, Options } from './option.ts';
+import { type GivenValue, type OptionSpecs, Options } from './options/option.ts';
 import { ownArguments } from './own-arguments.ts';
 import { suggestCommand, suggestOption } from './suggestions.ts';
 

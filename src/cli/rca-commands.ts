@@ -1,7 +1,13 @@
 /** `shrink`, `explain`, `debug`, `keep` and `bisect` as --help shows them. */
 import type { CommandSpec } from './command.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, MODULE_OPTION, RUN_DOC, RUNS_OPTION } from './common-options.ts';
-import type { OptionSpecs } from './option.ts';
+import {
+  EXIT_CODES,
+  GENERAL_OPTIONS,
+  MODULE_OPTION,
+  RUN_DOC,
+  RUNS_OPTION,
+} from './options/common-options.ts';
+import type { OptionSpecs } from './options/option.ts';
 
 const positionals = { run: RUN_DOC };
 
@@ -31,7 +37,7 @@ export const shrink: CommandSpec = {
 In the simulator, an interrupted shrink resumes, and the outcome does not depend on --jobs.
 A real run is shrunk by reruns, to a file for "test --schedule" with its reproduction rate.
 ${EXIT_CODES}`,
-  load: async () => (await import('./shrink.ts')).shrink,
+  load: async () => (await import('./commands/shrink.ts')).shrink,
 };
 
 export const explain: CommandSpec = {
@@ -48,7 +54,7 @@ In the simulator, each counterfactual is rerun with the same prefix and differen
 A real run is explained in the simulator if its failure occurs there too; otherwise it is rerun
 with and without its faults, and the logs are compared.
 ${EXIT_CODES}`,
-  load: async () => (await import('./explain.ts')).explain,
+  load: async () => (await import('./commands/explain.ts')).explain,
 };
 
 export const debug: CommandSpec = {
@@ -83,7 +89,7 @@ export const debug: CommandSpec = {
 Virtual time stands still while the run is paused. With --exec the servers keep running, without load or
 further faults, and the exit code is the command's, or 124 after the timeout.
 ${EXIT_CODES}`,
-  load: async () => (await import('./debug.ts')).debug,
+  load: async () => (await import('./commands/debug.ts')).debug,
 };
 
 export const keep: CommandSpec = {
@@ -108,7 +114,7 @@ export const keep: CommandSpec = {
 
 Exit code 0 means that the regression was written, and 2 that too few of its variants fail to tell a fix
 from chance.`,
-  load: async () => (await import('./keep.ts')).keep,
+  load: async () => (await import('./commands/keep.ts')).keep,
 };
 
 export const bisect: CommandSpec = {
@@ -139,5 +145,5 @@ export const bisect: CommandSpec = {
 Revisions are built in a temporary git worktree; those that do not build are skipped.
 ${EXIT_CODES}
 Exit code 1 means that a commit was identified, and 2 that the result is uncertain.`,
-  load: async () => (await import('./bisect.ts')).bisect,
+  load: async () => (await import('./commands/bisect.ts')).bisect,
 };

@@ -7,7 +7,7 @@ import type { Scenario } from '../core/scenario.ts';
 import type { RunTracker } from '../engine/context.ts';
 import { type Metric, type Monitored, type Sample, serveMetrics } from '../env/real/metrics.ts';
 import type { Progress } from '../run.ts';
-import { addressOf } from './address.ts';
+import { addressOf } from './options/address.ts';
 
 export class RunMetrics implements Monitored {
   #scenario: Scenario | null = null;

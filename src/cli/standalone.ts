@@ -6,8 +6,8 @@
 import { Catalog, isPath } from '../catalog.ts';
 import type { CheckerPlugin } from '../core/verdict/checker.ts';
 import { isHistoryFile } from '../engine/history-source.ts';
-import { check } from './check.ts';
 import type { Command } from './command.ts';
+import { check } from './commands/check.ts';
 import { main } from './main.ts';
 import { parse } from './parse.ts';
 

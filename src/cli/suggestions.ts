@@ -3,7 +3,7 @@ import { Catalog } from '../catalog.ts';
 import { nearest } from '../core/nearest.ts';
 import { type CommandSpec, optionsOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
-import { visibleOptions } from './option.ts';
+import { visibleOptions } from './options/option.ts';
 
 /** For each name, the words that other tools or other commands use in its place. */
 type Synonyms = Readonly<Record<string, readonly string[]>>;

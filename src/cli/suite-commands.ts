@@ -1,7 +1,7 @@
 /** `suite` and `merge` as --help shows them. */
 import type { CommandSpec } from './command.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, RESULTS_OPTION, RUNS_OPTION } from './common-options.ts';
-import type { OptionSpecs } from './option.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, RESULTS_OPTION, RUNS_OPTION } from './options/common-options.ts';
+import type { OptionSpecs } from './options/option.ts';
 
 const OUTCOME_OPTIONS = {
   out: { takes: 'DIR', doc: 'Output directory (default: a new one in runs/suites)' },
@@ -42,7 +42,7 @@ export const suite: CommandSpec = {
 
 ${EXIT_CODES}
 Exit code 255 means that some runs could not be made and none was invalid.`,
-  load: async () => (await import('./suite.ts')).suite,
+  load: async () => (await import('./commands/suite.ts')).suite,
 };
 
 export const merge: CommandSpec = {
@@ -56,5 +56,5 @@ export const merge: CommandSpec = {
       the same page as from one machine; a missing shard is reported, and the rest is checked
 
 ${EXIT_CODES}`,
-  load: async () => (await import('./suite.ts')).merge,
+  load: async () => (await import('./commands/suite.ts')).merge,
 };

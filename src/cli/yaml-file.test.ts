@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { readYaml } from '../catalog/yaml-file.ts';
 import { YAML_BYTES_MAX, YAML_DEPTH_MAX } from '../core/limits.ts';
-import { readSchedule } from './schedule-file.ts';
+import { readSchedule } from './options/schedule-file.ts';
 import { readSuite } from './suite/suite-file.ts';
 
 const dir = mkdtempSync(path.join(tmpdir(), 'yaml-file-'));

@@ -4,7 +4,7 @@
 
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { ComposeBackend } from './compose/backend.ts';
-import { EQUIPPED_CAPABILITIES } from './compose/equip.ts';
+import { EQUIPPED_CAPABILITIES } from './compose/faults/equip.ts';
 import { composeTarget } from './compose/stack.ts';
 import type { Deployment } from './deployment.ts';
 import { SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';

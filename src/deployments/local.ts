@@ -13,7 +13,7 @@ import { hasProc } from './linux/ps.ts';
 import { LocalBackend } from './local/backend.ts';
 import { LocalServerBackend } from './local/server-backend.ts';
 
-export { healLeftovers } from './linux/leftovers.ts';
+export { healLeftovers } from './linux/cleanup/leftovers.ts';
 
 /**
  * Also what the container deployments need of the control node. Their targets may not run in the simulator.

@@ -21,7 +21,7 @@ import { layoutOf, type NodeLayout } from '../target/server-target.ts';
 import type { Bug } from '../target/target.ts';
 import { capabilitiesOf, checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
-import { checkTargetNeeds, eligibleNodesOf } from './node-targets.ts';
+import { checkTargetNeeds, eligibleNodesOf } from './resolve/node-targets.ts';
 import { nemesisFor } from './scheduled-faults.ts';
 
 export interface Parts {

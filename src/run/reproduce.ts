@@ -4,7 +4,7 @@ import { quoted } from '../core/escaping/shell-word.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { distinctSettings } from '../core/setting.ts';
-import { optionsInUse } from './fault-parameters.ts';
+import { optionsInUse } from './resolve/fault-parameters.ts';
 import { DEFAULTS, defaultIntervalS } from './resolve.ts';
 
 /** A command line for a shell. */

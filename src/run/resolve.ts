@@ -20,9 +20,9 @@ import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kind
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
 import { checkDeployment, type TargetDeployment } from './capabilities.ts';
-import { resolveFaults } from './resolve-faults.ts';
-import { resolveKeyOptions } from './resolve-key-options.ts';
-import { resolveSearch } from './resolve-search.ts';
+import { resolveFaults } from './resolve/resolve-faults.ts';
+import { resolveKeyOptions } from './resolve/resolve-key-options.ts';
+import { resolveSearch } from './resolve/resolve-search.ts';
 import { workloadHint } from './workload-hint.ts';
 
 /** A scenario as given: only the target is required. */

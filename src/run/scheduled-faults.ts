@@ -10,7 +10,7 @@ import { eligibleNodes } from '../core/faults/victims.ts';
 import type { Asked, Generator, GeneratorEvent, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Invocation } from '../core/history/op.ts';
-import type { GivenParameters } from './fault-parameters.ts';
+import type { GivenParameters } from './resolve/fault-parameters.ts';
 
 const NS_PER_S = 1e9;
 /** A nemesis that has not yielded the requested fault after this many operations never will. */

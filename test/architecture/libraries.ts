@@ -74,10 +74,10 @@ const ON_NODES = [
   'src/host/operate.ts',
   'src/host/standalone.ts',
   'src/deployments/linux/agent.ts',
-  'src/deployments/linux/reaper.ts',
+  'src/deployments/linux/cleanup/reaper.ts',
   'src/deployments/compose/sidecar.ts',
-  'src/deployments/compose/kill-command.ts',
-  'src/deployments/compose/copy-command.ts',
+  'src/deployments/compose/test-commands/kill-command.ts',
+  'src/deployments/compose/faults/copy-command.ts',
   'src/deployments/docker/tunnel/relay-process.ts',
   'src/deployments/kubernetes/identify-process.ts',
 ];

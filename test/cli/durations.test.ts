@@ -1,9 +1,9 @@
 /** Every duration takes a unit, and a bare number keeps its meaning. */
 import { expect, it } from 'vitest';
 import { maelstromScenario } from '../../src/cli/maelstrom/scenario.ts';
+import { scenarioInput } from '../../src/cli/options/scenario-options.ts';
+import { readSchedule } from '../../src/cli/options/schedule-file.ts';
 import { parse } from '../../src/cli/parse.ts';
-import { scenarioInput } from '../../src/cli/scenario-options.ts';
-import { readSchedule } from '../../src/cli/schedule-file.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { parseDuration } from '../../src/core/quantity.ts';
 import { settingValues } from '../../src/core/setting.ts';

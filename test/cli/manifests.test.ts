@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
-import { kubernetesInput } from '../../src/cli/kubernetes-options.ts';
+import { kubernetesInput } from '../../src/cli/options/kubernetes-options.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { InProcessUser } from './in-process.ts';
 

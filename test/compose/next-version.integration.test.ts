@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { findCompose, readModel } from '../../src/deployments/compose/cli.ts';
-import { nextVersionOf } from '../../src/deployments/compose/next-version.ts';
+import { nextVersionOf } from '../../src/deployments/compose/faults/next-version.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
 const program = await findCompose().catch(() => undefined);

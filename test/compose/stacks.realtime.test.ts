@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
+import { scenarioInput } from '../../src/cli/options/scenario-options.ts';
 import { parse } from '../../src/cli/parse.ts';
-import { scenarioInput } from '../../src/cli/scenario-options.ts';
 import type { FaultRecord } from '../../src/index.ts';
 import { assemble } from '../../src/run/assemble.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';

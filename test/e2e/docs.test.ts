@@ -2,9 +2,9 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
-import { withConfig } from '../../src/cli/config-file.ts';
+import { withConfig } from '../../src/cli/options/config-file.ts';
+import { scenarioInput } from '../../src/cli/options/scenario-options.ts';
 import { parse } from '../../src/cli/parse.ts';
-import { scenarioInput } from '../../src/cli/scenario-options.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { Project } from '../architecture/project.ts';
 

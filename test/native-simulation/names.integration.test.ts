@@ -1,7 +1,7 @@
 /** The resolver of the C library against the simulated name server. */
 import { existsSync, realpathSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { simDnsFaults } from '../../src/deployments/sim/connection-faults.ts';
+import { simDnsFaults } from '../../src/deployments/sim/faults/connection-faults.ts';
 import { inContainers } from '../conformance/native/containers.ts';
 import { CAN_RUN_GUESTS, inWorld, withGuests } from '../conformance/native/guest.ts';
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { simConnectionFaults, simDnsFaults } from '../../src/deployments/sim/connection-faults.ts';
+import { simConnectionFaults, simDnsFaults } from '../../src/deployments/sim/faults/connection-faults.ts';
 import { simFaults } from '../../src/deployments/sim/faults.ts';
 import { SimTime } from '../../src/deployments/sim/time.ts';
 import { seedDataDirectory } from '../../src/runtimes/data-directory.ts';

@@ -1,8 +1,8 @@
 /** Generates docs/reference/cli.md from the command definitions that also produce `--help`. */
 import { type CommandSpec, takesOf } from '../../src/cli/command.ts';
 import { COMMAND_GROUPS, COMMANDS } from '../../src/cli/commands.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, RUN_DOC, TIME_DOC } from '../../src/cli/common-options.ts';
-import { type OptionSpecs, visibleOptions } from '../../src/cli/option.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, RUN_DOC, TIME_DOC } from '../../src/cli/options/common-options.ts';
+import { type OptionSpecs, visibleOptions } from '../../src/cli/options/option.ts';
 import { type OwnRows, type Row, splitShared } from './shared-rows.ts';
 
 const HEAD = `# Command line

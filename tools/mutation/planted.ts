@@ -1,7 +1,7 @@
 /** Soaks a planted bug with the options and within the seed budget that the bug declares. */
 import { Catalog } from '../../src/catalog.ts';
-import { soakInput } from '../../src/cli/bug-hints.ts';
-import { Options } from '../../src/cli/option.ts';
+import { soakInput } from '../../src/cli/options/bug-hints.ts';
+import { Options } from '../../src/cli/options/option.ts';
 import type { Scenario } from '../../src/core/scenario.ts';
 import { checkedRun } from '../../src/engine/seeds/seed.ts';
 import { swarm } from '../../src/engine/seeds/swarm.ts';

@@ -1,7 +1,7 @@
 /** `faultline maelstrom`, as --help shows it. The first groups are Maelstrom's own options. */
 import type { CommandSpec } from '../command.ts';
-import { EXIT_CODES, GENERAL_OPTIONS, RESULTS_OPTION } from '../common-options.ts';
-import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../scenario-options.ts';
+import { EXIT_CODES, GENERAL_OPTIONS, RESULTS_OPTION } from '../options/common-options.ts';
+import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../options/scenario-options.ts';
 
 const WORKLOADS =
   'echo, unique-ids, broadcast, g-set, g-counter, pn-counter, lin-kv, kafka, txn-list-append or txn-rw-register';

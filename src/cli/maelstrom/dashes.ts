@@ -2,7 +2,7 @@
  * Many published command lines have a typographic dash in place of `--`, most often in `–nemesis`. Maelstrom
  * passes such an option on to the node, and runs without it. Here it is read as the option, with a warning.
  */
-import { type GivenValue, type OptionSpecs, Options } from '../option.ts';
+import { type GivenValue, type OptionSpecs, Options } from '../options/option.ts';
 
 const DASHED = /^-?[\u2010-\u2015\u2212]+-?([a-z][a-z-]*)(?:=(.*))?$/;
 

@@ -8,9 +8,9 @@ import { closingLine, stableLatencyLines, stricterCheckLines } from '../../text/
 import { findingLines } from '../../text/run.ts';
 import type { RecordedRun } from '../../views/seed.ts';
 import { type Command, type CommandOutcome, optionsOf, type Session } from '../command.ts';
-import { Options } from '../option.ts';
+import { testSubject } from '../commands/test.ts';
+import { Options } from '../options/option.ts';
 import { endingLines } from '../run-ending.ts';
-import { testSubject } from '../test.ts';
 import { maelstrom } from './command.ts';
 import { repairDashes } from './dashes.ts';
 import { maelstromScenario } from './scenario.ts';
@@ -67,7 +67,7 @@ const test: Command = async (given, session) => {
 
 const analyze: Command = async (given, session) => {
   const options = given.over(optionsFrom({ runs: STORE, history: 'latest' }));
-  return withClosingLine(await (await import('../check.ts')).check(options, session), session);
+  return withClosingLine(await (await import('../commands/check.ts')).check(options, session), session);
 };
 
 function withClosingLine(outcome: CommandOutcome, { terminal }: Session): CommandOutcome {
@@ -78,7 +78,10 @@ function withClosingLine(outcome: CommandOutcome, { terminal }: Session): Comman
 const serve: Command = async (given, session) => {
   const [host, port = PORT] = [given.text('host'), given.text('port')];
   const listen = host === undefined ? port : `${host.includes(':') ? `[${host}]` : host}:${port}`;
-  return (await import('../serve.ts')).serve(given.over(optionsFrom({ runs: STORE, listen })), session);
+  return (await import('../commands/serve.ts')).serve(
+    given.over(optionsFrom({ runs: STORE, listen })),
+    session,
+  );
 };
 
 function optionsFrom(values: Readonly<Record<string, string>>): Options {

@@ -7,8 +7,8 @@ import type { Settings } from '../../core/setting.ts';
 import { DEFAULTS, type ScenarioInput } from '../../run/resolve.ts';
 import { MAELSTROM_SETTINGS } from '../../runtimes/maelstrom/settings.ts';
 import { guarded } from '../../store/file-errors.ts';
-import { Options } from '../option.ts';
-import { scenarioInput } from '../scenario-options.ts';
+import { Options } from '../options/option.ts';
+import { scenarioInput } from '../options/scenario-options.ts';
 
 const NODE_COUNT = 5;
 const NEMESIS_INTERVAL_S = 10;

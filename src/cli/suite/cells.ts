@@ -20,10 +20,10 @@ import { defaultDeploymentOf, resolveScenario } from '../../run/resolve.ts';
 import { workloadHint } from '../../run/workload-hint.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
 import { grouped } from '../../text/format.ts';
-import { soakInput } from '../bug-hints.ts';
-import { Options } from '../option.ts';
+import { soakInput } from '../options/bug-hints.ts';
+import { Options } from '../options/option.ts';
+import { scenarioInput } from '../options/scenario-options.ts';
 import { parse } from '../parse.ts';
-import { scenarioInput } from '../scenario-options.ts';
 import { ALL, DRAWN, type GivenRegression, type GivenTest, type SuiteFile } from './suite-file.ts';
 
 /** Seeds are short enough to be read out. */

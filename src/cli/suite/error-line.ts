@@ -6,7 +6,7 @@
 import type { YamlFile } from '../../catalog/yaml-file.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { Path } from '../../core/schema.ts';
-import { mainNameOf } from '../option.ts';
+import { mainNameOf } from '../options/option.ts';
 
 /** Falls back to the first line of the test. */
 export function errorInTest(yaml: YamlFile, index: number, fields: object, message: string): BadInputError {

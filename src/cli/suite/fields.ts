@@ -1,9 +1,9 @@
 /** The schema of suite files. It validates them, and `docs/suite.schema.json` is generated from it. */
 import * as v from 'valibot';
 import { duration, flag, integerFrom, strictFields, text } from '../../core/schema.ts';
-import { optionFields } from '../config-file.ts';
-import { KUBERNETES_OPTIONS } from '../kubernetes-options.ts';
-import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../scenario-options.ts';
+import { optionFields } from '../options/config-file.ts';
+import { KUBERNETES_OPTIONS } from '../options/kubernetes-options.ts';
+import { FAULT_OPTIONS, LOAD_OPTIONS, TARGET_OPTIONS } from '../options/scenario-options.ts';
 
 function field<S extends v.GenericSchema>(schema: S, doc: string) {
   return v.optional(v.pipe(schema, v.description(doc)));

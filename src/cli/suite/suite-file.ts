@@ -8,8 +8,8 @@ import { isSignature } from '../../engine/suite/failure-kind.ts';
 import type { Acknowledgement } from '../../engine/suite/known.ts';
 import { isMissing } from '../../store/file-errors.ts';
 import { isReproductionFile } from '../../store/reproduction-file.ts';
-import { optionsAt } from '../config-file.ts';
-import type { Options } from '../option.ts';
+import { optionsAt } from '../options/config-file.ts';
+import type { Options } from '../options/option.ts';
 import { errorInTest } from './error-line.ts';
 import { SUITE_SCHEMA, type TestFields } from './fields.ts';
 

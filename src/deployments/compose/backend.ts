@@ -10,20 +10,17 @@ import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
-import { type CommandClients, commandClients } from './command-clients.ts';
-import { EngineCommands } from './engine-commands.ts';
-import { findCommands } from './find-commands.ts';
+import { holdPauseLease } from './faults/pause-lease.ts';
+import { QuietPeriods, quietRequestIn } from './faults/quiet-periods.ts';
+import { ServiceFaults } from './faults/service-faults.ts';
+import { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type Replica, unsupported } from './model.ts';
 import { type Addresses, peersOf, type SidecarAgent } from './network.ts';
-import { holdPauseLease } from './pause-lease.ts';
 import { outputDirectory } from './project.ts';
 import { PublishedPorts } from './published-ports.ts';
-import { QuietPeriods, quietRequestIn } from './quiet-periods.ts';
 import { RunningProject } from './running-project.ts';
-import { ServiceFaults } from './service-faults.ts';
 import { ServiceNode } from './service-node.ts';
-import { ServiceProber } from './service-prober.ts';
 import {
   awaitedBy,
   jobsOf,
@@ -34,7 +31,10 @@ import {
 } from './service-roles.ts';
 import { composeTarget, type Stack } from './stack.ts';
 import { untilPortsOpen, untilReady } from './startup.ts';
-import { ServiceUpgrades } from './upgrades.ts';
+import { type CommandClients, commandClients } from './test-commands/command-clients.ts';
+import { EngineCommands } from './test-commands/engine-commands.ts';
+import { findCommands } from './test-commands/find-commands.ts';
+import { ServiceProber } from './test-commands/service-prober.ts';
 
 /** Any number works: each sidecar has its own network namespace. */
 const NETWORK_ID = 7000;

@@ -2,7 +2,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { promisify } from 'node:util';
 import { BadInputError } from '../../core/errors.ts';
-import type { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import type { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { refOf } from '../linux/proc.ts';
 import type { ComposeModel } from './model.ts';
 

@@ -5,11 +5,11 @@ import { BadInputError, FaultlineError } from '../../core/errors.ts';
 import { type Engine, reasonOf, statusOf } from '../docker/engine.ts';
 import { inImage } from '../docker/image.ts';
 import { DIRECTORY_LABEL, type Labels } from '../docker/labels.ts';
-import { COPY_BYTES_MAX, type CopyProblem, type CopyRequest } from './copy-tree.ts';
-import { type CopyPlan, realPath, shown } from './private-mounts.ts';
+import { COPY_BYTES_MAX, type CopyProblem, type CopyRequest } from './faults/copy-tree.ts';
+import { type CopyPlan, realPath, shown } from './isolation/private-mounts.ts';
 
-const KILL_COMMAND = inImage(new URL('./kill-command.ts', import.meta.url));
-const COPY_COMMAND = inImage(new URL('./copy-command.ts', import.meta.url));
+const KILL_COMMAND = inImage(new URL('./test-commands/kill-command.ts', import.meta.url));
+const COPY_COMMAND = inImage(new URL('./faults/copy-command.ts', import.meta.url));
 const [FROM, TO] = ['/from', '/to'];
 
 export class HelperContainers {

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Sharing } from './isolation/sharing.ts';
 import { type ComposeModel, type ComposeService, mapValues, unescaped, without } from './model.ts';
-import type { Sharing } from './sharing.ts';
 
 const REFRESHING_POLICY = /^(always|daily|weekly|refresh|every_)/;
 

@@ -1,10 +1,11 @@
 /** A run changes nothing that it did not create. What it could change gets a stand-in, or is rejected. */
-import { confined } from './host-access.ts';
+
 import { privateImages } from './images.ts';
+import { confined } from './isolation/host-access.ts';
+import { type PrivateMounts, privateMounts } from './isolation/private-mounts.ts';
+import { type UsedSubnet, withPrivateNetworks } from './isolation/private-networks.ts';
+import { Sharing } from './isolation/sharing.ts';
 import { type ComposeModel, mapValues, without } from './model.ts';
-import { type PrivateMounts, privateMounts } from './private-mounts.ts';
-import { type UsedSubnet, withPrivateNetworks } from './private-networks.ts';
-import { Sharing } from './sharing.ts';
 
 export interface IsolationOptions {
   /** The project's directory. */

@@ -9,6 +9,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { Labels } from '../docker/labels.ts';
 import { assertionEnvironment } from '../linux/assertion-files.ts';
 import { MAIN_OUTPUT } from './assertion-output.ts';
+import { STOP_FAULTS } from './faults/quiet-periods.ts';
 import {
   type ComposeModel,
   type ComposeResource,
@@ -17,7 +18,6 @@ import {
   type Replica,
 } from './model.ts';
 import { namesOf } from './names.ts';
-import { STOP_FAULTS } from './quiet-periods.ts';
 
 /** Where every container has the volume for assertion files. */
 const OUTPUT_ROOT = '/faultline';

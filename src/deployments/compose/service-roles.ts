@@ -4,10 +4,10 @@ import { unknownName } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node.ts';
 import { traitsOf } from '../../target/kinds.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import type { FoundCommand } from './find-commands.ts';
+import { listIn } from './isolation/sharing.ts';
 import type { ComposeService, Replica } from './model.ts';
-import { listIn } from './sharing.ts';
 import type { Stack } from './stack.ts';
+import type { FoundCommand } from './test-commands/find-commands.ts';
 
 /** The line with which a service says that the load may begin. */
 export const SETUP_COMPLETE: RegExp = /"antithesis_setup"\s*:\s*\{.*"status"\s*:\s*"complete"/;

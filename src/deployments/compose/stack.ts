@@ -3,8 +3,8 @@ import { BadInputError } from '../../core/errors.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import type { ServerTarget } from '../../target/server-target.ts';
 import type { ComposeProgram } from './cli.ts';
+import type { NextVersion } from './faults/next-version.ts';
 import { type ComposeModel, type Replica, unescaped } from './model.ts';
-import type { NextVersion } from './next-version.ts';
 
 export interface Stack {
   readonly program: ComposeProgram;

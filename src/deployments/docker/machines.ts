@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/node.ts';
 import { isServer } from '../../target/kinds.ts';
 import { installationOf, layoutOf, type ServerRole } from '../../target/server-target.ts';
 import type { BackendSpec } from '../linux/backend.ts';
-import { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import type { Machines } from '../linux/machine.ts';
 import { NO_PORT } from '../linux/server/spec.ts';
 import { freeSubnet } from '../linux/subnet.ts';

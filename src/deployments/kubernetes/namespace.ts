@@ -6,7 +6,7 @@ import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { KubernetesAccess } from '../../core/kubernetes-access.ts';
 import { CONTROL_LABEL, labelsOf, RUN_LABEL } from '../docker/labels.ts';
 import type { BackendSpec } from '../linux/backend.ts';
-import { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { startLimitS } from '../linux/start-timeout.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';

@@ -10,10 +10,10 @@ import { DEFAULT_STOP, type NodeStop, type StopRequest, statusOf } from '../depl
 import { StartError } from '../server/start-error.ts';
 import { wipeDirectory } from './agent/own-files.ts';
 import type { ManagedNode } from './backend.ts';
+import { removeResources } from './cleanup/resources.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ProcessRef, stateOf } from './proc.ts';
-import { removeResources } from './resources.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';

@@ -13,9 +13,11 @@ export { ROOT };
 const DIST = join(ROOT, 'dist');
 
 export const HOST_PATH = compiledPath(fileURLToPath(new URL('../../host.ts', import.meta.url)));
-export const WATCHDOG_PATH = compiledPath(fileURLToPath(new URL('./cleanup-watchdog.ts', import.meta.url)));
+export const WATCHDOG_PATH = compiledPath(
+  fileURLToPath(new URL('./cleanup/cleanup-watchdog.ts', import.meta.url)),
+);
 export const AGENT_PATH = compiledPath(fileURLToPath(new URL('./agent.ts', import.meta.url)));
-export const REAPER_PATH = compiledPath(fileURLToPath(new URL('./reaper.ts', import.meta.url)));
+export const REAPER_PATH = compiledPath(fileURLToPath(new URL('./cleanup/reaper.ts', import.meta.url)));
 
 /** The compiled path of one of our source files. The argument may already be under `dist`. */
 export function compiledPath(source: string): string {

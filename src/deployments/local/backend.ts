@@ -8,7 +8,7 @@ import type { HostSpec } from '../../env/real/host-protocol.ts';
 import { programTarget } from '../../target/server-target.ts';
 import { entryPointOf } from '../deploys/installation.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
-import { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';
 import { linksBetween, ProxyNet } from '../linux/proxy/proxy-net.ts';
 import { startLimitS } from '../linux/start-timeout.ts';

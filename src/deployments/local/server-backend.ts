@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { BackendSpec, NodeBackend } from '../linux/backend.ts';
-import { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { NodeRunner } from '../linux/node-runner.ts';
 import { installHere } from '../linux/server/install.ts';
 import { portsOf, registerDaemons, serverNodes, serverSpec } from '../linux/server/nodes.ts';

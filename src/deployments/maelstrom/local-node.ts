@@ -8,7 +8,7 @@ import type { ProgramFactory } from '../../env/env.ts';
 import type { BridgeEnv, ProgramEvents, ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
 import type { Message } from '../../target/maelstrom/message.ts';
 import type { ManagedNode } from '../linux/backend.ts';
-import type { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import type { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import { refOf } from '../linux/proc.ts';
 import type { Router } from './router.ts';
 import type { Session } from './session.ts';

@@ -4,10 +4,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { MARKER_VARIABLE } from '../linux/cleanup/resources.ts';
 import { afterPipesDrain } from '../linux/pipe-drain.ts';
 import { openPipes, type Pipes } from '../linux/pipes.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../linux/process-tree.ts';
-import { MARKER_VARIABLE } from '../linux/resources.ts';
 
 const SIGNAL_POLL_MS = 2;
 const SIGNAL_POLLS_MAX = 2500;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { NodeId } from '../../core/node.ts';
 import { runCommand } from '../linux/agent/run-command.ts';
 import type { BackendSpec } from '../linux/backend.ts';
-import { CleanupRegistry } from '../linux/cleanup-registry.ts';
+import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import type { AgentStreams, Machine, Machines } from '../linux/machine.ts';
 import { AGENT_PATH } from '../linux/paths.ts';
 import { refOf } from '../linux/proc.ts';

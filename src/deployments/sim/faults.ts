@@ -4,8 +4,8 @@ import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
 import type { Clock } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { type NodeSwitch, SimDiskFaults } from './disk-faults.ts';
-import { SimNetFaults } from './net-faults.ts';
+import { type NodeSwitch, SimDiskFaults } from './faults/disk-faults.ts';
+import { SimNetFaults } from './faults/net-faults.ts';
 
 const KILL_DELAY_NS_MAX = 1_000_000;
 const KILL_CALLS_MAX = 8;

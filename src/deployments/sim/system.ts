@@ -16,7 +16,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { Supervisor } from '../server/supervisor.ts';
-import type { GapGuard } from './gap-guard.ts';
+import type { GapGuard } from './guards/gap-guard.ts';
 import type { SimLateExits } from './late-exits.ts';
 import type { SimNode } from './node-set.ts';
 import type { SliceGuard } from './time.ts';

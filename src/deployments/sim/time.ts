@@ -6,7 +6,7 @@
 import { FaultlineError } from '../../core/errors.ts';
 import type { Time } from '../../core/time.ts';
 import type { SimWorld } from '../../sim/world.ts';
-import { Watchdog } from './watchdog.ts';
+import { Watchdog } from './guards/watchdog.ts';
 
 /** Even before V8 has compiled the code, a slice must not look like a stall, in which a signal kills. */
 const EVENTS_PER_SLICE = 2500;

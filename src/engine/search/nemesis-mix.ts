@@ -9,7 +9,7 @@ import type { Capability } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
 import { isCrash, isPartition } from '../../run/adaptive/kinds.ts';
-import { rivalOf } from '../../run/resolve-faults.ts';
+import { rivalOf } from '../../run/resolve/resolve-faults.ts';
 import { inTurn } from './in-turn.ts';
 import type { Choice } from './strategies.ts';
 

@@ -10,8 +10,8 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { KeyedRandom, type Random } from '../../core/random.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
+import { nemesisNames } from '../../run/resolve/resolve-faults.ts';
 import { defaultDeploymentOf, resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
-import { nemesisNames } from '../../run/resolve-faults.ts';
 import { isProject, type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 
 /** Default seconds of load with faults in each seed. */

@@ -12,7 +12,7 @@ import type { RunResult } from '../../core/verdict/run-result.ts';
 import { type ComparedLogs, templatesOf } from '../../rca/log-templates.ts';
 import type { Schedule } from '../../rca/schedule/schedule.ts';
 import type { RerunOutcome, Reruns } from '../../rca/schedule/shrink-schedule.ts';
-import { optionsInUse } from '../../run/fault-parameters.ts';
+import { optionsInUse } from '../../run/resolve/fault-parameters.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { nemesisFor } from '../../run/scheduled-faults.ts';
 import { anomaliesLike } from '../../run/trial.ts';

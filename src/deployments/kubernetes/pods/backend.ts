@@ -4,10 +4,8 @@ import { FaultlineError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { ServerNode } from '../../../target/server-target.ts';
-import { type CommandClients, commandClients } from '../../compose/command-clients.ts';
+import { QuietPeriods } from '../../compose/faults/quiet-periods.ts';
 import { PublishedPorts } from '../../compose/published-ports.ts';
-import { QuietPeriods } from '../../compose/quiet-periods.ts';
-import { ServiceProber } from '../../compose/service-prober.ts';
 import {
   projectStartTimeoutS,
   SETUP_COMPLETE,
@@ -15,6 +13,8 @@ import {
   sparedOf,
 } from '../../compose/service-roles.ts';
 import { untilPortsOpen } from '../../compose/startup.ts';
+import { type CommandClients, commandClients } from '../../compose/test-commands/command-clients.ts';
+import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
 import { type Application, manifestsTarget } from '../manifests/application.ts';

@@ -5,7 +5,7 @@
 import { BadInputError } from '../../../core/errors.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import { MAIN_OUTPUT } from '../../compose/assertion-output.ts';
-import { STOP_FAULTS } from '../../compose/quiet-periods.ts';
+import { STOP_FAULTS } from '../../compose/faults/quiet-periods.ts';
 import { assertionEnvironment } from '../../linux/assertion-files.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { Container, PodSpec, PodTemplate } from '../objects.ts';

@@ -1,8 +1,8 @@
 /** The agents in the sidecars of a user's pods. They start by themselves, as the pods appear. */
 import type { NodeId } from '../../../core/node.ts';
-import type { FoundCommand } from '../../compose/find-commands.ts';
-import { QuietPeriods, quietRequestIn } from '../../compose/quiet-periods.ts';
+import { QuietPeriods, quietRequestIn } from '../../compose/faults/quiet-periods.ts';
 import type { PortQuery, PortState } from '../../compose/sidecar-protocol.ts';
+import type { FoundCommand } from '../../compose/test-commands/find-commands.ts';
 import { AgentNetwork } from '../../linux/agent-net.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { Placement } from '../pods/placement.ts';

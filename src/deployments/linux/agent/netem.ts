@@ -9,7 +9,7 @@ import type { LinkShape } from '../../../core/cluster.ts';
 import { FaultlineError } from '../../../core/errors.ts';
 import { NOTHING_SHAPED, type ShapeCounts, sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../../core/node.ts';
-import type { Resource } from '../resources.ts';
+import type { Resource } from '../cleanup/resources.ts';
 import { runCommand } from './run-command.ts';
 
 /** The kernel's maximum. The first band is for all other traffic. */

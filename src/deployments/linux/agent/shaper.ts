@@ -7,9 +7,9 @@ import type { LinkShape } from '../../../core/cluster.ts';
 import { type ShapeCounts, sumOfCounts } from '../../../core/faults/shape-counts.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { Address } from '../../../env/real/dialler.ts';
+import type { Resource } from '../cleanup/resources.ts';
 import type { AgentSetup, ShapedBy } from '../protocol.ts';
 import { ProxyNet } from '../proxy/proxy-net.ts';
-import type { Resource } from '../resources.ts';
 import { Netem } from './netem.ts';
 
 export class Shaper {

@@ -1,7 +1,7 @@
 /** The network faults of one node, as its agent or its sidecar injects them. */
 import type { Capability } from '../../../core/cluster.ts';
+import type { Resource } from '../cleanup/resources.ts';
 import type { Handlers } from '../protocol.ts';
-import type { Resource } from '../resources.ts';
 import { Blackout } from './blackout.ts';
 import { ConnectionFilter } from './connection-filter.ts';
 import { DnsFilter } from './dns-filter.ts';

@@ -3,7 +3,7 @@
  * replaced atomically. The packet counters prove the fault's effect.
  */
 import { runCommand } from '../agent/run-command.ts';
-import type { Resource } from '../resources.ts';
+import type { Resource } from '../cleanup/resources.ts';
 import { PLACEMENTS } from './placements.ts';
 import type { Direction } from './protocol.ts';
 

@@ -4,7 +4,7 @@ import { isServer } from '../../../target/kinds.ts';
 import { addressAt, layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
 import { definitionOf, lifeCycleOf } from '../../server/definition.ts';
 import type { BackendSpec } from '../backend.ts';
-import type { CleanupRegistry } from '../cleanup-registry.ts';
+import type { CleanupRegistry } from '../cleanup/cleanup-registry.ts';
 import type { Machine } from '../machine.ts';
 import { startLimitS } from '../start-timeout.ts';
 import { NO_PORT, type ServerSpec } from './spec.ts';

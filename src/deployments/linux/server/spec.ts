@@ -3,8 +3,8 @@ import type { NodeId } from '../../../core/node.ts';
 import type { Address } from '../../../env/real/dialler.ts';
 import type { HostSpec } from '../../../env/real/host-protocol.ts';
 import type { ServerCommand } from '../../../target/server-target.ts';
+import { MARKER_VARIABLE } from '../cleanup/resources.ts';
 import type { User } from '../machine.ts';
-import { MARKER_VARIABLE } from '../resources.ts';
 
 /** The `listen.port` of a node that accepts no connections, such as a queue worker. */
 export const NO_PORT = 0;

@@ -5,8 +5,12 @@ import type { CommandIo, Environment, Launcher, RunningCommand } from '../../../
 import type { ContainerMount } from '../../../sim/kernel/containers/spec.ts';
 import type { Kernel } from '../../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../../sim/process.ts';
-import { commandsAmong, type FoundCommand, TEST_DIRECTORY } from '../../compose/find-commands.ts';
 import { unsupported } from '../../compose/model.ts';
+import {
+  commandsAmong,
+  type FoundCommand,
+  TEST_DIRECTORY,
+} from '../../compose/test-commands/find-commands.ts';
 import type { ContainerPlan } from './project-plan.ts';
 import { REPORT_ENVIRONMENT, reportMounts } from './report-files.ts';
 import { type Account, accountOf } from './users.ts';

@@ -1,7 +1,7 @@
 /** Which fields of a Compose file the simulator follows, ignores or rejects. */
-import { accessOf } from '../../compose/host-access.ts';
+import { accessOf } from '../../compose/isolation/host-access.ts';
+import { dangerOf, realPath } from '../../compose/isolation/private-mounts.ts';
 import { type ComposeModel, type ComposeService, unescaped } from '../../compose/model.ts';
-import { dangerOf, realPath } from '../../compose/private-mounts.ts';
 import type { Stack } from '../../compose/stack.ts';
 
 const SIMULATED: readonly string[] = [

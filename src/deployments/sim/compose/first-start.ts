@@ -8,7 +8,7 @@ import type { NodeId } from '../../../core/node.ts';
 import type { Containers } from '../../../sim/kernel/containers/containers.ts';
 import { Kernel } from '../../../sim/kernel/kernel.ts';
 import { SimWorld } from '../../../sim/world.ts';
-import { isWithin } from '../../compose/private-mounts.ts';
+import { isWithin } from '../../compose/isolation/private-mounts.ts';
 import { DEFAULT_STOP } from '../../deploys/stops.ts';
 import { cachedWork } from '../cached-work.ts';
 import type { Workshop } from '../preparation.ts';

@@ -5,6 +5,7 @@ import { parseEnv } from 'node:util';
 import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ContainerMount } from '../../../sim/kernel/containers/spec.ts';
+import { isWithin, realPath } from '../../compose/isolation/private-mounts.ts';
 import {
   type ComposeFileUse,
   type ComposeMount,
@@ -12,7 +13,6 @@ import {
   unescaped,
   unsupported,
 } from '../../compose/model.ts';
-import { isWithin, realPath } from '../../compose/private-mounts.ts';
 import type { Stack } from '../../compose/stack.ts';
 import type { ServicePlan } from './service-plan.ts';
 

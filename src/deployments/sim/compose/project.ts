@@ -4,10 +4,7 @@ import { BadInputError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { ServerNode, ServerTarget } from '../../../target/server-target.ts';
-import { type CommandClients, commandClients } from '../../compose/command-clients.ts';
-import { type FoundCommand, pathOf } from '../../compose/find-commands.ts';
-import { quietRequestIn } from '../../compose/quiet-periods.ts';
-import { ServiceProber } from '../../compose/service-prober.ts';
+import { quietRequestIn } from '../../compose/faults/quiet-periods.ts';
 import {
   awaitedBy,
   inStartOrder,
@@ -19,6 +16,9 @@ import {
   sparedOf,
   upgradedJobs,
 } from '../../compose/service-roles.ts';
+import { type CommandClients, commandClients } from '../../compose/test-commands/command-clients.ts';
+import { type FoundCommand, pathOf } from '../../compose/test-commands/find-commands.ts';
+import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
 import type { LifeCycle } from '../../server/definition.ts';
 import type { NodeDriver } from '../../server/supervised-node.ts';
 import type { Supervisor } from '../../server/supervisor.ts';

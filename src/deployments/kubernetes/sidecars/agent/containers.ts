@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError } from '../../../../core/errors.ts';
+import { markedPids } from '../../../linux/cleanup/resources.ts';
 import {
   isAlive,
   isEnding,
@@ -12,7 +13,6 @@ import {
   stateOf,
 } from '../../../linux/proc.ts';
 import { signalTree } from '../../../linux/process-tree.ts';
-import { markedPids } from '../../../linux/resources.ts';
 
 /** The pod's infrastructure process, or the sidecar's main process if the namespace is not shared. */
 const INIT_PID = 1;

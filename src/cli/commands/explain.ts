@@ -1,0 +1,162 @@
+/** `faultline explain`: prints the conclusion about a failing run as soon as it has one, and refines it. */
+import { realpathSync } from 'node:fs';
+import path from 'node:path';
+import { EXIT } from '../../core/verdict/verdict.ts';
+import { causeOfStored } from '../../engine/explain/original-run.ts';
+import { explainRealRun } from '../../engine/explain/real-run.ts';
+import { canSimulate, type Search, searchSimulator } from '../../engine/explain/simulator-search.ts';
+import { storeCause } from '../../engine/explain/stored-cause.ts';
+import { type ExplainRequest, explain as explainRun } from '../../engine/explain.ts';
+import { failureOf, isDeterministic, nullIfOutOfTime, type ShrinkRequest } from '../../engine/shrink.ts';
+import { cutoffOf, reportReserveMs, TimeBudget } from '../../engine/time-budget.ts';
+import { readRun } from '../../store/stored-run.ts';
+import {
+  commandLine,
+  conclusionLines,
+  cutoffLines,
+  paragraph,
+  readyLines,
+  reportLine,
+  timelineLines,
+} from '../../text/explain/console.ts';
+import { mainFindingsOf } from '../../text/explain/explanation.ts';
+import { suspectLines } from '../../text/explain/suspects.ts';
+import { displayPath, duration, labelled, plural } from '../../text/format.ts';
+import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
+import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
+import type { Explained } from '../../views/explained.ts';
+import type { Command, CommandOutcome, Session } from '../command.ts';
+import { contextOf } from '../context.ts';
+import { runsDirOf, shrinkRequestOf } from '../options/inputs.ts';
+import { resumeLine, SHRINK_NOTICE, withStartupSpent } from './shrink.ts';
+
+/** Of the budget of a real run, for finding its failure in the simulator. */
+const SEARCH_SHARE = 0.2;
+const NO_SEARCH: Search = { found: null, seeds: 0, simulatedMs: 0, otherFailures: [] };
+
+export const explain: Command = async (options, session) => {
+  session.interrupt.notice = SHRINK_NOTICE;
+  const request = withStartupSpent(shrinkRequestOf(options, 'explain', session.terminal), session);
+  if (!(await isDeterministic(request.stored, contextOf(session))))
+    return explainReal(request, runsDirOf(options), session);
+  const explained = await explainSimulated(request, session);
+  session.terminal.print(closingLines(explained, request));
+  return { exitCode: EXIT.invalid, json: jsonOf(explained, request) };
+};
+
+/** Prints the result of each step when it ends. */
+async function explainSimulated(request: ShrinkRequest, session: Session): Promise<Explained> {
+  const { terminal } = session;
+  let printed: readonly string[] = [];
+  const listeners: Omit<ExplainRequest, keyof ShrinkRequest> = {
+    onEarlyConclusion({ cause, report, shrinking: { smallest, pairs } }) {
+      const size = sizeText(sizeOf(smallest, pairs));
+      const status = `That describes the smallest run so far (${size}). Shrinking continues; Ctrl-C stops it.`;
+      terminal.print([...paragraph(cause.conclusion), ...paragraph([status, reportLine(report)])]);
+    },
+    onConclusion({ cause, report }, hasTimeLeft) {
+      printed = cause.conclusion;
+      terminal.print([...conclusionLines(cause), ...(hasTimeLeft ? readyLines(report) : [])]);
+    },
+    onCounterfactuals({ cause: { conclusion }, shrinking, explanation }) {
+      const isRefined = conclusion.some((sentence) => !printed.includes(sentence));
+      terminal.print([
+        ...paragraph(isRefined ? ['The experiments refine the conclusion:', ...conclusion] : []),
+        ...paragraph([...mainFindingsOf(explanation), ...strictDiskLines(shrinking)]),
+      ]);
+    },
+  };
+  const explained = await explainRun({ ...request, ...listeners }, contextOf(session));
+  terminal.print(paragraph(suspectLines(explained.cause)));
+  return explained;
+}
+
+function closingLines({ shrinking, report, cutoff }: Explained, request: ShrinkRequest): string[] {
+  const next = shrinking?.isMinimal
+    ? commandLine('keep', shrinking.file)
+    : resumeLine('explain', request, cutoff);
+  return [...cutoffLines(cutoff), next, reportLine(report)];
+}
+
+function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {
+  const size = shrinking ? sizeJson(shrinking) : { failure: failureOf(stored, anomaly), isMinimal: false };
+  return { ...cause, report: path.resolve(report), ...size, cutoff };
+}
+
+/**
+ * The run's own conclusion comes first. A failure that the simulator also shows is then examined there, where
+ * experiments are exact and cheap. Any other is examined by reruns.
+ */
+async function explainReal(
+  request: ShrinkRequest,
+  runsDir: string,
+  session: Session,
+): Promise<CommandOutcome> {
+  const { terminal } = session;
+  const context = contextOf(session);
+  const { budgetMs } = request;
+  const startMs = context.clock.nowMs();
+  const whole = new TimeBudget(budgetMs - startMs, context);
+  const { stored, jobs } = request;
+  const { scenario, dir } = stored;
+  const failure = failureOf(stored, request.anomaly);
+  const cause = causeOfStored(stored, failure);
+  const report = await storeCause(stored, cause, context);
+  terminal.print([...conclusionLines(cause), ...readyLines(report)]);
+  const budget = whole.less(reportReserveMs(budgetMs, context.clock.nowMs() - startMs));
+
+  let search = NO_SEARCH;
+  if (!budget.isOver && (await canSimulate(scenario, context))) {
+    terminal.note('looking for the same failure in the simulator: same target, workload and kinds of faults');
+    search = await searchSimulator(
+      { scenario, failure, jobs, runsDir, budget, share: SEARCH_SHARE },
+      context,
+    );
+    terminal.print(paragraph(searchLines(search, scenario.on)));
+  }
+  const real = { realRun: path.resolve(dir), realConclusion: cause.conclusion, failure, search };
+  const outcomeOf = (json: object, around = cause.story.rows): CommandOutcome => ({
+    exitCode: EXIT.invalid,
+    json: { similar: [], ...json, ...real, around },
+  });
+  if (search.found !== null) {
+    const simulatedRun = path.relative(realpathSync(dir), realpathSync(search.found));
+    const simulated = { ...request, stored: readRun(search.found) };
+    const explained = await explainSimulated({ ...simulated, budgetMs: budget.leftMs, spentMs: 0 }, session);
+    const { conclusion: simulatedConclusion } = explained.cause;
+    await storeCause(stored, { ...cause, simulatedRun, simulatedConclusion }, context);
+    terminal.print(closingLines({ ...explained, report }, simulated));
+    return outcomeOf(jsonOf(explained, simulated));
+  }
+  const rest = { ...request, budgetMs: budget.leftMs, spentMs: 0 };
+  const rerun = await explainRealRun(rest, runsDir, context).catch(nullIfOutOfTime);
+  if (rerun === null) {
+    const explained = { cause, report, cutoff: cutoffOf(context) };
+    terminal.print(closingLines(explained, request));
+    return outcomeOf(jsonOf(explained, request));
+  }
+  const { shrinking, cutoff } = rerun;
+  terminal.print(paragraph(shrunkScheduleLines(shrinking)));
+  if (shrinking.run !== null) {
+    const heading = 'In a failing rerun of that schedule, which the report now describes:';
+    terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
+  }
+  terminal.print([...cutoffLines(cutoff), labelled('next', shrinking.reproduce), reportLine(report)]);
+  const rates = { ...scheduleJson(shrinking), similar: rateLines(shrinking) };
+  return outcomeOf(
+    { ...rerun.cause, ...rates, report: path.resolve(report), cutoff },
+    rerun.cause.story.rows,
+  );
+}
+
+function searchLines({ found, seeds, simulatedMs, otherFailures }: Search, deployment: string): string[] {
+  if (found !== null)
+    return [
+      `The text above describes the run on ${deployment}. The text below describes a simulated run with the same anomaly, ` +
+        `which may have a different cause: ${displayPath(found)}`,
+    ];
+  if (seeds === 0) return [];
+  const tried = `${plural(seeds, 'simulated run')} (${duration(simulatedMs)} of simulated time)`;
+  const other = otherFailures.slice(0, 1).map((reason) => `The simulator found another failure: ${reason}`);
+  return [`None of ${tried} fails in this way.`, ...other];
+}

@@ -1,0 +1,36 @@
+/** `faultline replay`: repeats a stored run. */
+
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { exitCodeOf } from '../../core/verdict/verdict.ts';
+import { replay as replayRun } from '../../engine/replay.ts';
+import { FILES } from '../../store/run-directory.ts';
+import { labelled } from '../../text/format.ts';
+import { caseOfRun } from '../../text/results/case.ts';
+import { findingLines } from '../../text/run.ts';
+import { runJson } from '../../text/run-json.ts';
+import type { Command } from '../command.ts';
+import { contextOf } from '../context.ts';
+import { runsDirOf, storedRun, withModules } from '../options/inputs.ts';
+import { endingLines } from '../run-ending.ts';
+
+export const replay: Command = async (options, session) => {
+  const { terminal } = session;
+  const stored = withModules(storedRun(options, 'replay'), options, terminal);
+  const request = { stored, runsDir: runsDirOf(options), save: options.flag('save') };
+  const { run, isStored, comparison, search } = await replayRun(request, contextOf(session));
+  const report = path.join(run.dir, FILES.report);
+  const failsAgain = run.result.valid === false && stored.result?.valid === false;
+  terminal.print([
+    ...findingLines(run.result, terminal.paint),
+    ...(comparison?.fingerprintChanges ?? []).map((change) => labelled('fingerprint', change)),
+    ...(comparison === null ? [] : [labelled('replay', comparison.summary)]),
+    ...(search === undefined ? [] : [labelled('search', search.summary)]),
+    ...(isStored || failsAgain ? endingLines({ ...run, report: existsSync(report) ? report : null }) : []),
+  ]);
+  return {
+    exitCode: exitCodeOf(run.result.valid),
+    json: { ...runJson(run), replayOf: path.resolve(stored.dir), comparison, ...(search && { search }) },
+    cases: [caseOfRun(run)],
+  };
+};

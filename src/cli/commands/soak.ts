@@ -1,0 +1,63 @@
+/** `faultline soak`: runs many seeds, each with its own sampled faults and load. */
+
+import path from 'node:path';
+import { JOBS_MAX } from '../../core/limits.ts';
+import { exitCodeOf } from '../../core/verdict/verdict.ts';
+import { soak as runSoak } from '../../engine/soak.ts';
+import { type Case, caseOf, incompleteCase } from '../../text/results/case.ts';
+import { soakAnnouncement, soakJson, soakLines } from '../../text/soak.ts';
+import { outageWarnings } from '../../text/warnings.ts';
+import type { SoakResult } from '../../views/seed.ts';
+import type { Command } from '../command.ts';
+import { contextOf } from '../context.ts';
+import { soakInput } from '../options/bug-hints.ts';
+import { recordingOf } from '../options/inputs.ts';
+import { openLcov, writeLcov } from '../options/lcov-file.ts';
+import { endingLines } from '../run-ending.ts';
+
+export const soak: Command = async (options, session) => {
+  const { terminal } = session;
+  const context = contextOf(session);
+  const lcov = options.text('lcov');
+  const budgetMs = options.budgetMs();
+  const result = await runSoak(
+    {
+      ...(await soakInput(options, context.catalog)),
+      ...(budgetMs !== undefined && { budgetMs, seeds: options.whole('seeds', 1) ?? Infinity }),
+      open: 'sampled',
+      firstSeed: options.whole('first-seed', 0) ?? 0,
+      workers: options.whole('jobs', 1, JOBS_MAX),
+      keepGoing: options.flag('keep-going'),
+      functionsOf: options
+        .list('functions-of')
+        ?.flatMap((name) => (name === 'none' ? [] : path.basename(name))),
+      recording: recordingOf(options),
+      onStart(subject) {
+        if (lcov !== undefined) openLcov(lcov, subject);
+        terminal.note(soakAnnouncement(subject));
+      },
+    },
+    context,
+  );
+  terminal.print(soakLines(result, terminal.paint));
+  if (result.failure !== null) terminal.print(endingLines(result.failure));
+  if (lcov !== undefined) writeLcov(lcov, result.coverage.files);
+  return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
+};
+
+function casesOf({ subject, results, runs, gaps, skippedSeeds, coverage }: SoakResult): Case[] {
+  const outage = outageWarnings(coverage, subject.workload).map((text) => `over all seeds, ${text}`);
+  const cases = results.map((result) => {
+    const { dir = null, report = null } = runs.get(result.seed) ?? {};
+    const warnings = [...(result.warnings ?? []), ...outage];
+    return {
+      ...caseOf(result, { run: dir, report }),
+      warnings,
+      isSkipped: skippedSeeds.includes(result.seed),
+    };
+  });
+  const { target, workload, on } = subject;
+  return gaps.length === 0
+    ? cases
+    : [...cases, incompleteCase(`${target} ${workload} on ${on}`, 'all seeds', gaps)];
+}

@@ -1,0 +1,90 @@
+/** Disk faults of Compose services. A service without a disk is unaffected, except that it loses power. */
+import type { DiskDamage, DiskFaults, Effect, Repair } from '../../../core/cluster.ts';
+import type { NodeId } from '../../../core/node.ts';
+import { AgentDiskFaults } from '../../linux/agent-disk.ts';
+import type { ServiceNode } from '../service-node.ts';
+import type { QuietPeriods } from './quiet-periods.ts';
+import type { ServiceEquipment } from './service-equipment.ts';
+
+export const IN_QUIET_PERIOD: Effect = { count: 0, evidence: {} };
+
+export class ServiceDiskFaults implements DiskFaults {
+  readonly #nodes: ReadonlyMap<NodeId, ServiceNode>;
+  readonly #disks: ReadonlyMap<NodeId, ServiceEquipment>;
+  readonly #quiet: QuietPeriods;
+  readonly #faults: AgentDiskFaults;
+
+  constructor(
+    nodes: ReadonlyMap<NodeId, ServiceNode>,
+    disks: ReadonlyMap<NodeId, ServiceEquipment>,
+    quiet: QuietPeriods,
+  ) {
+    this.#nodes = nodes;
+    this.#disks = disks;
+    this.#quiet = quiet;
+    const diskNodes = [...nodes].map(([id, node]) => {
+      const diskNode = {
+        get view() {
+          return node.view;
+        },
+        get agent() {
+          return disks.get(id)!.agent;
+        },
+        pause: () => node.pause(),
+        cutPower: () => this.#cutPower(node),
+      };
+      return [id, diskNode] as const;
+    });
+    this.#faults = new AgentDiskFaults(new Map(diskNodes));
+  }
+
+  corrupt(nodes: readonly NodeId[], damage: DiskDamage): Promise<Effect> {
+    return this.#inject(() => this.#faults.corrupt(this.#withDisks(nodes), damage));
+  }
+
+  repair(nodes: readonly NodeId[]): Promise<Repair> {
+    return this.#faults.repair(this.#withDisks(nodes));
+  }
+
+  fill(nodes: readonly NodeId[]): Promise<Effect> {
+    return this.#inject(() => this.#faults.fill(this.#withDisks(nodes)));
+  }
+
+  /** A service that could not write may just have exited. */
+  async free(nodes: readonly NodeId[]): Promise<Effect> {
+    const effect = await this.#faults.free(this.#withDisks(nodes));
+    await Promise.all(this.#withDisks(nodes).map((id) => this.#nodes.get(id)!.catchUp()));
+    return effect;
+  }
+
+  slow(nodes: readonly NodeId[], stallMs: number): Promise<Effect> {
+    return this.#inject(() => this.#faults.slow(this.#withDisks(nodes), stallMs));
+  }
+
+  unslow(nodes: readonly NodeId[]): Promise<Effect> {
+    return this.#faults.unslow(this.#withDisks(nodes));
+  }
+
+  cutPower(nodes: readonly NodeId[]): Promise<Effect> {
+    return this.#inject(() => this.#faults.cutPower(nodes));
+  }
+
+  /** The node is down. Resolves to the number of files removed. */
+  async wipe(node: NodeId): Promise<number> {
+    return (await this.#quiet.inject(async () => this.#disks.get(node)?.agent.call('wipe', undefined))) ?? 0;
+  }
+
+  async #cutPower(node: ServiceNode): Promise<{ pid: number | null; lostBytes: number; isSilent: boolean }> {
+    const { pid, isSilent } = await node.powerOff();
+    const disk = node.view.state === 'down' ? this.#disks.get(node.id) : undefined;
+    return { pid, isSilent, lostBytes: (await disk?.cutPower()) ?? 0 };
+  }
+
+  #withDisks(nodes: readonly NodeId[]): NodeId[] {
+    return nodes.filter((id) => this.#disks.has(id));
+  }
+
+  async #inject(act: () => Promise<Effect>): Promise<Effect> {
+    return (await this.#quiet.inject(act)) ?? IN_QUIET_PERIOD;
+  }
+}

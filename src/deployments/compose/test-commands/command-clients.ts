@@ -1,0 +1,28 @@
+/** Chooses the clients of the workload `test-commands`: the commands of one template, or else probes. */
+import type { NodeId } from '../../../core/node.ts';
+import { traitsOf } from '../../../target/kinds.ts';
+import { serverTarget } from '../../../target/server-target.ts';
+import type { ClusterSpec } from '../../deployment.ts';
+import { CommandRunner, type CommandRunnerOptions, selectTemplate } from './command-runner.ts';
+import type { FoundCommand } from './find-commands.ts';
+import { type ProbedService, ServiceProber } from './service-prober.ts';
+
+export type CommandClients = CommandRunner | ServiceProber;
+
+interface Parts extends Pick<CommandRunnerOptions, 'containers' | 'clock' | 'onLog'> {
+  readonly services: ReadonlyMap<NodeId, ProbedService>;
+}
+
+export function commandClients(
+  { target, seed, settings, loadMs = 0, onNote }: ClusterSpec,
+  found: readonly FoundCommand[],
+  { services, ...parts }: Parts,
+): CommandClients {
+  if (found.length === 0 && settings.template === '') {
+    const { noun } = traitsOf(target);
+    onNote?.(`no ${noun} has test commands, so only exits, health checks, ports and assertions are checked`);
+    return new ServiceProber(services, serverTarget(target).readyTimeoutS);
+  }
+  const commands = selectTemplate(found, String(settings.template), seed);
+  return new CommandRunner({ ...parts, commands, seed, loadMs });
+}

@@ -1,0 +1,76 @@
+/** Executes test commands in the containers of an engine. */
+import { randomUUID } from 'node:crypto';
+import { PassThrough } from 'node:stream';
+import type { NodeId } from '../../../core/node.ts';
+import { LineSplitter } from '../../../env/real/host-protocol.ts';
+import { assertionEnvironment } from '../../linux/assertion-files.ts';
+import { MARKER_VARIABLE } from '../../linux/cleanup/resources.ts';
+import { exitCodeOf } from '../exec.ts';
+import { outputDirectory } from '../project.ts';
+import type { RunningProject } from '../running-project.ts';
+import type { ServiceNode } from '../service-node.ts';
+import type { CommandContainers } from './command-runner.ts';
+import { type FoundCommand, pathOf } from './find-commands.ts';
+
+const SIGKILL_EXIT = 137;
+
+export class EngineCommands implements CommandContainers {
+  readonly #nodes: ReadonlyMap<NodeId, ServiceNode>;
+  readonly #project: RunningProject;
+
+  constructor(nodes: ReadonlyMap<NodeId, ServiceNode>, project: RunningProject) {
+    this.#nodes = nodes;
+    this.#project = project;
+  }
+
+  isUp(service: NodeId): boolean {
+    return this.#nodes.get(service)!.view.state === 'up';
+  }
+
+  async execute(
+    found: FoundCommand,
+    stop: AbortSignal,
+    onLine: (line: string) => void,
+  ): Promise<number | null> {
+    const node = this.#nodes.get(found.service)!;
+    const { incarnation } = node;
+    const marker = randomUUID();
+    const file = `${marker}.jsonl`;
+    const variables = { ...assertionEnvironment(outputDirectory(node.id), file), [MARKER_VARIABLE]: marker };
+    await node.agent.call('openOutput', file);
+    const exec = await node.container.exec({
+      Cmd: [pathOf(found)],
+      Env: Object.entries(variables).map(([name, text]) => `${name}=${text}`),
+      AttachStdout: true,
+      AttachStderr: true,
+    });
+    const stream = await exec.start({ hijack: true, stdin: false });
+    const [stdout, stderr] = [0, 1].map(() => {
+      const lines = new LineSplitter(onLine);
+      const part = new PassThrough().setEncoding('utf8').on('data', (text: string) => lines.push(text));
+      stream.once('close', () => lines.end());
+      return part;
+    });
+    node.container.modem.demuxStream(stream, stdout!, stderr!);
+    await new Promise((resolve) => {
+      stream.once('close', resolve).on('error', () => {});
+      stream.once('end', () => stream.destroy());
+      stop.addEventListener('abort', resolve);
+      if (stop.aborted) resolve(undefined);
+    });
+    let exitCode = await exitCodeOf(exec, stop);
+    if (exitCode === null) await this.#project.killMarked(node.id, marker);
+    stream.destroy();
+    // The engine may report the command's death before that of its container.
+    if (exitCode !== 0 && (node.incarnation !== incarnation || (await diedWith(node, exitCode))))
+      exitCode = null;
+    await node.agent.call('finishOutput', file);
+    return exitCode;
+  }
+}
+
+async function diedWith(node: ServiceNode, exitCode: number | null): Promise<boolean> {
+  if (exitCode !== SIGKILL_EXIT) return false;
+  const { Running, Restarting } = await node.state();
+  return !Running || Restarting;
+}

@@ -1,0 +1,45 @@
+/** Says how the simulator itself may have made a native node fail. */
+import type { Launcher, Refusal } from '../../../runtimes/program-runtime.ts';
+import type { Machine } from '../../../sim/process.ts';
+
+const LISTED_MAX = 6;
+
+/** What the messages about the simulator's gaps must know about the target. */
+export interface GapContext {
+  /** The real deployment on which the user can cross-check a failure. */
+  readonly crossCheckOn: string;
+  /** The nodes are the containers of a project's services. */
+  readonly areServices: boolean;
+}
+
+export const LOCAL_PROGRAMS: GapContext = { crossCheckOn: 'local', areServices: false };
+
+/**
+ * Undefined if no native program has run on these machines. After a fault, the fault is the likelier cause,
+ * so only those refusals count that no earlier start of the node has met.
+ */
+export function gapHint(
+  launcher: Launcher,
+  machines: readonly Machine[],
+  { isFaultFree }: { readonly isFaultFree: boolean },
+  { crossCheckOn, areServices }: GapContext = LOCAL_PROGRAMS,
+): string | undefined {
+  const lists = machines.map((each) => launcher.refusalsOf?.(each)).filter((each) => each !== undefined);
+  const refusals = lists.flat().filter(({ isNew }) => isFaultFree || isNew);
+  if (lists.length === 0 || (!isFaultFree && refusals.length === 0)) return undefined;
+  const gaps = [...listed('refused', 'call', refusals), ...listed('lacks', 'path', refusals)];
+  if (areServices) gaps.push('gives containers no Internet');
+  const what = gaps.length === 0 ? 'has refused nothing that the program asked for' : gaps.join(', and ');
+  return `the simulator ${what}; ${crossCheckAdvice(crossCheckOn)}`;
+}
+
+export function crossCheckAdvice(deployment: string): string {
+  return `to rule it out as the cause, cross-check with --on ${deployment}`;
+}
+
+/** The latest come first, because they are nearest to the failure. */
+export function listed(verb: string, kind: Refusal['kind'], refusals: readonly Refusal[]): string[] {
+  const names = [...new Set(refusals.flatMap((each) => (each.kind === kind ? each.name : [])).reverse())];
+  const more = names.length > LISTED_MAX ? ` and ${names.length - LISTED_MAX} more` : '';
+  return names.length === 0 ? [] : [`${verb} ${names.slice(0, LISTED_MAX).join(', ')}${more}`];
+}

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { resolveScenario } from '../resolve.ts';
+
+it.each([
+  [{}, 25],
+  [{ recoveryRate: 80 }, 80],
+  [{ rate: 20 }, undefined],
+  [{ recoveryS: 1 }, undefined],
+  [{ nemeses: [] }, undefined],
+  [{ on: 'local' }, undefined],
+  [{ target: 'raft' }, undefined],
+])('the recovery rate of a simulated Redis with %j is %s', async (input, recoveryRate) => {
+  const scenario = await resolveScenario({ target: 'redis', on: 'sim', nemeses: ['kill'], ...input });
+  expect(scenario.recoveryRate).toBe(recoveryRate);
+});
+
+it('a real deployment rejects --short-recovery', async () => {
+  const input = { target: 'raft', on: 'local', shortRecovery: true };
+  await expect(resolveScenario(input)).rejects.toThrow('--short-recovery works only in the simulator');
+});
