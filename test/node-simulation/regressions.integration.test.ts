@@ -1,6 +1,6 @@
 /** Regressions of the search benchmark's mistakes survive edits that shift the timing, and notice the fix. */
 import { describe, expect, it } from 'vitest';
-import { FIX, HARMLESS_EDITS, MISTAKES, writeProject } from '../../tools/bench/regressions/project.ts';
+import { FIX, HARMLESS_EDITS, MISTAKES, writeProject } from '../../tools/bench/shared/regression-project.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { nightly, sample, scaled } from '../tiers.ts';
 

@@ -5,10 +5,10 @@ import { execaNode } from 'execa';
 import type { Blame } from '../../src/rca/blame.ts';
 import { PROJECT } from '../paths.ts';
 import type { Bench, Row } from './main.ts';
-import { MISTAKES, regressionOf } from './regressions/project.ts';
+import { MISTAKES, regressionOf } from './shared/regression-project.ts';
 import { cached, selected, summaryOf } from './shared/resumable.ts';
 
-const WORKER = new URL(`./regressions/blame-worker${path.extname(import.meta.url)}`, import.meta.url);
+const WORKER = new URL(`./node-suspects/blame-worker${path.extname(import.meta.url)}`, import.meta.url);
 /** About what the default budget of `explain` leaves after its other steps, on one core. */
 const BUDGET_S = 120;
 

@@ -9,7 +9,7 @@ import { blame } from '../../../src/rca/blame.ts';
 import { variantOf } from '../../../src/rca/variants.ts';
 import { rewriteCodeWith } from '../../../src/runtimes/node/loader/rewrite.ts';
 import { cpuMs } from '../main.ts';
-import { cpuLimitedProbe } from '../shared/cpu-limited-probe.ts';
+import { cpuLimitedProbe } from './cpu-limited-probe.ts';
 
 rewriteCodeWith(instrumentedProgram);
 const smallest = readShrunk({ source: process.argv[2]! });

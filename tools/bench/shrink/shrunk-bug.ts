@@ -8,35 +8,25 @@ import { planOfRun } from '../../../src/run/plan-of-run.ts';
 import { tryOut } from '../../../src/run/trial.ts';
 import { run } from '../../../src/run.ts';
 import { sizeOf } from '../../../src/text/shrink.ts';
+import { scenariosOf } from '../../mutation/planted.ts';
+import type { PlantedSeeds } from '../../mutation/planted-seeds.ts';
 import { cpuMs, type Row } from '../main.ts';
-import { cached } from '../shared/resumable.ts';
-import { cacheNameOf, type KnownBug, SHRINK_S, scenariosFor } from './bugs.ts';
 
-export interface ShrunkBug {
-  readonly original: Reproduction;
-  readonly smallest: Reproduction;
-  readonly figures: Row['figures'];
-}
+export const SHRINK_S = 120;
 
 const catalog = new Catalog();
 
-export function shrunkBug(bug: KnownBug): Promise<ShrunkBug> {
-  return cached(`${cacheNameOf(bug)}.shrunk`, async () => {
-    const original = await cached(`${cacheNameOf(bug)}.run`, () => failingRun(bug));
-    return { original, ...(await shrunk(bug, original)) };
-  });
-}
-
-async function failingRun(bug: KnownBug): Promise<Reproduction> {
-  for await (const scenario of scenariosFor(bug)) {
+async function failingRun({ target, bug, seeds }: PlantedSeeds): Promise<Reproduction> {
+  for await (const scenario of scenariosOf({ target, bug }, seeds - 1)) {
     const outcome = await run({ scenario, catalog });
     const failure = worstFailure(outcome.results);
     if (failure !== null) return { version: 1, scenario, plan: planOfRun(outcome, scenario), failure };
   }
-  throw new Error(`no seed shows ${bug.name} of ${bug.target}`);
+  throw new Error(`no seed shows ${bug} of ${target}`);
 }
 
-async function shrunk(bug: KnownBug, original: Reproduction) {
+export async function shrinkFigures(planted: PlantedSeeds): Promise<Row['figures']> {
+  const original = await failingRun(planted);
   const { pairs, simplifiers } = await pluginsOf(original, catalog);
   const known = new Map<string, Trial>();
   const { results } = await run({ ...original, catalog });
@@ -51,19 +41,16 @@ async function shrunk(bug: KnownBug, original: Reproduction) {
   }))!;
   const cpuSeconds = (cpuMs() - startMs) / 1000;
   const correct = { ...smallest, scenario: { ...smallest.scenario, bug: null } };
-  const isFalseAlarm = Number(bug.kind === 'planted' && (await tryOut(correct, catalog)).fails);
+  const isFalseAlarm = Number((await tryOut(correct, catalog)).fails);
   const { faults, operations } = sizeOf(smallest, pairs);
   return {
-    smallest,
-    figures: {
-      faults,
-      operations,
-      replays: known.size,
-      cpuSeconds,
-      isMinimal: Number(isMinimal),
-      isFalseAlarm,
-      isFirstViolation: Number(!isSameFailure(original.failure, smallest.failure)),
-    },
+    faults,
+    operations,
+    replays: known.size,
+    cpuSeconds,
+    isMinimal: Number(isMinimal),
+    isFalseAlarm,
+    isFirstViolation: Number(!isSameFailure(original.failure, smallest.failure)),
   };
 }
 
