@@ -16,7 +16,7 @@ const OUTCOME_OPTIONS = {
 export const suite: CommandSpec = {
   name: 'suite',
   stopsGracefully: true,
-  positionals: { file: 'YAML file of the suite; see docs/guides/ci.md' },
+  positionals: { file: 'YAML file of the suite; see docs/reference/suites.md' },
   summary: 'Run a matrix of targets, workloads and faults, and compare with the previous run',
   groups: {
     'Suite:': {

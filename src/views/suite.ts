@@ -1,6 +1,6 @@
 /**
  * The outcome of a suite: a matrix of verdicts and the distinct failures. It is stored as `outcome.json`,
- * rendered as a page, and serves as the baseline of the next suite run; see docs/guides/ci.md.
+ * rendered as a page, and serves as the baseline of the next suite run; see docs/reference/suites.md.
  */
 
 import type { Verdict } from '../core/verdict/verdict.ts';

@@ -1,4 +1,4 @@
-/** Reads a suite from its YAML file (docs/guides/ci.md). Every error has the file and the line. */
+/** Reads a suite from its YAML file (docs/reference/suites.md). Every error has the file and the line. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { readYaml, type YamlFile } from '../../catalog/yaml-file.ts';
