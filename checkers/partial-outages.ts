@@ -92,7 +92,7 @@ interface Outage {
   readonly anomaly: Anomaly;
   /** It has lasted for the whole bound. */
   readonly isProven: boolean;
-  /** It would be proven, if the system had not been slow at its first start. */
+  /** The outage would be proven, if the system had not been slow at its first start. */
   readonly isSlowStart: boolean;
 }
 

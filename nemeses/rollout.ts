@@ -24,7 +24,7 @@ const SELECTORS: Readonly<Record<string, string>> = {
   all: 'every Deployment and StatefulSet at once',
 };
 
-/** These nodes, and the others of their controllers. */
+/** The given nodes, and the others of their controllers. */
 function withSiblings(ids: readonly NodeId[], { nodes }: ClusterView): NodeId[] {
   const controllers = nodes.flatMap(({ id, controller }) => (ids.includes(id) ? (controller ?? []) : []));
   return nodes.flatMap(({ id, controller = '' }) =>

@@ -21,7 +21,7 @@ export interface ComposeClientsInput {
   readonly services: readonly string[];
   readonly clientService: string | undefined;
   readonly settings: readonly string[];
-  /** Those of `x-faultline`, as Compose prints them. */
+  /** The clients of `x-faultline`, as Compose prints them. */
   readonly inFile: Clients;
   readonly module: { readonly file: string; readonly clients: Clients };
 }

@@ -16,7 +16,10 @@ function integerOf(text: string): number {
   return text.startsWith('-') ? -Number(digits) : Number(digits);
 }
 
-/** Those of Kubernetes' parser. Unlike YAML 1.1, it reads dates and times such as `12:30` as strings. */
+/**
+ * The scalar types of Kubernetes' parser. Unlike YAML 1.1, it reads dates and times such as `12:30` as
+ * strings.
+ */
 const SCALARS: readonly Yaml.ScalarTag[] = [
   scalar('null', /^(~|null|Null|NULL|)$/, () => null),
   scalar('bool', /^(y|Y|yes|Yes|YES|true|True|TRUE|on|On|ON)$/, () => true),

@@ -14,7 +14,10 @@ export interface Contract {
 
 export interface WorkloadContract {
   readonly operations: { readonly [Name in OperationName]?: Contract };
-  /** Its keys are few and known in advance, so `setUp` can create them, and a system may have only one. */
+  /**
+   * The workload's keys are few and known in advance, so `setUp` can create them, and a system may have only
+   * one.
+   */
   readonly hasFixedKeys?: true;
 }
 

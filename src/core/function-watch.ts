@@ -16,7 +16,7 @@ export interface NativeProgram {
   readonly file: string;
   /** The file name by which it was executed, which may be that of a link. */
   readonly name: string;
-  /** It differs after the file has been rebuilt. */
+  /** The id differs after the file has been rebuilt. */
   readonly id: string;
   readonly functions: readonly NativeFunction[];
 }

@@ -59,9 +59,9 @@ export interface Trial {
   readonly witness: readonly number[];
   /** Set if it failed and has step faults. The indices are like those of `witness`. */
   readonly stepFaults?: {
-    /** They did not meet their step before the failure. */
+    /** The step faults that did not meet their step before the failure. */
     readonly idle: readonly number[];
-    /** They took effect, but never while an operation of the anomaly was in flight. */
+    /** The step faults that took effect, but never while an operation of the anomaly was in flight. */
     readonly unrelated: readonly number[];
   };
   /** Empty if it could not be run. */

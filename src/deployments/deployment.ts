@@ -107,7 +107,7 @@ export interface Deployment {
   readonly serverCapabilities?: readonly Capability[];
   /** Those of `serverCapabilities` that `all`, groups and soaks leave out: not every server allows them. */
   readonly optInCapabilities?: readonly Capability[];
-  /** It can give each node a root file system of its own. */
+  /** The deployment can give each node a root file system of its own. */
   readonly hasPrivateRoots?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
@@ -121,10 +121,10 @@ export interface Deployment {
   readonly deterministic?: boolean;
   /** It runs on hosts that the user names. */
   readonly takesHosts?: true;
-  /** It runs in the Kubernetes cluster of a context that the user names. */
+  /** The deployment runs in the Kubernetes cluster of a context that the user names. */
   readonly takesContext?: true;
   readonly runsComposeFiles?: true;
-  /** It runs no target without Docker Compose. */
+  /** The deployment runs no target without Docker Compose. */
   readonly needsCompose?: true;
   readonly runsManifests?: true;
   readonly runsMaelstromNodes?: true;

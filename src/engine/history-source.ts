@@ -35,7 +35,7 @@ export interface LoadedHistory {
   readonly complete: boolean;
   /** False if only the order within a process means something. */
   readonly realtime: boolean;
-  /** It has the form in which tests of weak isolation levels record their sessions. */
+  /** The history has the form in which tests of weak isolation levels record their sessions. */
   readonly isOfSessions?: boolean;
   /** The file quotes only some operations of a history. */
   readonly isExcerpt?: boolean;

@@ -44,7 +44,7 @@ const CONDITIONAL: readonly unknown[] = ['cas', 'acquire', 'release'];
 
 /** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
 const ADD_RESULT = 'addresult';
-/** These return the new total by convention, as in Redis. */
+/** These functions return the new total by convention, as in Redis. */
 const COUNTER_STEP = /^(inc|dec)(r|rement)?([-_]?by)?$/i;
 
 export class Operations {

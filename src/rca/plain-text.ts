@@ -20,7 +20,7 @@ function stringText(text: string, depth: number): string {
   try {
     if (/^\[?\{"/.test(text)) return plainText(JSON.parse(text), depth);
   } catch {
-    // It only starts like JSON.
+    // The text only starts like JSON.
   }
   return text === '' ? '""' : text.replace(/\n\s*/g, ' ⏎ ');
 }

@@ -15,7 +15,7 @@ import { firstFault, type OptionsOf } from './scheduled-faults.ts';
 
 export interface BriefFaultsOptions {
   readonly activity: Activity;
-  /** They take turns. */
+  /** The nemeses take turns. */
   readonly nemeses: readonly Nemesis[];
   readonly optionsOf: OptionsOf;
   readonly intervalNs: number;

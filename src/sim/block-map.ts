@@ -17,14 +17,14 @@ export const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
 /** A block whose data cannot be read back after a crash without a change of metadata. */
 interface DirtyBlock {
-  /** Its writeback allocates it, marks it as initialized, or does neither if only the size has grown. */
+  /** Writeback allocates the block, marks it as initialized, or does neither if only the size has grown. */
   needs: 'allocation' | 'conversion' | 'size';
   /** The first byte written. */
   readonly offset: number;
   /** The file's mark before the write, and that of the journal. */
   readonly fileMark: number;
   readonly journalMark: number;
-  /** Its writeback may have begun. */
+  /** The block's writeback may have begun. */
   isStarted: boolean;
 }
 

@@ -16,7 +16,7 @@ export interface FileChange {
   /** Bytes written; 0 for a change of size. */
   readonly length: number;
   readonly sizeAfter: number;
-  /** Its size can reach the disk only with the journal up to this mark. */
+  /** The file's size can reach the disk only with the journal up to this mark. */
   readonly journalMark: number;
 }
 
@@ -26,7 +26,7 @@ export interface Flush {
   readonly from: number;
   readonly to: number;
   readonly size: number;
-  /** It may have made this size durable, without the data outside its range. */
+  /** The flush may have made this size durable, without the data outside its range. */
   readonly possibleSize: number;
 }
 

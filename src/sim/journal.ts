@@ -25,7 +25,7 @@ interface Change {
   readonly number: number;
   readonly timeNs: number;
   readonly edits: readonly Edit[];
-  /** It can become durable only after all earlier changes. */
+  /** The change can become durable only after all earlier changes. */
   readonly isBarrier: boolean;
 }
 
@@ -41,7 +41,7 @@ export class Journal {
   readonly #changes = new Set<Change>();
   /** The same changes by the directories that they edit, so that a sync does not visit the others. */
   readonly #changesOf = new Map<Directory, Set<Change>>();
-  /** Those that no sync has followed since their end. */
+  /** The writes that no sync has followed since their end. */
   readonly #dataWrites = new Set<DataWrite>();
   #mark = 0;
   /** The mark at the start of the latest sync that has ended. Any sync may have caused a commit. */

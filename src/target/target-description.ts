@@ -50,7 +50,7 @@ export interface SettingDescription {
   readonly choices?: readonly (string | number)[];
 }
 
-/** It has either `roles` or the fields of one role. */
+/** A description has either `roles` or the fields of one role. */
 export interface TargetDescription extends Partial<Omit<NodeDescription, 'after' | 'image'>> {
   readonly name?: string;
   readonly summary?: string;

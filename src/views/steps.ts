@@ -46,7 +46,7 @@ export interface Step {
   readonly operation?: number | undefined;
   /** An operation of the anomaly has caused it, or it is a worker's step with the id of such an operation. */
   readonly isWitness?: true;
-  /** It has no known part in the anomaly, and is shown only on request, as routine steps are. */
+  /** The step has no known part in the anomaly, and is shown only on request, as routine steps are. */
   readonly isFolded?: true;
   /** The run passes if this message is dropped, or delivered despite a fault. */
   readonly isDecisive?: true;

@@ -31,7 +31,9 @@ export function namedMatrixOf(cells: readonly CellOutcome[]): SuiteMatrix {
   };
 }
 
-/** Its date in UTC, with the time if another night has that date. Old outcomes may have only an id. */
+/**
+ * The night's date in UTC, with the time if another night has that date. Old outcomes may have only an id.
+ */
 export function nightName({ night, startedAt }: SuiteNight, nights: readonly SuiteNight[] = []): string {
   if (!startedAt) return withShortCommits(night);
   const date = startedAt.slice(0, 10);

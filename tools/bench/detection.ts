@@ -26,7 +26,7 @@ interface Subject {
   readonly what: string;
   readonly file: string;
   readonly setting: string;
-  /** It has several workloads, and a disk that is prepared once. */
+  /** The subject has several workloads, and a disk that is prepared once. */
   readonly hasDatabase?: boolean;
 }
 

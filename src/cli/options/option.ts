@@ -11,7 +11,7 @@ export interface OptionSpec {
   readonly short?: string;
   /** The placeholder for its value in --help, such as `N` or `FILE`; a flag has none. */
   readonly takes?: string;
-  /** It takes several values, comma-separated or repeated. */
+  /** The option takes several values, comma-separated or repeated. */
   readonly list?: true;
   /** The option still works, but the help and the suggestions omit it. */
   readonly isHidden?: true;

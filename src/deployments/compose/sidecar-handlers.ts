@@ -45,7 +45,7 @@ export class Sidecar {
   async #prepare({ outputDirectory, network }: SidecarSetup): Promise<null> {
     this.#output = new AssertionOutput(outputDirectory, (log) => sendToControl({ log }));
     await this.#output.prepare();
-    // Its rules disappear with the sidecar.
+    // The network's rules disappear with the sidecar.
     this.#network = new NodeNetwork(network, () => {});
     await this.#network.prepare();
     return null;

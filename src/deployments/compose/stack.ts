@@ -22,7 +22,7 @@ export interface Stack {
 
 /** What the simulator needs to create the clients again. */
 export interface ClientSources {
-  /** Those of `x-faultline`, as data. */
+  /** The clients of `x-faultline`, as data. */
   readonly inFile: ServerTarget['clients'];
   /** By service. */
   readonly ports: Readonly<Record<string, readonly number[]>>;

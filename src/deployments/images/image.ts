@@ -12,7 +12,7 @@ export interface ImageConfig {
   readonly Shell?: readonly string[] | null;
   readonly Volumes?: Readonly<Record<string, unknown>> | null;
   readonly ExposedPorts?: Readonly<Record<string, unknown>> | null;
-  /** Its durations are in nanoseconds. */
+  /** The health check's durations are in nanoseconds. */
   readonly Healthcheck?: {
     readonly Test?: readonly string[] | null;
     readonly Interval?: number;

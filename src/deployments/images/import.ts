@@ -15,7 +15,7 @@ import { ArchiveError } from './tar.ts';
 
 export interface ImportOptions {
   readonly signal?: AbortSignal | undefined;
-  /** It is not called if everything is stored already. */
+  /** The callback is not called if everything is stored already. */
   readonly onProgress?: ((text: string) => void) | undefined;
 }
 

@@ -9,7 +9,7 @@ import { storedImage } from './store.ts';
 export interface Source {
   /** The path of an archive, or a normalized reference. */
   readonly key: string;
-  /** It changes when the content does. */
+  /** The version changes when the content does. */
   readonly version: string;
 }
 

@@ -18,7 +18,7 @@ export interface TarOptions {
   /** What messages call the stream. */
   readonly subject: string;
   readonly signal?: AbortSignal | undefined;
-  /** It receives the stream after decompression. */
+  /** The hash receives the stream after decompression. */
   readonly hash?: Hash;
   /** Returns the new file for the entry's content, or undefined to skip the content. */
   onEntry(header: TarHeader): string | undefined;

@@ -18,7 +18,7 @@ export interface ManagedNode {
   /** Where clients reach it, while it is up. */
   readonly address: Address | undefined;
   readonly pid: number | null;
-  /** Its process has ended, although `view` may count it as up because the backend will restart it. */
+  /** The node's process has ended, although `view` may count it as up because the backend will restart it. */
   readonly hasDied?: boolean;
   /** Starts the node unless it is running. Resolves when its port is open. */
   start(): Promise<void>;

@@ -143,7 +143,7 @@ export class SupervisedNode {
     return new StartError(code, this.id, predicate, undefined, this.lifeCycle.noun);
   }
 
-  /** It has exited by itself. Returns whether it is restarted; with `isFinal`, it never is. */
+  /** The node has exited by itself. Returns whether it is restarted; with `isFinal`, it never is. */
   onExit(reason: string, isFailure: boolean, isFinal = false): boolean {
     this.exitReason = reason;
     const { restart, after } = this.lifeCycle;

@@ -19,7 +19,7 @@ export interface SimNode {
   /** What invariants see of its program. */
   readonly exports?: unknown;
   readonly isNative: boolean;
-  /** Its own stop signal and grace period. */
+  /** The node's own stop signal and grace period. */
   readonly stopDefaults?: StopRequest;
   readonly view?: Pick<NodeView, 'isSpared'>;
   /** Starts a new incarnation. */
@@ -45,7 +45,7 @@ export interface NodeSetParts {
   readonly launcher: Launcher;
   readonly runtimes: LoadedRuntimes;
   readonly versions: NodeVersions;
-  /** It runs the target's clients and hooks, and the supervisor. */
+  /** This program runs the target's clients and hooks, and the supervisor. */
   readonly control: NodeProgram;
   readonly clock: ControlClock;
   onLog(node: NodeId, text: string): void;

@@ -29,7 +29,7 @@ export interface StricterChoice {
   /** The options that select it. */
   readonly choice: string;
   readonly promise: string;
-  /** It checks the chosen level more thoroughly, so an anomaly that it finds decides the verdict. */
+  /** The choice checks the chosen level more thoroughly, so an anomaly that it finds decides the verdict. */
   readonly isSameLevel: boolean;
 }
 

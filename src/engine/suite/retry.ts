@@ -164,7 +164,7 @@ async function findingOf(
   if (!isSame) return { ...(await shrunkFinding(stored, request, context)), ...(file && { file: name }) };
   if (!file) return { ...stored.finding, signature, needs };
   const shrunk = await shrunkView({ smallest, run: stored.recorded, file }, store, context);
-  // It was shrunk on an earlier commit, so its faults are not confirmed as necessary on this one.
+  // The failure was shrunk on an earlier commit, so its faults are not confirmed as necessary on this one.
   const run = { dir: stored.recorded.dir, failure: symptom, shrunk: { smallest, isMinimal: false } };
   return { ...stored.finding, ...(await descriptionOf(run, context)), signature, needs, shrunk, file: name };
 }

@@ -159,7 +159,7 @@ export class SuiteStore {
   #open(): AppendFile {
     const [file, tornAt] = [containedPath(this.dir, SUITE_FILES.results), this.#tornAt];
     guarded({ verb: 'write', path: file }, () => {
-      // They describe fewer results than there will be. The page of an unfinished suite says so itself.
+      // The files describe fewer results than there will be. The page of an unfinished suite says so itself.
       if (hasEnded(this.dir))
         for (const name of [SUITE_FILES.outcome, SUITE_FILES.page])
           rmSync(path.join(this.dir, name), { force: true });

@@ -31,7 +31,7 @@ export interface ConclusionInput {
   /** The run is a result of shrinking, which may have ended early. */
   readonly isShrunk?: boolean | undefined;
   readonly explanation?: Pick<Explanation, 'counterfactuals'> | undefined;
-  /** Those of `faults` without which significantly fewer reruns on a real deployment fail. */
+  /** The members of `faults` without which significantly fewer reruns on a real deployment fail. */
   readonly confirmed?: readonly FaultRecord[] | undefined;
 }
 

@@ -12,7 +12,7 @@ type Opacity = (data: Uint8Array) => boolean;
 export interface FileWrite extends Moment {
   readonly node: string;
   readonly path: string;
-  /** It holds a database's pages or binary records, which are often left unsynced on purpose. */
+  /** The file holds a database's pages or binary records, which are often left unsynced on purpose. */
   readonly isOpaque: boolean;
   /** When a sync has covered it. */
   synced?: Moment;

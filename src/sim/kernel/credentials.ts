@@ -10,7 +10,7 @@ export interface Ids {
   readonly real: number;
   readonly effective: number;
   readonly saved: number;
-  /** It owns new files, and decides the access to files. */
+  /** This id owns new files, and decides the access to files. */
   readonly fs: number;
 }
 
@@ -36,7 +36,7 @@ export function sameIds(id: number): Ids {
   return { real: id, effective: id, saved: id, fs: id };
 }
 
-/** It never changes, so a child or a socket can keep the object itself. */
+/** Credentials never change, so a child or a socket can keep the object itself. */
 export class Credentials implements CredentialFields {
   readonly user: Ids;
   readonly group: Ids;

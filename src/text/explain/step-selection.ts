@@ -86,7 +86,7 @@ function mergedRows(steps: readonly Step[]): StepRow[] {
   return rows;
 }
 
-/** They differ only in one node. */
+/** The steps differ only in one node. */
 function isAlike(one: Step, other: Step): boolean {
   const contentOf = ({ kind, title, body, response, notes, operation, isWitness, emphasis, repeats }: Step) =>
     JSON.stringify([kind, title, body, response, notes, operation, isWitness, emphasis, repeats?.count]);

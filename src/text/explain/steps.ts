@@ -11,7 +11,7 @@ const SOURCE_LENGTH_MAX = 50;
 /** Of a text that is cut, this share is taken from its end: the fields after a large one. */
 const TAIL_RATIO = 0.25;
 const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
-/** Their titles continue the name of one node. */
+/** The titles of these steps continue the name of one node. */
 const SENTENCES: readonly Step['kind'][] = ['start', 'stop', 'loss', 'receipt'];
 const DIRECTED: readonly Step['kind'][] = ['operation', 'result', 'message'];
 

@@ -8,7 +8,7 @@ import type { PublishedPorts } from '../published-ports.ts';
 
 export interface ProbedService {
   readonly id: NodeId;
-  /** It is a one-shot service, and has exited with code 0. */
+  /** The service is a one-shot service, and has exited with code 0. */
   readonly hasFinished: boolean;
   readonly ports: PublishedPorts | undefined;
   probe(options: { readonly trustsEngine: boolean }): Promise<NodeHealth>;

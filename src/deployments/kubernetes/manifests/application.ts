@@ -27,7 +27,7 @@ export interface ServiceEntry {
   readonly isHeadless: boolean;
   /** The names of the owners whose pods it selects. */
   readonly owners: readonly string[];
-  /** Its TCP ports. */
+  /** The Service's TCP ports. */
   readonly ports: readonly ServicePort[];
 }
 

@@ -14,7 +14,7 @@ import {
 } from './manifest.ts';
 import type { ContainerShape, PodShape, ResourceOf } from './shapes.ts';
 
-/** Their content is new, or comes from the run's own objects. */
+/** The content of these volumes is new, or comes from the run's own objects. */
 const HARMLESS_VOLUME =
   /^(emptyDir|configMap|secret|downwardAPI|projected|persistentVolumeClaim|ephemeral|image)$/;
 /** A priority evicts the pods of others, and a fixed machine bypasses the scheduler. */

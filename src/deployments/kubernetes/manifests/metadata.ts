@@ -16,9 +16,9 @@ const HARMLESS_ANNOTATION = new RegExp(
     '(sidecar|proxy)\\.istio\\.io/|' +
     '(config\\.)?linkerd\\.io/|cluster-autoscaler\\.kubernetes\\.io/safe-to-evict$|karpenter\\.sh/do-not-)',
 );
-/** They only record what a tool has done. */
+/** These keys only record what a tool has done. */
 const BOOKKEEPING = /^((meta\.)?helm\.sh|kompose\.\w+|(kubectl|deployment|pv|app|batch)\.kubernetes\.io)\//;
-/** They give a cloud identity, or make a controller of the cluster adopt the object. */
+/** These labels give a cloud identity, or make a controller of the cluster adopt the object. */
 const OUTWARD_LABEL =
   /^((azure\.workload\.identity|argocd\.argoproj\.io|\w+\.toolkit\.fluxcd\.io)\/|aadpodidbinding$|grafana_)/;
 const JOB_LABELS = ['controller-uid', 'job-name'].flatMap((name) => [name, `batch.kubernetes.io/${name}`]);

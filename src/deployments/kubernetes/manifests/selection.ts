@@ -5,7 +5,7 @@ import type { Findings } from './findings.ts';
 import { type Manifest, titleOf, valueAt } from './manifest.ts';
 import { bodyProblems, headProblems, type Resource } from './shapes.ts';
 
-/** They route outside traffic, scale, limit or observe the application, which runs without them. */
+/** These kinds route outside traffic, or scale, limit or observe the application, which runs without them. */
 const DISPENSABLE = new RegExp(
   '^(Namespace|Event|ResourceQuota|(Horizontal|Vertical)PodAutoscaler|ScaledObject|Ingress|Gateway|Route|' +
     '(HTTP|GRPC|TCP|TLS|UDP)Route|IngressRoute(TCP|UDP)?|HTTPProxy|(Back|Front)endConfig|ManagedCertificate|' +
@@ -38,7 +38,7 @@ export function namedObjects(documents: readonly Manifest<unknown>[], findings: 
 }
 
 export interface Selection {
-  /** Their shapes are valid. */
+  /** The objects to create, whose shapes are valid. */
   readonly created: readonly Manifest[];
   /** The titles of the rejected objects. */
   readonly rejected: ReadonlySet<string>;

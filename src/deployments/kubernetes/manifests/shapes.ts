@@ -149,7 +149,7 @@ export type SelectorShape = v.InferOutput<typeof SELECTOR>;
 
 export interface Misshape {
   readonly path: Path;
-  /** It never quotes the value, which may be a secret. */
+  /** The predicate never quotes the value, which may be a secret. */
   readonly predicate: string;
 }
 

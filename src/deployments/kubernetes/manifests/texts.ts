@@ -8,7 +8,7 @@ export interface Text extends Part<string> {
   replace(value: string): void;
 }
 
-/** They name images and the run's own objects, which keep their names. */
+/** These fields name images and the run's own objects, which keep their names. */
 const NAME_FIELDS = /^(image|name|key|volumes|volumeMounts|affinity|serviceAccount(Name)?|imagePullSecrets)$/;
 
 export function textsOf(manifests: readonly Manifest[]): Text[] {

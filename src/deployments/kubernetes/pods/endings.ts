@@ -17,7 +17,7 @@ interface Ending {
   readonly graceMs: number;
   /** Set once its containers have ended. */
   tookMs?: number;
-  /** Its latest state. */
+  /** The pod's latest state. */
   pod: Pod;
   isGone: boolean;
 }

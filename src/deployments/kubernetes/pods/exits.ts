@@ -27,7 +27,7 @@ export interface ContainerExitsOptions {
 
 export interface Exit {
   readonly reason: string;
-  /** Its code is 0. */
+  /** The exit code is 0. */
   readonly isClean: boolean;
   /** No fault has caused it. */
   readonly isCrash: boolean;

@@ -49,7 +49,7 @@ export class PodNode implements ManagedNode {
   readonly pid = null;
   /** Nemeses must not select it. */
   isSpared = false;
-  /** It is a bare Pod, and has completed. */
+  /** The node is a bare Pod, and has completed. */
   hasFinished = false;
   readonly #options: PodNodeOptions;
   #hasBeenReady = false;

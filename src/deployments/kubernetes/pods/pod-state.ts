@@ -43,7 +43,7 @@ export function isTerminating({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** Its containers will not start again, and its address may belong to another pod. */
+/** The pod's containers will not start again, and its address may belong to another pod. */
 export function hasEnded({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }

@@ -43,7 +43,7 @@ interface Rollout {
   readonly oldPods: ReadonlyMap<NodeId, Pod>;
   /** `ended`: it is complete, and has been reported. */
   stage: 'open' | 'stalled' | 'ended';
-  /** It has been complete. Its pods may have failed since. */
+  /** The rollout has been complete. Its pods may have failed since. */
   wasComplete: boolean;
 }
 

@@ -64,7 +64,7 @@ export class PodLink {
     this.update(pod);
   }
 
-  /** Its last known state. */
+  /** The pod's last known state. */
   get pod(): Pod {
     return this.#pod;
   }

@@ -21,7 +21,7 @@ export class ClientPrograms {
   hasReplied = false;
   readonly #options: ClientProgramsOptions;
   readonly #waiting = new Map<NodeId, LineClient[]>();
-  /** Those that are real processes. Some may have ended. */
+  /** The clients that are real processes. Some may have ended. */
   #started: LineClient[] = [];
 
   constructor(options: ClientProgramsOptions) {

@@ -8,7 +8,7 @@ import { afterPipesDrain } from '../pipe-drain.ts';
 import { openPipes, type Pipes } from '../pipes.ts';
 
 export interface LoggedProgram {
-  /** It has no `pid` if it could not be started. */
+  /** The child has no `pid` if it could not be started. */
   readonly child: ChildProcess;
   /** Resolves when the program has exited and its output has been read. */
   readonly ended: Promise<ProcessExit>;

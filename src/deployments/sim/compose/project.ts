@@ -43,7 +43,7 @@ export class SimProject implements NodeSet {
   readonly #plan: ProjectPlan;
   /** The nodes and the jobs. */
   readonly #services = new Map<NodeId, SimService>();
-  /** Those of the nodes. */
+  /** The checks of the nodes. */
   readonly #checks = new Map<NodeId, ServiceChecks>();
   /** The nodes that are creating their data, because their first start is not cached. */
   readonly #initializing = new Set<NodeId>();

@@ -31,9 +31,9 @@ export class SimService implements SimNode {
   /** Runs before the stop signal is sent, and calls back when it is done. */
   beforeStop: (done: () => void) => void = (done) => done();
   startCount = 0;
-  /** It is a one-shot service, and has exited with code 0. */
+  /** The service is a one-shot service, and has exited with code 0. */
   hasFinished = false;
-  /** It has finished, but may as well be a worker that a fault made give up. */
+  /** The service has finished, but may as well be a worker that a fault made give up. */
   mayHaveGivenUp = false;
   readonly #host: ContainerHost;
   readonly #world: SimWorld;

@@ -85,7 +85,10 @@ export class GapGuard {
       if (this.#world.nowNs - metNs! >= SURVIVAL_NS) this.#survived.get(node)?.add(name);
   }
 
-  /** Those of the latest incarnation. Missing paths are left out, because crash handlers look for many. */
+  /**
+   * The refused calls of the latest incarnation. Missing paths are left out, because crash handlers look for
+   * many.
+   */
   #refusedCalls(node: NodeId): Refusal[] {
     const all = this.#launcher.refusalsOf?.(this.#world.machine(node)) ?? [];
     return all.filter(({ kind, metNs }) => kind === 'call' && metNs !== undefined);

@@ -16,7 +16,7 @@ const PR = {
 /** Allocators try it on their mappings, and many kernels are built without it. */
 const PR_SET_VMA = 0x53564d41;
 const NAME_BYTES = 16;
-/** These are stored, and have no effect. */
+/** These settings are stored, and have no effect. */
 const STORED = [
   { name: 'dumpable', set: 4, get: 3, initial: 1 },
   { name: 'timerSlack', set: 29, get: 30, initial: 50_000 },

@@ -80,7 +80,7 @@ function* neighbours(sorted: Float64Array): Generator<Float64Array> {
   }
 }
 
-/** It is much faster than a request for each breakpoint. Returns false on a host that forbids it. */
+/** Much faster than a request for each breakpoint. Returns false on a host that forbids overwriting. */
 function overwrite({ id }: Tracee, entry: number, stretches: readonly Stretch[]): boolean {
   let fd: number | undefined;
   try {

@@ -17,7 +17,7 @@ export class TcpSocket extends ConnectionSocket {
   /** A shutdown has followed a failed `connect` that was never reported. Linux then allows no other. */
   #isAbandoned = false;
 
-  /** It has no connection: none was started, or that has failed, or both ends have shut it down. */
+  /** The socket has no connection: none was started, or it has failed, or both ends have shut it down. */
   get #isClosed(): boolean {
     const { remote, error, isFinished } = this.inner;
     return remote === undefined || error !== null || isFinished;

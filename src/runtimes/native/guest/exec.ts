@@ -89,7 +89,7 @@ export function exec(thread: Thread, invocation: Invocation, depth = 0): Result 
   return replaceImage(thread, { path: realFile, stat, realFile, call }, invocation);
 }
 
-/** It executes a descriptor, because the real kernel would put a path of the host on the stack. */
+/** The guest executes a descriptor, because the real kernel would put a path of the host on the stack. */
 function load(thread: Thread, found: FoundProgram, invocation: Invocation): Result {
   const { entry: inode, path } = found;
   const { files, machine } = thread.process;

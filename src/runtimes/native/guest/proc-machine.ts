@@ -21,7 +21,7 @@ const MEMORY_INFO = {
 const CPU_INFO = [
   ...['processor\t: 0', 'model name\t: simulated', 'cpu MHz\t\t: 1000.000', 'physical id\t: 0'],
   ...['siblings\t: 1', 'core id\t\t: 0', 'cpu cores\t: 1'],
-  // Those of x86-64-v2, for which start scripts test.
+  // The flags of x86-64-v2, for which start scripts test.
   'flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 syscall lm pni ssse3 cx16 sse4_1 sse4_2 popcnt lahf_lm',
   '',
 ] as const;

@@ -11,7 +11,7 @@ export interface ProcFile {
 export interface ProcLink {
   readonly type: 'link';
   readonly target: () => string;
-  /** It leads to this description, whatever its target says. */
+  /** The link leads to this description, whatever its target says. */
   readonly description?: Description;
 }
 

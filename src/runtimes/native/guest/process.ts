@@ -57,7 +57,7 @@ export class GuestProcess implements TaskProgram {
   /** The real first thread, whose id is that of the real process. It outlasts its `Thread`. */
   readonly leader: Tracee;
   readonly threads: Thread[] = [];
-  /** It stands for the process in `/proc`, even after it has ended. */
+  /** This thread stands for the process in `/proc`, even after it has ended. */
   readonly firstThread: Thread;
   readonly startNs: number;
   /** By name: the settings that a program can store and read, and that have no effect. */
@@ -86,7 +86,7 @@ export class GuestProcess implements TaskProgram {
   sessionId: number;
   /** What it gets when its parent ends; 0 for none. */
   orphanSignal = 0;
-  /** It becomes the parent of its descendants that lose theirs. */
+  /** The process becomes the parent of its descendants that lose theirs. */
   adoptsOrphans = false;
   ending: Ending | null = null;
   readonly #options: CommandOptions;
@@ -142,12 +142,12 @@ export class GuestProcess implements TaskProgram {
     return this.machine.pidNamespace?.main === this;
   }
 
-  /** It is process 1 of a container. */
+  /** The process is process 1 of a container. */
   get isInit(): boolean {
     return this.machine.pidNamespace?.init === this;
   }
 
-  /** It is 0 if the parent is outside the container. */
+  /** The id is 0 if the parent is outside the container. */
   get parentId(): number {
     const { parent, machine } = this;
     if (parent !== null) return parent.pid;

@@ -36,7 +36,7 @@ function markListed({ memory, process, id }: Thread, head: number): void {
     const value = memory.int(address);
     const isOwned = (value & LOCK_WORD.OWNER) === id;
     if (isOwned) memory.write(address, ints((value & LOCK_WORD.WAITERS) | LOCK_WORD.OWNER_DIED));
-    // It may also have died between unlocking a mutex and waking a waiter.
+    // The thread may also have died between unlocking a mutex and waking a waiter.
     if (!isOwned && value !== 0) continue;
     const { table, key } = process.space.futexAt(address, false);
     table.wake(key, 1);

@@ -16,7 +16,7 @@ export interface Operation {
   readonly isUndone: boolean;
 }
 
-/** Its operations take effect together, or not at all. */
+/** The operations of a request take effect together, or not at all. */
 export interface SemaphoreRequest {
   readonly thread: Thread;
   readonly operations: readonly Operation[];

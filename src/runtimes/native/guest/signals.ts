@@ -25,7 +25,7 @@ const FIRST_REAL_TIME = 32;
 
 export interface Sender {
   readonly pid: number;
-  /** Its real user. */
+  /** The sender's real user. */
   readonly uid: number;
 }
 

@@ -106,7 +106,7 @@ export class Thread {
       this.#timer = this.process.machine.clock.wakeAt(wait.deadline, this.wake);
   }
 
-  /** Its process is being paused. It continues after the pause. */
+  /** The thread's process is being paused. The thread continues after the pause. */
   onPause(): void {
     if (!this.#isAsleep || this.wait?.onStop === undefined) return;
     this.wasStopped = true;

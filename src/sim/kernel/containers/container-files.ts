@@ -105,7 +105,7 @@ export class ContainerFiles {
     this.#table.set(path, { ...source, path, isReadOnly, deviceNumber });
   }
 
-  /** It ignores permissions. */
+  /** The lookup ignores permissions. */
   locate(path: string, follow = true): Location {
     return resolve(this.#tree, this.#machine, path, follow);
   }

@@ -29,7 +29,7 @@ export class MountSources {
     });
   }
 
-  /** It belongs to root. */
+  /** The entry belongs to root. */
   owned<T extends Entry>(entry: T, mode: number): T {
     Object.assign(this.#tree.attributes(entry), { mode, uid: ROOT_ID, gid: ROOT_ID });
     return entry;

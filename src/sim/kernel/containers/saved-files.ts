@@ -11,7 +11,7 @@ interface SavedDirectory {
   readonly kind: 'directory';
   /** Null for a name that was removed. */
   readonly entries: ReadonlyMap<string, SavedEntry | null>;
-  /** It has no other names. */
+  /** The directory has no other names. */
   readonly isWhole: boolean;
 }
 

@@ -44,7 +44,7 @@ export type ContainerMount = {
   | ({ readonly type: 'file'; readonly content: Uint8Array; readonly mode: number } & FileOwner)
   /** A file that anyone may write, and that keeps nothing, as `/dev/null` does. */
   | { readonly type: 'sink'; readonly sink: Sink }
-  /** It is empty at each start of the container. */
+  /** The mount is empty at each start of the container. */
   | { readonly type: 'tmpfs' }
 );
 
@@ -69,7 +69,7 @@ export interface ContainerSpec {
   readonly hasNoNewPrivileges: boolean;
   /** Process 1 forwards signals to the command and reaps orphans, as with `docker run --init`. */
   readonly hasInit: boolean;
-  /** Its names on each network that it is attached to. Containers without a common network have no route. */
+  /** The container's names on each of its networks. Containers without a common network have no route. */
   readonly networks: ReadonlyMap<string, readonly string[]>;
   /** Names that only this container knows, as from `links`: the alias, and the name that it stands for. */
   readonly links: ReadonlyMap<string, string>;

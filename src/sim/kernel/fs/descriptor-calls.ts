@@ -51,7 +51,7 @@ export class OpenFile extends Description {
   lastWrite: Range = NO_RANGE;
   /** For a standard stream, the program that it was opened for. */
   streamOf: TaskProgram | undefined;
-  /** It was opened through the descriptor of some process. */
+  /** The file was opened through the descriptor of some process. */
   isReopened = false;
 
   constructor(entry: Inode | Directory, volume: Volume, path: string, flags: number, mount?: Mount) {

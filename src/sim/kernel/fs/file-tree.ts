@@ -90,7 +90,7 @@ interface Backing {
 }
 
 export type NameEvent = 'create' | 'delete' | 'move-from' | 'move-to';
-/** It leaves the file as it is. */
+/** An event that leaves the file as it is. */
 export type UseEvent = 'open' | 'access' | 'close' | 'close-write';
 export type FileEvent = NameEvent | UseEvent | 'modify' | 'attributes' | 'delete-self' | 'move-self';
 
@@ -127,7 +127,7 @@ export class FileTree {
   readonly #lower: LowerLayer;
   readonly #privateRoots = new Map<Machine, Directory>();
   readonly #containers = new Map<Machine, MountTable>();
-  /** It stands for `/dev/shm`, of which each machine has its own. */
+  /** This directory stands for `/dev/shm`, of which each machine has its own. */
   readonly #sharedMemoryMount = new Directory();
   readonly #sharedMemory = new Map<Machine, { readonly top: Directory; readonly powerFailures: number }>();
   readonly #mounts = new Map<Entry, Volume>();
@@ -206,7 +206,7 @@ export class FileTree {
     return entry === this.#sharedMemoryMount ? this.#sharedMemoryOf(machine) : entry;
   }
 
-  /** It outlives the machine's processes, but not a power failure. */
+  /** Shared memory outlives the machine's processes, but not a power failure. */
   #sharedMemoryOf(machine: Machine): Directory {
     const { powerFailures } = machine;
     const known = this.#sharedMemory.get(machine);

@@ -41,7 +41,7 @@ export class PortTable<T> {
     return undefined;
   }
 
-  /** It skips the ports for which `isAvoided` holds, unless that is all of them. */
+  /** The choice skips the ports for which `isAvoided` holds, unless that is all of them. */
   ephemeralPort(isAvoided?: (port: number) => boolean): number {
     for (let tries = 0; ; tries++) {
       const port = EPHEMERAL_FIRST + (this.#ephemeralCount++ % EPHEMERAL_COUNT);

@@ -121,7 +121,7 @@ export class Endpoint {
   owner: SocketOwner | undefined;
   /** Of a Unix socket: the descriptions that travel with its input. */
   readonly attachments: Attachments | undefined;
-  /** Its program has shut down the receiving side. */
+  /** The endpoint's program has shut down the receiving side. */
   isInputShut = false;
   isEstablished = false;
   /** The peer will send no more data. */
@@ -160,7 +160,7 @@ export class Endpoint {
   #probing = KEEP_ALIVE;
   #lastReceivedNs = 0;
   #claim: PortClaim | null = null;
-  /** It has queued its FIN before that of the peer arrived, so it ends in TIME_WAIT. */
+  /** The endpoint queued its FIN before that of the peer arrived, so it ends in TIME_WAIT. */
   #closesFirst = false;
   #isCorked = false;
   /** Pending while the cork holds data. */
@@ -429,7 +429,7 @@ export class Endpoint {
     this.#peer!.path = path;
   }
 
-  /** Its unsent data and its FIN wait until `release`, as they would behind a lost segment. */
+  /** The endpoint's unsent data and its FIN wait until `release`, as they would behind a lost segment. */
   hold(): void {
     this.isHeld = true;
   }
