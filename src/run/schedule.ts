@@ -173,6 +173,13 @@ function faultsUntilLastUpdate(scenario: Scenario, injection: Injection, startNs
   );
 }
 
+/** A trigger chooses the size and the aim of its fault, and so would override the user's parameters. */
+function triggerableOf(nemeses: readonly Nemesis[], optionsOf: Injection['optionsOf']): Nemesis[] {
+  return nemeses.filter(
+    (each) => each.triggered !== undefined && Object.keys(optionsOf(each).parameters ?? {}).length === 0,
+  );
+}
+
 function faultsOfRound(
   { beginNs, endNs, nemeses }: Round,
   intervalMs: number,
@@ -180,10 +187,7 @@ function faultsOfRound(
 ): GeneratorLike {
   const intervalNs = Math.min(intervalMs * 1e6, (endNs - beginNs) / 4);
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
-  // A trigger chooses the size and the aim itself, and so would override the user's.
-  const triggerable = nemeses.filter(
-    (each) => each.triggered !== undefined && Object.keys(optionsOf(each).parameters ?? {}).length === 0,
-  );
+  const triggerable = triggerableOf(nemeses, optionsOf);
   const adaptive = activity === undefined ? [] : nemeses.filter((each) => each.triggered !== undefined);
   const regular = nemeses.filter(
     (each) =>
@@ -216,7 +220,8 @@ function briefFaultsOfRound(
   { triggers, activity, optionsOf }: Injection,
 ): GeneratorLike {
   const areReplaced = triggers !== undefined && areTriggeredFaultsLong(intervalMs);
-  const regular = nemeses.filter((each) => !areReplaced || each.triggered === undefined);
+  const triggerable = triggerableOf(nemeses, optionsOf);
+  const regular = nemeses.filter((each) => !(areReplaced && triggerable.includes(each)));
   const brief = briefFaults({
     activity: activity!,
     nemeses: regular,
@@ -225,7 +230,8 @@ function briefFaultsOfRound(
   });
   // Right after a heal, a trigger would meet only the retries of the previous outage.
   const isReady = (): boolean => !areReplaced || activity!.refresh().progressNs.length > 0;
-  const triggered = triggers === undefined ? null : triggeredFaults(triggers, nemeses, intervalMs, isReady);
+  const triggered =
+    triggers === undefined ? null : triggeredFaults(triggers, triggerable, intervalMs, isReady);
   return concat(between({ beginNs, endNs }, any(brief, triggered)), healing({ nemeses, optionsOf }));
 }
 

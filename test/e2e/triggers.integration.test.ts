@@ -127,6 +127,13 @@ describe('a trigger', () => {
     expect(new Set(triggered.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']));
   });
 
+  it.each([undefined, 'brief'])('leaves a nemesis with options alone, at the pace %s', async (pace) => {
+    const faults = { nemeses: ['clock', 'kill'], nemesisOptions: { 'clock.offset': '5s' } };
+    const { triggered } = await test({ ...faults, triggers: ['send'], pace, timeLimitS: 12 });
+    expect(triggered.length).toBeGreaterThan(0);
+    expect(triggered.filter(({ f }) => f.includes('clock'))).toEqual([]);
+  });
+
   it('that never fires makes a run and a soak unknown', async () => {
     const { valid, reasons } = await test({ nemeses: ['kill'], triggers: ['log:became-laeder'] });
     expect({ valid, reasons }).toEqual({
