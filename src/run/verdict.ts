@@ -225,7 +225,7 @@ function idle(run: RunRecord): Reason[] {
   return [...ofNemeses, ...ofTriggers, ...(ofNemeses.length === 0 ? missedAims(run) : [])];
 }
 
-/** A scheduled fault with a size or an aim asks its own question, which no other of its nemesis answers. */
+/** A scheduled fault with its own parameters must take effect itself, even if others of its nemesis have. */
 function missedAims({ scenario: { schedule }, faults }: RunRecord): Reason[] {
   const lines = schedule?.faults.toSorted((a, b) => a.atS - b.atS) ?? [];
   return lines.flatMap((each): Reason[] => {

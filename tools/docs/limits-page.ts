@@ -138,7 +138,12 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       's',
       UNKNOWN,
     ],
-    ['The same for a server in the simulator', 'src/deployments/server DEFAULT_TIMEOUT_S', 's', UNKNOWN],
+    [
+      'Start, and readiness, of a simulated server by default',
+      'src/deployments/server DEFAULT_TIMEOUT_S',
+      's',
+      UNKNOWN,
+    ],
 
     ["Installation of a server's packages", 'src/deployments INSTALL_MS_MAX', 'ms', FAILS],
     [
@@ -189,7 +194,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   ],
   'Suites, shrinking and reports': [
     [
-      'Test cases whose failing run a suite stores, and as many unknown ones',
+      'Invalid runs that a suite stores, and separately unknown runs',
       'src/engine/suite CELL_RUNS_MAX',
       '',
       'the rest has only a command',
@@ -213,15 +218,20 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the test case stops, with a warning',
     ],
     ['Nights in the history of a suite', 'src/engine/suite NIGHTS_MAX', '', 'the oldest is forgotten'],
-    ['Failures in it', 'src/engine/suite TRACKED_MAX', '', 'fixed and old ones are forgotten first'],
     [
-      'Characters in the plan of such a failure',
+      'Failures in the history of a suite',
+      'src/engine/suite TRACKED_MAX',
+      '',
+      'fixed and old ones are forgotten first',
+    ],
+    [
+      'Characters in the plan of a failure in that history',
       'src/engine/suite PLAN_CHARS_MAX',
       '',
       'its scenario is retried with other seeds',
     ],
     [
-      'Checkers and assertions in it',
+      'Checkers and assertions in the history of a suite',
       'src/engine/suite PROPERTIES_MAX',
       '',
       'passing ones are omitted first',
@@ -233,7 +243,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
       'the best result so far is kept',
     ],
     [
-      'The same for a run on a real deployment',
+      'Time for `shrink` or `explain` on a real deployment by default',
       'src/cli RERUN_BUDGET_S',
       's',
       'the best result so far is kept',
