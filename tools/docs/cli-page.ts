@@ -7,16 +7,19 @@ import { type OwnRows, type Row, splitShared } from './shared-rows.ts';
 
 const HEAD = `# Command line
 
-\`npm run docs\` generates this page from the same definitions as \`faultline COMMAND --help-all\`,
-which also has examples.`;
+This page lists every command with its options. \`faultline COMMAND --help-all\` prints the same options,
+and also has examples. \`npm run docs\` generates the page from the definitions of the commands.`;
 
-const CONVENTIONS = `${TIME_DOC} Units also work in YAML files, in options that take \`MS\`, and in settings and checker
-options whose names end in \`Ms\` or \`S\`, where a bare number has that unit.
+const CONVENTIONS = `${TIME_DOC}
+You can also write a unit in a YAML file, in an option that takes \`MS\`, and in a setting or checker option
+whose name ends in \`Ms\` or \`S\`. A bare number is in milliseconds for \`MS\` and for a name that ends in
+\`Ms\`, and in seconds for a name that ends in \`S\`.
 
-Lines wrap at the terminal's width, and at 200 characters in a pipe, unless \`FAULTLINE_NO_WRAP=1\` is set. Commands, paths, \`--json\` and
-exported histories stay whole.
+faultline wraps its output at the terminal's width, or at 200 characters in a pipe. To turn that off, set
+\`FAULTLINE_NO_WRAP=1\`. It never wraps commands, paths, the output of \`--json\` or exported histories.
 
-These also work: \`--quiet\` for \`--fault-free-period\`, \`--nemeses\` for \`--nemesis\`, and \`--netns\` for \`--on netns\`.`;
+Three options have aliases: \`--quiet\` means \`--fault-free-period\`, \`--nemeses\` means \`--nemesis\`,
+and \`--netns\` means \`--on netns\`.`;
 
 const link = (name: string): string => `[${name}](#${name})`;
 
