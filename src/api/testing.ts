@@ -28,9 +28,10 @@ import { anomaliesOf } from '../views/seed.ts';
 const SEEDS = 20;
 
 /**
- * A scenario. Only `target` is required; the defaults are those of the command line. `ScenarioInput` has the
- * fields of [`Scenario`](../../src/core/scenario.ts), such as `workload`, `nemeses`, `on`, `timeLimitS` and
- * `seed`, except that `settings` has plain values and `concurrency` may be `'3n'`, for three per node.
+ * The options of `run`. Only `target` is required, and the defaults are those of the command line.
+ * `ScenarioInput` has the fields of [`Scenario`](../../src/core/scenario.ts), such as `workload`, `nemeses`,
+ * `on`, `timeLimitS` and `seed`. Unlike in `Scenario`, `settings` has plain values, and `concurrency` may be
+ * a string such as `'3n'`, which means three clients per node.
  */
 export interface Tested extends Omit<ScenarioInput, 'target' | 'bug'> {
   /** A name, a path, or a URL such as `new URL('./my-target.ts', import.meta.url)`. */
@@ -42,7 +43,7 @@ export interface Tested extends Omit<ScenarioInput, 'target' | 'bug'> {
   readonly signal?: AbortSignal;
 }
 
-/** Many seeds. Omitted options are sampled per seed. */
+/** The options of `soak`. The options that you omit are sampled for each seed. */
 export interface TestedSeeds extends Omit<Tested, 'seed'> {
   /** Default: 20. */
   readonly seeds?: number;
@@ -53,14 +54,17 @@ export interface TestedSeeds extends Omit<Tested, 'seed'> {
   readonly search?: 'guided' | 'random';
 }
 
-/** The verdict over all seeds, with the details of the first that is not valid, or else of the last. */
+/**
+ * The verdict over all seeds. The details are those of the first seed that is not valid, or of the last seed
+ * if all are valid.
+ */
 export interface TestOutcome {
   readonly valid: Verdict;
-  /** Why it is not valid. */
+  /** The reasons why the verdict is not valid. */
   readonly reasons: readonly string[];
   /** The reasons of the verdict with their codes. */
   readonly causes: readonly Reason[];
-  /** What limits the meaning of a verdict that is not invalid. */
+  /** Weaknesses of a test whose verdict is valid or unknown. */
   readonly warnings?: readonly string[];
   readonly anomalies: readonly (Anomaly & { readonly checker: string })[];
   readonly counts: Counts;
