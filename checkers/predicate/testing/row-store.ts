@@ -12,12 +12,22 @@
  */
 import fc from 'fast-check';
 import type { History } from '../../../src/index.ts';
-import { inTurn } from '../../lib/transactions/testing/in-turn.ts';
-import { historyOf, type OpSpec } from '../../testing/history.ts';
+import {
+  type Act,
+  type Draft,
+  defectsOf,
+  draftsOf,
+  executed,
+  inTurn,
+  isIndeterminate,
+  ratio,
+  specOf,
+  takesEffect,
+} from '../../lib/transactions/testing/drafts.ts';
+import type { OpSpec } from '../../testing/history.ts';
 import type { Micro } from './naive.ts';
 
 const MODES = ['serial', 'serial', 'snapshot', 'locking', 'committed', 'dirty'] as const;
-const OUTCOMES = ['ok', 'ok', 'ok', 'ok', 'ok', 'ok', 'info', 'fail', 'open'] as const;
 const DEFECTS = ['drop', 'twice', 'garbage', 'again'] as const;
 
 interface DraftMicro {
@@ -29,17 +39,6 @@ interface DraftMicro {
   readonly defect: (typeof DEFECTS)[number] | undefined;
 }
 
-interface Draft {
-  readonly process: number;
-  readonly startsAt: number;
-  readonly lasts: number;
-  readonly atRatio: number;
-  readonly micros: readonly DraftMicro[];
-  readonly outcome: (typeof OUTCOMES)[number];
-  /** Whether it takes effect if it does not succeed. */
-  readonly happens: boolean;
-}
-
 export interface StoreCase {
   readonly mode: (typeof MODES)[number];
   /** Failed transactions have no effect, and reads return what they saw. */
@@ -47,20 +46,15 @@ export interface StoreCase {
   /** Some rows are inserted twice. */
   readonly repeats: boolean;
   readonly deletes: boolean;
-  readonly drafts: readonly Draft[];
+  readonly drafts: readonly Draft<DraftMicro>[];
 }
-
-const ratio = fc.double({ min: 0, max: 1, noNaN: true });
 
 const micro: fc.Arbitrary<DraftMicro> = fc.record({
   key: fc.nat(1),
   does: fc.constantFrom('rp', 'rp', 'rp', 'i', 'i', 'd'),
   which: fc.nat(3),
   atRatio: ratio,
-  defect: fc.oneof(
-    { weight: 15, arbitrary: fc.constant(undefined) },
-    { weight: 1, arbitrary: fc.constantFrom(...DEFECTS) },
-  ),
+  defect: defectsOf(DEFECTS, 15),
 });
 
 export const storeCases: fc.Arbitrary<StoreCase> = fc.record({
@@ -68,27 +62,14 @@ export const storeCases: fc.Arbitrary<StoreCase> = fc.record({
   correct: fc.boolean(),
   repeats: fc.nat(11).map((n) => n === 0),
   deletes: fc.nat(2).map((n) => n > 0),
-  drafts: fc.array(
-    fc.record<Draft>({
-      process: fc.nat(3),
-      startsAt: fc.nat(40),
-      lasts: fc.integer({ min: 1, max: 18 }),
-      atRatio: ratio,
-      micros: fc.array(micro, { minLength: 1, maxLength: 4 }),
-      outcome: fc.constantFrom(...OUTCOMES),
-      happens: fc.boolean(),
-    }),
-    { minLength: 1, maxLength: 7 },
-  ),
+  drafts: draftsOf(micro, { lastsMax: 18, okWeight: 6 }),
 });
 
 export function historyOfStore(sample: StoreCase): History {
   const store = new Store(sample);
   const txns = inTurn(sample.drafts).map((draft) => new Running(draft, store));
   store.running.push(...txns);
-  const acts = txns.flatMap((txn) => txn.acts()).sort((a, b) => a.at - b.at);
-  for (const { act } of acts) act();
-  return historyOf(txns.map((txn) => txn.toSpec()));
+  return executed(txns);
 }
 
 type Rows = readonly [Set<number>, Set<number>];
@@ -118,17 +99,12 @@ class Store {
   }
 }
 
-interface Act {
-  readonly at: number;
-  readonly act: () => void;
-}
-
 interface Ask extends DraftMicro {
   readonly value: number | null;
 }
 
 class Running {
-  readonly #draft: Draft;
+  readonly #draft: Draft<DraftMicro>;
   readonly #store: Store;
   readonly #asks: readonly Ask[];
   readonly #output: Micro[] = [];
@@ -139,7 +115,7 @@ class Running {
   #isOver = false;
   #isRejected = false;
 
-  constructor(draft: Draft, store: Store) {
+  constructor(draft: Draft<DraftMicro>, store: Store) {
     this.#draft = draft;
     this.#store = store;
     const changes = new Set<string>();
@@ -158,14 +134,13 @@ class Running {
   }
 
   get #happens(): boolean {
-    const { outcome, happens } = this.#draft;
-    return outcome === 'ok' || (happens && !(outcome === 'fail' && this.#store.drawn.correct));
+    return takesEffect(this.#draft, this.#store.drawn.correct);
   }
 
   acts(): Act[] {
-    const { startsAt, lasts, atRatio, outcome } = this.#draft;
+    const { startsAt, lasts, atRatio } = this.#draft;
     const { mode } = this.#store.drawn;
-    const longer = outcome === 'info' || outcome === 'open' ? 2 : 1;
+    const longer = isIndeterminate(this.#draft) ? 2 : 1;
     const end = startsAt + 0.2 + (mode === 'serial' ? atRatio : 1) * 0.7 * lasts * longer;
     const times = this.#asks
       .map(({ atRatio: each }) => startsAt + 0.1 + each * 0.6 * lasts)
@@ -226,14 +201,9 @@ class Running {
   }
 
   toSpec(): OpSpec {
-    const { process, startsAt, lasts } = this.#draft;
     const requested = this.#asks.map(({ does, key, value }): Micro => [does, key, value]);
     const isRejected = this.#isRejected && this.#draft.outcome === 'ok';
-    const outcome = isRejected ? 'fail' : this.#draft.outcome;
-    const isOpen = outcome === 'open';
-    const output = outcome === 'ok' ? this.#output : requested;
-    const ends = isOpen ? {} : { toMs: startsAt + lasts, outcome };
-    return { process, f: 'txn', value: requested, output, fromMs: startsAt, ...ends };
+    return specOf(isRejected ? { ...this.#draft, outcome: 'fail' } : this.#draft, requested, this.#output);
   }
 }
 
