@@ -9,7 +9,7 @@ const history = History.of([
   { type: 'invoke', process: 0, f: 'broadcast', value: 7, timeNs: 10e6 },
   { type: 'ok', process: 0, f: 'broadcast', value: 7, timeNs: 12e6, node: 'n0' },
 ]);
-const faults = [{ nemesis: 'partition', nodes: ['n2'], atMs: 15, untilMs: 50 } as unknown as FaultRecord];
+const PARTITION = { nemesis: 'partition', nodes: ['n2'], atMs: 15, untilMs: 50 } as unknown as FaultRecord;
 
 /** Sender, receiver, body, and the times of the send and the receipts in milliseconds. */
 const MESSAGES = [
@@ -25,7 +25,7 @@ const EVENTS = MESSAGES.flatMap(([at, to, body, sentMs, ...arrivals], id): Messa
   ...arrivals.map((ms) => ({ id, at: to, timeNs: ms * 1e6 })),
 ]).sort((a, b) => a.timeNs - b.timeNs);
 
-function diagramOf(fields: Partial<Anomaly>) {
+function diagramOf(fields: Partial<Anomaly>, faults = [PARTITION]) {
   return messageDiagram({
     history,
     faults,
@@ -46,6 +46,12 @@ it('follows an operation from node to node, to the message that a fault dropped'
     { text: 'second hop', isStopped: true, hit: ['n2'] },
     { text: 'partition healed' },
   ]);
+});
+
+it('marks every node for a fault of the whole network, as the other diagrams do', () => {
+  const { rows } = diagramOf({ ops: [0] }, [{ ...PARTITION, nodes: [] }])!;
+  expect(rows.find(({ text }) => text === 'second hop')!.hit).toEqual(['n0', 'n1', 'n2']);
+  expect(rows.at(-1)!.hit).toBeUndefined();
 });
 
 it('shows the last messages of a node that failed', () => {

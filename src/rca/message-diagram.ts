@@ -7,7 +7,7 @@ import { type History, NONE } from '../core/history/history.ts';
 import type { MessageEvent } from '../core/message-event.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
-import { invocationText, isProcessLane, processLane } from './lamport-diagram.ts';
+import { invocationText, isProcessLane, processLane, withNodeStates } from './lamport-diagram.ts';
 import { bodyText } from './plain-text.ts';
 
 /** A longer witness is represented by its first and last operations. */
@@ -50,8 +50,9 @@ export function messageDiagram(input: MessageDiagramInput): LamportDiagram | nul
     events.flatMap(({ lanes, node }) => [...lanes, ...(node === undefined ? [] : [node])]),
   );
   const clients = [...used].filter(isProcessLane);
-  const lanes = [...new Set([...clients, ...nodes.filter((node) => used.has(node)), ...used])];
-  return { lanes, leftOut: 0, rows: withFaults(events, faults, lanes) };
+  const usedNodes = nodes.filter((node) => used.has(node));
+  const lanes = [...new Set([...clients, ...usedNodes, ...used])];
+  return { lanes, leftOut: 0, rows: withFaults(events, faults, usedNodes) };
 }
 
 function aroundOperations(ops: readonly number[], { history, read }: MessageDiagramInput): Send[] {
@@ -153,14 +154,8 @@ function withFaults(
     const start = { ...row, atMs, text: `${nemesis} of ${nodes.join(' ') || 'the network'}` };
     return untilMs === null ? [start] : [start, { ...row, atMs: untilMs, text: `${nemesis} healed` }];
   });
-  return [...faultRows, ...rows]
-    .sort((a, b) => a.atMs - b.atMs)
-    .map((row) => {
-      const hit = lanes.filter((lane) =>
-        relevant.some((each) => isActive(each, row.atMs) && each.nodes.includes(lane)),
-      );
-      return hit.length === 0 ? row : { ...row, hit };
-    });
+  const all = [...faultRows, ...rows].sort((a, b) => a.atMs - b.atMs);
+  return withNodeStates(all, relevant, lanes);
 }
 
 function clipped(text: string): string {
