@@ -60,8 +60,7 @@ function* problemsOf(
   const shape = findProblem(DESCRIPTIONS[workload]!, description, (path) => dottedPath([...at, ...path]));
   if (shape !== undefined) {
     const path = [...at, ...shape.path];
-    const isUnknown = shape.message.startsWith('unknown');
-    return yield isUnknown
+    return yield shape.isUnknown
       ? { path, message: `${dottedPath(path.slice(0, -1))} has an ${shape.message}` }
       : { ...shape, path };
   }

@@ -160,9 +160,7 @@ function optionsOf(model: ComposeModel): Options {
   const given = model[EXTENSION] ?? {};
   const problem = findProblem(OPTIONS, given, (at) => dottedPath([EXTENSION, ...at]));
   if (problem !== undefined)
-    throw unsupported(
-      problem.message.startsWith('unknown') ? `${EXTENSION} has an ${problem.message}` : problem.message,
-    );
+    throw unsupported(problem.isUnknown ? `${EXTENSION} has an ${problem.message}` : problem.message);
   const services = Object.keys(model.services ?? {});
   const unknown = (given as Options).jobs?.find((job) => !services.includes(job));
   if (unknown !== undefined)

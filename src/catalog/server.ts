@@ -135,8 +135,8 @@ export function checkedServer(given: ServerTarget | MultiRoleTarget, file: strin
   const command = (node: ServerNode): ServerCommand => {
     const result = target.command(node);
     const nameOf = (at: readonly (string | number)[]) => dottedPath([`command(${node.id})`, ...at]);
-    const problem = findProblem(COMMAND, result, nameOf)?.message;
-    reject(problem?.startsWith('unknown') ? `${nameOf([])} returned an ${problem}` : problem);
+    const problem = findProblem(COMMAND, result, nameOf);
+    reject(problem?.isUnknown ? `${nameOf([])} returned an ${problem.message}` : problem?.message);
     const outside = Object.keys(result.files ?? {}).find(
       (name) => path.join('.', name).split(path.sep)[0] === '..',
     );

@@ -5,7 +5,7 @@ import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
 import { type Exchange, Operation } from './operation.ts';
 import { type Connection, NotSent, type Step } from './protocol.ts';
-import { Unexpected } from './result.ts';
+import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
 import type { Session } from './session.ts';
 
@@ -15,6 +15,8 @@ export interface Attempt {
   /** False if a response did not match its `until`. */
   readonly isFinished: boolean;
   readonly saved: ReadonlyMap<string, unknown>;
+  /** Set if the description does not cover a response. */
+  readonly unexpected?: UnexpectedDetails | undefined;
 }
 
 export interface Limits {
@@ -100,7 +102,12 @@ export class Link {
       const steps = calls.flatMap((each) => each.steps);
       return combine && connection.atomically ? connection.atomically(steps, work) : work(false);
     };
-    const completion = await Promise.race([perform().catch(completionOf), aborted]);
+    let unexpected: UnexpectedDetails | undefined;
+    const onError = (error: unknown): Completion => {
+      if (error instanceof Unexpected) unexpected = error.details;
+      return completionOf(error);
+    };
+    const completion = await Promise.race([perform().catch(onError), aborted]);
     clearTimeout(timer);
     outer?.removeEventListener('abort', stop);
     // Redis would still be watching keys, or queueing commands.
@@ -108,7 +115,7 @@ export class Link {
     // A failure with a message may be a lost connection, which not every library notes.
     if (completion.type === 'info' || completion.message !== undefined || isMidway) this.close();
     const isFinished = operations.every((each) => each.isFinished);
-    return { completion, exchanges, isFinished, saved: operations.at(-1)?.saved ?? new Map() };
+    return { completion, exchanges, isFinished, unexpected, saved: operations.at(-1)?.saved ?? new Map() };
   }
 
   close(): void {

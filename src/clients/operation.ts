@@ -128,9 +128,9 @@ export class Operation {
     if (response.definite !== undefined && (isTransaction || !this.#mayHaveActed))
       return { type: 'fail', error: response.definite };
     if (response.isSuccess) throw new Unexpected('the response does not match "expect"');
-    throw new Unexpected(
-      response.status === undefined ? 'the server returned an error' : `the status is ${response.status}`,
-    );
+    const { status } = response;
+    const message = status === undefined ? 'the server returned an error' : `the status is ${status}`;
+    throw new Unexpected(message, { status });
   }
 
   #save({ save = {}, until }: Step, response: Response): void {

@@ -8,7 +8,21 @@ import type { Response, Step } from './protocol.ts';
 import { fillText, isObject, textOf, type Variables } from './template.ts';
 
 /** The response is not one that the description covers. The operation may have taken effect. */
-export class Unexpected extends Error {}
+export class Unexpected extends Error {
+  readonly details: UnexpectedDetails;
+
+  constructor(message: string, details: UnexpectedDetails = {}) {
+    super(message);
+    this.details = details;
+  }
+}
+
+export interface UnexpectedDetails {
+  /** The HTTP status, if that is what was unexpected. */
+  readonly status?: number | undefined;
+  /** A field that the body lacks, and that resembles none of its fields. */
+  readonly missingField?: string;
+}
 
 const HEADER = 'header:';
 const FIELDS_SHOWN_MAX = 12;
@@ -55,7 +69,8 @@ function follow(given: unknown, path: readonly string[], noun = 'field'): unknow
   const known = isObject(value) ? Object.keys(value) : [];
   const near = nearest(name, known);
   const listed = known.length === 0 ? '' : `; it has ${known.slice(0, FIELDS_SHOWN_MAX).join(', ')}`;
-  throw new Unexpected(`the response has no ${noun} "${name}"${near ? `; did you mean "${near}"?` : listed}`);
+  const message = `the response has no ${noun} "${name}"${near ? `; did you mean "${near}"?` : listed}`;
+  throw new Unexpected(message, noun === 'field' && !near ? { missingField: name } : {});
 }
 
 /** The only item of a list, such as the one row of a query. Null if there is none. */

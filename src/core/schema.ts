@@ -17,6 +17,8 @@ export interface Problem {
   readonly path: Path;
   readonly message: string;
   readonly isMissing?: true;
+  /** The field is not in the schema. The message then does not name the object that has it. */
+  readonly isUnknown?: true;
 }
 
 /** Names a field in a message. */
@@ -138,7 +140,7 @@ function describe(issue: Issue, nameOf: FieldNamer): Problem {
   const parent = path.slice(0, -1);
   // valibot treats an array as an object whose fields are its indices.
   if (Array.isArray(last.input)) return mustBe(parent, issue.message, last.input);
-  if (isUnknownField(issue)) return { path, message: issue.message };
+  if (isUnknownField(issue)) return { path, message: issue.message, isUnknown: true };
   if (issue.type === 'record') return mustBe(path, issue.message, issue.input);
   const name = nameOf(path).replaceAll('"', '');
   return { path: parent, message: `"${name}" is missing`, isMissing: true };

@@ -31,6 +31,7 @@ const MISTAKES = [
   ],
   ['counter', 'result: balance, ', '', /name the field with "result"/],
   ['counter', ', notFound: 404', '', /add "notFound: 404"/],
+  ['counter', 'notFound: 404', 'expect: 404', /only if "balance" appears after the first write/],
   [
     'register',
     "          preconditionFailed: { not: { body: { n: '{expected}' } } }",

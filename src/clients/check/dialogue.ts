@@ -31,7 +31,7 @@ export interface Expectation {
   readonly expected: string;
   fits(completion: Completion): boolean;
   /** What to try if the outcome is another. */
-  hint?(completion: Completion): string | undefined;
+  hint?(completion: Completion, attempt: Attempt): string | undefined;
 }
 
 export class Dialogue {
@@ -164,7 +164,8 @@ export class Dialogue {
       ? `${subject} ${outcomeText(op, completion)}${after}, but the workload expects ${expectation?.expected ?? 'success'}`
       : completion.message;
     const hint =
-      expectation?.hint?.(completion) ?? (write ? unseenWriteHint(write.f, attempt) : statusHint(attempt));
+      expectation?.hint?.(completion, attempt) ??
+      (write ? unseenWriteHint(write.f, attempt) : statusHint(attempt));
     const attempts = write === undefined ? [attempt] : [write.attempt, attempt];
     const place = [...(write === undefined ? [] : [write.f]), f]
       .map((each) => this.#placeOf(each))

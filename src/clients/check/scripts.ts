@@ -2,7 +2,7 @@
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { Misfit } from '../../target/described-client.ts';
 import { ACCOUNTS, BALANCE } from '../contracts.ts';
-import type { Link } from '../link.ts';
+import type { Attempt, Link } from '../link.ts';
 import type { Session } from '../session.ts';
 import { Dialogue, Ended, type Expectation } from './dialogue.ts';
 
@@ -33,11 +33,11 @@ function returns(expected: unknown, view = (value: unknown): unknown => value): 
 
 /** The first read of a key. */
 function initially(expectation: Expectation): Expectation {
-  const hint = (completion: Completion): string | undefined => {
+  const hint = (completion: Completion, { unexpected }: Attempt): string | undefined => {
     if (completion.type === 'ok') return resultHint(completion) ?? 'the system must start without data';
-    if (completion.message?.endsWith('404'))
+    if (unexpected?.status === 404)
       return 'check the path, or add "notFound: 404" if this is the response for a key that was never written';
-    const field = /^the response has no field "([^"]+)"(?!; did)/.exec(completion.message ?? '')?.[1];
+    const field = unexpected?.missingField;
     if (field === undefined) return undefined;
     const condition = `"notFound: { body: { ${field}: null } }"`;
     return `name the right field with "result"; only if "${field}" appears after the first write, add ${condition}`;

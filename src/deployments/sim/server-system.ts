@@ -52,6 +52,13 @@ import type { SliceGuard } from './time.ts';
 const CLIENT = 'client';
 const PORT_POLL_MS = 5;
 
+interface ExitDetails {
+  readonly isFailure: boolean;
+  /** A policy restarts the node. */
+  readonly isRestarted: boolean;
+  readonly hint: string | undefined;
+}
+
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
   readonly faults: Pick<Faults, 'connections' | 'dns' | 'steps'>;
@@ -89,10 +96,8 @@ export class ServerSystem implements SimSystem {
   readonly #stops: ServerStops;
   readonly #servers = new Map<NodeId, SimNode>();
   readonly #invariants: ServerInvariants | undefined;
-  /** The indices of the world's exits after which a policy restarts the node. */
-  readonly #restarted = new Set<number>();
   /** By the index of the world's exit. */
-  readonly #hints = new Map<number, string>();
+  readonly #exitDetails = new Map<number, ExitDetails>();
   /** When each process invoked its operation in flight. */
   readonly #inFlight = new Map<number, number>();
   #access: ServerAccess | undefined;
@@ -164,8 +169,8 @@ export class ServerSystem implements SimSystem {
 
   get exits(): readonly NodeExit[] {
     return this.#world.exits.map((exit, i) => {
-      const hint = this.#hints.get(i);
-      return { ...exit, ...(this.#restarted.has(i) && { isRestarted: true }), ...(hint && { hint }) };
+      const { isRestarted, hint } = this.#exitDetails.get(i) ?? {};
+      return { ...exit, ...(isRestarted && { isRestarted }), ...(hint && { hint }) };
     });
   }
 
@@ -294,9 +299,8 @@ export class ServerSystem implements SimSystem {
         onLog: (text: string) => this.#log(node.id, text),
         onExit: (reason: string, isFailure: boolean, isFinal: boolean) => {
           const hint = this.#gapHint([node.id]);
-          if (hint !== undefined) this.#hints.set(this.#world.exits.length, hint);
           const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure, isFinal);
-          if (isRestarted) this.#restarted.add(this.#world.exits.length);
+          this.#exitDetails.set(this.#world.exits.length, { isFailure, isRestarted, hint });
           const { isFull, errors } = this.#world.machine(node.id).storage!;
           const isExpected = isFull || errors !== null || (isRestarted && !isFailure);
           const gap = isExpected ? undefined : this.gaps.errorFor(node.id, `exited: ${reason}`);
@@ -356,9 +360,10 @@ export class ServerSystem implements SimSystem {
       if (machine.process === null) this.#runtime.turns.outside(() => this.#servers.get(id)!.boot());
       while (!isOpen()) {
         if (machine.process === null) {
-          const reason =
-            this.#world.exits.slice(exitCount).find((each) => each.node === id)?.reason ?? 'killed';
-          const hint = reason.startsWith('exit code 0;') ? '; a server must stay in the foreground' : '';
+          const index = this.#world.exits.findIndex((each, i) => i >= exitCount && each.node === id);
+          const reason = this.#world.exits[index]?.reason ?? 'killed';
+          const isClean = this.#exitDetails.get(index)?.isFailure === false;
+          const hint = isClean ? '; a server must stay in the foreground' : '';
           const predicate = `exited before it opened port ${port}: ${reason}${hint}`;
           throw new StartError('node-died', id, predicate);
         }

@@ -18,7 +18,7 @@ export function siteChooser(steps: readonly Draft[]): (step: Draft) => number {
   const keyOf = ({ kind }: Draft, { file, line }: StackFrame) => `${kind} ${file}:${line}`;
   const shapes = new Map<string, Set<string>>();
   // A failed connection comes from the line of the message that it was for.
-  for (const step of steps.filter(({ title }) => !title.startsWith('connect '))) {
+  for (const step of steps.filter(({ isConnect }) => !isConnect)) {
     const title = shapeOf(step.title.split(/[?,]/)[0]!);
     const shape = `${title} ${shapeOf(step.body ?? '').slice(0, SHAPE_LENGTH)}`;
     for (const frame of step.stack) {

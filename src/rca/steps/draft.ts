@@ -11,6 +11,10 @@ export interface Draft extends Omit<Step, 'stack' | 'site' | 'notes' | 'laterRes
   readonly laterResponse?: string;
   /** Of a timely response, which is routine if its request is. */
   readonly requestOrder?: number;
+  /** The step is an attempt to connect. */
+  readonly isConnect?: true;
+  /** Of a receipt, whose only lane is the recipient. */
+  readonly sender?: string;
 }
 
 /** A time within the run, as the console has it. */

@@ -65,6 +65,7 @@ function sentStep(message: Message): Draft {
     receivedMs: received === undefined ? null : received.timeNs / 1e6,
     stack,
     operation: (request ?? message).operation,
+    ...(message.role === 'connect' && { isConnect: true }),
     ...(response && { laterResponse: messageText(response) }),
     ...(request && !isLate(request) && !isLate(message) && { requestOrder: request.order }),
   };
@@ -82,6 +83,7 @@ function receipts(message: Message): Draft[] {
       order: received.order,
       atMs: received.timeNs / 1e6,
       lanes: [to],
+      sender: from,
       title: `receives ${titleOf(message)}`.trim(),
       body,
       notes: [`${from} sent it at ${at(timeNs)}${abandoned}`],

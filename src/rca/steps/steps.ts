@@ -145,13 +145,12 @@ function routineTest(
   firstEntryOrder: number,
   readyOrder: number,
 ): (step: Draft) => boolean {
-  return ({ kind, order, atMs, lanes, title, operation, notes, mishap }) => {
+  return ({ kind, order, atMs, lanes, operation, isConnect, sender, mishap }) => {
     if (atMs > untilNs / 1e6 || order < readyOrder) return true;
     const isStartup = order < firstEntryOrder && atMs < STARTUP_MS;
     if (kind === 'start' || kind === 'file') return isStartup && mishap !== 'lost';
-    if (isStartup && title.startsWith('connect ')) return true;
-    const isWithHarness =
-      lanes.some((lane) => !nodes.includes(lane)) || notes[0]?.startsWith('client ') === true;
+    if (isStartup && isConnect) return true;
+    const isWithHarness = lanes.some((lane) => !nodes.includes(lane)) || sender === 'client';
     return (kind === 'message' || kind === 'receipt') && isWithHarness && operation === undefined;
   };
 }
@@ -213,7 +212,7 @@ function finished(
   const steps = drafts
     .filter((draft) => kept.has(draft))
     .map((draft): Step => {
-      const { order, laterResponse, requestOrder, stack, notes, body, ...step } = draft;
+      const { order, laterResponse, requestOrder, isConnect, sender, stack, notes, body, ...step } = draft;
       const source = stack.length > 0 && { stack: stack.map(indexOf), site: siteOf(draft) };
       const later = step.emphasis && step.response === undefined && laterResponse && { laterResponse };
       return { ...step, ...later, ...(body && { body }), ...(notes.length > 0 && { notes }), ...source };

@@ -78,7 +78,7 @@ export class CommandRun {
       if (!(error instanceof LaunchError)) throw error;
       const { id } = shell.process.machine;
       if (error instanceof NoProgramError) throw shell.reject(`node ${id} cannot start: ${error.message}`);
-      throw shell.reject(`node ${id} cannot be simulated: ${error.message}; use --on local`);
+      throw shell.rejectAtLimit(`node ${id} cannot be simulated: ${error.message}; use --on local`);
     }
     if (!shell.isAlive) return;
     if (step.done === true) shell.exit(step.value);

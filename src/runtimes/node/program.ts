@@ -192,7 +192,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
 
   #checkAddons(): void {
     const addon = this.#loader?.addons.fatal;
-    if (addon !== undefined) this.reject(addon);
+    if (addon !== undefined) this.rejectAtLimit(addon);
   }
 
   guarded(fn: () => void): void {
@@ -281,13 +281,20 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   }
 
   unsupported(api: string): never {
-    throw this.reject(notSimulated(api));
+    throw this.rejectAtLimit(notSimulated(api));
   }
 
   /** The run ends even if the program catches the error. */
   reject(message: string): Error {
     const error = new BadInputError('not-simulated', message);
-    if (this.isAlive) this.#runtime.turns.abort(error, this);
+    if (this.isAlive) this.#runtime.turns.abort(error);
+    return error;
+  }
+
+  /** As `reject`, for what real Node can do. The message must end with the advice to use `--on local`. */
+  rejectAtLimit(message: string): Error {
+    const error = new BadInputError('not-simulated', message);
+    if (this.isAlive) this.#runtime.turns.abortAtLimit(error, this);
     return error;
   }
 
@@ -355,7 +362,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
   #onUncaught(thrown: unknown, origin: string): void {
     if (!this.isAlive) return;
     const addon = this.#loader?.addons.behind(thrown);
-    if (addon !== undefined) this.reject(addon);
+    if (addon !== undefined) this.rejectAtLimit(addon);
     else if (this.spec.onUncaught !== undefined) this.spec.onUncaught(thrown);
     else this.#emitUncaught(thrown, origin);
   }

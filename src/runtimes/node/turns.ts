@@ -50,20 +50,20 @@ export class Turns {
   readonly #patches = new Patches();
   readonly #leaks = new LeakDetector({
     isWatching: () => this.current !== null && !StallMonitor.shared().isNotifying,
-    onLeak: (error) => this.abort(error),
+    onLeak: (error) => this.abortAtLimit(error),
   });
   readonly #shared = new SharedObjects(
     (api) => {
       if (this.current === null) return;
       const error = new BadInputError('not-simulated', notSimulated(api));
-      this.abort(error);
+      this.abortAtLimit(error);
       throw error;
     },
     (property) => {
       const message =
         `an indirect change of ${property} after its module has loaded is not simulated, because all ` +
         'programs share that object; use Object.defineProperty, or --on local';
-      this.abort(new BadInputError('not-simulated', message));
+      this.abortAtLimit(new BadInputError('not-simulated', message));
     },
   );
   #lastTenant: Tenant | null = null;
@@ -153,11 +153,15 @@ export class Turns {
   }
 
   /** Ends the run with this error after the current turn. */
-  abort(error: FaultlineError, culprit: Tenant | null = this.current): void {
-    const { isServer, isEmbedded } = culprit?.spec ?? {};
-    if ((isServer || isEmbedded) && error.message.endsWith('--on local'))
-      error.message += `, or ${isServer ? NATIVE_ADVICE : CLIENT_ADVICE}`;
+  abort(error: FaultlineError): void {
     this.#error ??= error;
+  }
+
+  /** Aborts because of a limit of this runtime. The message ends in advice, which this continues. */
+  abortAtLimit(error: FaultlineError, culprit: Tenant | null = this.current): void {
+    const { isServer, isEmbedded } = culprit?.spec ?? {};
+    if (isServer || isEmbedded) error.message += `, or ${isServer ? NATIVE_ADVICE : CLIENT_ADVICE}`;
+    this.abort(error);
   }
 
   /** The error of `abort`. It also explains a turn that never ends because the program retries. */
