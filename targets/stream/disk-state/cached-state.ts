@@ -6,6 +6,7 @@
 import { assert } from '../../../src/index.ts';
 import { type KeyChange, type Keys, NO_TIMERS, type StoredKey } from '../runtime/keyed-state.ts';
 import type { OutputHint } from '../runtime/output-buffer.ts';
+import { together } from '../runtime/together.ts';
 import type { DueTimer, TimerQueue } from './timer-queue.ts';
 
 export interface CachedStateOptions {
@@ -95,13 +96,12 @@ export class CachedState implements Keys {
       if (!missing.has(key) && !this.tryLoad(key)) missing.add(key);
       if (missing.size === LOAD_KEYS_MAX) break;
     }
-    let left = missing.size;
-    if (left === 0) done();
-    for (const key of missing)
+    const load = (key: string) => (loaded: () => void) =>
       this.#options.read(key, (stored) => {
         this.#insert(key, stored);
-        if (--left === 0) done();
+        loaded();
       });
+    together([...missing].map(load), done);
   }
 
   #insert(key: string, stored: StoredKey | null): void {

@@ -1,5 +1,6 @@
 /** Restores a job's state from its changelog topic. */
 import type { Table } from '../../log/system.ts';
+import { together } from './together.ts';
 import { contentOf, KEY_COUNT, readStateKey } from './topics.ts';
 
 export interface Restorer {
@@ -11,13 +12,12 @@ export interface Restorer {
 
 export function restoreState(partitions: readonly number[], restorer: Restorer): void {
   const { done, onKey, onKeyCount, tableOf } = restorer;
-  let left = partitions.length;
-  if (left === 0) done();
-  for (const partition of partitions)
+  const restore = (partition: number) => (restored: () => void) =>
     tableOf(partition).read((values) => {
       for (const [name, value] of values)
         if (name === KEY_COUNT) onKeyCount(partition, contentOf({ value }));
         else onKey(...readStateKey(name), contentOf({ value }));
-      if (--left === 0) done();
+      restored();
     });
+  together(partitions.map(restore), done);
 }
