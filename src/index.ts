@@ -76,6 +76,7 @@ export {
 } from './core/faults/connection-aim.ts';
 export { evidenceTotals, nameInWords, type Total, withStartsCredited } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
+export { lastHealMs } from './core/faults/fault-record.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
 export { gracefulStops } from './core/faults/graceful-stops.ts';

@@ -14,7 +14,13 @@ import {
   unknown,
   witnessOf,
 } from '../lib/outage-evidence.ts';
-import { firstInvokedFrom, NS_PER_MS, type QuietPeriod, type Request } from '../lib/requests.ts';
+import {
+  firstInvokedFrom,
+  firstResponseNs,
+  NS_PER_MS,
+  type QuietPeriod,
+  type Request,
+} from '../lib/requests.ts';
 import { counted, msOf } from '../lib/wording.ts';
 
 /** A nightly soak checks about a million functions and recovery periods in a year. */
@@ -35,10 +41,7 @@ export function checkRecovery(period: QuietPeriod, boundNs: number, served: Firs
   if (requests.length === 0) return unknown(`no operation was invoked after ${after} at ${seconds(beginNs)}`);
   const deadlineNs = beginNs + boundNs;
   const isCutShort = endNs - beginNs < OBSERVED_RATIO * boundNs;
-  const firstNs = requests.reduce(
-    (ns, each) => (each.isServed ? Math.min(ns, each.completedNs) : ns),
-    Infinity,
-  );
+  const firstNs = firstResponseNs(requests);
   if (firstNs <= deadlineNs) {
     const anomalies = isCutShort ? [] : unrecoveredFunctions(period, boundNs, served);
     if (anomalies.length > 0) return invalid(anomalies);

@@ -3,7 +3,7 @@
  * faults, so replicas are never required to converge. Agreement after the last nemesis operation still
  * counts.
  */
-import { type CheckContext, type History, NEMESIS_PROCESS } from '../../src/index.ts';
+import { type CheckContext, type History, lastHealMs, NEMESIS_PROCESS } from '../../src/index.ts';
 
 const NS_PER_MS = 1e6;
 
@@ -16,10 +16,7 @@ export interface Healing {
 
 export function healingOf(history: History, faults: CheckContext['faults']): Healing {
   if (faults.length > 0) {
-    const healedNs = faults.reduce(
-      (latest, { untilMs }) => Math.max(latest, NS_PER_MS * (untilMs ?? Number.POSITIVE_INFINITY)),
-      Number.NEGATIVE_INFINITY,
-    );
+    const healedNs = NS_PER_MS * lastHealMs(faults);
     return { healedNs, lastNs: healedNs };
   }
   const last = history.columns().process.lastIndexOf(NEMESIS_PROCESS);

@@ -108,3 +108,8 @@ export function quietPeriods(
     { beginNs, endNs, after, requests: requests.slice(firstInvokedFrom(requests, beginNs)) },
   ];
 }
+
+/** When the first of the requests was served; Infinity if none was. */
+export function firstResponseNs(requests: readonly Request[]): number {
+  return requests.reduce((ns, each) => (each.isServed ? Math.min(ns, each.completedNs) : ns), Infinity);
+}

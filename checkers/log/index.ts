@@ -22,6 +22,7 @@ import {
   type CheckResult,
   configurable,
   type History,
+  lastHealMs,
 } from '../../src/index.ts';
 import { formatValue, unknownResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -134,7 +135,7 @@ function check(
     finder: new Finder(table, positions),
     explainer: new Explainer(history, table),
     realtime: context.realtime !== false,
-    healedNs: healedNsOf(context),
+    healedNs: NS_PER_MS * lastHealMs(context.faults),
   };
   checkOffsets(subject);
   checkReads(subject);
@@ -144,14 +145,6 @@ function check(
   const unsure = skipped.hasFunction('poll') || skipped.hasFunction('txn') ? 0 : checkLosses(subject);
   checkCycles(subject, context);
   return conclusion(subject, unsure, allowUnpolled);
-}
-
-function healedNsOf({ faults }: CheckContext): number {
-  return faults.reduce(
-    (latest, { untilMs }) =>
-      Math.max(latest, untilMs === null ? Number.POSITIVE_INFINITY : untilMs * NS_PER_MS),
-    Number.NEGATIVE_INFINITY,
-  );
 }
 
 function conclusion(

@@ -19,6 +19,7 @@ import {
   type CheckResult,
   configurable,
   type History,
+  lastHealMs,
 } from '../../src/index.ts';
 import { withExcused } from '../lib/excused.ts';
 import { Findings, unknownResult } from '../lib/findings.ts';
@@ -138,7 +139,7 @@ function check(
 function dequeuesOnlyAfter(history: History, faults: CheckContext['faults']): boolean {
   const effective = faults.filter(({ effectCount }) => effectCount > 0);
   if (effective.length === 0) return false;
-  const healedMs = effective.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), 0);
+  const healedMs = lastHealMs(effective);
   for (const { type, f, timeNs } of history)
     if (type === 'invoke' && (f === 'dequeue' || f === 'drain')) return timeNs > healedMs * NS_PER_MS;
   return false;

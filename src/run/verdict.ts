@@ -5,7 +5,7 @@
  */
 
 import { isRejection } from '../core/errors.ts';
-import type { FaultRecord } from '../core/faults/faults.ts';
+import { type FaultRecord, lastHealMs } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -77,13 +77,9 @@ function errorCounts(history: History): Map<string, number> {
 
 /** A shrunk run that ends with its faults does not ask whether the system recovers. */
 function relevantResults(run: RunRecord): readonly CheckResult[] {
-  if (!isShrunk(run) || (lastTimes(run.history).invokedNs ?? 0) / 1e6 >= healedMsOf(run)) return run.results;
+  if (!isShrunk(run) || (lastTimes(run.history).invokedNs ?? 0) / 1e6 >= lastHealMs(run.faults))
+    return run.results;
   return run.results.filter(({ checker, valid }) => checker !== 'availability' || valid !== 'unknown');
-}
-
-/** Infinity if a fault was never healed, and -1 without faults. */
-function healedMsOf({ faults }: RunRecord): number {
-  return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -1);
 }
 
 /** A hang or an error in the test's own code comes first, because the rest may follow from it. */
@@ -183,7 +179,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
   }
   // An anomaly decides the verdict, and often explains the outage.
   if (isShrunk(run) || run.results.some(({ valid }) => valid === false)) return [];
-  const healedMs = healedMsOf(run);
+  const healedMs = lastHealMs(run.faults);
   if (last.servedNs! / 1e6 >= healedMs) return [];
   const what =
     healedMs === Infinity ? 'a fault was never healed' : 'no operation was served after the last heal';

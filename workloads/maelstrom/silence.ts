@@ -1,5 +1,5 @@
 /** Finds nodes that have stopped responding. Maelstrom accepts that once anything has succeeded. */
-import type { CheckContext, CheckResult, History } from '../../src/index.ts';
+import { type CheckContext, type CheckResult, type History, lastHealMs } from '../../src/index.ts';
 
 /** Timeouts in a row, and the seconds over which their requests were sent. Single timeouts are allowed. */
 const PROOF = { count: 5, seconds: 10 } as const;
@@ -9,7 +9,7 @@ const OPS_SHOWN = 3;
 type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies'>;
 
 export function finalSilence(history: History, { faults }: CheckContext): Finding | undefined {
-  const healedMs = faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), 0);
+  const healedMs = lastHealMs(faults);
   const ops = finalTimeouts(history).filter((i) => history.timeNsAt(i) / 1e6 >= healedMs);
   if (ops.length < DOUBT.count) return undefined;
   const [fromS, untilS] = [history.timeNsAt(ops[0]!) / 1e9, history.timeNsAt(ops.at(-1)!) / 1e9];

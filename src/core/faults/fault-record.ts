@@ -18,3 +18,8 @@ export interface FaultRecord {
   /** The fields of `evidence` that an earlier fault has too, because one heal ended both. */
   readonly repeatedEvidence?: readonly string[];
 }
+
+/** When the last fault ended. Infinity if one was never healed, and -Infinity without faults. */
+export function lastHealMs(faults: readonly Pick<FaultRecord, 'untilMs'>[]): number {
+  return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -Infinity);
+}
