@@ -97,14 +97,15 @@ class Search {
   }
 
   run(): SearchResult {
-    const { stepsMax, memoMax = MEMO_MAX } = this.#options;
-    const { quotient } = this.#problem;
+    const { stepsMax, workLimit = Infinity, memoMax = MEMO_MAX } = this.#options;
+    const { quotient, semantics } = this.#problem;
     for (;;) {
       const done = this.#advance();
       this.#note();
       if (done) return this.#result('legal');
       if (this.#options.trace && this.at === this.#problem.events.length - 1) return this.#result('illegal');
       if (this.#steps + this.#memo.scanned > stepsMax) return this.#result('unknown', 'steps');
+      if (semantics.work > workLimit) return this.#result('unknown', 'steps');
       if (this.#memo.size > memoMax) return this.#result('unknown', 'memory');
       this.state = quotient.canon(this.state, this.at);
       if (!this.#isDeadEnd() && !this.#memo.covers(this)) this.#open();

@@ -141,9 +141,11 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
   const failing = parts.filter(({ outcome }) => outcome === 'illegal');
   failing.sort((a, b) => a.last!.ret - b.last!.ret);
   let stepsLeft = context.stepsMax;
-  const anomalies = failing.slice(0, EXPLAINED_MAX).map(({ part, procedure, culprits, last }): Anomaly => {
+  const anomalies = failing.slice(0, EXPLAINED_MAX).map(({ part, procedure, culprits, last }, i): Anomaly => {
     const { semantics } = part;
-    const options = { semantics, calls: culprits, last: last!, stepsMax: stepsLeft };
+    // Later parts get less, but a hard part must leave some for them.
+    const workMax = context.stepsMax / (i + 1);
+    const options = { semantics, calls: culprits, last: last!, stepsMax: stepsLeft, workMax };
     const witness = witnessOf({ ...options, fast: procedure !== SEARCH });
     stepsLeft -= witness.steps;
     const anomaly = explain({ history, model, part, witness });

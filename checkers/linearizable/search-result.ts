@@ -20,6 +20,8 @@ export interface SearchResult {
 
 export interface SearchOptions {
   readonly stepsMax: number;
+  /** The search also runs out of steps when `Semantics.work` passes this value. */
+  readonly workLimit?: number;
   /** The initial state; defaults to the model's. */
   readonly init?: number;
   /** Memo capacity in 4-byte integers; defaults to 256 MB. */

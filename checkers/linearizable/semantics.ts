@@ -11,6 +11,8 @@ export const ILLEGAL = -1;
 const ANY = -1;
 const ASK_MODEL = -2;
 const UNKNOWN = -1;
+/** The work of a call of the model on an empty state. */
+const CALL_WORK = 32;
 
 const OUTCOMES = { ok: 0, fail: 1, info: 2 } as const;
 
@@ -18,6 +20,8 @@ export class Semantics {
   readonly model: Model;
   /** The initial state. */
   readonly init: number;
+  /** The cost of the calls of the model so far. A call costs more the larger its state is. */
+  work = 0;
   /** Interned values, including states. */
   readonly #values = new ValueCodes();
   readonly #fCodes = new Map<string, number>();
@@ -90,6 +94,7 @@ export class Semantics {
     }
     let next = steps.get(state);
     if (next === undefined) {
+      this.work += CALL_WORK + this.#values.sizeOf(state);
       const value = this.stepValue(state, cls);
       next = value === undefined ? ILLEGAL : this.codeOf(value);
       steps.set(state, next);

@@ -69,6 +69,12 @@ export class ValueCodes {
   #pairs: PairCodes | undefined;
   readonly #pairCodes: number[] = [];
   readonly #texts = new Map<string, number>();
+  readonly #textLengths = new Map<number, number>();
+
+  /** The length of a value's text; 0 for a value that is interned without serializing it. */
+  sizeOf(code: number): number {
+    return this.#textLengths.get(code) ?? 0;
+  }
 
   /** Undefined equals null, as in JSON. */
   code(value: unknown): number {
@@ -98,6 +104,7 @@ export class ValueCodes {
     const known = this.#texts.get(text);
     if (known !== undefined) return known;
     this.#texts.set(text, this.values.length);
+    this.#textLengths.set(this.values.length, text.length);
     return this.values.push(value) - 1;
   }
 }

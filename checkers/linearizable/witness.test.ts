@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cases, scaled } from '../../test/tiers.ts';
 import { MODELS } from '../lib/models/by-name.ts';
+import { kv } from '../lib/models/kv.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf, lines } from '../testing/history.ts';
 import { randomHistory } from '../testing/random-history.ts';
@@ -49,6 +50,27 @@ describe('the witness', () => {
     const result = linearizable({ model: 'register' }).check(history, contextOf());
     expect(result.valid).toBe(false);
     expect(result.anomalies[0]!.ops).toHaveLength(3);
+  });
+
+  it('is minimized with a bounded number of calls of the model, and is still a contradiction', () => {
+    const puts = Array.from({ length: 60 }, (_, i) => [`k${i % 6}`, `v${i}`]);
+    const stale = Object.fromEntries(puts.slice(0, -1));
+    const history = historyOf([
+      ...puts.map((value, i) => ({ process: 1, f: 'put', value, fromMs: 10 * i, toMs: 10 * i + 4 })),
+      { process: 2, f: 'range', value: [null, null], output: stale, fromMs: 700, toMs: 710 },
+    ]);
+    let calls = 0;
+    const step = (state, op) => {
+      calls++;
+      return kv.step(state, op);
+    };
+    const model = { ...kv, part: () => ({ ...kv, step }) };
+    const result = linearizable({ model }).check(history, contextOf({ stepsMax: 100_000 }));
+    expect(calls).toBeLessThan(4000);
+    expect(result.valid).toBe(false);
+    // The last put and the range read are what contradict each other.
+    expect(result.anomalies[0]!.ops).toEqual(expect.arrayContaining([118, 120]));
+    expect(result.anomalies[0]!.detail).toMatchObject({ minimal: false, last: 120 });
   });
 });
 

@@ -41,6 +41,8 @@ export interface WitnessOptions {
   /** The call whose return cannot be linearized. */
   readonly last: Call;
   readonly stepsMax: number;
+  /** The `Semantics.work` that minimization may add; defaults to `stepsMax`. */
+  readonly workMax?: number;
   /** Window sizes to try; the default depends on the number of calls. */
   readonly windowSizes?: readonly number[];
   /** Whether a fast procedure found the calls, in which case it also checks their subsets. */
@@ -63,7 +65,8 @@ export function witnessOf(options: WitnessOptions): Witness {
   const { semantics } = options;
   const { window, last, steps } = windowOf(options);
   const stepsMax = options.stepsMax - steps;
-  const shrinking = new Shrinking(semantics, window, { stepsMax, fast: options.fast ?? false });
+  const workLimit = semantics.work + (options.workMax ?? options.stepsMax);
+  const shrinking = new Shrinking(semantics, window, { stepsMax, workLimit, fast: options.fast ?? false });
   const removable = (pure: boolean) => (call: Call) =>
     isMandatory(call) && call.call !== last.call && semantics.isPure(call.cls) === pure;
   if (!shrinking.takeCulprits()) {
@@ -115,18 +118,21 @@ class Shrinking {
   steps = 0;
   readonly #semantics: Semantics;
   readonly #stepsMax: number;
+  readonly #workLimit: number;
+  #isSpent = false;
   readonly #states: readonly number[];
   readonly #fast: boolean;
 
   constructor(
     semantics: Semantics,
     { calls, states, since }: Window,
-    { stepsMax, fast }: { readonly stepsMax: number; readonly fast: boolean },
+    { stepsMax, workLimit, fast }: Record<'stepsMax' | 'workLimit', number> & { readonly fast: boolean },
   ) {
     this.#semantics = semantics;
     this.calls = calls;
     this.#states = states;
     this.#stepsMax = stepsMax;
+    this.#workLimit = workLimit;
     // Fast procedures support only the initial state.
     this.#fast = fast && since === undefined;
   }
@@ -154,6 +160,7 @@ class Shrinking {
   /** Bisect: most calls are irrelevant and can be removed in large blocks. True if all of the block was. */
   #try(block: readonly Call[], weaken: (call: Call) => Call | undefined): boolean {
     if (block.length === 0) return true;
+    if (this.#isSpent) return false;
     const weaker: Call[] = [];
     let next = 0;
     for (const call of this.calls) {
@@ -180,7 +187,9 @@ class Shrinking {
   /** Laying out the problem also costs one step per call. */
   #isIllegal(calls: readonly Call[]): boolean {
     const stepsMax = this.#stepsMax - this.steps - calls.length;
-    if (stepsMax < 0) {
+    const workLimit = this.#workLimit;
+    if (stepsMax < 0 || this.#semantics.work > workLimit) {
+      this.#isSpent = true;
       this.minimal = false;
       return false;
     }
@@ -188,7 +197,7 @@ class Shrinking {
     const verdict = this.#fast ? checkFast(this.#semantics, calls) : undefined;
     if (verdict !== undefined) return !verdict.legal;
     const problem = problemOf(this.#semantics, calls);
-    const { outcome, steps } = searchFromAny(problem, this.#states, { stepsMax });
+    const { outcome, steps } = searchFromAny(problem, this.#states, { stepsMax, workLimit });
     this.steps += steps;
     if (outcome === 'unknown') this.minimal = false;
     return outcome === 'illegal';
