@@ -25,6 +25,7 @@ import { sizeOf, sizeText } from '../text/shrink.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 import type { Shrinking } from '../views/shrinking.ts';
 import type { Context } from './context.ts';
+import { failedStart } from './failed-start.ts';
 import { fingerprintField } from './fingerprint.ts';
 import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
@@ -170,10 +171,13 @@ export function reproductionOf(stored: StoredRun, anomaly?: string): Reproductio
 }
 
 /** The run's anomaly of this type, or its most severe. Throws `BadInputError` if it has none. */
-export function failureOf({ result, dir }: StoredRun, type?: string): Failure {
+export function failureOf(stored: StoredRun, type?: string): Failure {
+  const { result, dir } = stored;
   const reject = (why: string) => new BadInputError('nothing-to-shrink', `${displayPath(dir)} ${why}`);
+  const all = failuresIn(result?.results ?? []);
+  const unstarted = all.length === 0 ? failedStart(stored) : undefined;
+  if (unstarted !== undefined) throw new BadInputError('nothing-to-shrink', unstarted);
   if (result === null) throw reject('did not finish, so it has no verdict; check it with "faultline check"');
-  const all = failuresIn(result.results);
   if (all.length === 0) throw reject('is not invalid: there is no failure to investigate');
   const chosen = type === undefined ? all[0] : all.find((each) => each.type === type);
   if (chosen !== undefined) return chosen;

@@ -4,6 +4,7 @@ import { Catalog } from '../../catalog.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
+import { failedStart } from '../../engine/failed-start.ts';
 import { currentResult, partialResult, recheck } from '../../engine/recheck.ts';
 import { writeCharts, writeReport } from '../../engine/report.ts';
 import { incompleteness } from '../../engine/stored-evidence.ts';
@@ -18,7 +19,8 @@ export const report: Command = async (options, { terminal }) => {
   const stored = storedRun(options, 'report');
   const catalog = new Catalog();
   const missing = incompleteness(stored);
-  if (missing !== undefined) terminal.note(missing);
+  const caveat = failedStart(stored) ?? missing;
+  if (caveat !== undefined) terminal.note(caveat);
   const checked = () => recheck(withModules(stored, options, terminal, ['workload', 'nemeses']), catalog);
   const result =
     stored.result === null || missing !== undefined
