@@ -36,3 +36,13 @@ it("masks the credentials of Compose services, but not a password that is a word
   const mask = new EnvironmentMask({}, {}, variables);
   expect(mask.text('x9-Tq2mm k4J8s postgres /run/secrets/db')).toBe('*** *** postgres /run/secrets/db');
 });
+
+it('masks single words and what an ellipsis leaves of a secret in excerpts, but no names', () => {
+  const mask = new EnvironmentMask({}, {}, [['DB_PASSWORD', 'x9-Tq2mm-k4J8s']]);
+  const texts = ['x9-Tq2mm-k4J8s', 'SET a x9-Tq2m… (2 kB)', '…mm-k4J8s b', 'x9-T…k4J8s', 'x…y'];
+  expect(mask.excerpts({ texts, node: texts[0], atMs: 1 }, ['node'])).toEqual({
+    texts: ['***', 'SET a ***… (2 kB)', '…*** b', '***…***', 'x…y'],
+    node: texts[0],
+    atMs: 1,
+  });
+});

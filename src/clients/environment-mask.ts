@@ -49,6 +49,17 @@ function partsOfSecret([key, value]: readonly [string, string]): string[] {
   ];
 }
 
+/** Masks the start of the secret before an ellipsis, and its end after one. */
+function withoutCutParts(text: string, secret: string): string {
+  if (!text.includes('…')) return text;
+  let masked = text;
+  for (let length = Math.min(secret.length - 1, text.length); length >= LENGTH_MIN; length--)
+    masked = masked
+      .replaceAll(`${secret.slice(0, length)}…`, `${MASK}…`)
+      .replaceAll(`…${secret.slice(-length)}`, `…${MASK}`);
+  return masked;
+}
+
 export class EnvironmentMask {
   /** Longest first, so that no part of a secret is left over. */
   readonly #forms: readonly string[];
@@ -100,6 +111,23 @@ export class EnvironmentMask {
     if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
     return Object.fromEntries(
       Object.entries(data).map(([name, each]) => [name, this.messages(each, name === 'output')]),
+    ) as T;
+  }
+
+  /**
+   * Masks every string in plain data, except in the fields with these `names`. The strings may have been cut
+   * at an ellipsis, which can leave a part of a secret.
+   */
+  excerpts<T>(data: T, names: readonly string[] = []): T {
+    if (this.#forms.length === 0) return data;
+    if (typeof data === 'string') return this.#forms.reduce(withoutCutParts, this.text(data)) as T;
+    if (Array.isArray(data)) return data.map((each) => this.excerpts(each, names)) as T;
+    if (!isObject(data) || Object.getPrototypeOf(data) !== Object.prototype) return data;
+    return Object.fromEntries(
+      Object.entries(data).map(([name, each]) => [
+        name,
+        names.includes(name) ? each : this.excerpts(each, names),
+      ]),
     ) as T;
   }
 

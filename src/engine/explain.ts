@@ -143,12 +143,13 @@ class Investigation {
     tracker.phase('trying counterfactuals');
     const signal = budget.signal();
     pool.continueUntil(signal);
+    const messages = isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages;
     return explanationOf({
       reproduction: smallest,
       pairs,
       trials: pool,
       replay,
-      messages: isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages,
+      messages: messages.map((each) => ({ ...each, message: replay.mask.excerpts(each.message) })),
       record: (reproduction) => observe(reproduction, this.#context.catalog, { signal }),
     });
   }

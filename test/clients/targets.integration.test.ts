@@ -1,5 +1,10 @@
 /** Targets with descriptions, from the command line, in the simulator. */
 import { describe, expect, it, vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { observe } from '../../src/engine/explain/observed-replay.ts';
+import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
+import { NOT_MEASURED } from '../../src/rca/explain.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { nightly, sample } from '../tiers.ts';
 import { describedUser, SHORT, storedText } from './described-user.ts';
 
@@ -51,6 +56,22 @@ describe('a target in YAML', () => {
     expect((await user.run(`test target.yaml --set bug=race ${SHORT}`)).exitCode).toBe(1);
     return user;
   };
+
+  it('keeps credentials out of the traffic that explain shows', async () => {
+    const user = describedUser(['POST /counters/{key}', 'POST /counters/{key}?as={env.SHOP_PASSWORD}']);
+    vi.stubEnv('SHOP_PASSWORD', 'Zq7-hunter2');
+    const catalog = new Catalog();
+    const scenario = await resolveScenario(
+      { target: `${user.dir}/target.yaml`, on: 'sim', seed: 1 },
+      catalog,
+    );
+    const plan = { version: 1, ops: [{ thread: 0, timeNs: 0.5e9, f: 'add', key: 0, value: 7 }] };
+    const smallest = { scenario, plan, failure: { checker: 'counter', type: 'read-too-low' } };
+    const replay = await observe(smallest, catalog, { hasActions: true });
+    const cause = await causeOfReplay({ smallest, pairs: [] }, replay, NOT_MEASURED, catalog);
+    expect(JSON.stringify(cause.steps)).toContain('POST /counters/0?as=***');
+    expect(JSON.stringify(cause)).not.toContain('Zq7-');
+  });
 
   it('replays', async () => {
     const { stdout } = await (await failingUser()).run('replay latest');

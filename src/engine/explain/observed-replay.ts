@@ -1,6 +1,7 @@
 /** Replays a simulated run with everything recorded, and makes its timelines. */
 import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../../catalog.ts';
+import type { EnvironmentMask } from '../../clients/environment-mask.ts';
 import type { LogLine } from '../../core/cluster.ts';
 import { NONE } from '../../core/history/history.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
@@ -17,6 +18,8 @@ import { nodesOfScenario } from '../../rca/fewer-nodes.ts';
 import type { RecordedReplay } from '../../rca/recorded-replay.ts';
 import { diagramOfSteps } from '../../rca/steps/diagram.ts';
 import { stepsOf } from '../../rca/steps/steps.ts';
+import { assemble } from '../../run/assemble.ts';
+import { maskOf } from '../../run/mask.ts';
 import { anomaliesLike } from '../../run/trial.ts';
 import { type RunOutcome, run } from '../../run.ts';
 import { passingRunDiagramOf } from '../../text/explain/nearest-passing-run.ts';
@@ -30,6 +33,8 @@ export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'result
   readonly actions: readonly ProgramAction[];
   /** The anomaly that matches the reproduction's failure; undefined if the run passes. */
   readonly anomaly: Anomaly | undefined;
+  /** The actions and messages are analyzed as they were, so whatever quotes them must be masked. */
+  readonly mask: EnvironmentMask;
 }
 
 /** Replays a run, and records its messages, logs and node events. */
@@ -73,7 +78,9 @@ export async function observe(
     ({ checker }) => checker !== STATE_INVARIANTS || checker === failure.checker,
   );
   const valid = mergeVerdicts(relevant.map((each) => each.valid));
+  const { target, workload } = await assemble(scenario, catalog);
   return {
+    mask: maskOf(target.plugin, workload.name),
     messages,
     lines,
     events,

@@ -8,6 +8,20 @@ import type { Explained } from '../../views/explained.ts';
 import type { Shrinking } from '../../views/shrinking.ts';
 import { type ObservedReplay, timelinesOf } from './observed-replay.ts';
 
+/** Reports look things up by these, and a password may be a word such as `postgres`. */
+const NAME_FIELDS = [
+  'kind',
+  'detail',
+  'emphasis',
+  'mishap',
+  'lanes',
+  'node',
+  'hit',
+  'down',
+  'address',
+  'file',
+];
+
 export async function causeOfReplay(
   shrunk: Pick<Shrinking, 'smallest' | 'pairs' | 'isMinimal'>,
   replay: ObservedReplay,
@@ -24,10 +38,11 @@ export async function causeOfReplay(
     ...(timelines.steps && { steps: timelines.steps }),
     ...(explanation !== NOT_MEASURED && { explanation }),
   };
-  return {
+  const cause = {
     conclusion: anomaly === undefined ? [] : conclusionOf({ ...facts, ...evidence, anomaly, isShrunk: true }),
     firstViolation: firstViolationOf(results),
     ...(anomaly && { anomaly: anomaly.message }),
     ...timelines,
   };
+  return replay.mask.excerpts(cause, NAME_FIELDS);
 }

@@ -17,6 +17,7 @@ import { type Evidence, withKeyStepsMarked, withKeyStepsShown } from './key-step
 import { messageSteps } from './message-steps.ts';
 import { type Message, messagesOf } from './messages.ts';
 import { nativeNodesOf, withBurstsFolded, withoutNativeReads } from './native.ts';
+import { limited } from './payload.ts';
 import { withRepeatsFolded } from './repeats.ts';
 import { hitSteps, withArmingsAsRoutine } from './step-fault-steps.ts';
 import { notableHits, tracedHits } from './step-hits.ts';
@@ -41,7 +42,6 @@ export interface StepsInput {
 const STEPS_MAX = 2000;
 /** Of more messages than this, only the last ones and those of the witness become steps. */
 const MESSAGES_MAX = 10_000;
-const LOG_LENGTH_MAX = 1000;
 /** A node may replicate a write only after it has responded. */
 const AFTERMATH_MS = 20;
 const STARTUP_MS = 20;
@@ -166,7 +166,7 @@ function processSteps(action: ProgramAction, order: number): Draft[] {
           ...step,
           kind: 'log',
           title: 'log',
-          body: eventText(text).slice(0, LOG_LENGTH_MAX),
+          body: limited(eventText(text)),
         }));
     case 'interrupted':
       return [
