@@ -199,18 +199,21 @@ export function volatileStore(suspect: Suspect): Sentences {
     const lost = own.find((each) => each.lost !== undefined && each.lost.order < observer.responded);
     if (own.some(({ synced }) => (synced?.order ?? NEVER) < crash.at) || (own.length > 0 && !lost))
       return null;
-    const state = lost
-      ? `syncing ${lost.path
-          .replace(/.*pg_wal\/.*/, 'its WAL')
-          .split('/')
-          .at(-1)}`
-      : 'writing it to disk';
+    const state = lost ? `syncing ${fileName(lost.path)}` : 'writing it to disk';
     return [
       `${peer} confirmed ${write.transaction ? 'the commit of ' : ''}` +
         `${cited(run, write)} before ${state}${asynchronousCommit(run, write)}.`,
       `${request.node} acknowledged ${nameOf(request)}, and ${crashText(run, crash)}, before the data was durable.`,
     ];
   });
+}
+
+/** A number says nothing without the directories up to the first named one, as in `base/5/16384`. */
+function fileName(path: string): string {
+  if (path.includes('pg_wal/')) return 'its WAL';
+  const parts = path.split('/');
+  const named = parts.findLastIndex((part) => !/^\d/.test(part));
+  return parts.slice(Math.max(named, 0)).join('/');
 }
 
 function asynchronousCommit(run: Recording, write: Call): string {

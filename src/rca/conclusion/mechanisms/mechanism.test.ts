@@ -105,6 +105,20 @@ describe('durability', () => {
     expect(lost(script((task) => task.call('db', set(42), 'UPDATE 1')))).toMatch(NO_CLAIM);
   });
 
+  it.each([
+    ['pgdata/base/5/16384', 'base/5/16384'],
+    ['pgdata/pg_xact/0000', 'pg_xact/0000'],
+    ['data/appendonly.aof', 'appendonly.aof'],
+  ])('calls the unsynced file %s %s', (path, name) => {
+    const script = (run) => {
+      run.add('db', { kind: 'native' });
+      run.request('add', 7).call('db', INCREMENT, 'UPDATE 1', 3).end();
+      run.task('db').write(path, '7');
+      run.cutPower('db', LOSS);
+    };
+    expect(explained('read-too-low', script)).toContain(`before syncing ${name}.\n`);
+  });
+
   it("names a database's unsynced log, but not a synced one", () => {
     const script = (isSynced) => (run) => {
       run.add('db', { kind: 'native' });
