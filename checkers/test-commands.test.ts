@@ -117,6 +117,11 @@ it('says what the probes of a project without commands cover', () => {
     expect.stringMatching(/^only liveness.*; api:4000 got only a TCP probe.*`app_protocol: http`/),
   ]);
   expect(check([setup, tcpOnly, ...ops.slice(1)]).warnings[0]).not.toContain('TCP');
+  const local = { ...ops[1], output: { service: 'api', found: 'running', loopbackPorts: [8080] } };
+  for (const found of ['healthy', 'running'])
+    expect(check([setup, local, probe('db', found)]).warnings.at(-1)).toMatch(
+      /can reach api:8080.*0\.0\.0\.0$/,
+    );
   const bare = [setup, probe('api', 'running'), probe('db', 'finished')];
   const assertion = (hit: boolean) =>
     JSON.stringify({

@@ -60,7 +60,8 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
       lateSetup(logs, effective[0]?.atMs, 'first fault'),
       livenessWarning(history),
     );
-    return { ...result, stats: { ...result.stats, probeCounts: countProbes(history) } };
+    const stats = { ...result.stats, probeCounts: countProbes(history) };
+    return withUnreachablePorts({ ...result, stats }, history);
   }
   if (executions.length === 0) return unknownResult(NAME, 'no test command ran');
   // A first_ command that succeeds may itself be what completes the setup.
@@ -189,14 +190,29 @@ function checkProbes(
   };
 }
 
-function livenessWarning(history: History): string {
+/** The ports in this field of each service's latest successful probe, as `service:port`. */
+function probedPorts(history: History, field: 'tcpOnlyPorts' | 'loopbackPorts'): string[] {
   const latest = new Map<unknown, unknown[]>();
   for (const { type, f, value } of history) {
     if (type !== 'ok' || f !== 'probe') continue;
-    const { service, tcpOnlyPorts } = (value ?? {}) as Record<string, unknown>;
-    latest.set(service, Array.isArray(tcpOnlyPorts) ? tcpOnlyPorts : []);
+    const { service, [field]: ports } = (value ?? {}) as Record<string, unknown>;
+    latest.set(service, Array.isArray(ports) ? ports : []);
   }
-  const ports = [...latest].flatMap(([service, own]) => own.map((port) => `${service}:${port}`)).sort();
+  return [...latest].flatMap(([service, own]) => own.map((port) => `${service}:${port}`)).sort();
+}
+
+/** The verdict stays, because such a port may be a debugger's. */
+function withUnreachablePorts(result: CheckResult, history: History): CheckResult {
+  const ports = probedPorts(history, 'loopbackPorts');
+  if (ports.length === 0) return result;
+  const warning =
+    `nothing outside its container can reach ${inWords(ports)}, because the service listens only on ` +
+    'a loopback address; make it listen on 0.0.0.0';
+  return { ...result, warnings: [...(result.warnings ?? []), warning] };
+}
+
+function livenessWarning(history: History): string {
+  const ports = probedPorts(history, 'tcpOnlyPorts');
   if (ports.length === 0) return NO_DATA_CHECKED;
   return (
     `${NO_DATA_CHECKED}; ${inWords(ports)} got only a TCP probe, which passes even if every request fails; ` +

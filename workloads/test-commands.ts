@@ -188,7 +188,7 @@ const workload: Workload = {
     {
       f: 'probe',
       takes: '{ service }',
-      gives: '{ service, found, tcpOnlyPorts? }',
+      gives: '{ service, found, tcpOnlyPorts?, loopbackPorts? }',
       doc: 'Replaces `run` if `setup` finds no command. `ok`: the service passes its health check or port probe.',
     },
     {

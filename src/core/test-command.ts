@@ -56,6 +56,8 @@ export interface ServiceProbe {
   readonly found?: 'healthy' | 'listening' | 'running' | 'finished';
   /** In the result: the open ports whose responses are not checked. */
   readonly tcpOnlyPorts?: readonly number[];
+  /** The published ports that are open only on a loopback address. */
+  readonly loopbackPorts?: readonly number[];
 }
 
 /** Undefined for a file that is not a test command, such as `helper_lib.sh`. */

@@ -8,12 +8,13 @@ const RESPONSE_MS_MAX = 5000;
 
 /** Reads the socket table instead of connecting, because some servers fail on an empty connection. */
 export async function portStates(queries: readonly PortQuery[]): Promise<PortState[]> {
-  const { listeningPorts } = await readSockets();
+  const { listeningPorts, loopbackPorts } = await readSockets();
   return Promise.all(
     queries.map(async ({ port, isHttp }) => {
       const isListening = listeningPorts.has(port);
       return {
         isListening,
+        isLoopbackOnly: loopbackPorts.has(port),
         status: isListening && isHttp ? await httpStatus({ host: '127.0.0.1', port }) : null,
       };
     }),

@@ -64,3 +64,12 @@ it('lists the open ports that get only a TCP probe', async () => {
   await ports.probe();
   expect(ports.tcpOnly).toEqual([4000]);
 });
+
+it('names a port as long as it is open only on loopback', async () => {
+  let isLoopbackOnly = true;
+  const observe = async () => [{ isListening: !isLoopbackOnly, isLoopbackOnly, status: null }];
+  const ports = new PublishedPorts([{ target: 4000 }], observe);
+  expect([await ports.probe(), ports.loopbackOnly]).toEqual([undefined, [4000]]);
+  isLoopbackOnly = false;
+  expect([await ports.probe(), ports.loopbackOnly]).toEqual([undefined, []]);
+});

@@ -19,6 +19,7 @@ interface WatchedPort {
   readonly port: number;
   requestsLeft: number;
   hasListened: boolean;
+  isLoopbackOnly?: boolean;
   /** The latest status that was not a server error. */
   goodStatus?: number;
 }
@@ -51,6 +52,11 @@ export class PublishedPorts {
     return [...new Set(ports.map(({ port }) => port))];
   }
 
+  /** The ports that the latest probe found open only on a loopback address. */
+  get loopbackOnly(): number[] {
+    return [...new Set(this.#ports.filter((each) => each.isLoopbackOnly).map(({ port }) => port))];
+  }
+
   /** No port listens yet, or one has responded only with server errors. */
   get mayBeStarting(): boolean {
     const isFailing = this.#ports.some(
@@ -69,7 +75,8 @@ export class PublishedPorts {
   }
 }
 
-function record(watched: WatchedPort, { isListening, status }: PortState): void {
+function record(watched: WatchedPort, { isListening, isLoopbackOnly = false, status }: PortState): void {
+  watched.isLoopbackOnly = isLoopbackOnly;
   if (!isListening) return;
   watched.hasListened = true;
   watched.requestsLeft = status === null ? watched.requestsLeft - 1 : Infinity;

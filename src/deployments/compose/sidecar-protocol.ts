@@ -14,6 +14,8 @@ export interface PortQuery {
 
 export interface PortState {
   readonly isListening: boolean;
+  /** The port is open only on a loopback address, where no other container can reach it. */
+  readonly isLoopbackOnly?: boolean;
   /** The status of the HTTP response; null if there was none. */
   readonly status: number | null;
 }

@@ -61,6 +61,12 @@ async function probeOf(node: ProbedService): Promise<Completion> {
         ? 'listening'
         : 'running';
   const tcpOnlyPorts = node.ports?.tcpOnly ?? [];
-  const value: ServiceProbe = { service: node.id, found, ...(tcpOnlyPorts.length > 0 && { tcpOnlyPorts }) };
+  const loopbackPorts = node.ports?.loopbackOnly ?? [];
+  const value: ServiceProbe = {
+    service: node.id,
+    found,
+    ...(tcpOnlyPorts.length > 0 && { tcpOnlyPorts }),
+    ...(loopbackPorts.length > 0 && { loopbackPorts }),
+  };
   return { type: 'ok', value };
 }

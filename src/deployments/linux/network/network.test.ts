@@ -71,3 +71,17 @@ it('a leftover chain is looked for in its own table', () => {
   const chains = ['FAULTLINE-7', 'FAULTLINE-7-power-out', 'FAULTLINE-7-shape-in', 'FAULTLINE-7-dns-out'];
   expect(chains.map(tableOf)).toEqual(['filter', 'filter', 'mangle', 'raw']);
 });
+
+it.runIf(endianness() === 'LE')('a port is on loopback only if all of its listeners are', () => {
+  const [any, ipv6] = ['0'.repeat(32), `${'0'.repeat(24)}01000000`];
+  const bound = [
+    '0100007F:0001',
+    `${ipv6}:0002`,
+    '0100007F:0003',
+    '0100000A:0003',
+    '00000000:0004',
+    `${any}:0005`,
+  ];
+  const table = bound.map((local, i) => `   ${i}: ${local} 00000000:0000 0A 00000000:00000000`).join('\n');
+  expect([...parseSockets(table).loopbackPorts]).toEqual([1, 2]);
+});

@@ -11,6 +11,8 @@ export interface TcpSocket extends Connection {
 
 export interface SocketTable {
   readonly listeningPorts: ReadonlySet<number>;
+  /** Those of them that are bound only to loopback addresses. */
+  readonly loopbackPorts: ReadonlySet<number>;
   readonly sockets: readonly TcpSocket[];
 }
 
@@ -23,6 +25,8 @@ const STATES: Readonly<Record<string, TcpSocket['state']>> = {
   '0B': 'closing',
 };
 const IPV4_MAPPED = Buffer.from('00000000000000000000ffff', 'hex');
+/** `::1` in either byte order. */
+const IPV6_LOOPBACK = /^0{24}(01000000|00000001)$/;
 
 export async function readSockets(): Promise<SocketTable> {
   // A kernel without IPv6 lacks the second file.
@@ -36,8 +40,13 @@ export function parseSockets(text: string): SocketTable {
     local: endpointOf(row[1]!, row[2]!),
     remote: endpointOf(row[3]!, row[4]!),
     state: row[5]!,
+    isIpv6Loopback: IPV6_LOOPBACK.test(row[1]!),
   }));
-  const listeningPorts = new Set(rows.filter(({ state }) => state === LISTEN).map(({ local }) => local.port));
+  const listeners = rows.filter(({ state }) => state === LISTEN);
+  const listeningPorts = new Set(listeners.map(({ local }) => local.port));
+  const loopbackPorts = new Set(listeningPorts);
+  for (const { local, isIpv6Loopback } of listeners)
+    if (!isIpv6Loopback && !local.address.startsWith('127.')) loopbackPorts.delete(local.port);
   const sockets = rows
     .filter(({ state, local }) => state !== LISTEN && local.address !== '')
     .map(({ local, remote, state }) => ({
@@ -46,7 +55,7 @@ export function parseSockets(text: string): SocketTable {
       state: STATES[state] ?? 'other',
       isAccepted: listeningPorts.has(local.port),
     }));
-  return { listeningPorts, sockets };
+  return { listeningPorts, loopbackPorts, sockets };
 }
 
 /** The address is empty if it is not IPv4. It consists of 32-bit words in the machine's byte order. */

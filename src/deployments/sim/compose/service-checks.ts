@@ -117,7 +117,9 @@ export class ServiceChecks implements ProbedService {
   async #stateOf({ port, isHttp }: PortQuery): Promise<PortState> {
     const { control, clock } = this.#parts;
     const isListening = this.#isListening(port);
-    if (!isListening || !isHttp) return { isListening, status: null };
+    const isLoopbackOnly =
+      !isListening && control.kernel.network.isListeningLocally(this.#service.container.machine, port);
+    if (!isListening || !isHttp) return { isListening, isLoopbackOnly, status: null };
     const address = { host: addressOf(this.#service.container.machine), port };
     return {
       isListening,

@@ -179,4 +179,10 @@ export class Network {
     const { listeners, address } = this.stackOf(machine);
     return listeners.find({ address, port }) !== undefined;
   }
+
+  /** Whether the machine itself can connect to this TCP port as `localhost`. */
+  isListeningLocally(machine: Machine, port: number): boolean {
+    const { listeners } = this.stackOf(machine);
+    return ['127.0.0.1', '::1'].some((address) => listeners.find({ address, port }) !== undefined);
+  }
 }
