@@ -116,6 +116,8 @@ export interface Progress {
   awaitedNodes?(): readonly string[];
   /** The nemeses that have got make-up faults after the time limit so far. */
   readonly extendedFor?: ReadonlySet<string>;
+  /** The client operation that the history ends with, if that is still in flight. */
+  pending?(): { readonly f: string; readonly timeNs: number } | undefined;
   counts(): Counts;
   activeFaults(): readonly FaultRecord[];
 }
@@ -423,6 +425,11 @@ async function drive({
     isStarting: () => cluster.isStarting?.() ?? false,
     awaitedNodes: () => cluster.awaitedNodes?.() ?? [],
     extendedFor,
+    pending() {
+      const last = history.length - 1;
+      const isPending = last >= 0 && history.isClient(last) && history.typeAt(last) === 'invoke';
+      return isPending ? { f: history.fAt(last), timeNs: history.timeNsAt(last) } : undefined;
+    },
     counts: () => counts,
     activeFaults: () => faultsOf(history, parts.nemeses).filter((fault) => fault.untilMs === null),
   });

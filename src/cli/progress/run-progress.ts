@@ -10,6 +10,8 @@ import { ProgressLine } from './progress-line.ts';
 
 /** The rate is measured over this much run time, so that a fault shows in it. */
 const RATE_WINDOW_MS = 1000;
+/** An operation that takes this long after the load, such as the final read of a pipeline, is named. */
+const LONG_WAIT_MS = 1000;
 
 interface Sample {
   readonly runMs: number;
@@ -110,6 +112,9 @@ export class RunProgress implements RunTracker {
 function finalActivity(progress: Progress): string {
   const [awaited, extendedFor] = [progress.awaitedNodes?.() ?? [], [...(progress.extendedFor ?? [])]];
   if (awaited.length > 0) return `waiting for ${awaited.join(', ')} to recover`;
+  const pending = progress.pending?.();
+  const waitedMs = pending === undefined ? 0 : (progress.nowNs() - pending.timeNs) / 1e6;
+  if (waitedMs >= LONG_WAIT_MS) return `waiting for the operation "${pending!.f}" … ${duration(waitedMs)}`;
   return extendedFor.length === 0 ? 'finishing' : `extended to test ${extendedFor.join(', ')}`;
 }
 

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { RunProgress } from './run-progress.ts';
+
+it.each([
+  [29.5, /finishing/],
+  [18, /waiting for the operation "effects" … 12(\.0)? s/],
+])('after the load, with an operation in flight since %s s, the line matches %s', (sinceS, pattern) => {
+  const lines: string[] = [];
+  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const scenario = { on: 'compose', nodes: 1, nemeses: [], timeLimitS: 5, recoveryS: 5 };
+  const progress = new RunProgress(scenario, terminal, new AbortController().signal);
+  const times = [0];
+  progress.begin({
+    nowNs: () => times.pop() ?? 30e9,
+    pending: () => ({ f: 'effects', timeNs: sinceS * 1e9 }),
+    counts: () => ({ ok: 1, fail: 0, info: 0 }),
+    activeFaults: () => [],
+  });
+  progress.end();
+  expect(lines[1]).toMatch(pattern);
+});
