@@ -1,6 +1,9 @@
 /** The check of a description blames the mapping for its mistakes, and leaves bugs to the real run. */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { sample } from '../tiers.ts';
 import { describedUser, SHORT, storedText, TARGET } from './described-user.ts';
 
@@ -142,6 +145,7 @@ it('stores no credential that a node logs before it exits', async () => {
   const { stdout, stderr } = await user.run(`test target.yaml ${SHORT}`);
   expect(stdout).toContain('bad directive ***');
   expect(stdout + stderr + storedText(user)).not.toContain('Zq7s3cr3t');
+  expect((await user.run('explain latest')).stderr).toMatch(/did not start: .*Its logs are in runs\S+logs/s);
 });
 
 describe('the check', () => {
@@ -159,6 +163,27 @@ describe('the check', () => {
     const checked = await describedUser().runJson(command);
     const unchecked = await describedUser(['  bank:\n', '  bank:\n    check: false\n']).runJson(command);
     expect([checked.valid, checked.traceHash]).toEqual([true, unchecked.traceHash]);
+  });
+
+  it('ends quietly if a signal arrives while it waits for the client', async ({ onTestFinished }) => {
+    const { default: sim } = await import('../../src/deployments/sim.ts');
+    const controller = new AbortController();
+    const start = sim.start.bind(sim);
+    vi.spyOn(sim, 'start').mockImplementationOnce(async (spec) => {
+      const cluster = await start(spec);
+      // A signal ends a real client's request, which then has an unknown outcome.
+      const invoke = (_, done) => {
+        controller.abort();
+        done({ type: 'info', message: 'the connection was closed' });
+      };
+      return Object.assign(cluster, { client: () => ({ invoke, close() {} }) });
+    });
+    onTestFinished(() => vi.restoreAllMocks());
+    const target = `${describedUser().dir}/target.yaml`;
+    const catalog = new Catalog();
+    const scenario = await resolveScenario({ target, on: 'sim', seed: 1 }, catalog);
+    const { valid, evidence } = await run({ scenario, catalog, signal: controller.signal });
+    expect([valid, evidence.interrupted]).toEqual(['unknown', true]);
   });
 
   it('runs once for many seeds, and again only after a run that is not valid', async ({ onTestFinished }) => {
