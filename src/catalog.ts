@@ -10,6 +10,7 @@ import type * as Compose from './catalog/compose.ts';
 import type * as Manifests from './catalog/manifests.ts';
 import {
   type InputSource,
+  isEmptyFile,
   isManifestsDirectory,
   isManifestsFile,
   isManifestsTargetFile,
@@ -21,7 +22,7 @@ import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
 import { resolveTarget } from './clients/resolve-target.ts';
-import { filesIn, isYamlFile } from './core/compose-files.ts';
+import { filesIn, isDataFile, isYamlFile } from './core/compose-files.ts';
 import { assert, BadInputError } from './core/errors.ts';
 import type { Nemesis } from './core/faults/nemesis.ts';
 import { maelstromCommandOf } from './core/maelstrom-command.ts';
@@ -120,7 +121,7 @@ function loaded<K extends Kind>(kind: K, plugin: unknown): Kinds[K] {
 
 /** Whether a plug-in's name is the path of a user's module. */
 export function isPath(name: string): boolean {
-  return name.startsWith('.') || name.includes('/') || /\.([cm]?[jt]s|ya?ml|json)$/.test(name);
+  return name.startsWith('.') || name.includes('/') || /\.[cm]?[jt]s$/.test(name) || isDataFile(name);
 }
 
 export class Catalog {
@@ -183,6 +184,10 @@ export class Catalog {
     if (isPath(name)) {
       const files = filesIn(name).map((each) => currentPath(path.resolve(each)));
       const file = files[0]!;
+      if (files.every(isEmptyFile)) {
+        const message = `${name} is empty; it needs Kubernetes manifests, Compose services or the fields of a target`;
+        throw new BadInputError('bad-target-file', message);
+      }
       if (files.length === 1 && isYamlFile(file) && isManifestsTargetFile(file))
         return this.#manifests(files, (each) => each.loadManifestsFile(file, this.#stdin));
       if (isProjectDirectory(file) ? isManifestsDirectory(file) : files.some(isManifestsFile))

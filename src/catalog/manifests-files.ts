@@ -24,13 +24,23 @@ export function rendererOf(file: string): string | undefined {
   return RENDERERS.find(([name]) => name.test(path.basename(file)))?.[1];
 }
 
-/** Empty if the file cannot be read; its loader then says why. */
-function textOf(file: string): string {
+/** `fallback` if the file cannot be read; its loader then says why. */
+function textOf(file: string, fallback = ''): string {
   try {
-    return statSync(file).size > MANIFESTS_BYTES_MAX ? '' : decodeText(readFileSync(file));
+    return statSync(file).size > MANIFESTS_BYTES_MAX ? fallback : decodeText(readFileSync(file));
   } catch {
-    return '';
+    return fallback;
   }
+}
+
+/** A data file with nothing but comments and document markers, as a renderer that fails may leave. */
+export function isEmptyFile(file: string): boolean {
+  return (
+    isDataFile(file) &&
+    textOf(file, 'unknown')
+      .replace(/^---|#.*/gm, '')
+      .trim() === ''
+  );
 }
 
 export function isManifestsFile(file: string): boolean {

@@ -11,11 +11,11 @@ export const DEFAULT_COMPOSE_FILES: readonly string[] = [
 ];
 
 export function isYamlFile(name: string): boolean {
-  return /\.ya?ml$/.test(name);
+  return /\.ya?ml$/i.test(name);
 }
 
 export function isDataFile(name: string): boolean {
-  return isYamlFile(name) || name.endsWith('.json');
+  return isYamlFile(name) || /\.json$/i.test(name);
 }
 
 /** The files of such a list. Any other name stands for itself. */

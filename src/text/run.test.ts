@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { History } from '../core/history/history.ts';
 import { invariant } from '../core/verdict/invariant.ts';
+import { exitResults, healthResult } from '../run/cluster-results.ts';
 import { faultSummaries } from './faults.ts';
 import { Painter } from './painter.ts';
 import { checkLines, nextStepLines } from './run.ts';
@@ -66,4 +67,13 @@ it('names a violated invariant once', () => {
   const anomalies = [{ type: 'limit', message: 'limit violated at 0.010 s on n1: 4 requests' }];
   const [, line] = checkLines([{ checker: 'invariants', valid: false, anomalies }], paint);
   expect(line.trim()).toBe('limit: violated at 0.010 s on n1: 4 requests');
+});
+
+it.each([
+  ['api', '-'],
+  ['db', '✓'],
+])('marks the restarts of api, if %s has not recovered, with %s', (node, mark) => {
+  const exits = exitResults([{ node: 'api', timeNs: 0, reason: 'exit code 3', isRestarted: true }]);
+  const health = healthResult([{ node, probe: 'process', problem: 'keeps exiting' }], 0);
+  expect(checkLines([...exits, health], paint).at(-1)).toContain(`  ${mark} node-exits: 1 restart by policy`);
 });

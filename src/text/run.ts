@@ -49,6 +49,12 @@ export function findingLines(result: RunResult, paint: Painter): string[] {
   ];
 }
 
+/** Follows commands that run the scenario again. Manifests may hold Secrets, so a run does not store them. */
+export function pipeLines({ target }: Pick<Scenario, 'target'>): string[] {
+  if (target !== '-') return [];
+  return [labelled('input', 'pipe the same manifests in again, as in "helm template CHART | npx …"')];
+}
+
 /** One line: the verdict and its subject. */
 export function headline(result: RunResult, paint: Painter): string {
   const { scenario } = result;
@@ -60,10 +66,19 @@ export function headline(result: RunResult, paint: Painter): string {
 /** A line for each checker, followed by its witnesses. The most severe failure comes first. */
 export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
   return [...new Set([...invalidBySeverity(results), ...results])].flatMap((each) => [
-    `  ${mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
+    `  ${isOverruled(each, results) ? '-' : mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
     ...witnessLines(each, paint),
     ...assertionLines(each.assertions ?? []),
   ]);
+}
+
+/** A restart policy excuses each single exit, but a tick would contradict the failure of a crash loop. */
+function isOverruled({ checker, valid, stats }: CheckResult, results: readonly CheckResult[]): boolean {
+  if (checker !== 'node-exits' || valid !== true) return false;
+  const restarted = Object.keys(stats?.restarts ?? {});
+  return invalidBySeverity(results).some(({ anomalies }) =>
+    anomalies.some(({ detail }) => restarted.includes((detail as { node?: string } | undefined)?.node ?? '')),
+  );
 }
 
 export function mark(valid: Verdict, paint: Painter): string {
@@ -166,6 +181,7 @@ export function nextStepLines(
     ...(result.valid === false
       ? ['', labelled('next', `npx --no-install faultline explain ${quoted(name)}`)]
       : []),
+    ...pipeLines(result.scenario),
     labelled(report === null ? 'run' : 'report', quoted(displayPath(report ?? dir))),
   ];
 }

@@ -74,6 +74,29 @@ it('keeps a Secret out of the console, the run directory and the report', async 
   expect(having(SECRET)).toEqual([]);
 });
 
+it('says that the commands at the end need the pipe again, and only then', async () => {
+  const { stdout } = await user.runHere(`test - ${OPTIONS} --seed 1 --no-report`, { input: MANIFESTS });
+  expect(stdout).toMatch(/^reproduce .* test - .*\n\nnext .*\ninput +pipe the same manifests in again/m);
+  expect((await user.runHere('explain latest')).stderr).toContain('pipe them into this command');
+  user.write('APP.YAML', MANIFESTS);
+  const fromFile = await user.runHere(`test APP.YAML ${OPTIONS} --seed 1 --no-report`);
+  expect([fromFile.exitCode, fromFile.stdout]).toEqual([1, expect.not.stringContaining('pipe')]);
+});
+
+it.each(['', '---\n# Source: chart/templates/app.yaml\n'])('rejects the file %j as empty', async (text) => {
+  user.write('empty.yaml', text);
+  const { exitCode, stderr } = await user.runHere('test empty.yaml');
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('empty.yaml is empty; it needs')]);
+});
+
+it('says that the latest run did not start, and names the run before it', async () => {
+  await user.runHere(`test - ${OPTIONS} --seed 1 --no-report`, { input: MANIFESTS });
+  await user.runHere(`test - ${OPTIONS} --seed 2`, { input: MANIFESTS });
+  const message = /seed2 has no operations: it did not start.*\n.*before it is runs\/\S+-seed1$/m;
+  for (const command of ['explain', 'shrink', 'report'])
+    expect((await user.runHere(`${command} latest`)).stderr).toMatch(message);
+});
+
 it('masks the errors of the cluster, also for a module', async () => {
   const { stderr } = await user.runHere(`test module.mjs ${OPTIONS} --seed 2`, { input: MANIFESTS });
   expect(stderr).toContain('the cluster has rejected ***');

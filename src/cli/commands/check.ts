@@ -19,7 +19,7 @@ import { FILES } from '../../store/run-directory.ts';
 import { displayPath, duration, labelled, plural } from '../../text/format.ts';
 import { previewLines, previewOf } from '../../text/preview.ts';
 import { type Case, caseOf } from '../../text/results/case.ts';
-import { checkLines, reasonLines } from '../../text/run.ts';
+import { checkLines, pipeLines, reasonLines } from '../../text/run.ts';
 import { qualifiedVerdict, warningLines } from '../../text/warnings.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
@@ -195,6 +195,8 @@ async function checkOne(task: CheckTask, options: Options, session: Checking): P
   });
   const next = valid === false ? nextCommand(subject, reproduce, { names, options }) : undefined;
   if (next !== undefined) terminal.print(['', labelled('next', next)]);
+  if (next !== undefined && subject.run?.result?.valid === false)
+    terminal.print(pipeLines(subject.run.scenario));
   if (options.flag('no-report')) return outcomeWith(null);
   notifyParent?.({ type: 'outcome', outcome: outcomeWith(null) });
   const report = await writeCheckReport(

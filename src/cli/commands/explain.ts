@@ -22,6 +22,7 @@ import {
 import { mainFindingsOf } from '../../text/explain/explanation.ts';
 import { suspectLines } from '../../text/explain/suspects.ts';
 import { displayPath, duration, labelled, plural } from '../../text/format.ts';
+import { pipeLines } from '../../text/run.ts';
 import { sizeJson, sizeOf, sizeText, strictDiskLines } from '../../text/shrink.ts';
 import { rateLines, scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
 import type { Explained } from '../../views/explained.ts';
@@ -75,7 +76,7 @@ function closingLines({ shrinking, report, cutoff }: Explained, request: ShrinkR
   const next = shrinking?.isMinimal
     ? commandLine('keep', shrinking.file)
     : resumeLine('explain', request, cutoff);
-  return [...cutoffLines(cutoff), next, reportLine(report)];
+  return [...cutoffLines(cutoff), next, ...pipeLines(request.stored.scenario), reportLine(report)];
 }
 
 function jsonOf({ cause, report, shrinking, cutoff }: Explained, { stored, anomaly }: ShrinkRequest) {
@@ -141,7 +142,8 @@ async function explainReal(
     const heading = 'In a failing rerun of that schedule, which the report now describes:';
     terminal.print([...paragraph([heading, ...rerun.cause.conclusion]), ...timelineLines(rerun.cause), '']);
   }
-  terminal.print([...cutoffLines(cutoff), labelled('next', shrinking.reproduce), reportLine(report)]);
+  const next = [labelled('next', shrinking.reproduce), ...pipeLines(scenario)];
+  terminal.print([...cutoffLines(cutoff), ...next, reportLine(report)]);
   const rates = { ...scheduleJson(shrinking), similar: rateLines(shrinking) };
   return outcomeOf(
     { ...rerun.cause, ...rates, report: path.resolve(report), cutoff },

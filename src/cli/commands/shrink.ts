@@ -22,7 +22,7 @@ import { readRun, type StoredRun } from '../../store/stored-run.ts';
 import { commandLine, cutoffLines, locationLine, paragraph } from '../../text/explain/console.ts';
 import { labelled } from '../../text/format.ts';
 import { shrunkRunLines } from '../../text/history-lines.ts';
-import { findingLines, headline } from '../../text/run.ts';
+import { findingLines, headline, pipeLines } from '../../text/run.ts';
 import { runJson } from '../../text/run-json.ts';
 import { sizeJson, strictDiskLines, summaryLine } from '../../text/shrink.ts';
 import { scheduleJson, shrunkScheduleLines } from '../../text/shrink-schedule.ts';
@@ -108,6 +108,7 @@ async function shrinkReal(
     ...paragraph(shrunkScheduleLines(shrinking)),
     ...cutoffLines(cutoff),
     labelled('next', shrinking.reproduce),
+    ...pipeLines(request.stored.scenario),
     locationLine({ dir: (run ?? request.stored).dir, report }),
   ]);
   const rerun = run === null ? { valid: 'unknown' } : runJson({ ...run, report });
@@ -134,6 +135,7 @@ async function describeOriginal(
     ...paragraph(['The text above describes the original run.', ...(shrunk ? [summaryLine(shrunk)] : [])]),
     ...cutoffLines(cutoff),
     resumeLine('shrink', request, cutoff),
+    ...pipeLines(stored.scenario),
     locationLine({ dir: stored.dir, report }),
   ]);
   const run = runJson({ dir: stored.dir, result: stored.result!, report, replayed: null });
