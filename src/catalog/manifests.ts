@@ -150,6 +150,7 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     settings: { ...given.settings, ...projectSettings('manifests', { startTimeoutS, waitForSetup }) },
     layout,
     application,
+    isPiped: names.includes(STANDARD_INPUT),
     digest: hash('sha256', JSON.stringify(documents)),
   } as LoadedManifestsTarget;
 }

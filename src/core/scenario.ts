@@ -47,6 +47,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly on: string;
   /** Set if the run is simulated although the target's default deployment is a real one. */
   readonly isRealByDefault?: true;
+  /** Set if manifests came from standard input, which is not stored. */
+  readonly hasPipedManifests?: true;
   /** A planted bug of the target, or null for the correct program. */
   readonly bug: string | null;
   /** All settings of the target. */

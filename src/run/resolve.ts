@@ -222,6 +222,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     nemesisIntervalS: checked('nemesis-interval', nemesisIntervalS, RANGES.nemesisIntervalS),
     on: deployment.name,
     ...(isSimulated && defaultOn !== deployment.name && { isRealByDefault: true }),
+    ...(target.plugin.kind === 'manifests' && target.plugin.isPiped && { hasPipedManifests: true }),
     bug: input.bug ?? null,
     settings,
     nodes,

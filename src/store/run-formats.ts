@@ -124,6 +124,7 @@ const scenario = v.object({
   ),
   isWorkloadInTarget: v.optional(v.literal(true)),
   isRealByDefault: v.optional(v.literal(true)),
+  hasPipedManifests: v.optional(v.literal(true)),
   extraCheckers: v.optional(v.array(string)),
   checkerOptions: v.optional(v.record(string, v.union([string, number, v.boolean()], 'a single value'))),
   nodeNames: v.optional(nodeNames),

@@ -211,6 +211,8 @@ export interface LoadedManifestsTarget extends Omit<LoadedComposeTarget, 'stack'
   readonly application: unknown;
   /** Identifies the content of the manifests, which may have no file. */
   readonly digest: string;
+  /** Some of the manifests came from standard input. */
+  readonly isPiped: boolean;
 }
 
 /** The definition of a program on `Env` or of an external server, loaded or not. */

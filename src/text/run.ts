@@ -50,8 +50,8 @@ export function findingLines(result: RunResult, paint: Painter): string[] {
 }
 
 /** Follows commands that run the scenario again. Manifests may hold Secrets, so a run does not store them. */
-export function pipeLines({ target }: Pick<Scenario, 'target'>): string[] {
-  if (target !== '-') return [];
+export function pipeLines({ hasPipedManifests }: Scenario): string[] {
+  if (hasPipedManifests !== true) return [];
   return [labelled('input', 'pipe the same manifests in again, as in "helm template CHART | npx …"')];
 }
 

@@ -78,6 +78,11 @@ it('says that the commands at the end need the pipe again, and only then', async
   const { stdout } = await user.runHere(`test - ${OPTIONS} --seed 1 --no-report`, { input: MANIFESTS });
   expect(stdout).toMatch(/^reproduce .* test - .*\n\nnext .*\ninput +pipe the same manifests in again/m);
   expect((await user.runHere('explain latest')).stderr).toContain('pipe them into this command');
+  const ofModule = await user.runHere(`test module.mjs ${OPTIONS} --seed 1 --no-report`, {
+    input: MANIFESTS,
+  });
+  expect(ofModule.stdout).toContain('pipe the same manifests');
+  expect((await user.runHere('check latest --no-report')).stdout).toMatch(/^next .*\ninput +pipe/m);
   user.write('APP.YAML', MANIFESTS);
   const fromFile = await user.runHere(`test APP.YAML ${OPTIONS} --seed 1 --no-report`);
   expect([fromFile.exitCode, fromFile.stdout]).toEqual([1, expect.not.stringContaining('pipe')]);
