@@ -1,7 +1,6 @@
 /** Replays a simulated run with everything recorded, and makes its timelines. */
 import { setImmediate } from 'node:timers/promises';
 import type { Catalog } from '../../catalog.ts';
-import type { EnvironmentMask } from '../../clients/environment-mask.ts';
 import type { LogLine } from '../../core/cluster.ts';
 import { NONE } from '../../core/history/history.ts';
 import type { NodeEvent } from '../../core/node-event.ts';
@@ -34,7 +33,7 @@ export interface ObservedReplay extends RecordedReplay, Pick<RunOutcome, 'result
   /** The anomaly that matches the reproduction's failure; undefined if the run passes. */
   readonly anomaly: Anomaly | undefined;
   /** The actions and messages are analyzed as they were, so whatever quotes them must be masked. */
-  readonly mask: EnvironmentMask;
+  readonly mask: ReturnType<typeof maskOf>;
 }
 
 /** Replays a run, and records its messages, logs and node events. */
