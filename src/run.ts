@@ -280,6 +280,8 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
   } catch (error) {
     if (error instanceof FaultlineError && error.code === TOO_SLOW)
       return { incomplete: error.message, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
+    if (error instanceof FaultlineError && error.code === 'interrupted' && stage.request.signal?.aborted)
+      return { durationMs: cluster.time.nowNs() / 1e6, observed: [] };
     if (!(error instanceof NodeFailure)) throw error;
     return {
       isAborted: true,

@@ -301,6 +301,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await faults.net!.cut([{ from: 'n3', to: 'n1' }]);
       await faults.net!.shape?.([{ from: 'n1', to: 'n3' }], { lossRatio: 1 });
       await faults.process!.kill(['n2']);
+      await faults.process!.pause!(['n3']);
       await echo.cluster.heal();
       expect(view.nodes.map(({ state }) => state)).toEqual(NODES.map(() => 'up'));
       await echo.hears('n1', 'n3');

@@ -245,7 +245,7 @@ describe.runIf(CAN_RUN)(titled('manifests'), { timeout: TIMEOUT_MS }, () => {
     const { child, namespace } = await started('false');
     child.kill('SIGINT');
     const { stdout } = await child;
-    expect(stdout).toContain('the run was interrupted before the pods were ready');
+    expect(stdout).toContain('the run was interrupted before its end');
     await expectRemoved(namespace);
   });
 

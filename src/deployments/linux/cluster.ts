@@ -11,6 +11,7 @@ import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
+import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
@@ -53,6 +54,7 @@ export class RealCluster implements Cluster {
   readonly #clientHost: ClientHost;
   readonly #started: Promise<unknown>;
   readonly #state: RunState;
+  readonly #signal: AbortSignal | undefined;
   #closed: Promise<void> | null = null;
   #endWatch: (() => void) | undefined;
 
@@ -64,6 +66,7 @@ export class RealCluster implements Cluster {
     this.exits = state.exits;
     this.#backend = backend;
     this.#state = state;
+    this.#signal = spec.signal;
     this.#servers = serverAccess(spec, backend, state);
     const nodeViews = () => spec.nodes.map((id) => this.#viewOf(nodeOf(id)));
     this.view = Object.defineProperty({} as ClusterView, 'nodes', { get: nodeViews, enumerable: true });
@@ -122,8 +125,9 @@ export class RealCluster implements Cluster {
   }
 
   async ready(): Promise<void> {
-    await this.#started;
-    await this.#servers?.setUp();
+    await this.#unlessInterrupted(() => this.#started);
+    await this.#unlessInterrupted(() => this.#servers?.setUp());
+    if (this.#signal?.aborted) throw interruptedError();
     this.#state.begin();
     const { onNodeEvent } = this.#clientHost.spec;
     this.#endWatch ??=
@@ -163,9 +167,29 @@ export class RealCluster implements Cluster {
   }
 
   async heal(): Promise<void> {
-    await Promise.all([this.#backend.heal(), this.faults.process.resume(this.nodes)]);
+    const { process } = this.faults;
+    // The resume of a node that is down waits for its start, if one is in progress.
+    const resume = ({ id, state }: NodeView): Promise<unknown> =>
+      state === 'down' ? this.#unlessInterrupted(() => process.resume([id])) : process.resume([id]);
+    // An agent's heal also resumes its node, but the view would not show that.
+    await Promise.all([...this.view.nodes.map(resume), this.#backend.heal()]);
     for (const links of Object.values(this.#state.supervisor?.faultyLinks ?? {})) links.length = 0;
-    await this.faults.process.start(this.nodes, { skipsExited: true });
+    await this.#unlessInterrupted(() => process.start(this.nodes, { skipsExited: true }));
+  }
+
+  /** An interrupted run does not wait for a node, which may hang until its timeout. `close` kills it. */
+  async #unlessInterrupted<T>(wait: () => MaybePromise<T>): Promise<T | undefined> {
+    if (this.#signal?.aborted) return undefined;
+    let onAbort = (): void => {};
+    const interrupted = new Promise<undefined>((resolve) => {
+      onAbort = () => resolve(undefined);
+    });
+    this.#signal?.addEventListener('abort', onAbort);
+    try {
+      return await Promise.race([interrupted, wait()]);
+    } finally {
+      this.#signal?.removeEventListener('abort', onAbort);
+    }
   }
 
   awaitedNodes(): readonly NodeId[] {
@@ -173,7 +197,9 @@ export class RealCluster implements Cluster {
   }
 
   async health(): Promise<readonly NodeHealth[]> {
-    if (this.#state.supervisor !== undefined) return this.#state.supervisor.health();
+    const { supervisor } = this.#state;
+    if (supervisor !== undefined)
+      return (await this.#unlessInterrupted(() => supervisor.health())) ?? Promise.reject(interruptedError());
     return this.view.nodes.map(({ id, state }) => ({
       node: id,
       probe: 'process',
@@ -197,6 +223,10 @@ export class RealCluster implements Cluster {
     await this.#backend.close();
     this.#state.removeDirectory();
   }
+}
+
+function interruptedError(): FaultlineError {
+  return new FaultlineError('interrupted', 'the run was interrupted while it waited for its nodes');
 }
 
 async function programFiles(spec: ClusterSpec, runDir: string): Promise<ModulePaths> {

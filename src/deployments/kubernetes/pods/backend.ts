@@ -294,7 +294,7 @@ function observe(spec: BackendSpec): Observed {
       spec.events.onFailure(error);
     },
   };
-  // This code makes the verdict unknown, as for any system that has not started.
+  // With this code, the supervisor does not take the abandoned start for a failure of the deployment.
   const interrupt = (): void =>
     ending.abort(new FaultlineError('node-died', 'the run was interrupted before the pods were ready'));
   if (spec.signal?.aborted) interrupt();

@@ -72,7 +72,10 @@ export class AgentHandlers {
     const { runner, network, shaper, clock, disk, cgroup } = this.#prepared;
     cgroup.heal();
     clock?.reset();
-    await Promise.all([runner.resume(), network.heal(), shaper?.unshape(), disk.heal()]);
+    const resumed = runner.resume();
+    // The resume of a node that is down waits for its start, which may hang.
+    const isDown = runner.view.state === 'down';
+    await Promise.all([isDown || resumed, network.heal(), shaper?.unshape(), disk.heal()]);
   }
 
   async close(): Promise<void> {

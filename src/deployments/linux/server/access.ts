@@ -114,6 +114,7 @@ export class ServerAccess {
         misfit = await this.#session!.setUp(this.#clientNodes.map((node) => this.#asClientsReach(node)));
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
+    if (this.#isClosed) return;
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       throw new FaultlineError('start-timeout', `the clients did not get ready: ${messageOf(error)}`, error);
