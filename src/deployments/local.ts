@@ -48,9 +48,10 @@ const local: Deployment = {
   available,
   async start(spec) {
     checkBuilt();
-    if (spec.target.kind === 'maelstrom') {
-      const { LocalMaelstromCluster } = await import('./maelstrom/local-cluster.ts');
-      return LocalMaelstromCluster.start(spec, spec.target);
+    const { target } = spec;
+    if (target.kind === 'maelstrom') {
+      const { LocalMaelstromBackend } = await import('./maelstrom/local-backend.ts');
+      return RealCluster.start(spec, (backend) => LocalMaelstromBackend.open(backend, target));
     }
     return RealCluster.start(spec, (backend) =>
       isServer(backend.target) ? LocalServerBackend.open(backend) : LocalBackend.open(backend),

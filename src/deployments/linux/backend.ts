@@ -2,9 +2,11 @@
  * What differs between deployments of real processes: where the nodes run, and which faults can be injected
  * there. `RealCluster` works with any backend.
  */
+import type { Client } from '../../core/client.ts';
 import type { Faults, NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
@@ -75,6 +77,8 @@ export interface BackendSpec extends ClusterSpec {
   readonly versions: NodeVersions;
   readonly events: BackendEvents;
   readonly activity: FaultActivity;
+  /** The time of the run, which is 0 until the nodes are ready. */
+  readonly nowNs: () => number;
 }
 
 export interface NodeBackend {
@@ -89,6 +93,12 @@ export interface NodeBackend {
   excusedMs?(): number;
   /** See `Cluster.heldUp`. */
   readonly heldUp?: string | undefined;
+  /** See `Cluster.checkers`. */
+  readonly checkers?: readonly Checker[];
+  /** Set if clients reach the nodes through the backend, and not through sockets. */
+  client?(id: string, node: NodeId): Client;
+  /** Set if a node's failure ends the run. It may happen after the last operation. */
+  throwIfFailed?(): Promise<void>;
   /** All faults except process faults, which are the same on every backend. */
   readonly faults: Omit<Faults, 'process'>;
   /** Heals all faults of the backend. */

@@ -13,6 +13,7 @@ import type { ClusterView, NodeView } from '../../core/context.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
 import { isServer } from '../../target/kinds.ts';
@@ -27,10 +28,17 @@ import { LateExits } from '../exits/late-exits.ts';
 import { ownFaults } from '../members/member-faults.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import type { Supervisor } from '../server/supervisor.ts';
-import type { BackendEvents, FaultActivity, ManagedNode, NodeBackend, OpenBackend } from './backend.ts';
+import type {
+  BackendEvents,
+  BackendSpec,
+  FaultActivity,
+  ManagedNode,
+  NodeBackend,
+  OpenBackend,
+} from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
 import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
-import { loadableModules, type ModulePaths } from './modules.ts';
+import { loadableModules } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
 import { watchProcesses } from './process-watch.ts';
 import { ServerAccess } from './server/access.ts';
@@ -47,6 +55,7 @@ export class RealCluster implements Cluster {
   readonly faults: Faults & { readonly process: NodeProcessFaults };
   readonly exits: readonly NodeExit[];
   readonly recovery: Recovery | undefined;
+  readonly checkers: readonly Checker[];
   readonly #backend: NodeBackend;
   /** Set if the nodes are external servers. */
   readonly #servers: ServerAccess | null;
@@ -64,6 +73,7 @@ export class RealCluster implements Cluster {
     this.clientNodes = isServer(spec.target) ? clientNodesOf(spec.target, spec.nodes.length) : spec.nodes;
     this.time = state.time;
     this.exits = state.exits;
+    this.checkers = backend.checkers ?? [];
     this.#backend = backend;
     this.#state = state;
     this.#signal = spec.signal;
@@ -112,11 +122,10 @@ export class RealCluster implements Cluster {
   static async start(spec: ClusterSpec, openBackend: OpenBackend): Promise<RealCluster> {
     const state = new RunState(spec);
     try {
-      const { token, events, activity, runDir, versions } = state;
-      const files = isServer(spec.target)
-        ? await installDirectoryOf(spec.target, runDir)
-        : await programFiles(spec, runDir);
-      const backend = await openBackend({ ...spec, ...files, token, events, activity, runDir, versions });
+      const { token, events, activity, runDir, versions, nowNs } = state;
+      const files = await filesOf(spec, runDir);
+      const shared = { token, events, activity, runDir, versions, nowNs };
+      const backend = await openBackend({ ...spec, ...files, ...shared });
       return new RealCluster(spec, backend, state);
     } catch (error) {
       state.removeDirectory();
@@ -144,6 +153,7 @@ export class RealCluster implements Cluster {
 
   client(process: number, node: NodeId): Client {
     const { target, workload } = this.#clientHost.spec;
+    if (this.#backend.client !== undefined) return this.#backend.client(`c${process}`, node);
     if (this.#servers !== null) return this.#servers.client(`c${process}`, node);
     assert(!isServer(target), 'servers have clients of their own');
     const factory = target.clients[workload];
@@ -169,12 +179,13 @@ export class RealCluster implements Cluster {
   async heal(): Promise<void> {
     const { process } = this.faults;
     // The resume of a node that is down waits for its start, if one is in progress.
-    const resume = ({ id, state }: NodeView): Promise<unknown> =>
+    const resume = ({ id, state }: NodeView): MaybePromise<unknown> =>
       state === 'down' ? this.#unlessInterrupted(() => process.resume([id])) : process.resume([id]);
     // An agent's heal also resumes its node, but the view would not show that.
     await Promise.all([...this.view.nodes.map(resume), this.#backend.heal()]);
     for (const links of Object.values(this.#state.supervisor?.faultyLinks ?? {})) links.length = 0;
     await this.#unlessInterrupted(() => process.start(this.nodes, { skipsExited: true }));
+    await this.#backend.throwIfFailed?.();
   }
 
   /** An interrupted run does not wait for a node, which may hang until its timeout. `close` kills it. */
@@ -229,7 +240,10 @@ function interruptedError(): FaultlineError {
   return new FaultlineError('interrupted', 'the run was interrupted while it waited for its nodes');
 }
 
-async function programFiles(spec: ClusterSpec, runDir: string): Promise<ModulePaths> {
+/** What the backend needs to start the target. A Maelstrom node is a command, and loads no module of ours. */
+async function filesOf(spec: ClusterSpec, runDir: string): Promise<Partial<BackendSpec>> {
+  if (spec.target.kind === 'maelstrom') return {};
+  if (isServer(spec.target)) return installDirectoryOf(spec.target, runDir);
   const modules = await loadableModules(spec, runDir);
   return { ...modules, ...previousInstallation(spec, modules, runDir) };
 }
@@ -277,7 +291,8 @@ class RunState {
     hasNetworkFault: () => this.supervisor?.hasNetworkFault ?? false,
   };
   readonly versions: NodeVersions;
-  readonly lateExits = new LateExits(() => this.#nowNs);
+  readonly nowNs = (): number => (this.#hasStarted ? this.time.nowNs() : 0);
+  readonly lateExits = new LateExits(this.nowNs);
   /** Starts a node that has exited. */
   restart: (node: NodeId) => void = () => {};
   /** Receives each log line. */
@@ -303,7 +318,7 @@ class RunState {
       onLog: (id, text) => {
         this.onLine(id, text);
         if (this.lateExits.isExposed(id) && reportsRefusedWrite(text)) this.lateExits.onRefusal(id);
-        this.#spec.onLog({ node: id, timeNs: this.#nowNs, text });
+        this.#spec.onLog({ node: id, timeNs: this.nowNs(), text });
       },
       onUnaskedExit: (id, reason, isClean) => {
         if (this.isClosing) return;
@@ -331,10 +346,6 @@ class RunState {
     this.#hasStarted = true;
   }
 
-  get #nowNs(): number {
-    return this.#hasStarted ? this.time.nowNs() : 0;
-  }
-
   /** Removes the directory if it is a temporary one. */
   removeDirectory(): void {
     if (this.#spec.runDir === '') rmSync(this.runDir, { recursive: true, force: true });
@@ -347,14 +358,14 @@ class RunState {
   }
 
   #onRestart(id: NodeId, reason: string): void {
-    this.exits.push({ node: id, timeNs: this.#nowNs, reason, isRestarted: true });
+    this.exits.push({ node: id, timeNs: this.nowNs(), reason, isRestarted: true });
     this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'restarted-by-policy', reason }));
     this.lateExits.onEnd(id);
   }
 
   #onExit(id: NodeId, reason: string, stack?: string): void {
     const afterFullDisk = this.lateExits.causeOf(id);
-    this.exits.push({ node: id, timeNs: this.#nowNs, reason, ...(afterFullDisk && { afterFullDisk }) });
+    this.exits.push({ node: id, timeNs: this.nowNs(), reason, ...(afterFullDisk && { afterFullDisk }) });
     this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'exited', reason, stack }));
     this.lateExits.onEnd(id);
     if (afterFullDisk !== undefined) this.restart(id);

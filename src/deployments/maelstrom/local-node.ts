@@ -25,6 +25,8 @@ export interface LocalNodeOptions extends Pick<StdioOptions, 'argv' | 'cwd' | 'm
   readonly registry: CleanupRegistry;
   /** Ends the run. */
   onError(error: unknown): void;
+  /** Resolves to the error that has ended the run, whichever node caused it. */
+  readonly failed: Promise<unknown>;
 }
 
 export class LocalNode implements ManagedNode {
@@ -37,7 +39,6 @@ export class LocalNode implements ManagedNode {
   #isPaused = false;
   #isRetired = false;
   #wasReady = false;
-  #onStarted: () => void = () => {};
 
   constructor(options: LocalNodeOptions) {
     this.id = options.id;
@@ -53,13 +54,13 @@ export class LocalNode implements ManagedNode {
     return this.#process?.pid ?? null;
   }
 
-  /** Resolves when the node has completed its handshake, or has ended the run. */
+  /** Resolves when the node has completed its handshake. Rejects if the run fails first. */
   async start(): Promise<void> {
     if (this.#process !== null || this.#isRetired) return;
-    const { router, program, workload, cwd } = this.#options;
+    const { router, program, workload, cwd, failed } = this.#options;
     mkdirSync(cwd, { recursive: true });
-    await new Promise<void>((resolve) => {
-      this.#onStarted = resolve;
+    await new Promise<void>((resolve, reject) => {
+      void failed.then(reject);
       const host: BridgeEnv['host'] = {
         workload,
         launch: (events) => this.#launch(events),
@@ -85,7 +86,6 @@ export class LocalNode implements ManagedNode {
       const failure = session.failureOf(this.id, type, what);
       const { message, steps = [] } = failure.anomaly;
       onError(isSlowStart ? new FaultlineError('start-timeout', [message, ...steps].join('; ')) : failure);
-      this.#onStarted();
     });
   }
 
@@ -126,7 +126,6 @@ export class LocalNode implements ManagedNode {
   async retire(): Promise<void> {
     this.#isRetired = true;
     await Promise.all([this.kill(), this.#failure]);
-    this.#onStarted();
     this.#options.session.logOf(this.id).takeTail();
   }
 
@@ -149,10 +148,7 @@ export class LocalNode implements ManagedNode {
         (how) => isCurrent() && events.onExit(how),
         (error: unknown) => Promise.reject(cannotStart(argv[0], error)),
       )
-      .catch((error: unknown) => {
-        onError(error);
-        this.#onStarted();
-      });
+      .catch(onError);
     return (text) => {
       started.write(text);
       if (started.backlogBytes <= BACKLOG_BYTES_MAX) return;
