@@ -155,7 +155,7 @@ class AgentNetFaults implements NetFaults {
   }
 
   async #uncut(): Promise<void> {
-    const dropped = await this.#hosts.sum(({ agent }) => agent.call('mend', undefined));
+    const dropped = await this.#hosts.sum(({ agent }) => agent.call('restore', undefined));
     this.#dropped += dropped;
   }
 

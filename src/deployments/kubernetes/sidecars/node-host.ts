@@ -42,7 +42,7 @@ export class NodeHost implements NetworkHost {
   /** Each handler records its change and sends it in the same turn, so that no new pod can miss it. */
   readonly #handlers: Handlers<NetworkCalls> = {
     cut: (flows) => this.#change({ cuts: [...this.#faults.cuts, ...flows] }, 'cut', flows).then(() => null),
-    mend: async () => this.#total('dropped', await this.#change({ cuts: [] }, 'mend', undefined)),
+    restore: async () => this.#total('dropped', await this.#change({ cuts: [] }, 'restore', undefined)),
     shape: async (request) => {
       const all = await this.#change({ shapes: [...this.#faults.shapes, request] }, 'shape', request);
       return {

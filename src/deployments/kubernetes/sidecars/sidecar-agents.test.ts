@@ -9,7 +9,7 @@ import { SidecarAgents } from './sidecar-agents.ts';
 const NO_COUNTS = { dropped: 0, shaped: NOTHING_SHAPED, responsesReset: 0, lookupsFailed: 0 };
 const ANSWERS = {
   adopt: NO_COUNTS,
-  mend: 1,
+  restore: 1,
   shape: { via: ['nfqueue'], unsupported: [] },
   unshape: NOTHING_SHAPED,
   stopResets: 0,

@@ -98,7 +98,7 @@ export function networkHandlers(network: () => NodeNetwork): Handlers<NetworkCal
   const change = (act: (own: NodeNetwork) => Promise<void>) => query(act).then(() => null);
   return {
     cut: (flows) => change(({ firewall }) => firewall.cut(flows)),
-    mend: () => query(({ firewall }) => firewall.mend()),
+    restore: () => query(({ firewall }) => firewall.mend()),
     shape: (request) => query(({ shaper }) => shaper.shape(request)),
     unshape: () => query(({ shaper }) => shaper.unshape()),
     connections: (flows) => query(({ connections }) => connections.connections(flows)),

@@ -71,7 +71,7 @@ export interface NetworkCalls {
   /** Drops the traffic of these flows, in addition to existing cuts. */
   cut(flows: readonly Flow[]): null;
   /** Heals all cuts and returns the number of packets dropped. */
-  mend(): number;
+  restore(): number;
   /** Shapes these flows, replacing any earlier shape. */
   shape(request: ShapeRequest): ShapeOutcome;
   unshape(): ShapeCounts;

@@ -59,7 +59,7 @@ async function leave(): Promise<void> {
   await processes.untilEnded();
   await handlers.finishOutput(null);
   const counts = await adopt(sidecar.network, NO_FAULTS);
-  reportCounts({ ...counts, dropped: await handlers.mend(undefined) });
+  reportCounts({ ...counts, dropped: await handlers.restore(undefined) });
   await nextTurn();
   await new Promise((resolve) => process.stdout.write('', resolve));
 }
