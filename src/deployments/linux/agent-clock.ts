@@ -2,9 +2,11 @@
 import type { ClockFaults, Effect, Strobe } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { AgentNode } from './agent-node.ts';
-import type { ClockChange, ClockMove } from './protocol.ts';
+import type { ClockChange, ClockMove, ClockReading } from './protocol.ts';
 
-type Moves = readonly (readonly [NodeId, ClockMove])[];
+export type Offset = Pick<ClockReading, 'offsetMs' | 'errorMs'>;
+export type Move = Readonly<Record<keyof ClockMove, Offset>>;
+type Moves<M = ClockMove> = readonly (readonly [NodeId, M])[];
 
 export class AgentClockFaults implements ClockFaults {
   readonly #nodes: ReadonlyMap<NodeId, AgentNode>;
@@ -46,19 +48,23 @@ async function each(
   return all.flatMap(([id, move]) => (move === null ? [] : [[id, move] as const]));
 }
 
-/** Counts the clocks that moved by more than the measurement error. */
 function moved(moves: Moves): Effect {
+  return effectOfMoves(moves, { monotonicTimeIsRight: moves.every(([, { after }]) => after.isMonotonic) });
+}
+
+/** Counts the clocks that moved by more than the measurement error. */
+export function effectOfMoves(moves: Moves<Move>, evidence: Effect['evidence']): Effect {
   const seen = moves.filter(
     ([, { before, after }]) => Math.abs(after.offsetMs - before.offsetMs) > before.errorMs + after.errorMs,
   );
-  const rounded = (pick: (move: ClockMove) => number) =>
+  const rounded = (pick: (move: Move) => number) =>
     Object.fromEntries(moves.map(([id, move]) => [id, Math.round(pick(move))]));
   return {
     count: seen.length,
     evidence: {
       offsetsBeforeMs: rounded(({ before }) => before.offsetMs),
       offsetsMs: rounded(({ after }) => after.offsetMs),
-      monotonicTimeIsRight: moves.every(([, { after }]) => after.isMonotonic),
+      ...evidence,
     },
   };
 }

@@ -9,13 +9,14 @@ import type { NodeId } from '../../../core/node.ts';
 import { isServer, type LoadedTarget } from '../../../target/kinds.ts';
 import type { ServerNode } from '../../../target/server-target.ts';
 import { withTimeout } from '../../server/timeout.ts';
+import { effectOfMoves, type Move, type Offset } from '../agent-clock.ts';
 import type { NodeBackend } from '../backend.ts';
 
 /** A slow response is still proof, because it widens the measurement error. */
 const READ_TIMEOUT_MS = 5000;
 
 /** A server's clock relative to ours, or why it could not be read. */
-type Reading = { readonly offsetMs: number; readonly errorMs: number } | { readonly failure: string };
+type Reading = Offset | { readonly failure: string };
 
 export interface ServerClockOptions {
   /** Changes the clocks, without proof. */
@@ -69,29 +70,21 @@ export class ServerClockFaults implements ClockFaults {
     return this.#measure(nodes, change);
   }
 
-  /** Counts the clocks that moved by more than the measurement error. */
   async #measure(ids: readonly NodeId[], change: () => MaybePromise<Effect>): Promise<Effect> {
     const nodes = this.#options.runningNodes().filter(({ id }) => ids.includes(id));
     const readAll = () => Promise.all(nodes.map((node) => this.#read(node)));
     const readingsBefore = await readAll();
     await change();
     const readingsAfter = await readAll();
-    const offsetsBeforeMs: Record<NodeId, number> = {};
-    const offsetsMs: Record<NodeId, number> = {};
+    const moves: [NodeId, Move][] = [];
     const failures: string[] = [];
-    let count = 0;
     for (const [i, { id }] of nodes.entries()) {
       const [before, after] = [readingsBefore[i]!, readingsAfter[i]!];
       if ('failure' in before) failures.push(`${id}: ${before.failure}`);
       else if ('failure' in after) failures.push(`${id}: ${after.failure}`);
-      else {
-        offsetsBeforeMs[id] = Math.round(before.offsetMs);
-        offsetsMs[id] = Math.round(after.offsetMs);
-        if (Math.abs(after.offsetMs - before.offsetMs) > before.errorMs + after.errorMs) count++;
-      }
+      else moves.push([id, { before, after }]);
     }
-    const evidence = { offsetsBeforeMs, offsetsMs };
-    return { count, evidence: failures.length === 0 ? evidence : { ...evidence, readClockFailed: failures } };
+    return effectOfMoves(moves, failures.length === 0 ? {} : { readClockFailed: failures });
   }
 
   async #read(node: ServerNode): Promise<Reading> {
