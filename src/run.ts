@@ -11,7 +11,7 @@ import type { Cluster, LogLine } from './core/cluster.ts';
 import type { FileCoverage } from './core/code-coverage.ts';
 import { FaultlineError } from './core/errors.ts';
 import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
-import type { HostLookup } from './core/fingerprint.ts';
+import type { HostLookup, NativeInput } from './core/fingerprint.ts';
 import type { FunctionWatch } from './core/function-watch.ts';
 import { HangError, TOO_SLOW } from './core/hang-error.ts';
 import { History, type NewOp } from './core/history/history.ts';
@@ -131,8 +131,8 @@ export interface RunOutcome extends RunRecord, Reasoned {
   readonly usedLinks?: ReturnType<NonNullable<Cluster['usedLinks']>> | undefined;
   /** The nemeses that declare `awaitsRequests`. */
   readonly awaitingNemeses?: readonly string[];
-  /** See `Cluster.nativeFiles`; omitted if there are none. */
-  readonly nativeFiles?: readonly string[];
+  /** See `Cluster.nativeFiles` and `Cluster.inputDigests`; omitted if there are none. */
+  readonly nativeFiles?: readonly NativeInput[];
   /** See `Cluster.hostLookups`; only with `nativeFiles`. */
   readonly hostLookups?: readonly HostLookup[];
   readonly durationMs: number;
@@ -244,7 +244,7 @@ async function runAssembled(
   if (caveat !== undefined) results.push(caveat);
   const record = { scenario, history, faults, ...mask.messages({ results, evidence }) };
   const code = cluster.codeCoverage?.() ?? [];
-  const nativeFiles = cluster.nativeFiles?.() ?? [];
+  const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];
   const ran = {
     counts,
     trace: cluster.trace,

@@ -9,7 +9,7 @@ import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
 import type { TriggerSource } from './faults/trigger.ts';
-import type { HostLookup } from './fingerprint.ts';
+import type { FileDigest, HostLookup } from './fingerprint.ts';
 import type { NewOp } from './history/history.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
@@ -455,6 +455,8 @@ export interface Cluster {
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
+  /** The inputs of a simulated run that are no files, such as its images. */
+  readonly inputDigests?: readonly FileDigest[];
   /** The real paths that simulated programs have looked up. */
   hostLookups?(): readonly HostLookup[];
   /** Set if the run has disk faults, and a simulated server keeps its data out of their reach. */

@@ -27,18 +27,8 @@ export interface Fingerprint {
   readonly paths?: readonly HostPath[];
 }
 
-const NAMED_INPUT = /^(the .+) is sha256:([0-9a-f]{64})$/;
-
-/** An input that is no file, in the list of a run's native files. `name` is such as `the image of api`. */
-export function namedInput(name: `the ${string}`, digest: string): string {
-  return `${name} is ${digest}`;
-}
-
-/** Undefined unless `input` comes from `namedInput`. */
-export function namedDigestOf(input: string): FileDigest | undefined {
-  const [, path, sha256] = NAMED_INPUT.exec(input) ?? [];
-  return path === undefined ? undefined : { path, sha256: sha256! };
-}
+/** The path of a file, or an input that is no file, under a name such as `the image of api`. */
+export type NativeInput = string | FileDigest;
 
 export const FINGERPRINT_ENTRIES_MAX = 10_000;
 const LISTED_MAX = 6;

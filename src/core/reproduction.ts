@@ -2,7 +2,7 @@
  * A failure as data: the scenario, the plan, and how it fails. It needs no generator, so it fits in a bug
  * report or a regression suite.
  */
-import type { Fingerprint } from './fingerprint.ts';
+import type { Fingerprint, NativeInput } from './fingerprint.ts';
 import type { Plan } from './plan.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -66,6 +66,6 @@ export interface Trial {
   };
   /** Empty if it could not be run. */
   readonly traceHash: string;
-  /** See `Cluster.nativeFiles`. The log of trials omits it. */
-  readonly nativeFiles?: readonly string[];
+  /** See `RunOutcome.nativeFiles`. The log of trials omits it. */
+  readonly nativeFiles?: readonly NativeInput[];
 }

@@ -78,7 +78,9 @@ async function startProject(spec: ClusterSpec): Promise<SimCluster> {
   const { projectPlan } = await import('./sim/compose/project-plan.ts');
   const [plan, runtimes] = [await projectPlan(spec), await loadRuntimes()];
   const createNodes = (parts: NodeSetParts) => new SimProject(parts, plan);
-  return new SimCluster(spec, (world) => new ServerSystem(world, spec, runtimes, createNodes));
+  const cluster = new SimCluster(spec, (world) => new ServerSystem(world, spec, runtimes, createNodes));
+  cluster.inputDigests = plan.inputs;
+  return cluster;
 }
 
 async function startMaelstromNodes(spec: ClusterSpec, target: MaelstromTarget): Promise<SimCluster> {

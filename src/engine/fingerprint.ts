@@ -11,7 +11,7 @@ import {
   type Fingerprint,
   type HostLookup,
   type HostPath,
-  namedDigestOf,
+  type NativeInput,
 } from '../core/fingerprint.ts';
 
 /** Offsets in the header of a 64-bit ELF file, and in an entry of its table of segments. */
@@ -32,7 +32,7 @@ const examined = new Map<string, Examined>();
 
 /** The field to spread into what is stored; empty for a run without native programs. */
 export function fingerprintField(
-  nativeFiles: readonly string[] = [],
+  nativeFiles: readonly NativeInput[] = [],
   lookups?: readonly HostLookup[],
 ): { fingerprint?: Fingerprint } {
   if (nativeFiles.length === 0) return {};
@@ -57,13 +57,12 @@ function withDigest({ path, state, isRead }: HostLookup): HostPath {
   return { path, state };
 }
 
-function digestsOf(files: readonly string[]): FileDigest[] {
+function digestsOf(files: readonly NativeInput[]): FileDigest[] {
   const digests = new Map<string, string>();
   const pending = new Set(files);
   for (const file of pending) {
-    const named = namedDigestOf(file);
-    if (named !== undefined) {
-      digests.set(named.path, named.sha256);
+    if (typeof file !== 'string') {
+      digests.set(file.path, file.sha256);
       continue;
     }
     try {

@@ -4,7 +4,7 @@ import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
-import type { HostLookup } from '../../core/fingerprint.ts';
+import type { FileDigest, HostLookup } from '../../core/fingerprint.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
@@ -46,6 +46,7 @@ export class SimCluster implements Cluster {
   readonly world: SimWorld;
   readonly triggers: SimTriggers | undefined;
   readonly recovery: Recovery | undefined;
+  inputDigests: readonly FileDigest[] = [];
   readonly #system: SimSystem;
   readonly #lateExits: SimLateExits;
 

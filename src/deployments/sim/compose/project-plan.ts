@@ -1,7 +1,7 @@
 /** All that a run needs to know about a project before it has a world. It is made once per process. */
 import { hash } from 'node:crypto';
 import { SECRET_NAME } from '../../../clients/secrets.ts';
-import { namedInput } from '../../../core/fingerprint.ts';
+import type { FileDigest } from '../../../core/fingerprint.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { ContainerSpec } from '../../../sim/kernel/containers/spec.ts';
 import { hostsOf, NO_HOST } from '../../compose/isolation/host-access.ts';
@@ -27,8 +27,8 @@ export interface ProjectPlan {
   readonly containers: ReadonlyMap<NodeId, readonly ContainerPlan[]>;
   /** By volume, the node whose disk holds it. */
   readonly owners: ReadonlyMap<string, NodeId>;
-  /** The images and the commands, in the form of `Cluster.nativeFiles`. */
-  readonly inputs: readonly string[];
+  /** The images and the commands. */
+  readonly inputs: readonly FileDigest[];
 }
 
 /** By the options that a plan depends on. The seeds of a soak share a stack, and so build its images once. */
@@ -55,7 +55,7 @@ async function made(
   const sources = { stack, onPhase, archives: listIn(settings.images), share: listIn(settings.share) };
   const mountSources = { stack, empty: emptiedPaths(listIn(settings.empty), stack) };
   const containers = new Map<NodeId, ContainerPlan[]>(stack.replicas.map(({ id }) => [id, []]));
-  const inputs: string[] = [];
+  const inputs: FileDigest[] = [];
   for (const model of needs.includes('process.upgrade') ? [stack.model, stack.next!.model] : [stack.model]) {
     const images = await imagesOf(model, sources);
     const planned = startedServices(model).map(
@@ -76,13 +76,13 @@ async function made(
 }
 
 /** The file may interpolate variables of the user's shell, so a replay must notice if they have changed. */
-function inputsOf(name: string, { image, argv, environment, cwd, user }: ServicePlan): string[] {
+function inputsOf(name: string, { image, argv, environment, cwd, user }: ServicePlan): FileDigest[] {
   // A short password could be guessed from the digest.
   const variables = Object.entries(environment).filter(([each]) => !SECRET_NAME.test(each));
-  const digest = hash('sha256', JSON.stringify([argv, variables, cwd, user]));
+  const sha256 = hash('sha256', JSON.stringify([argv, variables, cwd, user]));
   return [
-    namedInput(`the image of ${name}`, image.id),
-    namedInput(`the command and variables of ${name}`, `sha256:${digest}`),
+    { path: `the image of ${name}`, sha256: image.id.replace(/^sha256:/, '') },
+    { path: `the command and variables of ${name}`, sha256 },
   ];
 }
 

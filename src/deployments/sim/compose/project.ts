@@ -38,7 +38,7 @@ import { ProjectStartup } from './startup.ts';
 const FIRST_CHECK_MS = 100;
 
 export class SimProject implements NodeSet {
-  readonly nativeFiles: readonly string[];
+  readonly nativeFiles = [];
   readonly #parts: NodeSetParts;
   readonly #plan: ProjectPlan;
   /** The nodes and the jobs. */
@@ -58,7 +58,6 @@ export class SimProject implements NodeSet {
     const { spec, kernel, launcher, control, clock } = parts;
     this.#parts = parts;
     this.#plan = plan;
-    this.nativeFiles = plan.inputs;
     this.#isSetUp = spec.settings.waitForSetup !== 'yes';
     this.#executions = new Executions(control);
     const host: ContainerHost = {
