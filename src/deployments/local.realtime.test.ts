@@ -23,7 +23,7 @@ import { withKind } from '../target/kinds.ts';
 import type { Target } from '../target/target.ts';
 import type { ClusterSpec } from './deployment.ts';
 import { RealCluster } from './linux/cluster.ts';
-import { WATCHDOG_PATH } from './linux/paths.ts';
+import { HOST_PATH } from './linux/paths.ts';
 import { isAlive, type ProcessRef, refOf, stateOf } from './linux/proc.ts';
 import { LocalBackend, type LocalOptions } from './local/backend.ts';
 import local, { healLeftovers } from './local.ts';
@@ -343,8 +343,8 @@ describe('when the control process is killed', () => {
 
   /** A separate control process with three nodes, one of them paused. */
   async function startControl(): Promise<{ ref: ProcessRef; kill: () => boolean }> {
-    const compiled = new URL('../local.js', pathToFileURL(WATCHDOG_PATH)).href;
-    const catalog = new URL('../../catalog/module.js', pathToFileURL(WATCHDOG_PATH)).href;
+    const compiled = new URL('./deployments/local.js', pathToFileURL(HOST_PATH)).href;
+    const catalog = new URL('./catalog/module.js', pathToFileURL(HOST_PATH)).href;
     const env = {
       MODULE: catalog,
       LOCAL: compiled,
