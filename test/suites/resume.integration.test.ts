@@ -51,15 +51,18 @@ describe('--resume', () => {
     expect((await project.define({}, TEST).suite({ out: 'o', resume: true })).outcome.valid).toBe(true);
   });
 
-  it('continues a suite of another version only if it predates fingerprints', async () => {
+  it('continues a suite of another version only if it is unfinished, and that version is earlier', async () => {
     const project = new Project().define({}, TEST);
     await project.suite({ out: 'o' });
+    const head = project.read('o/suite.json');
+    const resumeFrom = (version) => {
+      project.write('o/suite.json', head.replace(/"faultline": "[^"]+"/, `"faultline": "${version}"`));
+      return project.suite({ out: 'o', resume: true });
+    };
+    await expect(resumeFrom('0.2.0')).rejects.toThrow(/version of faultline is 0.2.0/);
     rmSync(project.path('o/outcome.json'));
-    const old = project.read('o/suite.json').replace(/"faultline": "[^"]+"/, '"faultline": "0.1.0"');
-    project.write('o/suite.json', old);
-    await expect(project.suite({ out: 'o', resume: true })).rejects.toThrow(/version of faultline is 0.1.0/);
-    project.write('o/suite.json', old.replace('"fingerprint"', '"other"'));
-    expect((await project.suite({ out: 'o', resume: true })).outcome.valid).toBe(true);
+    await expect(resumeFrom('100.0.0')).rejects.toThrow(/version of faultline is 100.0.0/);
+    expect((await resumeFrom('0.2.0')).outcome.valid).toBe(true);
   });
 
   it('continues an interrupted suite of the same night only', async () => {

@@ -13,7 +13,7 @@ import { provenanceOf } from '../provenance.ts';
 import { type Baseline, baselineOf } from './baseline.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { Acknowledgement } from './known.ts';
-import { checkResumable, type PlannedSuite, whyNotResumable } from './resume.ts';
+import { checkResumable, isPending, type PlannedSuite, whyNotResumable } from './resume.ts';
 import type { Shard } from './shard.ts';
 import {
   hasEnded,
@@ -78,8 +78,8 @@ export async function openSuite(request: OpenRequest, catalog: Catalog): Promise
   };
   const before = request.resume ? resumed(request) : null;
   // Only unfinished work keeps its night. A finished suite must not answer for a later one.
-  const isPending = before !== null && (!hasEnded(before.dir) || before.lines.some(isError));
-  const planned = await plan(request.night ?? (isPending ? before.head.night : defaultRunId(provenance)));
+  const night = before !== null && isPending(before) ? before.head.night : defaultRunId(provenance);
+  const planned = await plan(request.night ?? night);
   const { head, cells } = planned;
   if (before !== null) checkResumable(before, planned);
   const store = before ?? (request.resume && request.out === undefined ? withErrors(request, planned) : null);

@@ -5,7 +5,7 @@ import type { ScenarioInput } from '../../run/resolve.ts';
 import { codeRunBy } from '../../store/scenario-modules.ts';
 import { displayPath } from '../../text/format.ts';
 import { shardText } from './shard.ts';
-import { readOutcome, type SuiteHead, type SuiteStore } from './suite-store.ts';
+import { hasEnded, readOutcome, type SuiteHead, type SuiteStore } from './suite-store.ts';
 import { type Cell, inputOf, isError } from './unit.ts';
 
 /** How `other` differs from `head`, if their results cannot be combined. The shard is not compared. */
@@ -44,14 +44,28 @@ export function whyNotResumable(store: SuiteStore, { head, cells }: PlannedSuite
   if (partOf(store.head) !== partOf(head)) return `it is ${partOf(store.head)}, not ${partOf(head)}`;
   if (store.head.lacksShards)
     return 'it is the merge of incomplete shards, which you can resume and merge again';
-  // Version 0.1.0 stored no fingerprint. Its interrupted suites stay resumable, like all its stored data.
-  const { faultline } = (store.head.fingerprint === undefined ? store.head : head).provenance;
+  const { faultline } = (survivesUpgrade(store, head) ? store.head : head).provenance;
   return (
     differenceOf({ ...head, provenance: { ...head.provenance, faultline } }, store.head) ??
     store.damage() ??
     foreignResult(store, cells) ??
     unverifiable(store, cells)
   );
+}
+
+/**
+ * An earlier release's suite stays resumable, like all its stored data, but a finished one must not stand in
+ * for a run of this version. Version 0.1.0 stored no fingerprint; `unverifiable` decides about its suites.
+ */
+function survivesUpgrade(store: SuiteStore, { provenance }: SuiteHead): boolean {
+  if (store.head.fingerprint === undefined) return true;
+  const order = store.head.provenance.faultline.localeCompare(provenance.faultline, 'en', { numeric: true });
+  return order < 0 && isPending(store);
+}
+
+/** It was interrupted, or some of its seeds could not be run. */
+export function isPending({ dir, lines }: SuiteStore): boolean {
+  return !hasEnded(dir) || lines.some(isError);
 }
 
 /** Stored scenarios are run again, so they may name only the suite file's modules and deployments. */
