@@ -328,14 +328,9 @@ export type {
   AmqpDescription,
   ClientDescription,
   HttpDescription,
-  HttpStep,
   MqttDescription,
   RedisDescription,
-  RedisStep,
-  ResponseCondition,
-  ResponseMapping,
   SqlDescription,
-  SqlStep,
 } from './target/client-description.ts';
 
 export type { ComposeTarget } from './target/compose-target.ts';
