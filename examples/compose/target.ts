@@ -1,7 +1,7 @@
 /** The stack as a queue: an order is enqueued at the API, and dequeued when the worker has shipped it. */
-import type { ComposeTarget } from 'faultline';
+import type { ClientDescription, ComposeTarget } from 'faultline';
 
-const target: ComposeTarget = {
+const target: ComposeTarget<ClientDescription> = {
   name: 'orders',
   compose: 'compose.yaml',
   clients: {

@@ -1,11 +1,11 @@
 /** Starts the service, and maps the operations of the `register` workload to its API. */
 import { fileURLToPath } from 'node:url';
-import type { ServerTarget } from 'faultline';
+import type { ClientDescription, ServerTarget } from 'faultline';
 
 const PORT = 7411;
 const SERVER = fileURLToPath(new URL('./server.mjs', import.meta.url));
 
-const service: ServerTarget = {
+const service: ServerTarget<ClientDescription> = {
   name: 'http-service',
   summary: 'registers over HTTP',
   nodeCount: 1,

@@ -1,9 +1,9 @@
 /** The target of target.yaml, in TypeScript. */
-import { type MultiRoleTarget, postgres, urlOf } from 'faultline';
+import { type ClientDescription, type MultiRoleTarget, postgres, urlOf } from 'faultline';
 
 const PORT = 7441;
 
-const target: MultiRoleTarget = {
+const target: MultiRoleTarget<ClientDescription> = {
   name: 'postgres-service',
   summary: 'account balances over HTTP, stored in PostgreSQL',
   settings: {

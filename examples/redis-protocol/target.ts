@@ -3,12 +3,12 @@
  * Redis.
  */
 import { fileURLToPath } from 'node:url';
-import type { ServerTarget } from 'faultline';
+import type { ClientDescription, ServerTarget } from 'faultline';
 
 const PORT = 7412;
 const SERVER = fileURLToPath(new URL('./server.mjs', import.meta.url));
 
-const counters: ServerTarget = {
+const counters: ServerTarget<ClientDescription> = {
   name: 'redis-protocol',
   summary: 'counters over the protocol of Redis',
   nodeCount: 1,

@@ -1,6 +1,6 @@
 /** Two versions of an API in front of one store. `--set next=renamed` selects an incompatible version 2. */
 import { fileURLToPath } from 'node:url';
-import type { MultiRoleTarget, ServerCommand, ServerNode } from 'faultline';
+import type { ClientDescription, MultiRoleTarget, ServerCommand, ServerNode } from 'faultline';
 
 const PORT = 7431;
 
@@ -11,7 +11,7 @@ function script(name: string, { host }: ServerNode, environment = {}): ServerCom
   };
 }
 
-const target: MultiRoleTarget = {
+const target: MultiRoleTarget<ClientDescription> = {
   name: 'upgrade',
   summary: 'an API whose next version changes the format of its records',
   versions: ['old', 'new'],

@@ -1,8 +1,8 @@
 /** The clients of a YAML file that are programs. They run beside faultline, and not on a node. */
-import type { ServerClient } from '../target/server-target.ts';
+import type { GivenClients } from '../target/server-target.ts';
 
 /** Replaces `{dir}` in their commands with the file's directory. */
-export function withProgramsIn<Client extends ServerClient>(
+export function withProgramsIn<Client extends GivenClients[string]>(
   directory: string,
   clients: Readonly<Record<string, Client>>,
 ): Record<string, Client> {

@@ -5,11 +5,9 @@ import { BadInputError } from '../core/errors.ts';
 import type { Path, Problem } from '../core/schema.ts';
 import type { ComposeModel } from '../deployments/compose/model.ts';
 import type { ClientSources } from '../deployments/compose/stack.ts';
-import type { ServerTarget } from '../target/server-target.ts';
+import type { GivenClients as Clients, ServerTarget } from '../target/server-target.ts';
 import { projectClients } from './project-clients.ts';
 import { readYaml, type YamlFile } from './yaml-file.ts';
-
-type Clients = ServerTarget['clients'];
 
 const AT = ['x-faultline', 'clients'];
 

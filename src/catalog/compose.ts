@@ -14,7 +14,7 @@ import { LIST_SEPARATOR } from '../deployments/compose/isolation/sharing.ts';
 import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
-import type { LoadedComposeTarget, ServerTarget } from '../target/server-target.ts';
+import type { GivenClients, LoadedComposeTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
 import { projectSettings } from './project-settings.ts';
@@ -85,7 +85,7 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
   const { clients, inFile, ports, ...clientRole } = await composeClients({
     ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },
     files: source.files.length > 0 ? files : defaultFilesIn(directory),
-    inFile: withProgramsIn(directory, (options.clients ?? {}) as ServerTarget['clients']),
+    inFile: withProgramsIn(directory, (options.clients ?? {}) as GivenClients),
     module: { file, clients: given.clients },
   });
   const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);

@@ -3,11 +3,9 @@ import { resolveClients } from '../clients/described-client.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Path, Problem } from '../core/schema.ts';
 import { isClientDescription } from '../target/described-client.ts';
-import type { ServerTarget } from '../target/server-target.ts';
+import type { GivenClients as Clients, ServerTarget } from '../target/server-target.ts';
 import { clientsProblem } from './client-problems.ts';
 import { unfinishedProblem } from './unfinished.ts';
-
-type Clients = ServerTarget['clients'];
 
 export interface ProjectClientsInput {
   /** By role. */

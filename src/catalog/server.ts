@@ -1,13 +1,16 @@
 /**
  * Validates a user's server target, and gives a target with roles the fields that every server target has.
  */
+
 import path from 'node:path';
 import * as v from 'valibot';
 import { onlyRoleWithPorts } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { dottedPath, findProblem, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
+import type { ClientDescription } from '../target/client-description.ts';
 import type {
+  GivenServer,
   Installation,
   MultiRoleTarget,
   ServerCommand,
@@ -121,7 +124,7 @@ const UNIFORM_FIELDS = {
 } satisfies Fields<ServerTarget>;
 
 /** Throws `BadInputError`. The result of `command` is validated too, whenever it is called. */
-export function checkedServer(given: ServerTarget | MultiRoleTarget, file: string): ServerTarget {
+export function checkedServer(given: GivenServer, file: string): ServerTarget<ClientDescription> {
   const reject = (problem: string | undefined) => {
     if (problem !== undefined) throw new BadInputError('module-failed', `the module ${file}: ${problem}`);
   };

@@ -2,7 +2,7 @@
 import { BadInputError } from '../core/errors.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import { type DescribedClient, isClientDescription } from '../target/described-client.ts';
-import type { ServerClientFactory, ServerNode, ServerTarget } from '../target/server-target.ts';
+import type { GivenClients, ServerClient, ServerClientFactory, ServerNode } from '../target/server-target.ts';
 import { CONTRACTS } from './contracts.ts';
 import { waitsMsOf } from './pipeline.ts';
 import { PROTOCOLS } from './protocols.ts';
@@ -10,10 +10,11 @@ import { type Section, sectionsOf } from './sections.ts';
 import { type Mapping, Session } from './session.ts';
 import { placeholdersIn } from './template.ts';
 
-type Clients = ServerTarget['clients'];
-
 /** The descriptions must be valid. */
-export function resolveClients(clients: Clients, portsOf: Mapping['portsOf']): Clients {
+export function resolveClients(
+  clients: GivenClients,
+  portsOf: Mapping['portsOf'],
+): Record<string, ServerClient> {
   return Object.fromEntries(
     Object.entries(clients).map(([workload, client]) => [
       workload,

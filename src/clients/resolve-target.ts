@@ -2,8 +2,10 @@
  * Turns what is data in a server target into functions. The simulator evaluates this module again on the
  * clients' machine, so that those functions use the simulated network and time.
  */
+import type { ClientDescription } from '../target/client-description.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import {
+  type GivenServer,
   type MultiRoleTarget,
   type ServerAddress,
   type ServerRole,
@@ -21,9 +23,9 @@ export interface ResolvedTarget extends ServerTarget {
 }
 
 /** A module's target, with its descriptions resolved. It is unchanged if it has none. */
-export function resolveTarget(given: ServerTarget | MultiRoleTarget): ServerTarget {
+export function resolveTarget(given: GivenServer): ServerTarget {
   const target = withRolesResolved(given);
-  if (!Object.values(target.clients).some(isClientDescription)) return target;
+  if (!Object.values(target.clients).some(isClientDescription)) return target as ServerTarget;
   const clients = resolveClients(target.clients, portsIn(target));
   const clientRole = target.clientRole ?? onlyRoleWithPorts(target.roles);
   // A class instance must stay the `this` of its methods.
@@ -69,11 +71,11 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     })),
   };
   const surroundings: Surroundings = { lists, portsOf: (address) => portsIn(target)(address) };
-  const uniform = (): ServerTarget => {
+  const uniform = (): ServerTarget<ClientDescription> => {
     const { count = 1, ports = [], ...definition } = roleFrom(node as NodeDescription, surroundings);
     return { ...common, ...definition, nodeCount: count, ports };
   };
-  const withRoles = (all: NonNullable<TargetDescription['roles']>): MultiRoleTarget => ({
+  const withRoles = (all: NonNullable<TargetDescription['roles']>): MultiRoleTarget<ClientDescription> => ({
     ...common,
     ...(node as Pick<MultiRoleTarget, 'restart' | 'startTimeoutS' | 'readyTimeoutS'>),
     ...(clientRole && { clientRole }),
@@ -85,7 +87,10 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
   return { ...target, resolvedFrom: description };
 }
 
-function portsIn({ roles, ports }: ServerTarget): (node: ServerAddress) => readonly number[] {
+function portsIn({
+  roles,
+  ports,
+}: ServerTarget<ClientDescription>): (node: ServerAddress) => readonly number[] {
   return ({ role }) => (roles === undefined ? ports : (roles[role!]!.ports ?? []));
 }
 

@@ -1,4 +1,5 @@
 /** A target that names a Compose file and brings clients for it. See docs/reference/compose.md. */
+import type { ClientDescription } from './client-description.ts';
 import type { ServerTarget } from './server-target.ts';
 
 type Shared =
@@ -12,10 +13,11 @@ type Shared =
   | 'readClock'
   | 'survivesLostDisks';
 
-export interface ComposeTarget extends Pick<ServerTarget, Shared> {
+export interface ComposeTarget<Description extends ClientDescription = never>
+  extends Pick<ServerTarget, Shared> {
   readonly summary?: string;
   /** Clients by workload name. They replace those of `x-faultline.clients` for the same workloads. */
-  readonly clients: ServerTarget['clients'];
+  readonly clients: ServerTarget<Description>['clients'];
   /** The Compose file, or several that are merged in order. Relative to the target's module. */
   readonly compose: string | readonly string[];
   /** Variables for interpolation in the file, in addition to the environment and `.env`. */

@@ -1,5 +1,5 @@
 /** The definition of a target whose nodes are the pods of Kubernetes manifests. */
-import type { ServerTarget } from './server-target.ts';
+import type { GivenClients, ServerTarget } from './server-target.ts';
 
 type Shared = 'name' | 'workloads' | 'setUp' | 'role' | 'errors' | 'settings' | 'readyTimeoutS';
 
@@ -9,7 +9,7 @@ export interface ManifestsTarget extends Pick<ServerTarget, Shared> {
   /** Files and directories, relative to the target's module, or `-` for standard input. */
   readonly manifests: string | readonly string[];
   /** Clients by workload name. Without any, the load is test commands or probes. */
-  readonly clients?: ServerTarget['clients'];
+  readonly clients?: GivenClients;
   /**
    * The Service through which the clients connect, or else the Deployment or StatefulSet to whose pods they
    * connect. Default: the only one that has ports.

@@ -93,8 +93,11 @@ export interface ClientCommand {
   readonly runtime?: 'native';
 }
 
-/** The client of a server for one workload: a description, a function that connects, or a program. */
-export type ServerClient = ServerClientFactory | ClientCommand | ClientDescription;
+/** The client of a server for one workload: a function that connects, or a program. */
+export type ServerClient = ServerClientFactory | ClientCommand;
+
+/** Clients by workload name, as a user gives them. Loading turns each description into a function. */
+export type GivenClients = Readonly<Record<string, ServerClient | ClientDescription>>;
 
 /** Which exits a supervisor restarts a node after: none, all but those with exit code 0, or all. */
 export type RestartPolicy = 'no' | 'on-failure' | 'always';
@@ -130,7 +133,7 @@ export interface ServerRole extends Omit<NodeDefinition, 'ports'> {
   readonly url?: (node: ServerAddress) => string;
 }
 
-export interface ServerTarget extends NodeDefinition {
+export interface ServerTarget<Description extends ClientDescription = never> extends NodeDefinition {
   readonly name: string;
   readonly summary: string;
   /** The default number of nodes. */
@@ -174,8 +177,11 @@ export interface ServerTarget extends NodeDefinition {
    */
   // biome-ignore lint/suspicious/noExplicitAny: the exports have a type that only the target knows
   readonly invariants?: StateInvariants<any>;
-  /** Clients by workload name. */
-  readonly clients: Readonly<Record<string, ServerClient>>;
+  /**
+   * Clients by workload name. A `ServerTarget<ClientDescription>` may have descriptions too. They are
+   * opt-in, because released programs take any client that is not a function for a program.
+   */
+  readonly clients: Readonly<Record<string, ServerClient | Description>>;
   /** The target's own workloads. */
   readonly workloads?: readonly Workload[];
   /**
@@ -190,14 +196,16 @@ export interface ServerTarget extends NodeDefinition {
  * A target whose nodes differ, such as a database, an API and a worker. Its timeouts and `restart` apply to
  * every role.
  */
-export interface MultiRoleTarget extends Omit<ServerTarget, 'nodeCount' | 'ports' | 'command' | 'ready'> {
+export interface MultiRoleTarget<Description extends ClientDescription = never>
+  extends Omit<ServerTarget<Description>, 'nodeCount' | 'ports' | 'command' | 'ready'> {
   readonly roles: Readonly<Record<string, ServerRole>>;
 }
 
+/** A server target as a user gives it. */
+export type GivenServer = ServerTarget<ClientDescription> | MultiRoleTarget<ClientDescription>;
+
 /** A Compose file or `ComposeTarget` after loading. Its roles are its services. */
 export interface LoadedComposeTarget extends ServerTarget {
-  /** Loading has turned each description into a function. */
-  readonly clients: Readonly<Record<string, ServerClientFactory | ClientCommand>>;
   readonly layout: readonly NodeLayout[];
   /** The nodes that differ in the next version, if there is one. */
   readonly upgradedNodes?: readonly NodeId[];
@@ -254,10 +262,9 @@ export function clientNodesOf(target: LoadedTarget, count: number): NodeId[] {
 }
 
 /** Gives a target with roles the fields that every server target has. */
-export function withRolesResolved<T extends ServerTarget | MultiRoleTarget>(
-  target: T,
-): ServerTarget & { readonly clients: T['clients'] };
-export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget {
+export function withRolesResolved(target: ServerTarget | MultiRoleTarget): ServerTarget;
+export function withRolesResolved(target: GivenServer): ServerTarget<ClientDescription>;
+export function withRolesResolved(target: GivenServer): ServerTarget<ClientDescription> {
   if ('command' in target) return target;
   const roles = Object.values(target.roles);
   const needs = [target.install, ...roles.map(({ install }) => install)];

@@ -1,7 +1,7 @@
 /** What loading a Compose target has found out, and the deployment needs to start it. */
 import { BadInputError } from '../../core/errors.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
-import type { ServerTarget } from '../../target/server-target.ts';
+import type { GivenClients } from '../../target/server-target.ts';
 import type { ComposeProgram } from './cli.ts';
 import type { NextVersion } from './faults/next-version.ts';
 import { type ComposeModel, type Replica, unescaped } from './model.ts';
@@ -23,7 +23,7 @@ export interface Stack {
 /** What the simulator needs to create the clients again. */
 export interface ClientSources {
   /** The clients of `x-faultline`, as data. */
-  readonly inFile: ServerTarget['clients'];
+  readonly inFile: GivenClients;
   /** By service. */
   readonly ports: Readonly<Record<string, readonly number[]>>;
   /** The target is a module, and not only Compose files. */

@@ -1,5 +1,6 @@
 /** MariaDB Galera Cluster from Debian. Every node accepts writes, and each client stays with its own node. */
 import {
+  type ClientDescription,
   connectMysql,
   mariadb as mariadbRole,
   type RoleConfig,
@@ -63,7 +64,7 @@ async function setUp(nodes: readonly ServerNode[]): Promise<void> {
 // A node outside the primary component rejects queries, and a node's start must not wait for the others.
 const { ready: _, ...standalone } = mariadb;
 
-const galera: ServerTarget = {
+const galera: ServerTarget<ClientDescription> = {
   ...standalone,
   name: 'galera',
   summary: 'MariaDB Galera Cluster from Debian: multi-primary replication',

@@ -1,5 +1,6 @@
 /** A single MariaDB server from Debian. */
 import {
+  type ClientDescription,
   mariadb as mariadbRole,
   type RoleConfig,
   type ServerNode,
@@ -18,7 +19,7 @@ export function config({ settings }: ServerNode): RoleConfig {
 // The server is the system under test, so no restart policy covers up its exits.
 const { install, ports, command, ready } = mariadbRole({ schema: SCHEMA, config });
 
-const mariadb: ServerTarget = {
+const mariadb: ServerTarget<ClientDescription> = {
   name: 'mariadb',
   summary: 'a single MariaDB server from Debian',
   nodeCount: 1,

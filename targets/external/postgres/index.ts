@@ -1,5 +1,5 @@
 /** A single PostgreSQL server from Debian. */
-import { postgres as postgresRole, type ServerTarget } from '../../../src/index.ts';
+import { type ClientDescription, postgres as postgresRole, type ServerTarget } from '../../../src/index.ts';
 import { SCHEMA, sqlClients } from './clients.ts';
 
 export const CONFIG = {
@@ -14,7 +14,7 @@ const { install, ports, command, ready } = postgresRole({
   config: ({ settings }) => ({ ...CONFIG, synchronous_commit: settings.synchronousCommit! }),
 });
 
-const postgres: ServerTarget = {
+const postgres: ServerTarget<ClientDescription> = {
   name: 'postgres',
   summary: 'a single PostgreSQL server from Debian',
   nodeCount: 1,

@@ -1,5 +1,5 @@
 /** A single Redis server from Debian, with an append-only file. */
-import { redis as redisRole, type ServerTarget } from '../../../src/index.ts';
+import { type ClientDescription, redis as redisRole, type ServerTarget } from '../../../src/index.ts';
 import { ERRORS, RedisClient } from './client.ts';
 import { connect } from './connection.ts';
 import { OPERATIONS, SWAP } from './operations.ts';
@@ -9,7 +9,7 @@ const { install, ports, command, ready } = redisRole({
   config: ({ settings }) => ({ appendfsync: settings.appendfsync! }),
 });
 
-const redis: ServerTarget = {
+const redis: ServerTarget<ClientDescription> = {
   name: 'redis',
   summary: 'a single Redis server from Debian, with an append-only file',
   nodeCount: 1,

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Described from '../../../clients/described-client.ts';
 import type { NodeProgram } from '../../../runtimes/node/program.ts';
+import type { ClientDescription } from '../../../target/client-description.ts';
 import type { ComposeTarget } from '../../../target/compose-target.ts';
 import { isClientDescription } from '../../../target/described-client.ts';
 import type { ServerTarget } from '../../../target/server-target.ts';
@@ -13,7 +14,8 @@ const DESCRIBED = fileURLToPath(
   new URL(`../../../clients/described-client${path.extname(import.meta.url)}`, import.meta.url),
 );
 
-type Exported = ComposeTarget & { readonly default?: ComposeTarget };
+type Given = ComposeTarget<ClientDescription>;
+type Exported = Given & { readonly default?: Given };
 
 /** Runs as the control program. The client of `test-commands` is left to the caller. */
 export async function loadProjectTarget(spec: ClusterSpec, control: NodeProgram): Promise<ServerTarget> {
@@ -26,6 +28,7 @@ export async function loadProjectTarget(spec: ClusterSpec, control: NodeProgram)
   const described = Object.values(all).some(isClientDescription)
     ? ((await load(DESCRIBED)) as typeof Described)
     : undefined;
-  const clients = described?.resolveClients(all, (node) => ports[node.role!]!) ?? all;
+  const clients =
+    described?.resolveClients(all, (node) => ports[node.role!]!) ?? (all as ServerTarget['clients']);
   return { ...target, ...(setUp && { setUp }), ...(role && { role }), clients };
 }
