@@ -2,12 +2,22 @@
  * The data directories of the bundled systems: what a release is asked to store, and what the current build
  * must then respond. An operation is `[f, key, value, result]`, a number is a pause in ms, and a string
  * switches to another client. A result that is a Set stands for a list in any order. The data is opened once
- * for each of `openWith`, which overrides the settings.
+ * for each of `openWith`, which overrides the settings. A case with `since` needs a `feature` of that release,
+ * and its data must have `files`.
  */
+
+import { RELEASES } from './observe.mjs';
 
 /** As a result: what the release responded to the same operation. */
 export const UNCHANGED = Symbol('unchanged');
 export const idOf = (target, [f, key, value]) => JSON.stringify([target, f, key, value]);
+
+export const nameOf = ({ target, workload, feature }) => [target, workload, feature].join(' ').trim();
+
+export function casesOf(commit) {
+  const commits = Object.keys(RELEASES);
+  return CASES.filter(({ since }) => commits.indexOf(since) <= commits.indexOf(commit));
+}
 
 const range = (count) => Array.from({ length: count }, (_, i) => i);
 const writes = (keys, value) => keys.map((key) => ['write', `${key}`, value(key)]);
@@ -23,6 +33,8 @@ const SAVEPOINT = ['savepoint', '', ['counter', 'copy'], UNCHANGED];
 const STREAM = { keyGroups: 2, checkpointMs: 100, segmentBytes: 2000 };
 /** The budget is so small that the restored state goes to tables. */
 const BACKENDS = [{ stateBackend: 'memory' }, { stateBackend: 'disk', stateMemoryBytes: 500 }];
+const ON_DISK = { since: '3870c82a', feature: 'on disk', target: 'stream', openWith: BACKENDS.toReversed() };
+const BACKUP = 'n1/backup-000001-000002';
 const transfer = (from, to, amount) => ['transfer', '', { from, to, amount }];
 const balances = (...first) => ['read', '', null, { ...Array(8).fill(10), ...first }];
 const send = (key, value) => ['send', key, value];
@@ -43,7 +55,7 @@ const scan = (version, first) => [
   },
 ];
 
-export const CASES = [
+const CASES = [
   {
     // Full and incremental snapshots, dropped segments, and entries after the snapshot.
     target: 'raft',
@@ -274,5 +286,48 @@ export const CASES = [
       ['recall', '', { node: 'n2', number: 1 }, UNCHANGED],
       ['experiment', '', { seed: 8, lies: false }, { number: 2 }],
     ],
+  },
+  {
+    // A full scheduled backup with incremental ones, and writes that a restore of them undoes.
+    since: '3870c82a',
+    feature: 'with backups',
+    files: /^backup-\d+-\d+$/,
+    target: 'raft',
+    workload: 'register',
+    settings: { backupIntervalMs: 2000 },
+    store: [
+      ...writes(range(5), () => 1),
+      3000,
+      'operator',
+      command('verify', BACKUP),
+      'register',
+      ...writes(range(5), () => 2),
+    ],
+    check: [
+      ...reads(range(5), () => 2),
+      'operator',
+      command('verify', BACKUP, UNCHANGED),
+      command('restore', BACKUP),
+      'register',
+      ...reads(range(5), () => 1),
+    ],
+  },
+  {
+    // The tables of open windows and of their timers.
+    ...ON_DISK,
+    files: /^timers-/,
+    workload: 'effects',
+    settings: { ...STREAM, ...BACKENDS[1], effects: 'windows' },
+    store: submits(range(10)),
+    check: [...submits([0, 9, 10]), ['effects', '', null, new Set(range(11))]],
+  },
+  {
+    // Tables of several checkpoints.
+    ...ON_DISK,
+    files: /^state-/,
+    workload: 'counter',
+    settings: { ...STREAM, ...BACKENDS[1] },
+    store: [...addToAll(1), 500, ...addToAll(2), 500, ...addToAll(4)],
+    check: [...sumsOfAll(7), ...addToAll(8), ...sumsOfAll(15)],
   },
 ];

@@ -7,28 +7,35 @@ import { TestCluster } from '../../targets/shared/testing/test-cluster.ts';
 import { CounterClient } from '../../targets/stream/clients/counter.ts';
 import { counter } from '../../targets/stream/jobs/counter.ts';
 import { copyOf } from '../../targets/stream/jobs/jobs.ts';
-import { sample } from '../tiers.ts';
-import { CASES, idOf, UNCHANGED } from './node-data.mjs';
+import { EXHAUSTIVE, sample } from '../tiers.ts';
+import { COMMITS } from './baseline.ts';
+import { casesOf, idOf, nameOf, UNCHANGED } from './node-data.mjs';
 
-const RELEASES = ['83dc679', '3f510be7'];
+/** Of 0.2.0, the sample has only what was new: the first case of each feature. */
+function sampledCases(commit) {
+  const all = casesOf(commit);
+  if (EXHAUSTIVE || commit !== '3870c82a') return all;
+  return all.filter((each) => each.feature && each === all.find(({ feature }) => feature === each.feature));
+}
 
-/** The releases take turns with the alternatives of `openWith`, so that each alternative runs once. */
+/** The releases take turns with the alternatives of `openWith`. A feature's case takes the first. */
 const runsOf = (commit) =>
-  CASES.flatMap(({ openWith = [{}], ...each }, index) =>
-    sample(openWith, 1, index + RELEASES.indexOf(commit)).map((overrides) => {
-      const title = [each.target, 'under', each.workload, ...Object.entries(overrides).flat()].join(' ');
+  sampledCases(commit).flatMap(({ openWith = [{}], ...each }, index) =>
+    sample(openWith, 1, each.feature ? 0 : index + COMMITS.indexOf(commit)).map((overrides) => {
+      const title = [nameOf(each), ...Object.entries(overrides).flat()].join(' ');
       return [title, { ...each, settings: { ...each.settings, ...overrides } }];
     }),
   );
 
-describe.each(RELEASES)('the data of %s', (commit) => {
+describe.each(COMMITS)('the data of %s', (commit) => {
   const packed = readFileSync(new URL(`released/${commit}/node-data.json.gz`, import.meta.url));
   const recorded = JSON.parse(gunzipSync(packed).toString());
 
-  it.each(runsOf(commit))('opens whole in %s', async (_, { target: name, workload, settings, check }) => {
+  it.each(runsOf(commit))('opens whole in %s', async (_, each) => {
+    const { target: name, workload, settings, check } = each;
     const { plugin: target } = await new Catalog().target(name);
     const program = (env) => {
-      for (const [file, content] of Object.entries(recorded[`${name} ${workload}`][env.id]))
+      for (const [file, content] of Object.entries(recorded[nameOf(each)][env.id]))
         env.disk.write(file, 0, new Uint8Array(Buffer.from(content, 'base64')));
       return target.program(env);
     };
@@ -57,7 +64,9 @@ describe.each(RELEASES)('the data of %s', (commit) => {
         else if (result === UNCHANGED) expect({ value }, id).toMatchObject({ value: recorded.responses[id] });
         else if (result !== undefined) expect({ value }, id).toMatchObject({ value: result });
       }
-    expect(sim.logs.filter((line) => /damaged|failed|"tornBytes":[1-9]/.test(line))).toEqual([]);
+    expect(sim.logs.filter((line) => /damaged|failed|state-discarded|"tornBytes":[1-9]/.test(line))).toEqual(
+      [],
+    );
     expect(sim.cluster.exits).toEqual([]);
   });
 });

@@ -6,4 +6,6 @@ export function valuesAt(json: unknown, field: string): unknown[];
 
 /** Waits until a `faultline serve` process prints its address. */
 export function listeningUrl(child: ChildProcess): Promise<string>;
+export function withLostWrites(server: string): string;
+export function composeFacts(target: object): object;
 export const RELEASES: Readonly<Record<string, string>>;

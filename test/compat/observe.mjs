@@ -2,7 +2,11 @@
 import { execFileSync } from 'node:child_process';
 
 /** The released commits, each with its project in `fixtures/`. */
-export const RELEASES = { '83dc679': 'project', '3f510be7': 'project-3f510be7' };
+export const RELEASES = {
+  '83dc679': 'project',
+  '3f510be7': 'project-3f510be7',
+  '3870c82a': 'project-3870c82a',
+};
 
 /** The release that is checked out in this directory. */
 export function releaseAt(dir) {
@@ -32,4 +36,17 @@ export function listeningUrl(child) {
     child.stderr.on('data', read);
     child.once('exit', () => reject(new Error(`serve exited: ${output}`)));
   });
+}
+
+/** The server of 3870c82a's project as it was when its regression was kept: it ignores its journal. */
+export function withLostWrites(server) {
+  return server.replace(/new Map\(entries.*/, 'new Map();');
+}
+
+/** What a loaded Compose target has taken from its files and from `x-faultline`. */
+export function composeFacts(target) {
+  const { layout, clientRole, survivesLostDisks, versions, upgradedNodes, clients, settings } = target;
+  const defaults = Object.fromEntries(Object.entries(settings).map(([name, each]) => [name, each.default]));
+  const workloads = Object.keys(clients);
+  return { layout, clientRole, survivesLostDisks, versions, upgradedNodes, workloads, defaults };
 }

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { CASES, idOf, UNCHANGED } from './node-data.mjs';
+import { casesOf, idOf, nameOf, UNCHANGED } from './node-data.mjs';
 
 const [release, commit] = process.argv.slice(2);
 const at = (file) => pathToFileURL(path.resolve(release, 'dist/targets', file));
@@ -13,7 +13,8 @@ const { Stage, TestCluster = Stage } = await import(
 );
 
 const recorded = { responses: {} };
-for (const { target: name, workload, settings, store, check } of CASES) {
+for (const each of casesOf(commit)) {
+  const { target: name, workload, settings, store, check, files: expected } = each;
   const target = (await import(at(`${name}/index.js`))).default;
   const disks = {};
   const program = (env) => {
@@ -51,7 +52,10 @@ for (const { target: name, workload, settings, store, check } of CASES) {
     });
   }
   await advance(100);
-  recorded[`${name} ${workload}`] = nodes;
+  const names = Object.values(nodes).flatMap(Object.keys);
+  if (expected && !names.some((file) => expected.test(file)))
+    throw new Error(`${nameOf(each)} has left no file like ${expected}, but ${names.join(' ')}`);
+  recorded[nameOf(each)] = nodes;
 }
 writeFileSync(
   new URL(`released/${commit}/node-data.json.gz`, import.meta.url),

@@ -11,7 +11,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listeningUrl, RELEASES, releaseAt, valuesAt } from './observe.mjs';
+import { composeFacts, listeningUrl, RELEASES, releaseAt, valuesAt } from './observe.mjs';
 
 const release = path.resolve(process.argv[2]);
 const load = createRequire(path.join(release, 'package.json'));
@@ -100,6 +100,7 @@ async function recordFixtures() {
     project,
     faultline,
     interruptSuite,
+    abandonRun,
     stored: (args) => path.relative(project, faultline(args).json.run),
     keepShrunk: (run, file) => copy(path.join(project, run, 'shrunk.json'), path.join(project, file)),
   });
@@ -114,6 +115,35 @@ async function interruptSuite() {
   while (child.exitCode === null && !fs.statSync(results, { throwIfNoEntry: false })?.size) await sleep(5);
   child.kill('SIGINT');
   await once(child, 'exit');
+}
+
+/** Stores a real run as a crash of the machine leaves it: unfinished, and with its `running.json`. */
+async function abandonRun(args) {
+  const latest = path.join(project, 'runs/latest');
+  const before = fs.readlinkSync(latest);
+  const child = spawn(process.execPath, [CLI, ...args.split(' ')], { cwd: project, stdio: 'ignore' });
+  const hasHistory = () => fs.statSync(`${latest}/history.jsonl`, { throwIfNoEntry: false })?.size > 0;
+  while (child.exitCode === null && (fs.readlinkSync(latest) === before || !hasHistory())) await sleep(50);
+  const dir = fs.realpathSync(latest);
+  const snapshot = copy(dir, path.join(scratch, 'abandoned'));
+  child.kill('SIGINT');
+  await once(child, 'exit');
+  // With another boot id, no test can take a process of its machine for one of this run.
+  const running = path.join(copy(snapshot, dir), 'running.json');
+  const text = fs.readFileSync(running, 'utf8');
+  fs.writeFileSync(
+    running,
+    text.replace(/(?<="bootId":")[^"]+/, (id) => id.replace(/\w/g, '0')),
+  );
+  return path.join('runs', path.basename(dir));
+}
+
+async function recordComposeTargets(names) {
+  const catalog = new (load('./dist/src/catalog.js').Catalog)();
+  const facts = {};
+  for (const name of names)
+    facts[name] = composeFacts((await catalog.target(path.join(PROJECT, name))).plugin);
+  save('compose.json', facts);
 }
 
 /**
@@ -185,6 +215,7 @@ async function recordRoutes(runs) {
 }
 
 recordInterfaces();
+if (recipe.composeTargets) await recordComposeTargets(recipe.composeTargets);
 const runs = await recordFixtures();
 recordCommands(recipe.commands(runs));
 await recordRoutes(runs);

@@ -3,9 +3,10 @@ import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { baseline, COMMITS, copyProject, expectCompatibleJson, type RecordedCommand } from './baseline.ts';
 
-type Tier = 'unit' | 'integration' | 'realtime' | 'nightly';
+/** The commands of `native` are nightly too, and need Redis and the tracer. */
+type Tier = 'unit' | 'integration' | 'realtime' | 'nightly' | 'native';
 /** The keys of a baseline's `commands.json`. */
-type Group = 'unit' | 'system' | 'nightly';
+type Group = 'unit' | 'system' | 'nightly' | 'native';
 
 /** This command replays the stored run of 83dc679 that ran on real processes. */
 const REAL_REPLAY = 'replay runs/20261226T074112.291Z-volatile-register-seed1';

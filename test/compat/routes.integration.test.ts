@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
+import { scaled } from '../tiers.ts';
 import { baseline, CLI, COMMITS, copyProject, expectCompatibleJson, type RecordedJson } from './baseline.ts';
 import { listeningUrl } from './observe.mjs';
 
@@ -11,7 +12,10 @@ interface Route extends RecordedJson {
   readonly type: string;
 }
 
-it.each(COMMITS)('every route of %s keeps its status, content type and JSON fields', async (commit) => {
+/** 0.2.0 has the same routes as the release before it. */
+const SAMPLED = scaled(COMMITS.slice(0, 2), COMMITS);
+
+it.each(SAMPLED)('every route of %s keeps its status, content type and JSON fields', async (commit) => {
   const server = spawn(process.execPath, [CLI, 'serve', '--listen', '127.0.0.1:0'], {
     cwd: copyProject(commit),
   });

@@ -21,6 +21,16 @@ const INPUTS = `AsyncClient Bug Checker CheckerPlugin CheckResult ClientProgram 
  */
 const TARGET_CASTS = ['isServerTarget', 'programTarget', 'serverTarget'];
 
+/** A result or a nemesis may name a format, a reason, a pace or a capability that was added since. */
+const OPEN_UNIONS: Readonly<Record<string, string>> = {
+  'type FormatName =': "import('faultline/checkers').FormatName",
+  'type ReasonCode =': "import('faultline/testing').TestOutcome['causes'][number]['code']",
+  'type Capability =': "import('faultline').Capability",
+  'readonly pace?:': "import('faultline').Scenario['pace']",
+};
+
+const CONSUMERS = ['fixtures/consumer.ts', 'fixtures/consumer-3870c82a.ts'];
+
 /** Compiles `files` inside this package, where `faultline` resolves to dist/ through package.json. */
 async function compilerErrors(files: Record<string, string>, options: object = {}): Promise<string> {
   mkdirSync(path.join(ROOT, '.cache'), { recursive: true });
@@ -28,17 +38,17 @@ async function compilerErrors(files: Record<string, string>, options: object = {
   onTestFinished(() => rmSync(dir, { recursive: true }));
   for (const file of [
     ...COMMITS.map((commit) => `released/${commit}/declarations.d.ts`),
-    'fixtures/consumer.ts',
+    ...CONSUMERS,
     'fixtures/project/volatile.ts',
   ])
     cpSync(new URL(file, import.meta.url), path.join(dir, file));
-  // A result may name a format that was added since.
-  const declarations = path.join(dir, 'released/3f510be7/declarations.d.ts');
-  const widened = "FormatName = keyof typeof FORMATS | import('faultline/checkers').FormatName";
-  writeFileSync(
-    declarations,
-    readFileSync(declarations, 'utf8').replace('FormatName = keyof typeof FORMATS', widened),
-  );
+  for (const file of COMMITS.map((commit) => path.join(dir, `released/${commit}/declarations.d.ts`))) {
+    const widened = Object.entries(OPEN_UNIONS).reduce(
+      (text, [start, current]) => text.replaceAll(start, `${start} ${current} |`),
+      readFileSync(file, 'utf8'),
+    );
+    writeFileSync(file, widened);
+  }
   const compilerOptions = {
     target: 'ES2022',
     module: 'NodeNext',
@@ -49,12 +59,6 @@ async function compilerErrors(files: Record<string, string>, options: object = {
     allowImportingTsExtensions: true,
     ...options,
   };
-  // A nemesis may need a capability that was added since.
-  for (const file of COMMITS.map((commit) => path.join(dir, `released/${commit}/declarations.d.ts`)))
-    writeFileSync(
-      file,
-      readFileSync(file, 'utf8').replace('type Capability =', "$& import('faultline').Capability |"),
-    );
   const config = JSON.stringify({ compilerOptions, files: Object.keys(files) });
   for (const [file, text] of Object.entries({ ...files, 'tsconfig.json': config }))
     writeFileSync(path.join(dir, file), text);
@@ -70,8 +74,9 @@ async function compilerErrors(files: Record<string, string>, options: object = {
   return all.replace(/^(\S+)\((\d+),\d+\):/gm, quote) || 'the compiler did not run';
 }
 
-it('a program written against the release compiles', async () => {
-  expect(await compilerErrors({ 'main.ts': "import './fixtures/consumer.ts';" })).toBe('');
+it('the programs written against the releases compile', async () => {
+  const imports = CONSUMERS.map((file) => `import './${file}';`);
+  expect(await compilerErrors({ 'main.ts': imports.join('\n') })).toBe('');
 });
 
 it.each(COMMITS)('every type and signature that %s exports stays assignable', async (commit) => {
