@@ -2,8 +2,8 @@
  * The data directories of the bundled systems: what a release is asked to store, and what the current build
  * must then respond. An operation is `[f, key, value, result]`, a number is a pause in ms, and a string
  * switches to another client. A result that is a Set stands for a list in any order. The data is opened once
- * for each of `openWith`, which overrides the settings. A case with `since` needs a `feature` of that release,
- * and its data must have `files`.
+ * for each of `openWith`, which overrides the settings. A case with `since` needs a `feature` of that
+ * release, and its data must have `files`.
  */
 
 import { RELEASES } from './observe.mjs';
