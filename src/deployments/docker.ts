@@ -54,7 +54,11 @@ const docker: Deployment = {
   start(spec) {
     checkBuilt();
     return RealCluster.start(spec, async (backend) =>
-      AgentBackend.open(backend, { machines: await DockerMachines.make(backend, PORT), port: PORT }),
+      AgentBackend.open(backend, {
+        machines: await DockerMachines.make(backend, PORT),
+        port: PORT,
+        areContainers: true,
+      }),
     );
   },
   heal: healEngine,

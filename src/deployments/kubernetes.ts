@@ -76,7 +76,7 @@ const kubernetes: Deployment = {
     checkBuilt();
     if (spec.target.kind === 'manifests') return startManifests(spec);
     return RealCluster.start(spec, async (backend) =>
-      AgentBackend.open(backend, { machines: await podMachines(backend), port: PORT }),
+      AgentBackend.open(backend, { machines: await podMachines(backend), port: PORT, areContainers: true }),
     );
   },
 };

@@ -30,6 +30,8 @@ export interface AgentBackendOptions {
   readonly machines: Machines;
   /** The port that every node listens on. Metrics are served on the next one. */
   readonly port: number;
+  /** The agents' environment is that of an image and not of a user's shell, so every server inherits it. */
+  readonly areContainers?: boolean;
 }
 
 /** Faults that every agent can inject, provided that its machine has the required tools. */
@@ -94,7 +96,7 @@ export class AgentBackend implements NodeBackend {
           machine,
           streams,
           spec: () =>
-            isServer(spec.target) ? specOfServer(spec, machine, machines) : hostSpec(spec, machine, options),
+            isServer(spec.target) ? specOfServer(spec, machine, options) : hostSpec(spec, machine, options),
           events: spec.events,
         });
       }),
@@ -165,9 +167,17 @@ function setup(spec: BackendSpec, node: NodeId, { machines, port }: AgentBackend
   };
 }
 
-function specOfServer(spec: BackendSpec, { node, directory, user }: Machine, { all }: Machines): ServerSpec {
-  const own = serverNodes(spec, all).find(({ id }) => id === node)!;
-  return { ...serverSpec(spec, own, directory), ...(user === undefined ? {} : { user }) };
+function specOfServer(
+  spec: BackendSpec,
+  { node, directory, user }: Machine,
+  { machines, areContainers }: AgentBackendOptions,
+): ServerSpec {
+  const own = serverNodes(spec, machines.all).find(({ id }) => id === node)!;
+  return {
+    ...serverSpec(spec, own, directory),
+    ...(areContainers && { inherits: 'all' }),
+    ...(user === undefined ? {} : { user }),
+  };
 }
 
 /** The user's bundled modules, which must be copied to the node's machine. */

@@ -1,4 +1,5 @@
 /** The nodes of a server target on the machines of a run: their addresses and specifications. */
+import type { ResolvedTarget } from '../../../clients/resolve-target.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { isServer } from '../../../target/kinds.ts';
 import { addressAt, layoutOf, type ServerNode, serverTarget } from '../../../target/server-target.ts';
@@ -34,6 +35,8 @@ export function serverSpec(spec: BackendSpec, node: ServerNode, dataDirectory: s
     dataDirectory,
     listen: { host: node.host, port },
     command: target.command(node),
+    // Released target modules may rely on any variable of the shell.
+    inherits: (target as Partial<ResolvedTarget>).resolvedFrom ? 'needed-to-run' : 'all',
     startTimeoutMs: startTimeoutS * 1000,
     marker: markerOf(spec, node.id),
   };

@@ -18,6 +18,7 @@ import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { StartError } from '../../server/start-error.ts';
 import { runCommand } from '../agent/run-command.ts';
+import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
@@ -65,7 +66,7 @@ async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: reado
   };
   const { child, ended } = spawnLogged(
     [...wrapper, ...serverWrapper(spec), ...argv],
-    { cwd: spec.dataDirectory, env: { ...process.env, ...environmentOf(spec) } },
+    { cwd: spec.dataDirectory, env: { ...inheritedEnvironment(spec), ...environmentOf(spec) } },
     { onStdout: () => {}, onStderr },
   );
   const timeoutMs = prepareTimeoutMs(spec);

@@ -13,6 +13,7 @@ import { markedPids } from '../cleanup/resources.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
 import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
+import { inheritedEnvironment } from './inherited-environment.ts';
 import { type LoggedProgram, spawnLogged } from './logged-program.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -52,6 +53,7 @@ export class ServerProcess implements Incarnation {
 
   static spawn(spec: ServerSpec, events: IncarnationEvents, wrapper: readonly string[]): ServerProcess {
     const { run, beside = [] } = spec.command;
+    const inherited = inheritedEnvironment(spec);
     const environment = environmentOf(spec);
     // Outside the data directory, which disk faults may hit.
     const output = `${spec.dataDirectory}.assertions`;
@@ -65,7 +67,7 @@ export class ServerProcess implements Incarnation {
     const programs = [run, ...beside].map((argv, i) => {
       const options = {
         cwd: spec.dataDirectory,
-        env: { ...process.env, ...assertionEnvironment(output, `program-${i}.jsonl`), ...environment },
+        env: { ...inherited, ...assertionEnvironment(output, `program-${i}.jsonl`), ...environment },
         // Its own process group: Ctrl-C must reach only the control process, which stops the nodes.
         detached: true,
       };

@@ -16,6 +16,8 @@ export interface ServerSpec {
   /** The node has started when this address accepts connections. */
   readonly listen: Address;
   readonly command: ServerCommand;
+  /** Which variables the programs inherit from the process that starts them. */
+  readonly inherits: 'all' | 'needed-to-run';
   readonly startTimeoutMs: number;
   /** A UUID in the environment of the node's processes, by which its daemons are found. */
   readonly marker: string;
@@ -27,7 +29,7 @@ export function isServerSpec(spec: HostSpec | ServerSpec): spec is ServerSpec {
   return 'command' in spec;
 }
 
-/** The variables that the node's programs get in addition to ours. */
+/** The variables that the node's programs get in addition to those that they inherit. */
 export function environmentOf({ command, marker }: ServerSpec): Record<string, string> {
   return { ...command.environment, [MARKER_VARIABLE]: marker };
 }
