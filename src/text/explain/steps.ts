@@ -1,13 +1,13 @@
 /** The steps of the shrunk run as console text. */
-import { isCited, type RunSteps, type SourceFrame, type Step, splitParameters } from '../../views/steps.ts';
+import { isCited, type RunSteps, type Step, splitParameters } from '../../views/steps.ts';
 import { moment, plural } from '../format.ts';
+import { sourceText } from './source-text.ts';
 import { type StepRow, selectedRows } from './step-selection.ts';
 
 const LINE_LENGTH_MAX = 180;
 const WHO_LENGTH_MAX = 44;
 /** Longer lists of nodes overflow their column. */
 const WHO_WIDTH_MAX = 24;
-const SOURCE_LENGTH_MAX = 50;
 /** Of a text that is cut, this share is taken from its end: the fields after a large one. */
 const TAIL_RATIO = 0.25;
 const IP_ADDRESS = /\b\d+\.\d+\.\d+\.\d+\b/g;
@@ -25,8 +25,7 @@ export function runStepLines({ steps, frames, addresses, omitted }: RunSteps): s
     const marks = (step.isWitness ? '!' : ' ') + (isCited(step) ? '>' : ' ');
     const head = `${marks}${moment(step.atMs * 1e6).padStart(10)}  ${whoOf(row).padEnd(width)}  `;
     const source = sourceText(step, frames);
-    const own = source.length > SOURCE_LENGTH_MAX ? source.split(' ← ')[0]! : source;
-    const tail = own && `  (${clipped(own, SOURCE_LENGTH_MAX)})`;
+    const tail = source && `  (${source})`;
     const each = row.others.length > 0 && SENTENCES.includes(step.kind) ? 'each ' : '';
     const what = each + whatOf(step, named, LINE_LENGTH_MAX - (head + each + tail).length);
     const detail = [cutCondition(step, what), detailOf(step)].filter(Boolean).map(named).join('; ');
@@ -88,30 +87,6 @@ function detailOf({ notes: own = [], repeats, laterResponse = '', isWitness }: S
   const last = repeats.last === undefined ? '' : `, last as ${repeats.last}`;
   const again = `${plural(repeats.count, 'more time')} until ${moment(repeats.untilMs * 1e6)}${last}`;
   return [...notes, again].join('; ');
-}
-
-/** The step's own line and a caller: `store.js:34 append ← :120 update`. */
-function sourceText({ stack = [], site = 0 }: Step, frames: readonly SourceFrame[]): string {
-  const [own, ...outer] = stack.slice(site).map((index) => frames[index]!);
-  if (own === undefined) return '';
-  // A helper that this run uses only once is not recognized as one, and its caller is in another file.
-  const caller =
-    outer.find(({ file }) => file !== own.file) ?? outer.find(({ name }) => name !== '' && name !== own.name);
-  const textOf = ({ line, name }: SourceFrame, file: string) => `${file}:${line} ${name}`.trim();
-  const nameOf = ({ file }: SourceFrame) => shortName(file, frames);
-  const called = textOf(own, nameOf(own));
-  return caller === undefined
-    ? called
-    : `${called} ← ${textOf(caller, caller.file === own.file ? '' : nameOf(caller))}`;
-}
-
-/** The base name, unless another file of the run has it too, or it is in a package. */
-function shortName(file: string, frames: readonly SourceFrame[]): string {
-  const baseOf = (path: string) => path.replace(/^.*[\\/]/, '');
-  if (file.includes('node_modules')) return file.replace(/^.*node_modules[\\/]/, '');
-  return frames.some((each) => each.file !== file && baseOf(each.file) === baseOf(file))
-    ? file
-    : baseOf(file);
 }
 
 function clipped(text: string, lengthMax: number): string {
