@@ -16,7 +16,7 @@ describe('stats', () => {
       [2, 'write 3', 100, 2000, 'info'],
     ]);
     expect(result.valid).toBe(true);
-    expect(result.summary).toBe('103 operations: 101 ok, 1 failed, 1 indeterminate');
+    expect(result.summary).toBe('103 operations: 101 ok, 1 fail, 1 info');
     expect(result.stats).toMatchObject({
       durationMs: 2000,
       count: 103,

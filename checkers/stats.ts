@@ -137,5 +137,5 @@ function summaryOf(all: ReturnType<typeof metrics>, never: readonly string[]): s
   if (all.count === 0) return 'the history has no client operations';
   if (never.length > 0)
     return `${listed(never)} never succeeded, so what ${never.length === 1 ? 'it promises' : 'they promise'} was not tested`;
-  return `${counted(all.count, 'operation')}: ${all.ok} ok, ${all.fail} failed, ${all.info} indeterminate`;
+  return `${counted(all.count, 'operation')}: ${all.ok} ok, ${all.fail} fail, ${all.info} info`;
 }

@@ -48,7 +48,7 @@ describe('counter', () => {
         message: "process 2's read (op 6) returned 3, but the adds until then put the counter at 8 or more",
         steps: [
           'When operation 6 began, at 0.02 s, acknowledged adds totaled 8, among them operation 2 (5).',
-          'By the completion of operation 6, at 0.03 s, no adds of negative amounts had begun, except failed ones.',
+          'By the completion of operation 6, at 0.03 s, nothing could have been subtracted.',
           'So it must return at least 8, but it returned 3.',
         ],
         ops: [2, 6],

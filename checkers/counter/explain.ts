@@ -159,7 +159,7 @@ function stepsOf({ history, index, isLow }: WrongRead, { certain, needed, possib
   const away = isLow ? negative : positive;
   const possibleStep =
     possible.length === 0
-      ? `${begun} no adds${away} had begun, except failed ones.`
+      ? `${begun} nothing could have been ${isLow ? 'subtracted' : 'added'}.`
       : `${begun} adds${away} had begun and not failed, totaling ${sumOf(possible)}: ${named(possible)}.`;
   if (needed.length === 0) return [possibleStep];
   const which = needed.length < certain.length ? ', among them ' : ': ';

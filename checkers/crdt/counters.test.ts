@@ -31,7 +31,7 @@ describe('a g-counter', () => {
         steps: [
           'Operation 4 at replica "n1" had to see increments totaling 5, among them operation 2 (3).',
           'Operation 4 at replica "n1" began after operation 2 at replica "n1" had completed: a replica must not lose updates.',
-          'No decrements had begun when it completed, except failed ones.',
+          'No decrements could have taken effect before it completed.',
           'So it must return at least 5, but it returned 2.',
         ],
         ops: [2, 4],

@@ -47,7 +47,7 @@ export function explainOutOfBounds({ explainer, settling }: ObjectContext, wrong
             explainer.mustHaveSeen(read, last),
           ]),
       may.length === 0
-        ? `No ${downs} had begun when it completed, except failed ones.`
+        ? `No ${downs} could have taken effect before it completed.`
         : `The ${downs} that had begun when it completed, and not failed, total ${sizeOf(may)}: ${named(may)}.`,
       `So it ${isLow ? 'must return at least' : 'can return at most'} ${bound}, but it returned ${read.value}.`,
     ],
@@ -95,7 +95,7 @@ export function explainContradiction(
   const kind = isLow ? 'decrements' : 'increments';
   const between =
     may.length === 0
-      ? `No ${kind} had begun when it completed, except failed ones.`
+      ? `No ${kind} could have taken effect before it completed.`
       : `Of the ${kind} that had begun when it completed, and not failed (${named(may)}), ` +
         `those that ${explainer.operation(before)} need not have seen total ${least}.`;
   const since =

@@ -283,9 +283,16 @@ class Explainer {
       `${first} the state was not ${needed}, and ${this.#couldSet(setters)} to ${needed} ${period}.`,
       ...unable.map((call) => `${this.#whose(call)} was still pending, but nothing could set what it needs.`),
       ...visits,
-      `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began at ${this.#began(this.#witness.last)}.`,
+      `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began ${this.#beganAfter(proof)}.`,
       ...this.#seenAgain(shape),
     ];
+  }
+
+  /** When the last call began. A simulated client may begin a call in the instant in which another ends. */
+  #beganAfter(earlier: Call): string {
+    const { last } = this.#witness;
+    const isImmediate = earlier.ret < last.call && this.#began(last) === this.#ended(earlier);
+    return isImmediate ? 'immediately after that' : `at ${this.#began(last)}`;
   }
 
   #couldSet(setters: readonly Call[]): string {

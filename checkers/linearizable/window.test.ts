@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { History } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
 import { linearizable } from './index.ts';
@@ -35,6 +36,22 @@ it('finds the few relevant operations of a long history', () => {
     "process 1's write of 1 began at 39.970 s and completed at 39.974 s.",
   ]);
   expect(anomaly!.ops).toEqual([15_988, 15_996, 15_998]);
+});
+
+it.each([
+  [10, 'immediately after that'],
+  [20, 'at 0.02 s'],
+])('says that a read at %i ms, after a write that ended at 10 ms, began %s', (fromMs, text) => {
+  const history = History.of([
+    { type: 'invoke', process: 1, f: 'write', value: 1, timeNs: 0 },
+    { type: 'ok', process: 1, f: 'write', value: 1, timeNs: 10e6 },
+    { type: 'invoke', process: 1, f: 'read', value: null, timeNs: fromMs * 1e6 },
+    { type: 'ok', process: 1, f: 'read', value: null, timeNs: 30e6 },
+  ]);
+  const [anomaly] = linearizable({ model: 'register' }).check(history, contextOf()).anomalies;
+  expect(anomaly!.steps).toContain(
+    `So the state was not null at 0.01 s, and process 1's read began ${text}.`,
+  );
 });
 
 it('spends few steps on a history with a late anomaly', () => {

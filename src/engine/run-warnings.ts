@@ -2,7 +2,7 @@
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
-import { outageWarnings, seedWarnings } from '../text/warnings.ts';
+import { outageWarnings, SINGLE_NODE_ADVICE, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
 import type { SeedResult } from '../views/seed.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
@@ -21,7 +21,7 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
   const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
   const advice =
     scenario.nodes === 1
-      ? 'the system has one node, so also test with a --nemesis that does not stop it'
+      ? SINGLE_NODE_ADVICE
       : `also test with ${scenario.nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
   return [...ofCheckers, ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${advice}`)];
 }

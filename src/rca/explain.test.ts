@@ -48,7 +48,7 @@ async function findings(replaysMax: number, decidedNs = 6e8): Promise<string[]> 
 it('states one rate for a fault, and none for the time before it', async () => {
   const all = await findings(Infinity, 3e8);
   expect(all.filter((line) => /\/30|Timing/.test(line))).toEqual([
-    'The fault kill on n1 at 0.400 s is necessary: 30/30 reruns from that moment fail with it, 0/30 without.',
+    'The fault kill on n1 at 0.400 s is necessary: with random timing from then on, 30/30 reruns fail with it, and 0/30 without it.',
   ]);
 });
 

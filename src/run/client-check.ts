@@ -36,7 +36,8 @@ export interface CheckRequest {
 /** Undefined if the system does not start, or ends: the real run then says so, and keeps the logs. */
 type Finding = Misfit | null | undefined;
 
-const ADVICE = 'If it is right, the system fails even then; "check: false" lets the run go on and show how.';
+const ADVICE =
+  'If your description is right, the system fails without faults; "check: false" lets the run show how.';
 
 /**
  * Makes the run, unless the description does not fit: then it throws `BadInputError`. A description that has

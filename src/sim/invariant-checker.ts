@@ -223,6 +223,7 @@ export class InvariantChecker implements WorldObserver {
     if (anomalies.length > 0)
       return { ...result, valid: false, summary: `violated: ${[...this.#violations.keys()].join(', ')}` };
     if (this.#error !== null) return { ...result, valid: 'unknown', summary: this.#error };
-    return { ...result, valid: true, summary: `held after each of ${this.#turns} turns` };
+    const summary = `the target's checks of its nodes' state held after each of ${this.#turns} events`;
+    return { ...result, valid: true, summary };
   }
 }

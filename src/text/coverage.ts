@@ -2,7 +2,7 @@
 import { type CoveredProgram, neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
 import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
-import { outageText } from './warnings.ts';
+import { outageText, SINGLE_NODE_ADVICE } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
@@ -45,7 +45,7 @@ function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
 function outageLines({ isMostlyDown, downMs, underFaultsMs }: SoakCoverage, isSingleNode: boolean): string[] {
   if (!isMostlyDown) return [];
   const advice = isSingleNode
-    ? 'a single node serves nobody while it is stopped or cut off; also soak with a milder --nemesis'
+    ? SINGLE_NODE_ADVICE
     : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
   return [labelled('warning', `${outageText({ downMs, underFaultsMs })};`), labelled('', advice)];
 }

@@ -16,3 +16,12 @@ it('shows the wrong response, its node and the faults', () => {
     '0.003 s  process 1   read → ok 7 (n2)  ✗',
   ]);
 });
+
+it.each([
+  ['cut-power', { nodes: ['n1'], target: 'minority' }, 'cut-power on n1'],
+  ['bump-clock', { nodes: ['n1', 'n2'], offsetMs: 5 }, 'bump-clock on n1, n2; offsetMs: 5'],
+  ['start-partition', { nodes: ['n1'], links: [['n1', 'n2']] }, 'start-partition on n1 → n2 (one way)'],
+])('names the victims of %s, and not their selector', (f, value, text) => {
+  const history = History.of([{ type: 'invoke', process: 'nemesis', f, value, timeNs: 0 }]);
+  expect(historyLines(history, [])).toEqual([`0.000 s  nemesis     ${text}`]);
+});

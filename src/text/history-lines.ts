@@ -2,6 +2,7 @@
 import { type History, NONE } from '../core/history/history.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';
+import { faultText } from '../rca/steps/fault-text.ts';
 import { anomaliesOf } from '../views/seed.ts';
 import { moment, plural } from './format.ts';
 
@@ -14,8 +15,10 @@ export function historyLines(history: History, witness: readonly number[]): stri
   const lines = invocations.slice(-LINES_MAX).map((op) => {
     const isFault = op.process === 'nemesis';
     const who = (isFault ? 'nemesis' : `process ${op.process}`).padEnd(10);
-    const response = isFault ? '' : ` → ${responseText(history, op.index)}`;
-    return `${moment(op.timeNs)}  ${who}  ${invocationText(op)}${response}${witness.includes(op.index) ? '  ✗' : ''}`;
+    const what = isFault
+      ? faultText(op.f, op.value)
+      : `${invocationText(op)} → ${responseText(history, op.index)}`;
+    return `${moment(op.timeNs)}  ${who}  ${what}${witness.includes(op.index) ? '  ✗' : ''}`;
   });
   const omitted = invocations.length - lines.length;
   return omitted === 0 ? lines : [`… ${plural(omitted, 'earlier step')}`, ...lines];

@@ -77,3 +77,12 @@ it.each([
   const health = healthResult([{ node, probe: 'process', problem: 'keeps exiting' }], 0);
   expect(checkLines([...exits, health], paint).at(-1)).toContain(`  ${mark} node-exits: 1 restart by policy`);
 });
+
+it.each([
+  [42, '-'],
+  [3, '✓'],
+])('marks %i tolerated errors in 47 operations with %s', (errors, mark) => {
+  const check = { checker: 'client-errors', valid: true, summary: 'errors', anomalies: [] };
+  const lines = checkLines([{ ...check, stats: { operations: 47, errors } }], paint);
+  expect(lines).toEqual([`  ${mark} client-errors: errors`]);
+});

@@ -66,7 +66,7 @@ export function headline(result: RunResult, paint: Painter): string {
 /** A line for each checker, followed by its witnesses. The most severe failure comes first. */
 export function checkLines(results: readonly CheckResult[], paint: Painter): string[] {
   return [...new Set([...invalidBySeverity(results), ...results])].flatMap((each) => [
-    `  ${isOverruled(each, results) ? '-' : mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
+    `  ${isOverruled(each, results) || toleratesMostlyErrors(each) ? '-' : mark(each.valid, paint)} ${each.checker}: ${each.summary}`,
     ...witnessLines(each, paint),
     ...assertionLines(each.assertions ?? []),
   ]);
@@ -78,6 +78,13 @@ function isOverruled({ checker, valid, stats }: CheckResult, results: readonly C
   const restarted = Object.keys(stats?.restarts ?? {});
   return invalidBySeverity(results).some(({ anomalies }) =>
     anomalies.some(({ detail }) => restarted.includes((detail as { node?: string } | undefined)?.node ?? '')),
+  );
+}
+
+/** Errors with a known code do not fail the check, but a tick would suggest that the system was working. */
+function toleratesMostlyErrors({ checker, valid, stats }: CheckResult): boolean {
+  return (
+    checker === 'client-errors' && valid === true && 2 * Number(stats?.errors) > Number(stats?.operations)
   );
 }
 

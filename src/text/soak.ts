@@ -74,6 +74,8 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   ];
 }
 
+const SEARCH_REFERENCE = 'docs/reference/search.md explains these kinds of seeds';
+
 function searchLines({ results, shape }: SoakResult): string[] {
   const count = (has: (scenario: Scenario) => boolean): number =>
     results.filter(({ scenario }) => has(scenario)).length;
@@ -93,7 +95,7 @@ function searchLines({ results, shape }: SoakResult): string[] {
     : '';
   return [
     ...(links.length === 0 ? [] : [labelled('links', `${links.join(', ')}${needed}`)]),
-    ...(parts.length === 0 ? [] : [labelled('search', parts.join(', '))]),
+    ...(parts.length === 0 ? [] : [labelled('search', parts.join(', ')), labelled('', SEARCH_REFERENCE)]),
   ];
 }
 

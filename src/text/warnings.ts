@@ -24,6 +24,10 @@ export function warningLines(warnings: readonly string[], paint: Painter): strin
   return warnings.map((warning) => `  ${paint.verdict('warning', 'unknown')}: ${warning}`);
 }
 
+/** Follows the warning about an outage if the system has one node. */
+export const SINGLE_NODE_ADVICE =
+  'it has only one node, so also use a --nemesis that lets the node respond, such as disconnect';
+
 export function outageText({ downMs, underFaultsMs }: Downtime): string {
   const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
   return `the system was down for ${share}, when clients could observe little`;

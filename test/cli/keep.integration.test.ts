@@ -67,7 +67,7 @@ describe('a kept failure', { timeout: 300_000 }, () => {
 
   it.each([
     ['a partial fix', 'env.monotonic() - lastMs < 20 && ++requests > 5', 'a new seed'],
-    ['a later window', 'lastMs > 0 && env.monotonic() - lastMs > 150', 'a slower variant'],
+    ['a later window', 'lastMs > 0 && env.monotonic() - lastMs > 150', 'a variant with longer pauses'],
   ])('fails after %s, which the variants of the baseline miss', async (_, condition, which) => {
     const source = buggy
       .replace('env.monotonic() - lastMs < 20', condition)
@@ -75,7 +75,8 @@ describe('a kept failure', { timeout: 300_000 }, () => {
     const baseline = { readyNs: 0, variants: { retimed: { failing: 10, runs: 20 } } };
     const user = checkout(source, (content) => ({ ...content, baseline }));
     const { exitCode, fix } = await user.runJson(`test ${FILE} --no-report`);
-    expect([exitCode, fix.message]).toEqual([1, `not fixed: the exact run passes, but ${which} fails`]);
+    const message = `not fixed: the saved run passes, but ${which} fails; the check stops at the first failure`;
+    expect([exitCode, fix.message]).toEqual([1, message]);
   });
 
   it('passes after the fix, and says how many variants failed before', async () => {
@@ -128,7 +129,9 @@ describe('a kept failure', { timeout: 300_000 }, () => {
       const { valid, text } = await checkFix(new URL('./${FILE}', import.meta.url));
       console.log(valid, text);`,
     );
-    expect((await node(user, ['check.mjs'], {})).stdout).toMatch(/^false INVALID.*but variant \d+ fails$/s);
+    expect((await node(user, ['check.mjs'], {})).stdout).toMatch(
+      /^false INVALID.*but a variant with other timing or load fails; .*failure$/s,
+    );
   });
 
   it('can be kept after the fix only with the baseline from before', async () => {

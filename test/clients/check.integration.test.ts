@@ -73,6 +73,7 @@ describe('a mistake in a description', () => {
       expect(readdirSync(`${user.dir}/runs`)).toEqual([]);
       expect(stderr).toMatch(message);
       expect(stderr).toContain('the mapping is the likely cause');
+      expect(stderr).toContain('If your description is right, the system fails without faults');
       expect([exitCode, stdout]).toEqual([254, '']);
     },
   );

@@ -25,7 +25,7 @@ describe('the invariants of a target', () => {
   it('leave a run valid while they hold', async () => {
     const { valid, result } = await test({});
     expect(valid).toBe(true);
-    expect(result?.summary).toMatch(/^held after each of \d\d+ turns$/);
+    expect(result?.summary).toMatch(/^the target's checks .* held after each of \d\d+ events$/);
   });
 
   it('report the first violation, with its name, time and nodes', async () => {

@@ -9,7 +9,7 @@ const KNOWN_FIELDS = new Set(['nodes', 'effect']);
 const LIST_LENGTH_MAX = 4;
 
 export function faultTableOf(result: RunResult, history: History) {
-  const details = detailsOf(history);
+  const details = detailsOf(history, result.scenario.nodes);
   const colours = coloursOf(result);
   const rows = result.faults.slice(0, ROWS_MAX).map((fault) => ({
     nemesis: fault.nemesis,
@@ -31,13 +31,15 @@ function keyOf(fault: Pick<FaultRecord, 'f' | 'atMs'>): string {
 }
 
 /** The parameters of each fault other than its nodes, such as `shape bridge`. Long lists are omitted. */
-function detailsOf(history: History): Map<string, string> {
+function detailsOf(history: History, nodeCount: number): Map<string, string> {
   const details = new Map<string, string>();
+  // A selector such as `minority` means nothing if there is only one node to select.
+  const omitted = new Set([...KNOWN_FIELDS, ...(nodeCount === 1 ? ['target'] : [])]);
   for (let i = 0; i < history.length; i++) {
     if (history.isClient(i) || history.typeAt(i) !== 'invoke') continue;
     const value = history.valueAt(i);
     if (typeof value !== 'object' || value === null || Array.isArray(value)) continue;
-    const fields = Object.entries(value).filter(([name, field]) => !KNOWN_FIELDS.has(name) && isShort(field));
+    const fields = Object.entries(value).filter(([name, field]) => !omitted.has(name) && isShort(field));
     details.set(
       keyOf({ f: history.fAt(i), atMs: history.timeNsAt(i) / NS_PER_MS }),
       fieldsText(Object.fromEntries(fields)),

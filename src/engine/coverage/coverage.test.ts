@@ -128,6 +128,7 @@ describe('the coverage of a soak', () => {
       expect.stringMatching(/^warning +the system was down for 75 % of the 2.0 s under faults/),
       expect.stringContaining('--nemesis-targets one'),
     ]);
+    expect(coverageLines(summaryOf(first), true).at(-1)).toContain('such as disconnect');
     expect(coverageLines(summaryOf(), false)).toEqual([]);
   });
 

@@ -71,7 +71,7 @@ async function searchOnce(
   const isHit = (run: VariantRun | undefined): run is InvalidRun =>
     isInvalid(run) && (!ignoresOthers || run.kind === 'fails');
   if (exact.kind === 'fails' || (exact.outcome.valid === false && !ignoresOthers))
-    return { ...ofExact, ...invalid(exact, 'the exact run'), now: NO_RUNS };
+    return { ...ofExact, ...invalid(exact, 'the saved run'), now: NO_RUNS };
   const lateNs = Math.max(0, runner.readyNs - (known.baseline?.readyNs ?? 0));
   const failed = (run: InvalidRun, which: string, runs: number): VariantSearch => {
     const { outcome, variant, kind } = run;
@@ -79,7 +79,9 @@ async function searchOnce(
     // Its plan has the generated operations too, so it replays without them.
     const plan = known.plan && planOfRun(outcome, variant.scenario);
     const shown = { scenario: variant.scenario, ...(plan && { plan }) };
-    return { ...invalid(run, `the exact run passes, but ${which}`), shown, outcome, now, before };
+    const conclusion = invalid(run, `the saved run passes, but ${which}`);
+    const message = `${conclusion.message}; the check stops at the first failure`;
+    return { ...conclusion, message, shown, outcome, now, before };
   };
 
   const order = orderOf(runner.families, known.baseline);
@@ -87,7 +89,7 @@ async function searchOnce(
     return costOf(runs) >= EARLY_END.cost && isSettled(before, testedIn(runs));
   });
   const last = main.at(-1);
-  if (isHit(last)) return failed(last, `variant ${main.length}`, main.length);
+  if (isHit(last)) return failed(last, 'a variant with other timing or load', main.length);
 
   // The variants that failed before stay close to the old timing, and repeat the same few operations. They
   // all pass if an operation has become slower, or if the fix covers only some cases.
@@ -100,8 +102,8 @@ async function searchOnce(
   if (hasPlan) {
     const slowed = await crossCheck('slowed', SLOWED.runsMax, (runs) => costOf(runs) >= SLOWED.cost);
     const run = slowed.at(-1);
-    if (isHit(run)) return failed(run, 'a slower variant', main.length + 1);
-    passed.push(plural(testedIn(slowed).runs, 'slower variant'));
+    if (isHit(run)) return failed(run, 'a variant with longer pauses', main.length + 1);
+    passed.push(`${plural(testedIn(slowed).runs, 'more variant')} with longer pauses`);
   }
   let seeds = hasPlan ? [] : main;
   if (hasPlan && !isNarrow) {
@@ -110,7 +112,7 @@ async function searchOnce(
     });
     const run = seeds.at(-1);
     if (isHit(run)) return failed(run, 'a new seed', main.length + 1);
-    passed.push(plural(testedIn(seeds).runs, 'new seed'));
+    passed.unshift(plural(testedIn(seeds).runs, 'new seed'));
   }
 
   const now = testedIn(main);

@@ -39,7 +39,7 @@ export async function storeBaseline(
   { smallest, file }: Shrinking,
   { pool, budget, tracker }: ShrinkSession,
 ): Promise<readonly Variant[]> {
-  tracker.phase('running variants, for the check of a fix');
+  tracker.phase('measuring how often it fails');
   const deadline = budget.part(VARIANTS_SHARE).signal();
   const { baseline, variants = [] } = (await pool.measure(smallest, deadline, budget.signal())) ?? {};
   if (baseline !== undefined && (!deadline.aborted || totalOf(baseline).failing >= FAILURES_MIN))

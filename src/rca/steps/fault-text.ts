@@ -2,6 +2,13 @@
 import { isStepFault } from '../../core/faults/protocol-step.ts';
 import { plainText } from '../plain-text.ts';
 
+/** A whole operation of a nemesis: `cut-power on n1`, or `start-partition on n1 ↔ n2; shape: leader`. */
+export function faultText(f: string, value: unknown): string {
+  const { nodes, links, trigger: _, ...rest } = fieldsOf(value);
+  const victims = (Array.isArray(links) && linksText(links)) || (Array.isArray(nodes) && nodes.join(', '));
+  return [victims ? `${f} on ${victims}` : f, ...parameterTexts(f, rest)].join('; ');
+}
+
 /** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
 export function parameterTexts(f: string, fields: Readonly<Record<string, unknown>>): string[] {
   if (f === 'crash-at' && typeof fields.before === 'string') return [crashPointText(fields)];
@@ -35,4 +42,22 @@ function stepText({ step, at, times = 1, durationMs }: Readonly<Record<string, u
 function ordinal(number: number): string {
   const isTeen = Math.floor(number / 10) % 10 === 1;
   return `${number}${(isTeen ? undefined : ['th', 'st', 'nd', 'rd'][number % 10]) ?? 'th'}`;
+}
+
+export function fieldsOf(value: unknown): Record<string, unknown> {
+  if (value === undefined || value === null) return {};
+  return typeof value === 'object' && !Array.isArray(value) ? { ...value } : { value };
+}
+
+/** `n1 ↔ n2, n1 → n3 (one way)` */
+export function linksText(links: readonly unknown[]): string {
+  const pairs = links.map((link) => [link].flat().map(String));
+  const indexOf = (from = '', to = '') => pairs.findIndex((pair) => pair[0] === from && pair[1] === to);
+  return pairs
+    .flatMap(([from, to], i) => {
+      const reverse = indexOf(to, from);
+      if (reverse < 0) return `${from} → ${to} (one way)`;
+      return reverse < i ? [] : `${from} ↔ ${to}`;
+    })
+    .join(', ');
 }

@@ -3,7 +3,7 @@ import { type History, NONE } from '../../core/history/history.ts';
 import { invocationText, processLane } from '../lamport-diagram.ts';
 import { valueText } from '../plain-text.ts';
 import type { Draft } from './draft.ts';
-import { parameterTexts } from './fault-text.ts';
+import { fieldsOf, linksText, parameterTexts } from './fault-text.ts';
 import type { FileWrite } from './file-steps.ts';
 import { fateOf, isLate, messageText } from './message-steps.ts';
 import type { Message } from './messages.ts';
@@ -152,20 +152,3 @@ export class HistorySteps {
 }
 
 /** The operations of a user's nemesis may have any value. */
-function fieldsOf(value: unknown): Record<string, unknown> {
-  if (value === undefined || value === null) return {};
-  return typeof value === 'object' && !Array.isArray(value) ? { ...value } : { value };
-}
-
-/** `n1 ↔ n2, n1 → n3 (one way)` */
-function linksText(links: readonly unknown[]): string {
-  const pairs = links.map((link) => [link].flat().map(String));
-  const indexOf = (from = '', to = '') => pairs.findIndex((pair) => pair[0] === from && pair[1] === to);
-  return pairs
-    .flatMap(([from, to], i) => {
-      const reverse = indexOf(to, from);
-      if (reverse < 0) return `${from} → ${to} (one way)`;
-      return reverse < i ? [] : `${from} ↔ ${to}`;
-    })
-    .join(', ');
-}

@@ -55,8 +55,8 @@ function rateLines({ baseline, counterfactuals, remedies }: Explanation, hasBase
 
 function faultLine({ fault, withIt, without }: Counterfactual): string {
   const effect = without.failing === 0 ? 'is necessary' : 'makes the failure more likely';
-  const rates = `${ratio(withIt)} reruns from that moment fail with it, ${ratio(without)} without`;
-  return `The fault ${faultAt(fault)} ${effect}: ${rates}.`;
+  const rates = `${ratio(withIt)} reruns fail with it, and ${ratio(without)} without it`;
+  return `The fault ${faultAt(fault)} ${effect}: with random timing from then on, ${rates}.`;
 }
 
 /** Shrinking leaves no slack in the timing, so this does not say how rare the bug is. */
