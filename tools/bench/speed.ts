@@ -41,7 +41,7 @@ const COMMANDS: readonly Command[] = [
   },
   {
     what: "the README's main command",
-    args: 'test raft --nemesis partition,kill --time-limit 60 --seed 7',
+    args: 'test raft --nemesis partition,kill --time-limit 60 --seed 2',
     repeats: 5,
   },
   {
