@@ -1,4 +1,6 @@
 /** Finds the latest of a few commits that does not have a failure, with the test that `bisect` applies. */
+import { withKillsForPower } from '../../rca/bisect/kills-for-power.ts';
+import { SecondOpinion } from '../../rca/bisect/second-opinion.ts';
 import { type BisectRequest, withRevisions } from '../bisect.ts';
 import type { Context } from '../context.ts';
 import { reproductionOf } from '../shrink.ts';
@@ -26,7 +28,9 @@ export function lastGoodAmong(
     if (commits.length === 0) return { good: null, oldestBad, reason: shallow };
 
     const shrunk = reproductionOf(request.stored);
-    const { sampler, sample } = samplingOf(shrunk, shrunk);
+    const { sampler: own, sample } = samplingOf(shrunk, shrunk);
+    const killed = withKillsForPower(shrunk);
+    const sampler = killed === shrunk ? own : new SecondOpinion(own, samplingOf(killed, killed).sampler);
     const calibration = await sample({ commit: bad }, (run) => sampler.calibrate(run));
     let reason = calibration?.verdict === 'skip' ? calibration.reason : null;
     if (calibration?.verdict !== 'bad')
