@@ -15,6 +15,14 @@ function read(file: string): string {
   return readFileSync(path.join(ROOT, file), 'utf8');
 }
 
+it('the action saves the history and uploads the reports even if the job is cancelled', () => {
+  const { steps } = parse(read(`${ACTION}/action.yml`)).runs;
+  const saving = steps.filter(({ uses, run }) =>
+    /remember\.sh|cache\/save|upload-artifact/.test(uses ?? run),
+  );
+  expect(saving.map((step) => step.if)).toEqual(Array(3).fill(expect.stringMatching(/^always\(\)/)));
+});
+
 describe('workflows', () => {
   interface Step {
     readonly uses?: string;

@@ -50,17 +50,23 @@ runs:
         SHARDS: ${{ inputs.shards }}
         NIGHT: ${{ inputs.night }}
         COMMAND: ${{ inputs.command }}
+    # The next three steps also run if the job is cancelled or times out. The history is small, and is saved
+    # before the upload, because GitHub then allows only a few more minutes.
+    - if: always() && inputs.shard == '' && steps.run.outputs.code == ''
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/remember.sh"
+    - uses: actions/cache/save@v6
+      if: always() && inputs.shard == '' && inputs.remember == 'true' && hashFiles('faultline-previous/*.json') != ''
+      with:
+        path: faultline-previous
+        key: faultline-${{ inputs.history }}:${{ github.run_id }}-${{ github.run_attempt }}
     - uses: actions/upload-artifact@v7
+      if: always()
       with:
         name: ${{ inputs.artifact }}
         path: faultline-night/
         if-no-files-found: ignore
-    # Whatever the verdict: only the last step fails.
-    - uses: actions/cache/save@v6
-      if: inputs.shard == '' && inputs.remember == 'true' && hashFiles('faultline-previous/outcome.json') != ''
-      with:
-        path: faultline-previous
-        key: faultline-${{ inputs.history }}:${{ github.run_id }}-${{ github.run_attempt }}
+    # Only this step fails because of the verdict.
     - shell: bash
       run: exit "$CODE"
       env:

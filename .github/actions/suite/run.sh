@@ -24,7 +24,7 @@ else
   argv+=(--results "$scratch/result.json,$out/junit.xml,github")
 fi
 # The shards need the history too, because they retry its failures.
-if [ -f "$previous/outcome.json" ]; then argv+=(--previous "$previous"); fi
+if [ -f "$previous/outcome.json" ] || [ -f "$previous/suite.json" ]; then argv+=(--previous "$previous"); fi
 
 "${argv[@]}" --out "$out"
 code=$?
@@ -38,9 +38,6 @@ case $code in
 esac
 # The merge job reports the failures of all shards.
 if [ -n "${SHARD:-}" ] && [ "$verdict" != failed ]; then code=0; fi
-if [ -z "${SHARD:-}" ] && [ -f "$out/outcome.json" ]; then
-  mkdir -p "$previous"
-  cp "$out/outcome.json" "$previous/"
-fi
+if [ -z "${SHARD:-}" ]; then bash "$(dirname "${BASH_SOURCE[0]}")/remember.sh"; fi
 echo "faultline: the verdict is $verdict"
 printf 'code=%s\nverdict=%s\n' "$code" "$verdict" >>"${GITHUB_OUTPUT:-/dev/null}"
