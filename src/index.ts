@@ -439,13 +439,16 @@ export {
   foundIn,
   greenText,
   historySentences,
+  rerunCommand,
 } from './views/suite-failure.ts';
 export type { NightStatus, SuiteHistory } from './views/suite-history.ts';
 export {
+  cellCount,
   cellName,
   earlierNightName,
   namedMatrixOf,
   nightName,
+  seedCount,
   subjectName,
   withShortCommits,
 } from './views/suite-names.ts';

@@ -20,4 +20,4 @@ regressions:
   - faultline test stream --workload effects --nemesis clock --nemesis-targets drift,majority --nemesis-interval 3 --trigger any --nodes 5 --concurrency 15 --rate 30 --time-limit 20 --recovery-rate 25 --op-timeout 3 --seed 981566298 --branch 4.131:981566300
 tests:
   - targets: all
-    nemeses: [none, net, process, clock, disk, drawn]
+    nemeses: [none, net, process, clock, disk, random]

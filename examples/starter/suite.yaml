@@ -8,4 +8,4 @@ tests:
   - targets: ./chaos/target.ts
     # Use `local` for a system that the simulator cannot run. Its failures do not replay exactly.
     on: sim
-    nemeses: [none, kill, power, drawn]
+    nemeses: [none, kill, power, random]

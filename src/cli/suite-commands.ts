@@ -21,6 +21,10 @@ export const suite: CommandSpec = {
   groups: {
     'Suite:': {
       jobs: { short: 'j', takes: 'N', doc: 'Simulated runs at a time (default: one per core)' },
+      budget: {
+        takes: 'TIME',
+        doc: 'Time for all seeds, in place of the budget in the file; shrinking takes extra time',
+      },
       resume: { doc: 'Resume the latest interrupted run of this suite, if any' },
       night: {
         takes: 'NAME',

@@ -5,6 +5,7 @@
 import { FaultlineError } from '../core/errors.ts';
 import { displayPath, plural } from '../text/format.ts';
 import type { SuiteError } from '../views/suite.ts';
+import { cellCount } from '../views/suite-names.ts';
 import type { Context } from './context.ts';
 import { Checkpoints } from './suite/checkpoints.ts';
 import { type OpenRequest, openBaseline, openSuite } from './suite/directory.ts';
@@ -67,5 +68,5 @@ function announcement({ head, lines, dir }: SuiteStore, jobs: number): string {
   const { name, shard, cells } = head;
   const part = shard === null ? '' : `, ${shardText(shard)}`;
   const done = lines.length === 0 ? '' : `; ${plural(lines.length, 'seed')} already done`;
-  return `suite ${name}${part}: ${plural(cells.length, 'test case')}, ${jobs} at a time, in ${displayPath(dir)}${done}`;
+  return `suite ${name}${part}: ${cellCount(cells)}, ${jobs} at a time, in ${displayPath(dir)}${done}`;
 }

@@ -21,6 +21,7 @@ const FAILURE = v.object({
   conclusion: v.exactOptional(v.array(v.string())),
   isNew: v.boolean(),
   isRelapse: v.exactOptional(v.boolean()),
+  mayBeAnotherBug: v.exactOptional(v.literal(true)),
   acknowledged: v.exactOptional(v.nullable(v.string())),
 });
 const OUTCOME = v.object({

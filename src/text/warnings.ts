@@ -38,6 +38,11 @@ export function outageWarnings(downtime: Downtime, workload: string): string[] {
   return workload !== TEST_COMMANDS && isMostlyDown(downtime) ? [outageText(downtime)] : [];
 }
 
+/** The warning without its numbers. */
+export function warningKind(text: string): string {
+  return text.replace(/^seed \d+( and \S+ more)?: /, '').replace(/(\d[\d,.]*( (ms|s|min|h)\b)? ?)+/g, '#');
+}
+
 /**
  * Merges warnings that differ only in their numbers. The first of each kind is quoted with the name of its
  * run, unless every run has exactly that warning.
@@ -46,9 +51,7 @@ export function mergedWarnings(runs: readonly (Warned & { readonly name: string 
   const kinds = new Map<string, { name: string; text: string; owners: Set<number>; isUniform: boolean }>();
   for (const [index, { name, warnings = [] }] of runs.entries()) {
     for (const text of warnings) {
-      const key = text
-        .replace(/^seed \d+( and \S+ more)?: /, '')
-        .replace(/(\d[\d,.]*( (ms|s|min|h)\b)? ?)+/g, '#');
+      const key = warningKind(text);
       const kind = kinds.get(key) ?? { name, text, owners: new Set(), isUniform: true };
       kind.owners.add(index);
       kind.isUniform &&= text === kind.text;

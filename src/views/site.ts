@@ -96,7 +96,15 @@ export interface SuiteSummary extends Pick<SuiteOutcome, 'name' | 'startedAt' | 
   readonly directory: string;
   readonly failures: readonly Pick<
     SuiteFailure,
-    'subject' | 'type' | 'reason' | 'headline' | 'conclusion' | 'isNew' | 'isRelapse' | 'acknowledged'
+    | 'subject'
+    | 'type'
+    | 'reason'
+    | 'headline'
+    | 'conclusion'
+    | 'isNew'
+    | 'isRelapse'
+    | 'mayBeAnotherBug'
+    | 'acknowledged'
   >[];
 }
 

@@ -1,9 +1,11 @@
 /** What the page, the console, the Markdown summary and `serve` all say about a suite's failure. */
+import { quoted } from '../core/escaping/shell-word.ts';
 import { isNews, type SuiteFailure, type SuiteOutcome, trackedIn } from './suite.ts';
-import type { FailureNeeds, Frequency } from './suite-history.ts';
+import type { FailureNeeds, Frequency, SuiteNight } from './suite-history.ts';
 import { cellName, earlierNightName, nightName, withShortCommits } from './suite-names.ts';
 
 const TITLE_CHARS_MAX = 80;
+const SAME_SYMPTOM = 'same symptom as a fixed failure';
 
 /** By nemesis. Any other is called `a fault of the nemesis "NAME"`. */
 const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
@@ -70,7 +72,8 @@ export function mainReport({ shrunk, report }: SuiteFailure): string | null {
 
 /** `new`, `relapsed`, `acknowledged`, `since 2026-12-30` */
 export function failureLabel(failure: SuiteFailure, outcome: SuiteOutcome): string {
-  const { isNew, isRelapse, wronglyFixedIn, acknowledged = null } = failure;
+  const { isNew, isRelapse, wronglyFixedIn, mayBeAnotherBug, acknowledged = null } = failure;
+  if (mayBeAnotherBug) return acknowledged === null ? SAME_SYMPTOM : `${SAME_SYMPTOM}, acknowledged`;
   if (acknowledged !== null) return isRelapse ? 'relapsed, acknowledged' : 'acknowledged';
   if (isNew) return isRelapse ? 'relapsed' : 'new';
   const tracked = trackedIn(outcome, failure.id);
@@ -81,7 +84,7 @@ export function failureLabel(failure: SuiteFailure, outcome: SuiteOutcome): stri
       : earlierNightName(failure.since, outcome);
   if (wronglyFixedIn !== undefined)
     return `wrongly called fixed on ${earlierNightName(wronglyFixedIn, outcome)}, open since ${since}`;
-  return isNews(failure) ? `new in a test case, open since ${since}` : `since ${since}`;
+  return isNews(failure) ? `open since ${since}, now in another test case too` : `since ${since}`;
 }
 
 /** The names of the cells that have it. Those to which a known failure has spread are marked. */
@@ -94,24 +97,39 @@ export function foundIn({ cells, newCells = [], isNew, subject }: SuiteFailure):
 export function historySentences(id: string, outcome: SuiteOutcome): string[] {
   const tracked = trackedIn(outcome, id);
   if (tracked === undefined) return [];
-  const { needs, firstSeen, lastSeen, nights, seeds, relapses } = tracked;
-  const [first, last] = [firstSeen, lastSeen].map((each) => nightName(each, outcome.history!.nights));
+  const { needs, firstSeen, lastSeen, nights, seeds, relapses, resemblesFixedIn } = tracked;
+  const nameOf = (night: SuiteNight): string => nightName(night, outcome.history!.nights);
+  const [first, last] = [firstSeen, lastSeen].map(nameOf);
   const commit = firstSeen.git ? ` at commit ${withShortCommits(firstSeen.git)}` : '';
   const shares = [
     ...(seeds.runs > 0 ? [shareText(seeds, 'seed')] : []),
     ...(nights.runs > 1 ? [shareText(nights, 'night')] : []),
   ];
+  const seen = `first seen on ${first}${commit}${last === first ? '' : `, and last on ${last}`}`;
+  // The counts omit the nights between a fix and a relapse.
+  const search = relapses === 0 ? 'The search' : 'While it was open, the search';
+  const cause = needs === null ? [] : [needsSentence(needs)];
+  // The counts would mix what may be two bugs.
+  if (resemblesFixedIn !== undefined)
+    return [
+      `It has the same symptom as a failure that was called fixed on ${nameOf(resemblesFixedIn)}.`,
+      'The variants of that failure still passed, so this may be another bug, or a case that the fix missed.',
+      ...cause,
+      `The symptom was ${seen}.`,
+    ];
   return [
-    ...(needs === null ? [] : [`It needs ${needsText(needs)}.`]),
-    `It was first seen on ${first}${commit}${last === first ? '' : `, and last on ${last}`}.`,
-    ...(shares.length === 0 ? [] : [`The search found it in ${shares.join(' and ')}.`]),
+    ...cause,
+    `It was ${seen}.`,
+    ...(shares.length === 0 ? [] : [`${search} found it in ${shares.join(' and ')}.`]),
     ...(relapses === 0 ? [] : [`It has relapsed ${relapses === 1 ? 'once' : `${relapses} times`}.`]),
   ];
 }
 
-function needsText({ faults, concurrency }: FailureNeeds): string {
-  if (faults.length === 0) return concurrency ? 'concurrent operations, but no fault' : 'no fault';
-  return faults.map((name) => FAULT_NOUNS.get(name) ?? `a fault of the nemesis "${name}"`).join(' and ');
+/** Shrinking removes faults, but does not try others in their place. */
+function needsSentence({ faults, concurrency }: FailureNeeds): string {
+  if (faults.length === 0) return `It needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
+  const nouns = faults.map((name) => FAULT_NOUNS.get(name) ?? `a fault of the nemesis "${name}"`);
+  return `It occurs with ${nouns.join(' and ')}; other faults may expose it too.`;
 }
 
 function shareText({ failing, runs }: Frequency, noun: string): string {
@@ -121,11 +139,16 @@ function shareText({ failing, runs }: Frequency, noun: string): string {
 /** What is known about the commit at which to start a bisection. */
 export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): string | null {
   if (lastGreen)
-    return `The last green commit is ${withShortCommits(lastGreen)}: variants of the failure pass there.`;
+    return `Its shrunk run and variants of it passed at commit ${withShortCommits(lastGreen)}. The bug may still be older.`;
   const why = greenNote ? `: ${withShortCommits(greenNote)}` : '';
   if (lastPassed)
-    return `Its test case passed at commit ${withShortCommits(lastPassed)}, but this failure was not retried there${why}.`;
+    return `Its test case passed at commit ${withShortCommits(lastPassed)}, but the bug may be older, because its variants were not run there${why}.`;
   return greenNote ? `No green commit is known${why}.` : null;
+}
+
+/** The command that runs the seeds of this night again. */
+export function rerunCommand({ file, night }: SuiteOutcome): string {
+  return `npx --no-install faultline suite ${file === undefined ? 'FILE' : quoted(file)} --night ${quoted(night)}`;
 }
 
 /** Only the last argument is shortened, because a path may contain a commit too. */

@@ -35,6 +35,8 @@ export interface TrackedFailure {
   readonly checker: string;
   readonly type: string;
   readonly reason: string;
+  /** As in `SuiteFailure`. */
+  readonly headline?: string;
   /** Null if it was never shrunk completely. */
   readonly needs: FailureNeeds | null;
   /** The cells in which it has occurred since it was last new. */
@@ -49,6 +51,8 @@ export interface TrackedFailure {
   readonly sinceFix?: { readonly nights: number; readonly seeds: number };
   /** The reason of an acknowledgement that outlived a fix, and so no longer applies. */
   readonly lapsedReason?: string;
+  /** The night that fixed a failure with this signature, whose variants still passed when this appeared. */
+  readonly resemblesFixedIn?: SuiteNight;
   readonly relapses: number;
   /** Of the nights in which it was open, those in which a seed of a cell found it. */
   readonly nights: Frequency;

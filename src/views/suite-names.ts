@@ -23,6 +23,25 @@ export function cellName(id: string): string {
   return subjectName(id).replace(/\bdrawn faults\b/, 'random faults');
 }
 
+/** The seeds of a cell in the matrix: `3`, or `1/3` if one of them is invalid. */
+export function seedCount({ ran, failing = 0 }: CellOutcome, format: (n: number) => string = String): string {
+  return failing === 0 ? format(ran) : `${format(failing)}/${format(ran)}`;
+}
+
+/** `3 test cases and 1 regression` */
+export function cellCount(cells: readonly Pick<CellOutcome, 'isRegression'>[]): string {
+  const regressions = cells.filter(({ isRegression }) => isRegression).length;
+  const counts = [
+    [cells.length - regressions, 'test case'],
+    [regressions, 'regression'],
+  ] as const;
+  return counts
+    .flatMap(([count, noun]) =>
+      count === 0 ? [] : `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`,
+    )
+    .join(' and ');
+}
+
 export function namedMatrixOf(cells: readonly CellOutcome[]): SuiteMatrix {
   const { columns, rows } = matrixOf(cells);
   return {

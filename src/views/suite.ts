@@ -37,6 +37,8 @@ export interface CellOutcome extends SuiteCell {
   readonly warnings?: readonly string[];
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
+  /** Those of them that are invalid. Outcomes of earlier versions do not have it. */
+  readonly failing?: number;
   /** Total length of those runs; virtual time in the simulator. */
   readonly ownMs: number;
   /** The `id` of the failure that ended it. */
@@ -126,6 +128,8 @@ export interface SuiteFailure {
   readonly isRelapse?: boolean;
   /** The suite run that called it fixed, if this one shows that its commit had the failure. */
   readonly wronglyFixedIn?: string;
+  /** It has the signature of a fixed failure whose variants still pass. */
+  readonly mayBeAnotherBug?: true;
   /** Those of `cells` that did not have it before. */
   readonly newCells?: readonly string[];
   /** The reason that the suite file gives for accepting it. */
@@ -176,6 +180,8 @@ export interface SuiteError {
 export interface GoneFailure {
   readonly id: string;
   readonly subject: string;
+  /** The title under which it was shown. Outcomes of earlier versions do not have it. */
+  readonly title?: string;
   readonly reason: string;
   /** Its variants pass, so it is fixed. Otherwise it stays open. */
   readonly wasTested: boolean;
@@ -205,6 +211,8 @@ export interface SuiteCodeCoverage {
 export interface SuiteOutcome {
   readonly version: typeof SUITE_VERSION;
   readonly name: string;
+  /** The path of the suite file, as it was given. */
+  readonly file?: string;
   /** What its seeds derive from. */
   readonly night: string;
   /** Set if this is the outcome of one shard only. */

@@ -1,5 +1,7 @@
 /** `faultline suite` rejects a bad suite file or option before anything runs. */
+import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { InProcessUser } from './in-process.ts';
 
 const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[] = [
@@ -62,6 +64,17 @@ const WRONG: readonly (readonly [name: string, text: string, sentence: RegExp])[
     /line 1: .*has no --seed, so it would be another run each time/,
   ],
 ];
+
+it('--budget takes the place of the budget in the file, and "random" is the same as "drawn"', async () => {
+  const tests = 'tests: [{ targets: raft, nemeses: [random, drawn] }]';
+  const user = new InProcessUser({ 'long.yaml': `budget: 30m\n${tests}`, 'none.yaml': tests });
+  for (const name of ['long.yaml', 'none.yaml'])
+    expect(await readSuite(path.join(user.dir, name), 2000)).toMatchObject({
+      budgetS: 2,
+      tests: [{ seeds: null, nemeses: ['drawn', 'drawn'] }],
+    });
+  expect((await user.run('suite long.yaml --budget 0')).stderr).toContain('must be a duration above 0');
+});
 
 describe.concurrent('a one-line error with the line number, before anything runs, for', () => {
   it.each(WRONG)('%s', async (_, text, sentence) => {

@@ -90,6 +90,20 @@ describe.concurrent('the step of the action', TIMEOUT, () => {
   });
 });
 
+it('the recipe for other CI systems works night after night', TIMEOUT, async () => {
+  const tests = 'shrink: 0\ntests: [{ targets: ./server.ts, nemeses: none, seeds: 1, time-limit: 1 }]';
+  const user = new User({ 'server.ts': FORGETFUL, 'nightly.yaml': tests });
+  const recipe = /```sh\n(mkdir -p previous\n[^`]+)```/
+    .exec(read('docs/guides/ci.md'))![1]!
+    .replace('npx --no-install faultline', `"${process.execPath}" "${COMMAND}"`);
+  for (const heading of ['New failure', 'Still failing', 'Still failing']) {
+    const { exitCode, stderr } = await execa('sh', ['-ec', recipe], { cwd: user.dir, reject: false });
+    expect(exitCode, stderr).toBe(1);
+    expect(user.read('night', 'summary.md')).toContain(`#### ${heading}`);
+    expect(user.read('night', 'junit.xml')).toContain('failures="1"');
+  }
+});
+
 describe('the pods of the Indexed Job', TIMEOUT, () => {
   interface Job {
     readonly spec: {

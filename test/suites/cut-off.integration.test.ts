@@ -1,12 +1,14 @@
 /** A soak or a suite that its budget or a signal cuts off drops no failure. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { cpSync, existsSync, readdirSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { execaSync } from 'execa';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { soak as librarySoak } from '../../src/api/testing.ts';
 import { quietContext } from '../../src/engine/context.ts';
 import { soak } from '../../src/engine/soak.ts';
+import { baselineIn } from '../../src/engine/suite/previous-night.ts';
 import { latestSuites } from '../../src/serve/suites.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { inlineWorkers } from '../inline-workers.ts';
@@ -17,6 +19,7 @@ import { withoutGit } from './without-git.ts';
 withoutGit();
 
 const TARGET = path.resolve(import.meta.dirname, '../fixtures/fated.ts');
+const REMEMBER = path.resolve(import.meta.dirname, '../../.github/actions/suite/remember.sh');
 const BUDGET_S = 60;
 /** With this interval, the recovery periods are 10, 20 and 30 s. */
 const INPUT = {
@@ -246,6 +249,54 @@ describe('an interrupted suite', () => {
     );
     expect(outcome).toMatchObject({ valid: false, cells: [{ valid: true }, { valid: false, report }] });
     for (const runsDir of ['runs', 'killed']) expectRed(project, runsDir);
+  });
+
+  /** Stops at the first event of this kind. */
+  const nightUntil = (project, step, request) =>
+    cutOff({ when: ({ kind }) => kind === step, jobMs: 1000 }, (context) =>
+      project.suite({ context, firstSeed: 1, ...request }),
+    );
+  const REMEMBERED = { previous: 'mon', failures: [{ type: 'wrong', isNew: false, since: 'mon' }] };
+
+  it('passes its failures on, past a night that has found nothing and a damaged one', async () => {
+    const project = redNight(0);
+    await nightUntil(project, 'trackRun', { out: 'runs/suites/1' });
+    expect(existsSync(project.path('runs/suites/1/outcome.json'))).toBe(false);
+    await project.suite({ out: 'runs/suites/2', night: 'tue', signal: AbortSignal.abort() });
+    cpSync(project.path('runs/suites/2'), project.path('runs/suites/3'), { recursive: true });
+    project.write('runs/suites/3/triage.json', '{');
+    const { outcome } = await nightUntil(project, 'trackRun', { out: 'runs/suites/4', night: 'wed' });
+    expect(outcome).toMatchObject({
+      ...REMEMBERED,
+      history: { nights: [{ night: 'mon' }, { night: 'wed' }] },
+    });
+  });
+
+  it('passes its failures on through the files that the action caches', async () => {
+    const project = redNight(0);
+    const [out, previous] = ['faultline-night', project.path('faultline-previous')];
+    const remember = () => {
+      execaSync('bash', [REMEMBER], { cwd: project.dir });
+      rmSync(project.path(out), { recursive: true });
+    };
+    await nightUntil(project, 'trackRun', { out });
+    remember();
+    await project.suite({ out, previous, night: 'tue', signal: AbortSignal.abort() });
+    remember();
+    // This night is killed before it has stored the history that it starts with.
+    await project.suite({ out, previous, night: 'wed', signal: AbortSignal.abort() });
+    rmSync(project.path(out, 'previous.json'));
+    remember();
+    const { outcome } = await nightUntil(project, 'trackRun', { out, previous, night: 'thu' });
+    expect(outcome).toMatchObject(REMEMBERED);
+  });
+
+  it('has no history if --previous is an empty directory, but rejects any other without a suite', () => {
+    const project = new Project();
+    mkdirSync(project.path('empty'));
+    expect(baselineIn(project.path('empty'))).toBeNull();
+    for (const name of ['missing', '.'])
+      expect(() => baselineIn(project.path(name))).toThrow('holds no suite');
   });
 
   it('is red if the retry of an earlier failure has failed', async () => {

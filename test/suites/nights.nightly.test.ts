@@ -115,12 +115,12 @@ describe.each(NIGHTS.map((_, i) => [i + 1, i]))('night %i', (_, i) => {
     // Now and then, so short a seed ends before it proves anything.
     expect(exitCode).toBe(isRed ? 1 : cells.some(({ valid }) => valid === 'unknown') ? 2 : 0);
     for (const [label, inConsole, inSummary] of [
-      ['new', 'nonlinearizable (new)', '#### New failure'],
-      ['relapsed', '(relapsed)', '#### Relapse'],
-      ['fixed', '✓ fixed: ', '#### Fixed'],
+      ['new', /^✗ .* \(new\)$/m, '#### New failure'],
+      ['relapsed', /\(relapsed\)/, '#### Relapse'],
+      ['fixed', /✓ fixed: /, '#### Fixed'],
     ]) {
       const isTrue = truth.some(([, each]) => each === label);
-      expect([stdout.includes(inConsole), user.read(`${night}.md`).includes(inSummary)]).toEqual([
+      expect([inConsole.test(stdout), user.read(`${night}.md`).includes(inSummary)]).toEqual([
         isTrue,
         isTrue,
       ]);

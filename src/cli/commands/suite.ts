@@ -28,7 +28,7 @@ export const suite: Command = async (options, session) => {
     );
   const context = contextOf(session);
   const jobs = jobsOf(options);
-  const given = await readSuite(file);
+  const given = await readSuite(file, options.budgetMs());
   const shard = options.text('shard');
   session.interrupt.notice = 'stopping: finished seeds are saved, and --resume continues from there';
   const request = {

@@ -30,7 +30,7 @@ const MATRIX_FIELDS = {
   workloads: field(names, 'Workloads (default: all that the target supports)'),
   nemeses: field(
     oneOrMore(names, 'a list whose items are names or lists of names'),
-    'Columns of the matrix: a fault, a group, or a list of them; drawn (default): randomized per seed',
+    'Columns of the matrix: a fault, a group, or a list of them; random (default): chosen for each seed',
   ),
   nemesis: field(names, 'In place of nemeses: a single column with these faults together, as with --nemesis'),
   on: field(

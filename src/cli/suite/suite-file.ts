@@ -14,6 +14,7 @@ import { errorInTest } from './error-line.ts';
 import { SUITE_SCHEMA, type TestFields } from './fields.ts';
 
 export interface SuiteFile {
+  readonly file: string;
   readonly name: string;
   /** Seconds for all runs; null: until all seeds are done. */
   readonly budgetS: number | null;
@@ -52,15 +53,19 @@ export interface GivenTest {
 }
 
 export const DRAWN = 'drawn';
+/** The name that the output uses. `drawn` is the former one, which the ids of cells keep. */
+const RANDOM = 'random';
 export const ALL = 'all';
 const SHRINK_S = 60;
 const SEEDS = 100;
 
-export async function readSuite(file: string): Promise<SuiteFile> {
+/** `budgetMs` overrides the budget of the file. */
+export async function readSuite(file: string, budgetMs?: number): Promise<SuiteFile> {
   const yaml = await readYaml({ file, option: 'FILE', code: 'bad-suite' });
   const fields = yaml.parse(SUITE_SCHEMA, { example: '"- { targets: all, seeds: 20 }"' });
   const { regressions = [], tests = [], acknowledged = [] } = fields;
-  const budgetS = fields.budget === undefined ? null : secondsOf(fields.budget);
+  const ownBudgetS = fields.budget === undefined ? null : secondsOf(fields.budget);
+  const budgetS = budgetMs === undefined ? ownBudgetS : budgetMs / 1000;
   const shrinkS = secondsOf(fields.shrink ?? SHRINK_S);
   for (const [i, { failure }] of acknowledged.entries()) {
     const reject = (what: string) => yaml.error(yaml.lineOf(['acknowledged', i]), what);
@@ -81,6 +86,7 @@ export async function readSuite(file: string): Promise<SuiteFile> {
         `${file}, line ${line}: the pattern ${text} matches no file, in the working directory or beside the suite file`,
     );
   const suite = {
+    file,
     name: fields.name ?? path.basename(file).replace(/\.ya?ml$/, ''),
     budgetS,
     shrinkS,
@@ -142,7 +148,7 @@ function testOf(yaml: YamlFile, fields: TestFields, index: number, budgetS: numb
     targets: list(targets),
     except: list(except),
     workloads: list(workloads),
-    nemeses: list(nemeses ?? [nemesis ?? DRAWN]),
+    nemeses: list(nemeses ?? [nemesis ?? DRAWN]).map((each) => (each === RANDOM ? DRAWN : each)),
     on: on === undefined ? null : list(on),
     seeds: seeds ?? (budgetS === null ? SEEDS : null),
     options: optionsAt(yaml, ['tests', index], options),

@@ -10,20 +10,13 @@ import { safePart } from '../../store/run-name.ts';
 import { displayPath } from '../../text/format.ts';
 import { SUITE_VERSION } from '../../views/suite.ts';
 import { provenanceOf } from '../provenance.ts';
-import { type Baseline, baselineOf } from './baseline.ts';
+import type { Baseline } from './baseline.ts';
 import { fingerprintOf } from './fingerprint.ts';
 import type { Acknowledgement } from './known.ts';
+import { baselineIn, latestBaselineAmong } from './previous-night.ts';
 import { checkResumable, isPending, type PlannedSuite, whyNotResumable } from './resume.ts';
 import type { Shard } from './shard.ts';
-import {
-  hasEnded,
-  holdsSuite,
-  readHead,
-  readOutcome,
-  SUITE_FILES,
-  type SuiteHead,
-  SuiteStore,
-} from './suite-store.ts';
+import { hasEnded, holdsSuite, readHead, SUITE_FILES, type SuiteHead, SuiteStore } from './suite-store.ts';
 import { type Cell, isError } from './unit.ts';
 
 const COMMIT_CHARS = 12;
@@ -32,12 +25,14 @@ export interface SuiteDirectories {
   readonly runsDir: string;
   /** Where to write; by default a new directory under `runsDir`. */
   readonly out?: string | undefined;
-  /** The suite to compare with; by default the latest finished one of the same name. */
+  /** The suite to compare with; by default the latest one of the same name. */
   readonly previous?: string | undefined;
 }
 
 export interface OpenRequest extends SuiteDirectories {
   readonly name: string;
+  /** The path of the suite file. */
+  readonly file: string;
   readonly shard: Shard | null;
   /** The id that seeds derive from; by default the commit and the date. */
   readonly night?: string | undefined;
@@ -55,7 +50,7 @@ export interface OpenSuite {
 }
 
 export async function openSuite(request: OpenRequest, catalog: Catalog): Promise<OpenSuite> {
-  const { name, shard, budgetS, warnings, acknowledged } = request;
+  const { name, file, shard, budgetS, warnings, acknowledged } = request;
   const provenance = await provenanceOf(new Date());
   const plan = async (night: string): Promise<PlannedSuite> => {
     const cells = await request.cellsOf(night);
@@ -66,6 +61,7 @@ export async function openSuite(request: OpenRequest, catalog: Catalog): Promise
       head: {
         version: SUITE_VERSION,
         name,
+        file,
         night,
         shard,
         cells: plain,
@@ -141,7 +137,7 @@ function isRunOf(
   return head.name === name && isSamePart && head.night === (night ?? head.night);
 }
 
-/** By default, the baseline that one of `started` has stored, or else the latest finished suite run. */
+/** By default, the baseline that one of `started` has stored, or else that of the latest suite run. */
 export function openBaseline(
   request: SuiteDirectories,
   store: SuiteStore,
@@ -150,7 +146,7 @@ export function openBaseline(
   const baseline =
     request.previous === undefined
       ? (storedBaseline(started) ?? latestBaseline(request.runsDir, store))
-      : outcomeIn(request.previous);
+      : baselineIn(request.previous);
   if (baseline !== null) store.writeBaseline(baseline);
   return baseline;
 }
@@ -164,19 +160,8 @@ function storedBaseline(stores: readonly SuiteStore[]): Baseline | null {
 }
 
 function latestBaseline(runsDir: string, { dir, head }: SuiteStore): Baseline | null {
-  for (const directory of suiteDirectories(runsDir)) {
-    if (path.resolve(directory) === path.resolve(dir) || !hasEnded(directory)) continue;
-    const other = readHead(directory);
-    if (other.name === head.name && other.shard === null) return outcomeIn(directory);
-  }
-  return null;
-}
-
-function outcomeIn(directory: string): Baseline {
-  const outcome = readOutcome(directory);
-  if (outcome !== null) return baselineOf(outcome, directory);
-  const message = `--previous: ${displayPath(directory)} holds no finished suite`;
-  throw new BadInputError('no-such-suite', message);
+  const others = suiteDirectories(runsDir).filter((each) => path.resolve(each) !== path.resolve(dir));
+  return latestBaselineAmong(others, head.name);
 }
 
 /** The latest first. */

@@ -1,5 +1,6 @@
 /** Relates the findings of one night to the failures of the earlier ones. */
 import type { GoneFailure } from '../../views/suite.ts';
+import { failureTitle } from '../../views/suite-failure.ts';
 import type { Frequency, NightStatus, SuiteNight, TrackedFailure } from '../../views/suite-history.ts';
 import { isCleanCommit } from './baseline.ts';
 import { type Identified, kindOf, sameAmong } from './failure-kind.ts';
@@ -17,6 +18,8 @@ export interface Occurrence extends Omit<Identified, 'cell'> {
   readonly before: TrackedFailure | undefined;
   /** The night that wrongly called it fixed; `before` is then open again. */
   readonly wronglyFixedIn?: string;
+  /** The night that fixed `before`, if the retry of `before` has passed again tonight. */
+  readonly resemblesFixedIn?: SuiteNight;
 }
 
 /** The first failure of a kind keeps the short id, and others are named by their signatures. */
@@ -74,6 +77,8 @@ export function isOpen(failure: TrackedFailure | undefined): failure is TrackedF
 
 export interface Tonight {
   readonly night: SuiteNight;
+  /** The night was interrupted or lacks shards, so it may neither fix nor forget a failure. */
+  readonly isIncomplete: boolean;
   readonly retries: readonly Retry[];
   readonly origins: readonly Origin[];
   /** The ids of the suite's cells. */
@@ -90,6 +95,16 @@ const NEVER: Frequency = { failing: 0, runs: 0 };
 
 function sum(a: Frequency, b: Frequency): Frequency {
   return { failing: a.failing + b.failing, runs: a.runs + b.runs };
+}
+
+/** Two bugs can share a signature. If the runs of the fixed one still pass, this may be the other. */
+export function withResemblance(occurrence: Occurrence, { retries }: Tonight): Occurrence {
+  const { before } = occurrence;
+  if (!before?.fixedIn) return occurrence;
+  const passes = retries.some(
+    ({ signature, status }) => signature === before.signature && status === 'fixed',
+  );
+  return passes ? { ...occurrence, resemblesFixedIn: before.fixedIn } : occurrence;
 }
 
 /** If the commit at which a failure was called fixed has it, it has been open all along. */
@@ -114,7 +129,7 @@ export function withFixRefuted(occurrence: Occurrence, { night, origins }: Tonig
 }
 
 export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): TrackedFailure {
-  const { findings, before, wronglyFixedIn: _, ...identity } = occurrence;
+  const { findings, before, wronglyFixedIn: _, resemblesFixedIn: __, ...identity } = occurrence;
   const { night } = tonight;
   const open = isOpen(before) ? before : undefined;
   const signatures = findings.map(({ signature }) => signature);
@@ -126,8 +141,12 @@ export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): Track
     (retry?.status ?? 'fails') !== 'fails' || (open?.needs === null && identity.needs !== null);
   const kept = isOutdated ? null : open?.run;
   const isUntested = origin?.isUntested ?? true;
+  const headline = findings[0]!.headline ?? open?.headline;
+  const resemblesFixedIn = occurrence.resemblesFixedIn ?? open?.resemblesFixedIn;
   return {
     ...identity,
+    ...(headline !== undefined && { headline }),
+    ...(resemblesFixedIn !== undefined && { resemblesFixedIn }),
     firstSeen: before?.firstSeen ?? night,
     lastSeen: night,
     since: open?.since ?? night.night,
@@ -150,24 +169,27 @@ export function afterAbsence(
 ): { readonly next: TrackedFailure | null; readonly gone: GoneFailure | null } {
   const { id, subject, reason, signature, cells, run } = before;
   const retry = tonight.retries.find((each) => each.signature === signature);
-  const wasTested = retry?.status === 'fixed';
+  const passes = retry?.status === 'fixed';
+  const wasTested = passes && !tonight.isIncomplete;
   const statuses = tonight.extend(
     before.statuses,
     retry === undefined ? null : wasTested ? 'passed' : 'unknown',
   );
   const hasCell = cells.some((cell) => tonight.cells.has(cell));
-  const isKept = hasCell && statuses.includes('failed');
+  const isKept = tonight.isIncomplete || (hasCell && statuses.includes('failed'));
   const seeds = tonight.seedsOf(cells, []);
   const earlier = before.sinceFix ?? { nights: 0, seeds: 0 };
   const sinceFix = { nights: earlier.nights + 1, seeds: earlier.seeds + seeds.runs };
   if (before.fixedIn !== null) return { next: isKept ? { ...before, sinceFix, statuses } : null, gone: null };
   const why = run === null ? 'it has no simulated run to retry' : 'it was not retried';
   const evidence = retry?.evidence ?? (hasCell ? why : 'its test cases were removed from the suite');
+  const caveat = passes && !wasTested ? ', but the suite did not finish' : '';
   const change = wasTested
     ? { fixedIn: tonight.night, sinceFix }
     : { nights: sum(before.nights, { failing: 0, runs: 1 }), seeds: sum(before.seeds, seeds) };
   const next = isKept || wasTested ? { ...before, ...change, statuses } : null;
-  return { next, gone: { id, subject, reason, wasTested, evidence } };
+  const title = failureTitle(before);
+  return { next, gone: { id, subject, title, reason, wasTested, evidence: evidence + caveat } };
 }
 
 /** Keeps the open failures first, and then those that were seen last. */

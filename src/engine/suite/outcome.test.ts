@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Painter } from '../../text/painter.ts';
+import { cellWarnings } from '../../text/suite/cell-warnings.ts';
 import { suiteLines } from '../../text/suite/console.ts';
 import { suiteMarkdown } from '../../text/suite/markdown.ts';
-import { failureLabel, greenText } from '../../views/suite-failure.ts';
+import { failureLabel, greenText, historySentences, rerunCommand } from '../../views/suite-failure.ts';
 import { baselineOf } from './baseline.ts';
 import { signatureOf } from './failure-kind.ts';
 import { outcomeOf } from './outcome.ts';
@@ -15,27 +16,41 @@ const CELL = { id: 'cell', row: 'kv', column: 'kill', isRegression: false, seeds
 const shrunk = { size: '', steps: [], file: 'runs/a/shrunk.json', report: 'runs/b/report.html' };
 const FINDING = { ...SYMPTOM, signature, needs, shrunk, cell: 'cell', place: null, run: { scenario: {} } };
 const fails = (origin) => ({
-  findings: [{ ...FINDING, reproduce: 'test', report: 'runs/a/report.html', note: null, kinds: [] }],
+  findings: [
+    {
+      ...FINDING,
+      reproduce: 'test',
+      report: 'runs/a/report.html',
+      note: null,
+      kinds: [],
+      headline: 'Stale read',
+    },
+  ],
   origins: origin ? [{ signature, lastGreen: null, note: null, isUntested: false, ...origin }] : [],
 });
 const FIXED = { retries: [{ signature, status: 'fixed', evidence: '0 of 60 variants fail' }] };
 
-/** The outcome of the last night. Each has a commit, a triage and maybe a reason to accept the failure. */
+/**
+ * The outcome of the last night. Each has a commit, a triage, maybe a reason to accept the failure, and maybe
+ * `interrupted` or other fields of its head.
+ */
 function after(...nights) {
-  return nights.reduce((last, [git, triage, reason], i) => {
+  return nights.reduce((last, [git, triage, reason, { interrupted = false, ...more } = {}], i) => {
     const head = {
       ...{ name: 'nightly', night: `n${i + 1}`, shard: null, cells: [CELL] },
       provenance: { git, startedAt: `2026-01-0${i + 1}` },
       acknowledged: reason === undefined ? [] : [{ failure: signature, reason }],
+      ...more,
     };
     return outcomeOf(
       { head, dir: 'out', lines: [], triage: mergeTriage([triage]) },
-      { previous: last && baselineOf(last, ''), records: [], errors: [], interrupted: false },
+      { previous: last && baselineOf(last, ''), records: [], errors: [], interrupted },
     );
   }, null);
 }
 
 const labelOf = (outcome) => failureLabel(outcome.failures[0], outcome);
+const consoleOf = (outcome) => suiteLines({ outcome, dir: 'out', page: null }, new Painter(false)).join('\n');
 
 describe('a failure that was called fixed', () => {
   const START = [
@@ -56,7 +71,7 @@ describe('a failure that was called fixed', () => {
     expect(labelOf(outcome)).toBe('wrongly called fixed on 2026-01-02, open since 2026-01-01');
     expect(failure).toMatchObject({ isNew: false, isRelapse: false, greenNote: null });
     expect(failure.bisect).toMatch(/ --good a0$/);
-    expect(greenText(failure)).toContain('last green commit is a0');
+    expect(greenText(failure)).toContain('passed at commit a0. The bug may still be older.');
     expect(suiteMarkdown(outcome)).toContain('#### Wrongly called fixed');
     expect(outcome.gone).toEqual([]);
     expect(outcome.history.failures).toMatchObject([
@@ -75,10 +90,98 @@ describe('a failure that was called fixed', () => {
     }
   });
 
+  it('counts only the nights in which it was open, and says so', () => {
+    expect(historySentences('kv-stale', after(...START, ['a4', fails()]))).toContain(
+      'While it was open, the search found it in 0 of 2 nights.',
+    );
+  });
+
+  it.each([
+    ['later commits', { lastGreen: 'a2' }, { isNew: true, isRelapse: true }],
+    ['the commit of the fix', { oldestBad: 'a2' }, { isNew: false, wronglyFixedIn: 'n2' }],
+  ])('may not be the bug that has its signature in %s, if its own variants pass', (_, origin, labels) => {
+    const night = ['a4', { ...fails(origin), ...FIXED }];
+    const outcome = after(...START, night);
+    expect(outcome.failures).toMatchObject([{ ...labels, mayBeAnotherBug: true }]);
+    expect(labelOf(outcome)).toBe('same symptom as a fixed failure');
+    for (const each of [outcome, after(...START, night, ['a5', fails()])])
+      for (const text of [consoleOf(each), suiteMarkdown(each)]) {
+        expect(text).toContain('same symptom as a failure that was called fixed on 2026-01-02.');
+        expect(text).toContain('may be another bug');
+        expect(text).not.toMatch(/relapse|wrongly|It was first seen/i);
+      }
+  });
+
+  it('keeps its title', () => {
+    expect(consoleOf(after(START[0], START[1]))).toContain('✓ fixed: Stale read (kv)\n');
+  });
+
   it('has relapsed if uncommitted changes may have fixed it', () => {
     const outcome = after(START[0], ['a1-dirty', FIXED], ['a1-dirty', fails()]);
     expect(labelOf(outcome)).toBe('relapsed');
   });
+});
+
+describe.each([
+  ['is interrupted', { interrupted: true }],
+  ['lacks a shard', { lacksShards: true }],
+])('a night that %s', (_, cut) => {
+  it('leaves it to the next night to call a failure fixed', () => {
+    const nights = [
+      ['a1', fails()],
+      ['a2', FIXED, undefined, cut],
+    ];
+    expect(after(...nights)).toMatchObject({
+      gone: [{ wasTested: false, evidence: '0 of 60 variants fail, but the suite did not finish' }],
+      history: { failures: [{ fixedIn: null }] },
+    });
+    expect(after(...nights, ['a2', FIXED]).gone).toMatchObject([{ wasTested: true }]);
+  });
+
+  it('forgets no failure', () => {
+    const remembered = (more) =>
+      after(['a1', fails()], ['a2', {}, undefined, { cells: [], ...more }]).history.failures.length;
+    expect([remembered({}), remembered(cut)]).toEqual([0, 1]);
+  });
+});
+
+it('the console says how to keep a simulated failure while it is new', () => {
+  const keep = /\n {2}keep +npx --no-install faultline keep out\/runs\/a\/shrunk.json\n/;
+  expect(consoleOf(after(['a1', fails()]))).toMatch(keep);
+  const real = { findings: [{ ...fails().findings[0], run: null, shrunk: null }] };
+  for (const outcome of [after(['a1', fails()], ['a2', fails()]), after(['a1', real])])
+    expect(consoleOf(outcome)).not.toContain('faultline keep');
+});
+
+it('the console counts regressions, failing seeds and the functions that never ran', () => {
+  const outcome = after(['a1', {}]);
+  const cell = { ...outcome.cells[0], valid: false, ran: 1200, failing: 1 };
+  const cells = [
+    cell,
+    { ...cell, column: 'power', valid: true, failing: 0 },
+    { ...cell, isRegression: true },
+  ];
+  const code = [{ kind: 'function', total: 10, reached: 9, neverRan: [{}] }];
+  const text = consoleOf({ ...outcome, cells, coverage: { code } });
+  expect(text).toContain('\n2 test cases and 1 regression (1 valid, 2 invalid), ');
+  expect(text).toContain('\n    kill      power\nkv  ✗ 1/1200  ✓ 1200\n');
+  expect(text).toMatch(/\ncoverage +1 of 10 functions never ran/);
+  expect(consoleOf(outcome)).not.toContain('never ran');
+});
+
+it('each warning names the one test case whose figures it has', () => {
+  const cells = [...'abcde'].map((id, i) => ({ id, warnings: ['weak', `down for ${i} %`] }));
+  expect(cellWarnings(cells)).toEqual([
+    'weak',
+    ...['a: down for 0 %', 'b: down for 1 %', 'c: down for 2 %'],
+    'the previous warning also applies to 2 more test cases',
+  ]);
+});
+
+it('the command that repeats a night names the suite file', () => {
+  expect(rerunCommand(after(['a1', {}, undefined, { file: 'my suite.yaml' }]))).toBe(
+    "npx --no-install faultline suite 'my suite.yaml' --night n1",
+  );
 });
 
 it('the console ends a failure with the next command and the report of its shrunk run', () => {
@@ -93,7 +196,7 @@ it('a night is named by its date and a short commit, while the JSON keeps whole 
   const lines = suiteLines({ outcome, dir: 'out', page: null }, new Painter(false));
   for (const text of [lines.join('\n'), suiteMarkdown(outcome)]) {
     expect(text).toContain('suite nightly, 2026-01-02, commit bbbbbbbbbb\n');
-    expect(text).toContain('It needs a killed process.');
+    expect(text).toContain('It occurs with a killed process; other faults may expose it too.');
     expect(text).toContain('It was first seen on 2026-01-02 at commit bbbbbbbbbb.');
     expect(text).not.toMatch(/[ab]{11}/);
   }

@@ -8,7 +8,7 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import { mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { displayPath, plural } from '../../text/format.ts';
-import { mergedWarnings } from '../../text/warnings.ts';
+import { cellWarnings } from '../../text/suite/cell-warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { probesOfAll } from '../../views/probes.ts';
 import { totalsOf } from '../../views/seed.ts';
@@ -38,6 +38,7 @@ import {
   occurrencesOf,
   type Tonight,
   withFixRefuted,
+  withResemblance,
 } from './failure-history.ts';
 import { isInvalid } from './failure-kind.ts';
 import { bareFinding } from './finding.ts';
@@ -76,8 +77,11 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   const found = occurrencesOf(findings, previous?.history.failures ?? []);
   // Another suite, such as the nightly one for a pull request, only tells which failures are known.
   const own = previous?.name === head.name ? previous.history : { nights: [], failures: [], properties: [] };
-  const tonight = tonightOf(stored, { verdicts, findings, previous, earlierNights: own.nights.length });
-  const occurrences = found.map((each) => withFixRefuted(each, tonight));
+  const tonight: Tonight = {
+    ...tonightOf(stored, { verdicts, findings, previous, earlierNights: own.nights.length }),
+    isIncomplete: interrupted || head.lacksShards === true,
+  };
+  const occurrences = found.map((each) => withFixRefuted(withResemblance(each, tonight), tonight));
   const tracked = occurrences.map((each) => afterOccurrence(each, tonight));
   const absent = own.failures
     .filter((each) => !found.some(({ before }) => before === each))
@@ -98,6 +102,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   return {
     version: SUITE_VERSION,
     name: head.name,
+    ...(head.file !== undefined && { file: head.file }),
     night: head.night,
     shard: head.shard,
     git: head.provenance.git,
@@ -113,7 +118,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     warnings: [
       ...warningsOf(stored, verdicts, remembered),
       ...(wasStopped ? [] : budgetWarning(verdicts)),
-      ...mergedWarnings(cells.map(({ id, warnings }) => ({ name: cellName(id), warnings }))),
+      ...cellWarnings(cells),
     ],
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
@@ -160,7 +165,7 @@ function findingsOf(
 function tonightOf(
   { head, triage }: SuiteResults,
   night: { verdicts: CellVerdict[]; findings: Finding[]; previous: Baseline | null; earlierNights: number },
-): Tonight {
+): Omit<Tonight, 'isIncomplete'> {
   const { verdicts, findings, previous, earlierNights } = night;
   const { git, startedAt } = head.provenance;
   const shown = new Map(
@@ -191,7 +196,7 @@ function tonightOf(
 }
 
 function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
-  const { findings, before, wronglyFixedIn } = occurrence;
+  const { findings, before, wronglyFixedIn, resemblesFixedIn } = occurrence;
   const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
   const { reason, headline, conclusion, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
@@ -207,6 +212,7 @@ function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: Suit
     isNew: !isOpen(before),
     isRelapse: before !== undefined && before.fixedIn !== null,
     ...(wronglyFixedIn !== undefined && { wronglyFixedIn }),
+    ...(resemblesFixedIn !== undefined && { mayBeAnotherBug: true as const }),
     newCells: cells.filter((cell) => !isOpen(before) || !before.cells.includes(cell)),
     acknowledged: reasons.includes(null) ? null : reasons[0]!,
     ...{ lastGreen, lastPassed, greenNote: isOpen(before) ? null : (origin?.note ?? null) },
@@ -270,6 +276,7 @@ function cellOutcome(
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),
     ran: lines.length,
+    failing: lines.filter(isInvalid).length,
     ownMs: results.reduce((sum, { durationMs }) => sum + durationMs, 0),
     failure: lead?.failure.id ?? null,
     trend: isRegression ? [] : trendWith(before?.trend ?? [], medians(results.map(({ figures }) => figures))),

@@ -84,6 +84,8 @@ const history = v.object({
         reason: string,
       },
       ...{ firstSeen: night, lastSeen: night, since: string, fixedIn: v.nullable(night), relapses: count },
+      headline: v.optional(string),
+      resemblesFixedIn: v.optional(night),
       lapsedReason: v.optional(string),
       sinceFix: v.optional(v.object({ nights: count, seeds: count })),
       ...{ nights: frequency, seeds: frequency, statuses },
@@ -175,6 +177,7 @@ function suiteFormat<T>(schema: v.GenericSchema, extra: object = {}): StoredForm
 export const HEAD_FORMAT = suiteFormat<SuiteHead>(
   v.object({
     name: string,
+    file: v.optional(string),
     night: string,
     shard: v.nullable(v.object({ number: shardNumber, count: shardNumber })),
     cells: v.array(v.object(cell)),

@@ -43,6 +43,8 @@ export const SUITE_FILES = {
 export interface SuiteHead {
   readonly version: typeof SUITE_VERSION;
   readonly name: string;
+  /** The path of the suite file. Suites of earlier versions have none. */
+  readonly file?: string;
   readonly night: string;
   /** Null for a whole suite, including a merged one. */
   readonly shard: Shard | null;

@@ -6,6 +6,7 @@ import {
   cellsWithOwnRun,
   type SuiteFailure,
   type SuiteOutcome,
+  trackedIn,
 } from '../../views/suite.ts';
 import {
   failureLabel,
@@ -16,8 +17,8 @@ import {
   historySentences,
   mainReport,
 } from '../../views/suite-failure.ts';
-import { cellName, namedMatrixOf } from '../../views/suite-names.ts';
-import { displayPath, labelled, plural } from '../format.ts';
+import { cellName, namedMatrixOf, seedCount } from '../../views/suite-names.ts';
+import { displayPath, grouped, labelled, plural } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
 import { qualifiedVerdict } from '../warnings.ts';
@@ -69,15 +70,33 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
       : []),
     '',
     ...matrixLines(cells, paint),
+    ...neverRanLines(outcome),
     ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
   ];
+}
+
+function neverRanLines({ coverage }: SuiteOutcome): string[] {
+  const functions = coverage?.code.find(({ kind }) => kind === 'function');
+  if (functions === undefined || functions.neverRan.length === 0) return [];
+  const { total, reached } = functions;
+  const count = `${grouped(total - reached)} of ${plural(total, 'function')}`;
+  return [labelled('coverage', `${count} never ran; the page lists them`)];
+}
+
+/** Only a simulated run can become a regression. `latest` does not name a run of a suite. */
+function keepCommand(failure: SuiteFailure, { outcome, dir }: StoredSuite): string | null {
+  const { id, isNew, wronglyFixedIn, shrunk, report } = failure;
+  if ((!isNew && wronglyFixedIn === undefined) || !trackedIn(outcome, id)?.run) return null;
+  const source = shrunk?.file ?? (report && path.dirname(report));
+  return source && `npx --no-install faultline keep ${pathIn(dir, source)}`;
 }
 
 function pathIn(dir: string, name: string): string {
   return quoted(displayPath(path.join(dir, name)));
 }
 
-function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, paint: Painter): string[] {
+function failureLines(failure: SuiteFailure, suite: StoredSuite, paint: Painter): string[] {
+  const { outcome, dir } = suite;
   const { reproduce, shrunk, note, acknowledged, signature, needs } = failure;
   const report = mainReport(failure);
   const field = (label: string, ...texts: (string | null | undefined)[]): string[] =>
@@ -94,6 +113,7 @@ function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, pain
     ...field('signature', needs && signature),
     // The reader of a CI log may not have the directory that the next command needs.
     ...field('reproduce', reproduce),
+    ...field('keep', keepCommand(failure, suite)),
     ...field('next', report && `npx --no-install faultline explain ${pathIn(dir, path.dirname(report))}`),
     ...field('report', report && pathIn(dir, report)),
   ];
@@ -103,11 +123,13 @@ function failureLines(failure: SuiteFailure, { outcome, dir }: StoredSuite, pain
 function matrixLines(outcomes: readonly CellOutcome[], paint: Painter): string[] {
   const { columns, rows } = namedMatrixOf(outcomes);
   const nameWidth = Math.max(0, ...rows.map(({ name }) => name.length));
-  const widths = columns.map((column) => Math.max(column.length, 6));
+  const widths = columns.map((column, i) =>
+    Math.max(column.length, 6, ...rows.map(({ cells }) => (cells[i] ? seedCount(cells[i]).length + 2 : 0))),
+  );
   const cellText = (cell: CellOutcome | null, i: number) =>
     cell === null
       ? ' '.repeat(widths[i]!)
-      : `${mark(cell.valid, paint)} ${String(cell.ran).padEnd(widths[i]! - 2)}`;
+      : `${mark(cell.valid, paint)} ${seedCount(cell).padEnd(widths[i]! - 2)}`;
   const line = (name: string, texts: readonly string[]) =>
     [name.padEnd(nameWidth), ...texts].join('  ').trimEnd();
   const header = line(

@@ -19,6 +19,7 @@ import {
   cellName,
   namedMatrixOf,
   nightName,
+  seedCount,
   subjectName,
   withShortCommits,
 } from '../../views/suite-names.ts';
@@ -113,6 +114,7 @@ function storedRun(report: string | null | undefined): string[] {
 
 function headingOf(failure: SuiteFailure): string {
   if (failure.acknowledged) return 'Acknowledged failure';
+  if (failure.mayBeAnotherBug) return 'Same symptom as a fixed failure';
   if (failure.isNew) return failure.isRelapse ? 'Relapse' : 'New failure';
   if (failure.wronglyFixedIn !== undefined) return 'Wrongly called fixed';
   return isNews(failure) ? 'Known failure in a new test case' : 'Still failing';
@@ -170,7 +172,7 @@ function matrixTable(cells: readonly CellOutcome[]): string {
 }
 
 function cellText(cell: CellOutcome): string {
-  return `${markOf(cell)} ${cell.ran}`;
+  return `${markOf(cell)} ${seedCount(cell)}`;
 }
 
 /** The text of an issue; its first line is the title. */

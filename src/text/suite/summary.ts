@@ -1,7 +1,7 @@
 /** Phrases about a suite that the console and Markdown share. */
 import type { CellChange, GoneFailure, SuiteFailure, SuiteOutcome } from '../../views/suite.ts';
 import { anomalyMessage, failureLabel, failureTitle, historySentences } from '../../views/suite-failure.ts';
-import { cellName, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
+import { cellCount, cellName, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
 import { duration, plural, verdictWord } from '../format.ts';
 
 /** `suite nightly, 2026-12-30, commit 48c15246b9` */
@@ -21,7 +21,7 @@ export function titleOf(failure: SuiteFailure): string {
 }
 
 export function goneText(gone: GoneFailure): string {
-  return `${subjectName(gone.subject)}: ${anomalyMessage(gone)}`;
+  return `${gone.title ?? anomalyMessage(gone)} (${subjectName(gone.subject)})`;
 }
 
 /** `raft register / kill: recoveryMs 102 → 400, worse` */
@@ -43,7 +43,7 @@ export function sumOf({ cells, totals }: SuiteOutcome): string {
   const load = probes === undefined ? plural(operations, 'operation') : plural(probes, 'probe');
   const sums = [plural(seeds, 'seed'), load, plural(faults, 'fault')];
   const own = `in ${duration(ownMs)} of run time`;
-  return `${plural(cells.length, 'test case')} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
+  return `${cellCount(cells)} (${counts.join(', ')}), ${sums.join(', ')} ${own}`;
 }
 
 export function historyOf({ id }: SuiteFailure, outcome: SuiteOutcome): string {

@@ -32,6 +32,7 @@ export function propertiesView(history: SuiteHistory | undefined) {
       .map(({ kind, name, seeds, statuses }) => ({
         kind,
         name,
+        isChecker: kind === 'checker',
         tonight: seedsText(seeds, statuses.at(-1)),
         nights: nightsView(statuses, history),
       }));
@@ -49,7 +50,7 @@ export function propertiesView(history: SuiteHistory | undefined) {
 function seedsText({ failing, runs }: { failing: number; runs: number }, status?: NightStatus): string {
   if (failing > 0) return `fails in ${countText(failing)} of ${plural(runs, 'seed')}`;
   if (status === 'failed') return 'fails in a retry';
-  return runs === 0 ? '' : plural(runs, 'seed');
+  return runs === 0 ? '' : `checked in ${plural(runs, 'seed')}`;
 }
 
 export function coverageView(

@@ -4,6 +4,7 @@ import {
   bisectCommand,
   type CellChange,
   type CellOutcome,
+  cellCount,
   cellName,
   cellsWithOwnRun,
   earlierNightName,
@@ -16,8 +17,10 @@ import {
   isNews,
   METRICS,
   namedMatrixOf,
+  rerunCommand,
   type SuiteFailure,
   type SuiteOutcome,
+  seedCount,
   subjectName,
   trackedIn,
   withShortCommits,
@@ -39,14 +42,14 @@ const SPARK = { width: 100, height: 18 } as const;
 const ACKNOWLEDGED = { name: 'unknown', sign: '✗', word: 'acknowledged' } as const;
 
 export function suiteView(outcome: SuiteOutcome) {
-  const { name, night, git, startedAt, valid, cells, failures, gone, troubles, previous, totals } = outcome;
+  const { name, git, startedAt, valid, cells, failures, gone, troubles, previous, totals } = outcome;
   const { columns, rows } = namedMatrixOf(cells);
   const cellView = (cell: CellOutcome) => ({
     ...cell,
     name: cellName(cell.id),
     reason: cell.valid === false ? anomalyMessage({ reason: cell.reason ?? '' }) : cell.reason,
     status: cell.isAcknowledged ? ACKNOWLEDGED : verdictLabel(cell.valid),
-    ran: countText(cell.ran),
+    ran: seedCount(cell, countText),
     href: cell.report ?? failures.find(({ id }) => id === cell.failure)?.report ?? null,
   });
   const ownRuns = cellsWithOwnRun(outcome).map((cell, i) => ({
@@ -61,7 +64,8 @@ export function suiteView(outcome: SuiteOutcome) {
   const goneViews = gone.map((each) => ({
     ...each,
     subject: subjectName(each.subject),
-    reason: anomalyMessage(each),
+    title: each.title ?? null,
+    reason: anomalyMessage(each) === each.title ? null : anomalyMessage(each),
     ...pastOf(each.id, outcome),
   }));
   return {
@@ -69,7 +73,7 @@ export function suiteView(outcome: SuiteOutcome) {
     status: verdictLabel(valid),
     sentence: headlineOf(outcome),
     name,
-    night,
+    rerun: { id: 'rerun', command: commandPieces(rerunCommand(outcome)) },
     shard: outcome.shard ?? null,
     warnings: outcome.warnings ?? [],
     git: git && withShortCommits(git),
@@ -100,16 +104,18 @@ export function suiteView(outcome: SuiteOutcome) {
 }
 
 function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): string {
-  const open = failures.filter(({ acknowledged }) => !acknowledged);
+  const unaccepted = failures.filter(({ acknowledged }) => !acknowledged);
+  const open = unaccepted.filter(({ mayBeAnotherBug }) => !mayBeAnotherBug);
   const known = open.filter(({ isNew }) => !isNew);
   const reopened = known.filter(({ wronglyFixedIn }) => wronglyFixedIn !== undefined).length;
   const counts = [
     [open.filter(({ isNew, isRelapse }) => isNew && !isRelapse).length, 'new failure', ''],
+    [unaccepted.length - open.length, 'failure', ' with the symptom of a fixed one'],
     [open.filter(({ isRelapse }) => isRelapse).length, 'relapse', ''],
     [new Set(known.flatMap(({ newCells = [] }) => newCells)).size, 'test case', ' turned red'],
     [reopened, 'failure', ' wrongly called fixed'],
     [known.length - reopened, 'failure', ' seen before'],
-    [failures.length - open.length, 'failure', ' acknowledged'],
+    [failures.length - unaccepted.length, 'failure', ' acknowledged'],
     [gone.filter(({ wasTested }) => wasTested).length, 'failure', ' fixed'],
     [gone.filter(({ wasTested }) => !wasTested).length, 'failure', ' not known to be fixed'],
     [troubles.length, 'run', ' could not be executed'],
@@ -123,9 +129,7 @@ function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): s
   ] as const;
   const parts = counts.flatMap(([count, noun, rest]) => (count === 0 ? [] : plural(count, noun) + rest));
   if (parts.length > 0) return capitalised(parts.join(', '));
-  return valid === true
-    ? `No failure in ${plural(cells.length, 'test case')}`
-    : 'No failure, but testing was incomplete';
+  return valid === true ? `No failure in ${cellCount(cells)}` : 'No failure, but testing was incomplete';
 }
 
 function countsOf(cells: readonly CellOutcome[]): string {
