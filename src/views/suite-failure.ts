@@ -141,8 +141,8 @@ export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): s
   if (lastGreen)
     return `Its shrunk run and variants of it passed at commit ${withShortCommits(lastGreen)}. The bug may still be older.`;
   const why = greenNote ? `: ${withShortCommits(greenNote)}` : '';
-  if (lastPassed)
-    return `Its test case passed at commit ${withShortCommits(lastPassed)}, but the bug may be older, because its variants were not run there${why}.`;
+  const doubt = `the bug may be older, because its variants were not run there${why}`;
+  if (lastPassed) return `Its test case passed at commit ${withShortCommits(lastPassed)}, but ${doubt}.`;
   return greenNote ? `No green commit is known${why}.` : null;
 }
 
