@@ -36,13 +36,13 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     const [, words] = /npx --no-install faultline (.*)/.exec(README)!;
     const reader = new InProcessUser();
     const { exitCode, stdout, stderr } = await reader.run(words!);
-    expect(stdout).toMatch(/^VALID {2}raft register on sim, seed 7\n/);
+    expect(stdout).toMatch(/^VALID {2}raft register on sim, seed 2\n/);
     expect(stdout).toMatch(/✓ linearizable: \d+ keys/);
     expect(stdout).toMatch(/\noperations +ok [\d,]+, fail [\d,]+, info [\d,]+; [\d,]+ ops\/s\n/);
     expect(stdout).toMatch(/\nkill +\d+ faults took effect; .*on n\d.*; killed \d+/);
-    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 7\nreport +\S+$/);
+    expect(stdout).toMatch(/\nreproduce +npx --no-install faultline test raft .*--seed 2\nreport +\S+$/);
     expect(stderr).toMatch(
-      /^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults partition, kill, seed 7/,
+      /^raft register on sim: 5 nodes, \d+ clients, \d+ ops\/s, faults partition, kill, seed 2/,
     );
     expect(exitCode).toBe(0);
     const [name] = reader.runs();
