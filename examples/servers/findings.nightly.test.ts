@@ -8,13 +8,13 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { runInCheckout } from '../../test/cli/in-checkout.ts';
+import { isInstalled } from '../../test/installed.ts';
 
 const TIMEOUT_MS = 600_000;
 const PROGRAMS = { beanstalkd: 'beanstalkd', influxdb: 'influxd', mosquitto: 'mosquitto' };
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
 const filesIn = (directory: string) => readdirSync(pathOf(directory)).map((name) => `${directory}/${name}`);
-const isInstalled = (program: string) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 
 function soak(file: string, seeds: number) {
   return runInCheckout(`soak --config examples/servers/${file} --seeds ${seeds} -j 1 --no-report`);

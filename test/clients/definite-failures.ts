@@ -2,7 +2,6 @@
  * Shows against a real server that an operation which a described client reports as `fail` has no effect.
  * Each fault is injected at every chunk that an operation sends, including those that open its connection.
  */
-import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { resolveClients } from '../../src/clients/described-client.ts';
@@ -10,6 +9,7 @@ import type { Completion, Invocation } from '../../src/core/history/op.ts';
 import type { ClientDescription } from '../../src/target/client-description.ts';
 import { type ClientSession, describedClientOf } from '../../src/target/described-client.ts';
 import type { ServerCommand, ServerNode } from '../../src/target/server-target.ts';
+import { isInstalled } from '../installed.ts';
 import { type Fault, FaultProxy } from './fault-proxy.ts';
 import { freePort, RealServer } from './real-server.ts';
 
@@ -149,7 +149,7 @@ async function checkDequeues(trials: Trials): Promise<void> {
 
 export function testDefiniteFailures({ name, program, command, workload, descriptions }: Subject): void {
   const title = `${name}: no operation fails and then takes effect, under resets, timeouts and a kill`;
-  if (spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0) {
+  if (!isInstalled(program)) {
     it.skip(`NOT TESTED, it needs ${program}: ${title}`, () => {});
     return;
   }

@@ -1,8 +1,8 @@
 /** Described clients on real servers in the simulator, where `step` can lose the reply to a COMMIT. */
-import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { User } from '../cli/user.ts';
+import { isInstalled } from '../installed.ts';
 
 const FAULTS =
   '--on sim --nemesis step,kill --nemesis-interval 1 -t 6 --rate 30 --op-timeout 1 --recovery 5 --seed 1';
@@ -106,8 +106,7 @@ describe.each([
     ],
   ],
 ])('%s', { timeout: 600_000 }, (file, program, runs) => {
-  const isInstalled = spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
-  const obstacle = whyNoAddon() ?? (isInstalled ? undefined : `it needs ${program}`);
+  const obstacle = whyNoAddon() ?? (isInstalled(program) ? undefined : `it needs ${program}`);
   if (obstacle !== undefined) {
     it.skip(`NOT TESTED, ${obstacle}`, () => {});
     return;

@@ -2,7 +2,6 @@
  * The published anomalies of third-party servers are reproduced, and their controls are valid. Each is an
  * option file in `targets/external/NAME/findings` or `controls`.
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,6 +11,7 @@ import { missingPrograms } from '../../src/deployments/linux/programs.ts';
 import netns from '../../src/deployments/netns.ts';
 import type { Installation } from '../../src/index.ts';
 import { faultline } from '../contract/faultline.ts';
+import { isInstalled } from '../installed.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -38,9 +38,9 @@ function obstacleOf(file: string): string | undefined {
   return needsNamespaces && !inNamespaces.available ? inNamespaces.reason : undefined;
 }
 
-/** Why the server cannot run here: it is missing and cannot be installed. A program may be a glob pattern. */
+/** Why the server cannot run here: it is missing and cannot be installed. */
 function reasonAgainst({ programs = [], packages = [] }: Installation): string | undefined {
-  const missing = programs.filter((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
+  const missing = programs.filter((program) => !isInstalled(program));
   const canInstall =
     packages.length > 0 && process.getuid?.() === 0 && missingPrograms(['apt-get']).length === 0;
   return missing.length === 0 || canInstall ? undefined : `${missing.join(' and ')} cannot be installed here`;

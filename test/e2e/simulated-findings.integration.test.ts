@@ -1,11 +1,11 @@
 /** The published anomalies of third-party servers show in the simulator too, and their controls are valid. */
-import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Catalog } from '../../src/catalog.ts';
 import { whyNoAddon } from '../../src/runtimes/native/tracer/addon.ts';
 import { runInCheckout } from '../cli/in-checkout.ts';
+import { isInstalled } from '../installed.ts';
 import { scratchDirectory } from '../setup/scratch.ts';
 import { EXHAUSTIVE, scaled } from '../tiers.ts';
 
@@ -38,10 +38,9 @@ function shortened(server) {
   return `--schedule ${file} --time-limit 5 --recovery 1`;
 }
 
-/** A program may be a glob pattern. */
 function whyNot(server) {
   const { programs } = servers.find(({ name }) => name === server).install;
-  const missing = programs.find((program) => spawnSync('sh', ['-c', `command -v ${program}`]).status !== 0);
+  const missing = programs.find((program) => !isInstalled(program));
   return whyNoAddon() ?? (missing && `it needs ${missing}`);
 }
 

@@ -1,16 +1,11 @@
 /** Defines tests of the applications in test/fixtures/database-services, where their programs exist. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { it } from 'vitest';
+import { isInstalled } from '../installed.ts';
 
 export const APPLICATIONS = fileURLToPath(new URL('../fixtures/database-services', import.meta.url));
 const TRACER = new URL('../../dist/src/runtimes/native/tracer/tracer.node', import.meta.url);
-
-/** A program is a name, a path or a glob pattern. */
-function isInstalled(program: string): boolean {
-  return spawnSync('sh', ['-c', 'set -- $0; command -v "$1"', program]).status === 0;
-}
 
 /** Debian installs the module of python3-NAME as NAME. */
 function hasModule(debianPackage: string): boolean {
