@@ -37,7 +37,7 @@ export interface CellOutcome extends SuiteCell {
   readonly warnings?: readonly string[];
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
-  /** Those of them that are invalid. Outcomes of earlier versions do not have it. */
+  /** The number of invalid seeds among `ran`. Outcomes of earlier versions lack this field. */
   readonly failing?: number;
   /** Total length of those runs; virtual time in the simulator. */
   readonly ownMs: number;
@@ -128,7 +128,7 @@ export interface SuiteFailure {
   readonly isRelapse?: boolean;
   /** The suite run that called it fixed, if this one shows that its commit had the failure. */
   readonly wronglyFixedIn?: string;
-  /** It has the signature of a fixed failure whose variants still pass. */
+  /** The failure has the signature of a fixed failure whose variants still pass. */
   readonly mayBeAnotherBug?: true;
   /** Those of `cells` that did not have it before. */
   readonly newCells?: readonly string[];
