@@ -112,24 +112,25 @@ export function historySentences(id: string, outcome: SuiteOutcome): string[] {
   // The counts would mix what may be two bugs.
   if (resemblesFixedIn !== undefined)
     return [
-      `It has the same symptom as a failure that was called fixed on ${nameOf(resemblesFixedIn)}.`,
+      `This failure has the same symptom as a failure that was called fixed on ${nameOf(resemblesFixedIn)}.`,
       'The variants of that failure still passed, so this may be another bug, or a case that the fix missed.',
       ...cause,
       `The symptom was ${seen}.`,
     ];
   return [
     ...cause,
-    `It was ${seen}.`,
+    `The failure was ${seen}.`,
     ...(shares.length === 0 ? [] : [`${search} found it in ${shares.join(' and ')}.`]),
-    ...(relapses === 0 ? [] : [`It has relapsed ${relapses === 1 ? 'once' : `${relapses} times`}.`]),
+    ...(relapses === 0 ? [] : [`The failure has relapsed ${relapses === 1 ? 'once' : `${relapses} times`}.`]),
   ];
 }
 
 /** Shrinking removes faults, but does not try others in their place. */
 function needsSentence({ faults, concurrency }: FailureNeeds): string {
-  if (faults.length === 0) return `It needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
+  if (faults.length === 0)
+    return `The failure needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
   const nouns = faults.map((name) => FAULT_NOUNS.get(name) ?? `a fault of the nemesis "${name}"`);
-  return `It occurs with ${nouns.join(' and ')}; other faults may expose it too.`;
+  return `The failure occurs with ${nouns.join(' and ')}; other faults may expose it too.`;
 }
 
 function shareText({ failing, runs }: Frequency, noun: string): string {
@@ -139,10 +140,10 @@ function shareText({ failing, runs }: Frequency, noun: string): string {
 /** What is known about the commit at which to start a bisection. */
 export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): string | null {
   if (lastGreen)
-    return `Its shrunk run and variants of it passed at commit ${withShortCommits(lastGreen)}. The bug may still be older.`;
+    return `The shrunk run and its variants passed at commit ${withShortCommits(lastGreen)}. The bug may still be older.`;
   const why = greenNote ? `: ${withShortCommits(greenNote)}` : '';
   const doubt = `the bug may be older, because its variants were not run there${why}`;
-  if (lastPassed) return `Its test case passed at commit ${withShortCommits(lastPassed)}, but ${doubt}.`;
+  if (lastPassed) return `The test case passed at commit ${withShortCommits(lastPassed)}, but ${doubt}.`;
   return greenNote ? `No green commit is known${why}.` : null;
 }
 

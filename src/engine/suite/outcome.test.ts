@@ -108,7 +108,7 @@ describe('a failure that was called fixed', () => {
       for (const text of [consoleOf(each), suiteMarkdown(each)]) {
         expect(text).toContain('same symptom as a failure that was called fixed on 2026-01-02.');
         expect(text).toContain('may be another bug');
-        expect(text).not.toMatch(/relapse|wrongly|It was first seen/i);
+        expect(text).not.toMatch(/relapse|wrongly|The failure was first seen/i);
       }
   });
 
@@ -196,8 +196,8 @@ it('a night is named by its date and a short commit, while the JSON keeps whole 
   const lines = suiteLines({ outcome, dir: 'out', page: null }, new Painter(false));
   for (const text of [lines.join('\n'), suiteMarkdown(outcome)]) {
     expect(text).toContain('suite nightly, 2026-01-02, commit bbbbbbbbbb\n');
-    expect(text).toContain('It occurs with a killed process; other faults may expose it too.');
-    expect(text).toContain('It was first seen on 2026-01-02 at commit bbbbbbbbbb.');
+    expect(text).toContain('The failure occurs with a killed process; other faults may expose it too.');
+    expect(text).toContain('The failure was first seen on 2026-01-02 at commit bbbbbbbbbb.');
     expect(text).not.toMatch(/[ab]{11}/);
   }
   expect(outcome).toMatchObject({ git: bad, night: 'n2', failures: [{ lastGreen: good, since: 'n2' }] });
