@@ -38,6 +38,8 @@ export interface FileLoss {
   readonly file: number | undefined;
   /** The name is gone, or refers to another file. */
   readonly isNameLost: boolean;
+  /** The outermost directory of the path whose own name was not durable, if there is one. */
+  readonly revertedDirectory?: string;
   readonly before: Uint8Array | null;
   readonly after: Uint8Array | null;
 }

@@ -122,15 +122,21 @@ export class ActionLog {
   watchDisk({ id, storage }: Machine): () => void {
     const snapshot = () =>
       new Map(storage?.files().map(([path, inode]) => [path, { inode, content: inode.content() }]));
-    const before = snapshot();
+    const directories = () => new Map(storage?.directories());
+    const [before, oldDirectories] = [snapshot(), directories()];
     return () => {
-      const after = snapshot();
+      const [after, newDirectories] = [snapshot(), directories()];
+      const reverted = [...oldDirectories.keys(), ...newDirectories.keys()]
+        .filter((path) => oldDirectories.get(path) !== newDirectories.get(path))
+        .sort();
       const losses = [...new Set([...before.keys(), ...after.keys()])].flatMap((path): FileLoss[] => {
         const [old, now] = [before.get(path), after.get(path)];
         const isNameLost = old?.inode !== now?.inode;
         if (!isNameLost && isEqual(old!.content, now!.content)) return [];
         const file = old && this.idOf(old.inode);
-        return [{ path, file, isNameLost, before: old?.content ?? null, after: now?.content ?? null }];
+        const revertedDirectory = reverted.find((each) => isNameLost && path.startsWith(`${each}/`));
+        const contents = { before: old?.content ?? null, after: now?.content ?? null };
+        return [{ path, file, isNameLost, ...(revertedDirectory && { revertedDirectory }), ...contents }];
       });
       this.add(id, { kind: 'power-loss', losses }, []);
     };

@@ -425,6 +425,12 @@ export class Storage {
     return this.#files();
   }
 
+  /** By path. */
+  directories(): Map<string, Directory> {
+    const entries = entriesBelow(this.root, '', this.annex?.entries());
+    return new Map(entries.filter((each): each is [string, Directory] => each[1] instanceof Directory));
+  }
+
   /** Sorted by path. */
   #files(): [string, Inode][] {
     return entriesBelow(this.root, '', this.annex?.entries())

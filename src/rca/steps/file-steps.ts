@@ -177,11 +177,12 @@ function keptBytes({ offset, data }: Call, { isNameLost, after }: FileLoss): num
 }
 
 function lossText(
-  { path, isNameLost, before, after }: FileLoss,
+  { path, isNameLost, revertedDirectory, before, after }: FileLoss,
   opacity: Opacity,
 ): Pick<Draft, 'title' | 'body'> {
   const textOf = (data: Uint8Array) => (opacity(data) ? '' : payloadText(data));
-  const cause = 'its directory was not synced';
+  const unsynced = revertedDirectory ? `the parent of the directory ${revertedDirectory}` : 'its directory';
+  const cause = `${unsynced} was not synced`;
   if (after === null) return { title: `loses the file ${path}: ${cause}`, body: textOf(before!) };
   if (before === null) return { title: `has the file ${path} again: ${cause}`, body: textOf(after) };
   if (isNameLost) return { title: `has an older ${path} again: ${cause}`, body: textOf(after) };

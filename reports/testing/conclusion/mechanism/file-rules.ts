@@ -86,12 +86,16 @@ export const FILE_RULES: readonly Rule[] = [
     ),
   ),
   rule(
-    "after (?:<node>'s|its) (?:rename of <path> to|write to the new file) <path><site>, but the directory was not synced",
-    ([given, from, path, site], reading, run) => {
+    "after (?:<node>'s|its) (?:rename of <path> to|write to the new file) <path><site>, but the directory " +
+      '(?:<path> was new, and its parent )?was not synced',
+    ([given, from, path, site, directory], reading, run) => {
       const node = given ?? reading.node!;
-      const syncs = fileCalls(run, node, 'fsync', [dirname(path!)]);
+      const syncs = fileCalls(run, node, 'fsync', [dirname(directory ?? path!)]);
+      const created = directory === undefined ? undefined : fileCalls(run, node, 'mkdir', [directory]).at(-1);
+      if (directory !== undefined && (!created || !path!.startsWith(`${directory}/`))) return [];
       return fileCalls(run, node, from ? 'rename' : 'write', from ? [from, path!] : [path!], site)
-        .filter((file) => file.at < reading.at && !syncs.some(({ at }) => at > file.at && at < reading.at))
+        .filter((file) => file.at < reading.at)
+        .filter((file) => !syncs.some(({ at }) => at > (created ?? file).at && at < reading.at))
         .map((file) => ({ ...reading, file }));
     },
   ),

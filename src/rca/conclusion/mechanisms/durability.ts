@@ -44,8 +44,12 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     const step = rename
       ? `rename of ${rename.paths[0]} to ${resource}${siteOfAction(rename)}`
       : `write to the new file ${resource}${siteOf(run, call)}`;
+    const cause =
+      loss.revertedDirectory === undefined
+        ? 'the directory was not synced'
+        : `the directory ${loss.revertedDirectory} was new, and its parent was not synced`;
     return [
-      `${acknowledged} after ${whose} ${step}, but the directory was not synced.`,
+      `${acknowledged} after ${whose} ${step}, but ${cause}.`,
       `${power}, and ${loss.after === null ? `${resource} was gone` : `an older ${resource} came back`}.`,
     ];
   });

@@ -1,0 +1,52 @@
+/** A server syncs its file and its data directory, but not the parent in which it has created that directory. */
+import path from 'node:path';
+import { expect, it } from 'vitest';
+import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { InProcessUser } from '../cli/in-process.ts';
+import { load, resolveScenario } from '../contract/compiled.ts';
+import { tutorial } from '../e2e/tutorial.ts';
+import { catalog, observe, stepsOfReplay } from './gateway-store.ts';
+
+const { conclusionOf } = load('./rca/conclusion/conclusion.js');
+
+const SERVER = tutorial
+  .synced()
+  .replace('existsSync,', 'existsSync, mkdirSync,')
+  .replaceAll("'registers.", "'data/registers.")
+  .replace("const directory = openSync('.',", "mkdirSync('data', { recursive: true });\n$&")
+  .replace("openSync('.',", "openSync('data',");
+const OPS = [
+  { thread: 0, timeNs: 0.1e9, f: 'write', key: 0, value: 7 },
+  { thread: -1, timeNs: 0.2e9, f: 'cut-power', value: { nodes: ['n1'] } },
+  { thread: -1, timeNs: 0.3e9, f: 'restore-power', value: { nodes: ['n1'] } },
+  // The first read meets the broken connection.
+  { thread: 0, timeNs: 0.6e9, f: 'read', key: 0, value: null },
+  { thread: 0, timeNs: 0.7e9, f: 'read', key: 0, value: null },
+];
+/** A power failure may keep an unsynced name. */
+const SEEDS_MAX = 20;
+
+async function lostWrite() {
+  const { dir } = new InProcessUser({ 'server.mjs': SERVER, 'my-server.ts': tutorial.target() });
+  const input = { target: path.join(dir, 'my-server.ts'), on: 'sim', nemeses: ['power'], concurrency: 1 };
+  const failure = { checker: 'linearizable', type: 'nonlinearizable' };
+  for (let seed = 0; seed < SEEDS_MAX; seed++) {
+    const scenario = await resolveScenario({ ...input, seed }, catalog);
+    const reproduction = { scenario, plan: { version: 1, ops: OPS }, failure };
+    const replay = await observe(reproduction, catalog, { hasActions: true });
+    if (replay.valid === false) return replay;
+  }
+  throw new Error('no power failure has lost the directory');
+}
+
+it('the steps and the conclusion blame the parent, and not the directory that was synced', async () => {
+  const replay = await lostWrite();
+  const losses = stepsOfReplay(replay, ['n1']).steps.filter(({ kind }) => kind === 'loss');
+  expect(losses.map(({ title }) => title)).toEqual([
+    'loses the file data/registers.json: the parent of the directory data was not synced',
+  ]);
+  const input = { ...replay, logs: replay.lines, nodes: ['n1'] };
+  const conclusion = conclusionOf(input);
+  expectTrueConclusion(conclusion, input);
+  expect(conclusion[0]).toContain('but the directory data was new, and its parent was not synced');
+});
