@@ -2,7 +2,7 @@
  * Keeps a simulated failure as a regression: a shrunk run with its baseline, and optionally a vitest test.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import type { Reproduction } from '../core/reproduction.ts';
@@ -53,6 +53,7 @@ export async function keep(request: KeepRequest, context: Context): Promise<Kept
       'neither the shrunk run nor its variants fail any more; keep it on a commit from before the fix',
     );
   const { file: _, ...scenario } = portable(shrunk.scenario, file);
+  backUpOther(file, shrunk, context);
   write(file, reproductionText({ ...shrunk, scenario, baseline }));
   const testFile = request.vitest ? file.replace(/\.json$/, '.test.ts') : null;
   if (testFile !== null && existsSync(testFile))
@@ -62,9 +63,22 @@ export async function keep(request: KeepRequest, context: Context): Promise<Kept
   return { file, testFile, steps, variants, isConclusive: variants.failing >= FAILURES_MIN };
 }
 
-function defaultFileOf({ scenario, plan, failure }: Reproduction): string {
+/** The name of the backup does not end in `.json`, so that a suite's pattern does not run it. */
+function backUpOther(file: string, shrunk: Reproduction, { observer }: Context): void {
+  const hash = existsSync(file) ? hashOf(readReproduction(file)) : undefined;
+  if (hash === undefined || hash === hashOf(shrunk)) return;
+  const backup = `${file}.${hash}.bak`;
+  write(backup, readFileSync(file, 'utf8'));
+  observer.note(`${displayPath(file)} held another regression, which is saved as ${displayPath(backup)}`);
+}
+
+function hashOf({ scenario, plan }: Reproduction): string {
   const hash = createHash('sha1').update(JSON.stringify([scenario.seed, scenario.settings, plan]));
-  const name = [path.parse(scenario.target).name, failure.type, hash.digest('hex').slice(0, 6)].join('-');
+  return hash.digest('hex').slice(0, 6);
+}
+
+function defaultFileOf(shrunk: Reproduction): string {
+  const name = [path.parse(shrunk.scenario.target).name, shrunk.failure.type, hashOf(shrunk)].join('-');
   return path.join(DIRECTORY, `${name.replace(/[^\w-]+/g, '-').slice(-100)}.json`);
 }
 

@@ -1,4 +1,5 @@
 /** `faultline keep`, and the check of a fix by `test`, a suite and the library. */
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { LIBRARY, node, register } from './faulty-register.ts';
@@ -59,6 +60,8 @@ describe('a kept failure', { timeout: 300_000 }, () => {
     expect((await user.runJson(`test ${FILE} --exact --no-report`)).anomalies).toEqual([]);
     const result = await user.runJson(`test ${FILE} --no-report`);
     expect(result).toMatchObject({ exitCode: 1, fix: { status: 'fails', now: { failing: 1 } } });
+    // Every operation of the exact run is rejected, so that run is unknown.
+    expect(result.fix.message).toContain('the saved run does not show the failure, but ');
     expect(await user.runJson('replay latest')).toMatchObject({
       valid: false,
       traceHash: result.traceHash,
@@ -66,16 +69,23 @@ describe('a kept failure', { timeout: 300_000 }, () => {
   });
 
   it.each([
-    ['a partial fix', 'env.monotonic() - lastMs < 20 && ++requests > 5', 'a new seed'],
-    ['a later window', 'lastMs > 0 && env.monotonic() - lastMs > 150', 'a variant with longer pauses'],
-  ])('fails after %s, which the variants of the baseline miss', async (_, condition, which) => {
+    [
+      'a partial fix',
+      'env.monotonic() - lastMs < 20 && ++requests > 5',
+      'no variant fails, but a new seed has the same anomaly: the fix is incomplete, or this is another bug',
+    ],
+    [
+      'a later window',
+      'lastMs > 0 && env.monotonic() - lastMs > 150',
+      'not fixed: the saved run passes, but a variant with longer pauses fails; the check stops at the first failure',
+    ],
+  ])('fails after %s, which the variants of the baseline miss', async (_, condition, message) => {
     const source = buggy
       .replace('env.monotonic() - lastMs < 20', condition)
       .replace('let lastMs', 'let requests = 0, lastMs');
     const baseline = { readyNs: 0, variants: { retimed: { failing: 10, runs: 20 } } };
     const user = checkout(source, (content) => ({ ...content, baseline }));
     const { exitCode, fix } = await user.runJson(`test ${FILE} --no-report`);
-    const message = `not fixed: the saved run passes, but ${which} fails; the check stops at the first failure`;
     expect([exitCode, fix.message]).toEqual([1, message]);
   });
 
@@ -139,6 +149,19 @@ describe('a kept failure', { timeout: 300_000 }, () => {
     expect(again).toMatchObject({ exitCode: 0, variants: kept.variants });
     const user = checkout(correct, ({ baseline, ...content }) => content);
     expect((await user.runJson(`keep ${FILE}`)).error.code).toBe('does-not-fail');
+  });
+
+  it('saves the regression that it replaces, unless that is the same run', async () => {
+    const user = checkout(correct);
+    const backups = () => readdirSync(user.dir).filter((name) => name.endsWith('.bak'));
+    const other = JSON.stringify({ ...regression, scenario: { ...regression.scenario, seed: 99 } });
+    user.write('kept.json', other);
+    const { stderr } = await user.run(`keep ${FILE} --out kept.json`);
+    expect(backups().map((name) => user.read(name))).toEqual([other]);
+    expect(stderr).toContain(`kept.json held another regression, which is saved as ${backups()[0]}`);
+    expect(JSON.parse(user.read('kept.json')).scenario.seed).toBe(regression.scenario.seed);
+    expect((await user.run(`keep ${FILE} --out kept.json`)).exitCode).toBe(0);
+    expect(backups()).toHaveLength(1);
   });
 
   it.each([

@@ -26,6 +26,8 @@ export interface VariantSearch extends FixSummary {
 const EARLY_END = { cost: 42_000, pValue: 0.002 };
 
 const INTERRUPTED = 'the check was interrupted';
+const ONLY_A_NEW_SEED =
+  'no variant fails, but a new seed has the same anomaly: the fix is incomplete, or this is another bug';
 
 /** Without a baseline, the families share the variants in this proportion. */
 const BLIND_SHARES: Readonly<Record<FamilyName, number>> = { retimed: 0.7, loaded: 0.25, reseeded: 0.05 };
@@ -79,7 +81,8 @@ async function searchOnce(
     // Its plan has the generated operations too, so it replays without them.
     const plan = known.plan && planOfRun(outcome, variant.scenario);
     const shown = { scenario: variant.scenario, ...(plan && { plan }) };
-    const conclusion = invalid(run, `the saved run passes, but ${which}`);
+    const saved = isValid(exact) ? 'passes' : 'does not show the failure';
+    const conclusion = invalid(run, `the saved run ${saved}, but ${which}`);
     const message = `${conclusion.message}; the check stops at the first failure`;
     return { ...conclusion, message, shown, outcome, now, before };
   };
@@ -111,7 +114,10 @@ async function searchOnce(
       return costOf(runs) >= RESEEDED.cost && [exact, ...runs].some(isValid);
     });
     const run = seeds.at(-1);
-    if (isHit(run)) return failed(run, 'a new seed', main.length + 1);
+    if (isHit(run)) {
+      const search = failed(run, 'a new seed', main.length + 1);
+      return run.kind === 'fails' ? { ...search, message: ONLY_A_NEW_SEED } : search;
+    }
     passed.unshift(plural(testedIn(seeds).runs, 'new seed'));
   }
 
@@ -208,7 +214,7 @@ function withoutFailure(now: Tally, before: Tally | null, flaw: string | null): 
   const status = 'inconclusive';
   if (flaw !== null) return { status, valid: 'unknown', message: `${count}, but ${flaw}` };
   if (before === null)
-    return { status, valid: true, message: `${count}; how many did before was not measured` };
+    return { status, valid: true, message: `${count}, but they were never run while the bug was present` };
   const among = before.runs === now.runs ? '' : ` of ${grouped(before.runs)}`;
   const message = `${count}; ${grouped(before.failing)}${among} did before`;
   if (before.failing >= FAILURES_MIN) return { status: 'fixed', valid: true, message };
