@@ -16,6 +16,15 @@ export const EDITS = {
   ],
   /** Needs a restart. */
   amnesia: [['disk.rename(NEXT_FILE, FILE);', "disk.rename(NEXT_FILE, 'registers.jsn');"]],
+  /** Has the signature of `amnesia`, but needs two restarts. The shrunk run of `amnesia` has one. */
+  lateAmnesia: [
+    ['onStart(): void {', '#hasLoaded = false;\n  onStart(): void {'],
+    [
+      "this.#env.log({ name: 'ready'",
+      "this.#hasLoaded = error === null;\n      this.#env.log({ name: 'ready'",
+    ],
+    ['disk.rename(NEXT_FILE, FILE);', "disk.rename(NEXT_FILE, this.#hasLoaded ? 'registers.jsn' : FILE);"],
+  ],
   slowStart: [['this.#goOn();\n    });', 'this.#env.after(30, () => this.#goOn());\n    });']],
   extraSync: [['disk.truncate(NEXT_FILE, 0);', 'disk.truncate(NEXT_FILE, 0);\n    disk.syncDir(() => {});']],
   /** Another anomaly, in the runs in which a node restarts. */

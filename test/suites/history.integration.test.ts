@@ -121,6 +121,16 @@ describe('with a known failure', () => {
     ]);
   });
 
+  it('after its fix, it has relapsed only if the variants of its own run fail again', async () => {
+    const fixed = await project([], { tests: [KILL] }, first.dir).night();
+    const failuresWith = async (edit) =>
+      (await project([edit], { tests: [KILL] }, fixed.dir).night('c')).failures;
+    const { signature } = first.failures[0];
+    expect(await failuresWith('lateAmnesia')).toMatchObject([{ signature, mayBeAnotherBug: true }]);
+    const [relapse] = await failuresWith('amnesia');
+    expect([relapse.isRelapse, relapse.mayBeAnotherBug]).toEqual([true, undefined]);
+  });
+
   it('a resumed suite keeps the history and the retries that it started with', async () => {
     const { user, night } = project([], { tests: [KILL] }, first.dir);
     const { history, gone } = await night();

@@ -143,6 +143,7 @@ export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): Track
   const isUntested = origin?.isUntested ?? true;
   const headline = findings[0]!.headline ?? open?.headline;
   const resemblesFixedIn = occurrence.resemblesFixedIn ?? open?.resemblesFixedIn;
+  const isRelapse = before !== undefined && open === undefined && resemblesFixedIn === undefined;
   return {
     ...identity,
     ...(headline !== undefined && { headline }),
@@ -152,7 +153,7 @@ export function afterOccurrence(occurrence: Occurrence, tonight: Tonight): Track
     since: open?.since ?? night.night,
     fixedIn: null,
     ...(before?.lapsedReason !== undefined && { lapsedReason: before.lapsedReason }),
-    relapses: (before?.relapses ?? 0) + Number(before !== undefined && open === undefined),
+    relapses: (before?.relapses ?? 0) + Number(isRelapse),
     nights: sum(before?.nights ?? NEVER, { failing: Number(isFound), runs: 1 }),
     seeds: sum(before?.seeds ?? NEVER, tonight.seedsOf(identity.cells, signatures)),
     lastGreen: open ? open.lastGreen : (origin?.lastGreen ?? null),

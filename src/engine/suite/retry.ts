@@ -5,7 +5,7 @@
 
 import path from 'node:path';
 import { FaultlineError } from '../../core/errors.ts';
-import { DISK_MODEL } from '../../core/reproduction.ts';
+import { DISK_MODEL, type Baseline as VariantBaseline } from '../../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
@@ -105,13 +105,12 @@ async function retried(
       return { status: check.status, evidence: check.message, findings: [] };
     const finding = await findingOf(check, attempt, request, context);
     const findings = [finding];
-    if (sameAmong([failure], finding)) return { status: 'fails', evidence: check.message, findings };
-    // Variants with a load of their own can meet any bug. Those of the shrunk plan alone confirm an earlier
-    // fix, but cannot establish one: the same bug may have lost its timing there, and changed its signature.
-    const retimed = isOpen(failure) ? undefined : known.baseline?.variants.retimed;
-    const baseline = retimed && { ...known.baseline!, variants: { retimed } };
+    // A new seed can meet any bug, even one with this signature. The variants closest to the shrunk run
+    // confirm an earlier fix, but cannot establish one: the same bug may have lost its timing there.
+    const baseline = isOpen(failure) ? undefined : known.baseline && closestOf(known.baseline);
     const narrow = baseline && (await searchWith(runner, { ...known, baseline }, { isNarrow: true }));
     if (narrow?.status === 'fixed') return { status: 'fixed', evidence: narrow.message, findings };
+    if (sameAmong([failure], finding)) return { status: 'fails', evidence: check.message, findings };
     return { status: 'inconclusive', evidence: `its retry ran into ${finding.signature}`, findings };
   } catch (thrown) {
     if (!(thrown instanceof FaultlineError)) throw thrown;
@@ -120,6 +119,12 @@ async function retried(
     const findings = provisional.filter(({ retryOf }) => retryOf === failure.signature).slice(-1);
     return { status: 'inconclusive', evidence: `it could not be retried: ${thrown.message}`, findings };
   }
+}
+
+/** The part of a baseline that is most like the shrunk run. Undefined if only new seeds have failed. */
+function closestOf({ variants: { retimed, loaded }, ...rest }: VariantBaseline): VariantBaseline | undefined {
+  const variants = retimed ? { retimed } : loaded && { loaded };
+  return variants && { ...rest, variants };
 }
 
 /** Only the unchanged run of an open failure is known to be that failure; any other is shrunk to find out. */
