@@ -42,7 +42,7 @@ export const suite: CommandSpec = {
   faultline suite nightly.yaml --shard 2/4 --night "$GITHUB_SHA-$GITHUB_RUN_ID" --out shard-2
       the second of four machines
   faultline suite nightly.yaml --results junit.xml,github
-      in a CI job: a JUnit test per cell, and the page as its summary
+      in a CI job: a JUnit test per test case, and the page as its summary
 
 ${EXIT_CODES}
 Exit code 255 means that some runs could not be made and none was invalid.`,

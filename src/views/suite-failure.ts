@@ -79,7 +79,7 @@ export function failureLabel(failure: SuiteFailure, outcome: SuiteOutcome): stri
   const tracked = trackedIn(outcome, failure.id);
   // Several nights may have the same id, so the recorded date is more reliable.
   const since =
-    tracked?.relapses === 0
+    tracked?.relapses === 0 && tracked.resemblesFixedIn === undefined
       ? nightName(tracked.firstSeen, outcome.history!.nights)
       : earlierNightName(failure.since, outcome);
   if (wronglyFixedIn !== undefined)
@@ -129,8 +129,12 @@ export function historySentences(id: string, outcome: SuiteOutcome): string[] {
 function needsSentence({ faults, concurrency }: FailureNeeds): string {
   if (faults.length === 0)
     return `The failure needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
-  const nouns = faults.map((name) => FAULT_NOUNS.get(name) ?? `a fault of the nemesis "${name}"`);
-  return `The failure occurs with ${nouns.join(' and ')}; other faults may expose it too.`;
+  return `The failure occurs with ${faultNouns(faults)}; other faults may expose it too.`;
+}
+
+/** `a killed process and a full disk`, from the names of the nemeses. */
+export function faultNouns(faults: readonly string[]): string {
+  return faults.map((name) => FAULT_NOUNS.get(name) ?? `a fault of the nemesis "${name}"`).join(' and ');
 }
 
 function shareText({ failing, runs }: Frequency, noun: string): string {
@@ -140,7 +144,10 @@ function shareText({ failing, runs }: Frequency, noun: string): string {
 /** What is known about the commit at which to start a bisection. */
 export function greenText({ lastGreen, lastPassed, greenNote }: SuiteFailure): string | null {
   if (lastGreen)
-    return `The shrunk run and its variants passed at commit ${withShortCommits(lastGreen)}. The bug may still be older.`;
+    return (
+      `The shrunk run and its variants passed at commit ${withShortCommits(lastGreen)}, ` +
+      'so the bug came later, unless that commit only hid it.'
+    );
   const why = greenNote ? `: ${withShortCommits(greenNote)}` : '';
   const doubt = `the bug may be older, because its variants were not run there${why}`;
   if (lastPassed) return `The test case passed at commit ${withShortCommits(lastPassed)}, but ${doubt}.`;

@@ -71,7 +71,7 @@ describe('a failure that was called fixed', () => {
     expect(labelOf(outcome)).toBe('wrongly called fixed on 2026-01-02, open since 2026-01-01');
     expect(failure).toMatchObject({ isNew: false, isRelapse: false, greenNote: null });
     expect(failure.bisect).toMatch(/ --good a0$/);
-    expect(greenText(failure)).toContain('passed at commit a0. The bug may still be older.');
+    expect(greenText(failure)).toContain('passed at commit a0, so the bug came later, unless ');
     expect(suiteMarkdown(outcome)).toContain('#### Wrongly called fixed');
     expect(outcome.gone).toEqual([]);
     expect(outcome.history.failures).toMatchObject([
@@ -104,6 +104,7 @@ describe('a failure that was called fixed', () => {
     const outcome = after(...START, night);
     expect(outcome.failures).toMatchObject([{ ...labels, mayBeAnotherBug: true }]);
     expect(labelOf(outcome)).toBe('same symptom as a fixed failure');
+    expect(outcome.history.failures).toMatchObject([{ relapses: 0 }]);
     for (const each of [outcome, after(...START, night, ['a5', fails()])])
       for (const text of [consoleOf(each), suiteMarkdown(each)]) {
         expect(text).toContain('same symptom as a failure that was called fixed on 2026-01-02.');
@@ -113,7 +114,9 @@ describe('a failure that was called fixed', () => {
   });
 
   it('keeps its title', () => {
-    expect(consoleOf(after(START[0], START[1]))).toContain('✓ fixed: Stale read (kv)\n');
+    expect(consoleOf(after(START[0], START[1]))).toContain(
+      '✓ fixed: Stale read (kv, with a killed process)\n',
+    );
   });
 
   it('has relapsed if uncommitted changes may have fixed it', () => {
@@ -145,12 +148,31 @@ describe.each([
   });
 });
 
-it('the console says how to keep a simulated failure while it is new', () => {
+it('the console says how to keep a simulated failure, unless a regression has it already', () => {
   const keep = /\n {2}keep +npx --no-install faultline keep out\/runs\/a\/shrunk.json\n/;
   expect(consoleOf(after(['a1', fails()]))).toMatch(keep);
   const real = { findings: [{ ...fails().findings[0], run: null, shrunk: null }] };
-  for (const outcome of [after(['a1', fails()], ['a2', fails()]), after(['a1', real])])
+  const open = after(['a1', fails()], ['a2', fails()]);
+  expect(consoleOf(open)).toMatch(keep);
+  const kept = {
+    ...open,
+    cells: [{ ...open.cells[0], isRegression: true }],
+    failures: [{ ...open.failures[0], cells: ['cell'] }],
+  };
+  for (const outcome of [kept, after(['a1', real])])
     expect(consoleOf(outcome)).not.toContain('faultline keep');
+});
+
+it('the console says how to bisect a failure that has a green commit', () => {
+  expect(consoleOf(after(['a1', fails({ lastGreen: 'a0' })]))).toMatch(
+    /\n {2}bisect +npx --no-install faultline bisect out\/runs\/b --good a0\n/,
+  );
+});
+
+it('an interrupted night says why a failure has no report', () => {
+  const bare = { findings: [{ ...fails().findings[0], report: null, shrunk: null }] };
+  const noteOf = (triage) => after(['a1', triage, undefined, { interrupted: true }]).failures[0].note;
+  expect([noteOf(bare), noteOf(fails())]).toEqual([expect.stringContaining('--resume does both'), null]);
 });
 
 it('the console counts regressions, failing seeds and the functions that never ran', () => {

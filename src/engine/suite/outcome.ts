@@ -48,6 +48,8 @@ import type { FailureRecord } from './suite-store.ts';
 import type { Finding } from './triage.ts';
 import { isError, keyOf, type UnitError, type UnitLine } from './unit.ts';
 
+const NOT_STORED = 'the suite was interrupted before it could store and shrink this run; --resume does both';
+
 export interface SuiteResults extends StoredResults {
   /** Commands name the files in it. */
   readonly dir: string;
@@ -86,7 +88,9 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   const absent = own.failures
     .filter((each) => !found.some(({ before }) => before === each))
     .map((each) => afterAbsence(each, tonight));
-  const failures = occurrences.map((each, i) => failureOf(each, tracked[i]!, stored));
+  const failures = occurrences
+    .map((each, i) => failureOf(each, tracked[i]!, stored))
+    .map((each) => (interrupted && each.report === null ? { ...each, note: each.note ?? NOT_STORED } : each));
   const cells = verdicts.map((each) => cellOutcome(each, { stored, occurrences, failures, previous }));
   const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]).map((each) =>
     withLapse(each, written),

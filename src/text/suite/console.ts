@@ -9,6 +9,7 @@ import {
   trackedIn,
 } from '../../views/suite.ts';
 import {
+  bisectCommand,
   failureLabel,
   failureSentences,
   failureTitle,
@@ -56,7 +57,8 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     ...turnedRed.flatMap((cell) => ['', ...cellLines(cell)]),
     ...(gone.length + errors.length + changes.length + unknown.length === 0 ? [] : ['']),
     ...gone.flatMap((each) => [
-      `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ${goneText(each)}`,
+      `${mark(each.wasTested || 'unknown', paint)} ${each.wasTested ? 'fixed' : UNDECIDED}: ` +
+        goneText(each, outcome),
       `  ${each.evidence ?? ''}`,
     ]),
     ...errors
@@ -85,8 +87,9 @@ function neverRanLines({ coverage }: SuiteOutcome): string[] {
 
 /** Only a simulated run can become a regression. `latest` does not name a run of a suite. */
 function keepCommand(failure: SuiteFailure, { outcome, dir }: StoredSuite): string | null {
-  const { id, isNew, wronglyFixedIn, shrunk, report } = failure;
-  if ((!isNew && wronglyFixedIn === undefined) || !trackedIn(outcome, id)?.run) return null;
+  const { id, isNew, cells, shrunk, report } = failure;
+  const isKept = !isNew && outcome.cells.some((cell) => cell.isRegression && cells.includes(cell.id));
+  if (isKept || !trackedIn(outcome, id)?.run) return null;
   const source = shrunk?.file ?? (report && path.dirname(report));
   return source && `npx --no-install faultline keep ${pathIn(dir, source)}`;
 }
@@ -114,6 +117,7 @@ function failureLines(failure: SuiteFailure, suite: StoredSuite, paint: Painter)
     // The reader of a CI log may not have the directory that the next command needs.
     ...field('reproduce', reproduce),
     ...field('keep', keepCommand(failure, suite)),
+    ...field('bisect', bisectCommand(failure)),
     ...field('next', report && `npx --no-install faultline explain ${pathIn(dir, path.dirname(report))}`),
     ...field('report', report && pathIn(dir, report)),
   ];

@@ -43,7 +43,7 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
   const goneLines = (isFixed: boolean) =>
     gone
       .filter(({ wasTested }) => wasTested === isFixed)
-      .map((each) => `${goneText(each)} (${each.evidence})`);
+      .map((each) => `${goneText(each, outcome)} (${each.evidence})`);
   const parts = [
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, outcome.cells)}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),

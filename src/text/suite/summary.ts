@@ -1,6 +1,18 @@
 /** Phrases about a suite that the console and Markdown share. */
-import type { CellChange, GoneFailure, SuiteFailure, SuiteOutcome } from '../../views/suite.ts';
-import { anomalyMessage, failureLabel, failureTitle, historySentences } from '../../views/suite-failure.ts';
+import {
+  type CellChange,
+  type GoneFailure,
+  type SuiteFailure,
+  type SuiteOutcome,
+  trackedIn,
+} from '../../views/suite.ts';
+import {
+  anomalyMessage,
+  failureLabel,
+  failureTitle,
+  faultNouns,
+  historySentences,
+} from '../../views/suite-failure.ts';
 import { cellCount, cellName, nightName, subjectName, withShortCommits } from '../../views/suite-names.ts';
 import { duration, plural, verdictWord } from '../format.ts';
 
@@ -20,8 +32,11 @@ export function titleOf(failure: SuiteFailure): string {
   return `${failureTitle(failure)} (${subjectName(failure.subject)})`;
 }
 
-export function goneText(gone: GoneFailure): string {
-  return `${gone.title ?? anomalyMessage(gone)} (${subjectName(gone.subject)})`;
+/** `Stale read (raft register, with a power failure)`. The faults tell failures with one title apart. */
+export function goneText(gone: GoneFailure, outcome: SuiteOutcome): string {
+  const faults = trackedIn(outcome, gone.id)?.needs?.faults ?? [];
+  const needs = faults.length === 0 ? '' : `, with ${faultNouns(faults)}`;
+  return `${gone.title ?? anomalyMessage(gone)} (${subjectName(gone.subject)}${needs})`;
 }
 
 /** `raft register / kill: recoveryMs 102 → 400, worse` */
