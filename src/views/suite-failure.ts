@@ -128,8 +128,8 @@ export function historySentences(id: string, outcome: SuiteOutcome): string[] {
 /** Shrinking removes faults, but does not try others in their place. */
 function needsSentence({ faults, concurrency }: FailureNeeds): string {
   if (faults.length === 0)
-    return `The failure needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
-  return `The failure occurs with ${faultNouns(faults)}; other faults may expose it too.`;
+    return `The shrunk run needs ${concurrency ? 'concurrent operations, but ' : ''}no fault.`;
+  return `The shrunk run needs ${faultNouns(faults)}; other faults may expose the same bug.`;
 }
 
 /** `a killed process and a full disk`, from the names of the nemeses. */

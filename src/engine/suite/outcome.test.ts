@@ -218,7 +218,7 @@ it('a night is named by its date and a short commit, while the JSON keeps whole 
   const lines = suiteLines({ outcome, dir: 'out', page: null }, new Painter(false));
   for (const text of [lines.join('\n'), suiteMarkdown(outcome)]) {
     expect(text).toContain('suite nightly, 2026-01-02, commit bbbbbbbbbb\n');
-    expect(text).toContain('The failure occurs with a killed process; other faults may expose it too.');
+    expect(text).toContain('The shrunk run needs a killed process; other faults may expose the same bug.');
     expect(text).toContain('The failure was first seen on 2026-01-02 at commit bbbbbbbbbb.');
     expect(text).not.toMatch(/[ab]{11}/);
   }

@@ -65,7 +65,7 @@ export function historyOf({ id }: SuiteFailure, outcome: SuiteOutcome): string {
   return historySentences(id, outcome).join(' ');
 }
 
-/** `acknowledged (a fix is planned). The failure needs no fault. …` */
+/** `acknowledged (a fix is planned). The shrunk run needs no fault. …` */
 export function statusText(failure: SuiteFailure, outcome: SuiteOutcome): string {
   const why = failure.acknowledged ? ` (${failure.acknowledged})` : '';
   return `${failureLabel(failure, outcome)}${why}. ${historyOf(failure, outcome)}`;
