@@ -41,12 +41,15 @@ const TEST = {
 const isBad = ({ fate }) => ['stuck', 'vague', 'wrong'].includes(fate);
 const checksIn = (events) => events.filter(({ kind, isCutShort }) => kind === 'check' && !isCutShort);
 
+/** A cut can come from inside the target's code, where the simulator has replaced this global. */
+const realMicrotask = queueMicrotask;
+
 /** Adds a worker that never finishes the first seed, so that all others finish out of order. */
 function withStalledWorker(launcher, onIdle) {
   let [started, sent] = [0, 0];
   const start = (module, { onMessage }) => {
     if (started++ === 0) {
-      const respond = (result) => queueMicrotask(() => onMessage({ kind: 'result', result }));
+      const respond = (result) => realMicrotask(() => onMessage({ kind: 'result', result }));
       queueMicrotask(() => onMessage({ kind: 'ready' }));
       const send = ({ kind, job }) =>
         kind === 'cancel' ? respond(null) : job.store && respond({ stored: null, notes: [] });
@@ -141,7 +144,9 @@ it.each([
     if (failed.fate === 'wrong') expect([valid, seed.valid]).toEqual([false, false]);
     else expect(seed.reproduce).toContain('--recovery 30');
   };
-  await fc.assert(fc.asyncProperty(cuts, holds), { numRuns: cases(count) });
+  // In this example the budget ends in the middle of a run, while the other worker is stalled.
+  const examples = [[{ by: 'budget', at: 1, firstSeed: 4, workers: 2 }]];
+  await fc.assert(fc.asyncProperty(cuts, holds), { numRuns: cases(count) + 1, examples });
   expect(cutsAfterFailure).toBeGreaterThan(0);
 });
 
