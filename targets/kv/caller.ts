@@ -48,6 +48,11 @@ export class Caller {
   readonly #env: Env<Message>;
   readonly #nameOf: (key: string) => string;
   #node: number;
+  /**
+   * Each call starts at the client's own node, until that node has served a request or timed out. The ring's
+   * leader is ready before the other nodes, so all clients would otherwise settle on the leader.
+   */
+  #home: number | null;
   #lastId = 0;
   #call: PendingCall | null = null;
   #timer: Timer | null = null;
@@ -56,11 +61,13 @@ export class Caller {
     this.#env = env;
     this.#nameOf = KEY_NAMES[String(env.settings.keyNames)]?.() ?? String;
     this.#node = env.nodes.indexOf(node);
+    this.#home = this.#node;
   }
 
   /** Sends one write or several reads. Only one call may be in flight. */
   send(requests: readonly NewRequest[], done: (outcome: Outcome) => void): void {
     const replies = requests.map(() => undefined);
+    this.#node = this.#home ?? this.#node;
     this.#call = { requests, replies, done, firstId: 0, attempts: 0, outstanding: requests.length };
     this.#attempt();
   }
@@ -71,7 +78,7 @@ export class Caller {
       this.#end('rejected');
       return;
     }
-    if (call.requests[0]!.f === 'get') this.#wait(READ_MS, this.#tryNext);
+    if (call.requests[0]!.f === 'get') this.#wait(READ_MS, this.#onReadTimeout);
     else this.#wait(WRITE_MS, () => this.#end('timeout'));
     call.firstId = this.#lastId + 1;
     const requests = call.requests.map((request) => ({
@@ -81,6 +88,11 @@ export class Caller {
     }));
     const items = requests.filter((_, i) => call.replies[i] === undefined);
     this.#env.send(this.#env.nodes[this.#node]!, { kind: 'requests', items });
+  };
+
+  readonly #onReadTimeout = (): void => {
+    if (this.#node === this.#home) this.#home = null;
+    this.#tryNext();
   };
 
   readonly #tryNext = (): void => {
@@ -100,6 +112,7 @@ export class Caller {
       this.#wait(PAUSE_MS, this.#tryNext);
       return;
     }
+    if (this.#node === this.#home) this.#home = null;
     call.replies[index] = reply;
     if (--call.outstanding === 0) this.#end(call.replies as readonly Reply[]);
   }
