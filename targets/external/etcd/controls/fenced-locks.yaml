@@ -7,4 +7,5 @@ key-count: 16
 concurrency: 36
 op-timeout: 10
 time-limit: 16
-recovery: 3
+# A lock whose holder has gone lasts until its lease expires, and a new leader restarts every lease.
+recovery: 10
