@@ -29,7 +29,7 @@ it('finds the fault that it needs, as a schedule that `test` replays', { timeout
   const { schedule, around } = (await user.runJson('explain latest')) as unknown as Explained;
   expect(schedule.faults).toMatchObject([{ fault: 'kill', on: ['n1'], without: { failing: 0 } }]);
   expect(schedule.rate.failing).toBeGreaterThan(0);
-  expect(around.map(({ text }) => text).join('\n')).toMatch(/ on n1$/m);
+  expect(around.map(({ text }) => text).join('\n')).toMatch(/^read key \d+ at n1$/m);
   expect(user.runs()).toHaveLength(2);
   expect(user.read('runs/latest/report.html')).toContain('with only the kill fault on n1');
   expect(schedule.reproduce).toContain(`--schedule runs/${original}/schedule.yaml`);
