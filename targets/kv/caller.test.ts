@@ -13,7 +13,7 @@ function client() {
       return { cancel() {} };
     },
   };
-  const caller = new Caller(env, 'n2');
+  const caller = new Caller(env, 'n2', { prefersOwnNode: true });
   return (...statuses) => {
     caller.send([{ ...READ, key: 'k' }], () => {});
     return statuses.map((status) => {

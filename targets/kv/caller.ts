@@ -49,19 +49,20 @@ export class Caller {
   readonly #nameOf: (key: string) => string;
   #node: number;
   /**
-   * Each call starts at the client's own node, until that node has served a request or timed out. The ring's
-   * leader is ready before the other nodes, so all clients would otherwise settle on the leader.
+   * If set, each call starts at this node, until it has served a request or timed out. The ring's leader is
+   * ready before the other nodes, so all clients may otherwise settle on the leader.
    */
   #home: number | null;
   #lastId = 0;
   #call: PendingCall | null = null;
   #timer: Timer | null = null;
 
-  constructor(env: Env<Message>, node: NodeId) {
+  /** `prefersOwnNode` is for a workload that needs writes on several replicas. */
+  constructor(env: Env<Message>, node: NodeId, { prefersOwnNode = false } = {}) {
     this.#env = env;
     this.#nameOf = KEY_NAMES[String(env.settings.keyNames)]?.() ?? String;
     this.#node = env.nodes.indexOf(node);
-    this.#home = this.#node;
+    this.#home = prefersOwnNode ? this.#node : null;
   }
 
   /** Sends one write or several reads. Only one call may be in flight. */

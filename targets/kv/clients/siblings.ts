@@ -14,7 +14,7 @@ export class SiblingsClient implements ClientProgram<Message> {
   readonly #contexts = new Map<string, VersionVector>();
 
   constructor(env: Env<Message>, node: NodeId) {
-    this.#caller = new Caller(env, node);
+    this.#caller = new Caller(env, node, { prefersOwnNode: true });
     this.#replicas = env.settings.quorums === 'sloppy' ? MAJORITY : 1;
   }
 
