@@ -1,4 +1,4 @@
-/** A server syncs its file and its data directory, but not the parent in which it has created that directory. */
+/** A server syncs its file and its new data directory, but not the parent of that directory. */
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
