@@ -14,7 +14,7 @@ export interface WhatIf {
   readonly delivered?: readonly number[];
   /** Nodes whose unsynced writes survive a crash. */
   readonly durable?: readonly NodeId[];
-  /** Native programs get the `ext4` disk, whichever their command selects. */
+  /** Servers get the `ext4` disk, whichever their command selects. */
   readonly ext4?: boolean;
   /** Disks follow the rules of version 0.2.0 and earlier, under which a failure was recorded. */
   readonly formerDisk?: boolean;

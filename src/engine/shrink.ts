@@ -19,6 +19,7 @@ import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
+import { isServer } from '../target/kinds.ts';
 import { layoutOf } from '../target/server-target.ts';
 import { displayPath } from '../text/format.ts';
 import { sizeOf, sizeText } from '../text/shrink.ts';
@@ -91,11 +92,12 @@ export async function withShrunk<T>(
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);
   const { pairs } = plugins;
+  const isOfServer = isServer((await catalog.target(original.scenario.target)).plugin);
   const log = path.join(stored.dir, FILES.trials);
   const signal = budget.part(share).signal();
   const pool = new TrialPool({ jobs, launcher, signal, log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
-  const session = { pool, budget, tracker };
+  const session = { pool, budget, tracker, isOfServer };
   const startMs = performance.now();
   try {
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.

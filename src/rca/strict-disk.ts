@@ -1,4 +1,4 @@
-/** Whether a failure of a native program on the `posix` disk is one that ext4 does not allow. */
+/** Whether a failure of a server on the `posix` disk is one that ext4 does not allow. */
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { forked } from './change.ts';
 import type { Tally } from './tally.ts';

@@ -39,6 +39,24 @@ describe('the tutorial in the simulator', () => {
     if (EXHAUSTIVE) await expectToShrink(user);
   });
 
+  it('a server that syncs a new file but not its directory needs the strict disk model', async () => {
+    const server = tutorial.inMemory().replace(
+      'const registers = new Map();',
+      `import fs from 'node:fs';
+      const lines = fs.existsSync('log') ? fs.readFileSync('log', 'utf8').split('\\n').slice(0, -1) : [];
+      const registers = new Map(lines.map((line) => JSON.parse(line)));
+      registers.set = (key, value) => {
+        fs.appendFileSync('log', JSON.stringify([key, value]) + '\\n', { flush: true });
+        Map.prototype.set.call(registers, key, value);
+      };`,
+    );
+    const user = userWith(server);
+    expect((await user.run(`${SOAK} ${SHORT} --nemesis power --seeds 20`)).exitCode).toBe(1);
+    withoutBaseline();
+    const { stdout } = await user.run('shrink latest --jobs 1 --no-report');
+    expect(stdout).toMatch(/needs? the strict disk model.* 0\/20 reruns fail/);
+  });
+
   it('the unsynced server survives kills', async () => {
     const { exitCode, stdout } = await userWith(tutorial.unsynced()).run(
       `${SOAK} ${SHORT} --nemesis kill --seeds ${scaled(1, 2)}`,

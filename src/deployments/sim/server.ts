@@ -82,7 +82,7 @@ export class SimServer implements SimNode {
     this.#onStopped = undefined;
     const { isNative } = this;
     const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
-    this.#machine.storage!.isJournaled = disk === 'ext4' || (isNative && this.#host.forcesExt4 === true);
+    this.#machine.storage!.isJournaled = disk === 'ext4' || this.#host.forcesExt4 === true;
     this.#machine.storage!.tearsSectors = this.#command.tornSectors === true;
     if (isNative) this.#host.world.actions?.add(this.#machine.id, { kind: 'native' }, []);
     // An interrupted preparation starts again from an empty directory.

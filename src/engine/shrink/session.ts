@@ -18,14 +18,21 @@ export interface ShrinkSession {
   readonly pool: TrialPool;
   readonly budget: TimeBudget;
   readonly tracker: ShrinkTracker;
+  /** Whether the target is a server, whose command selects a disk model. */
+  readonly isOfServer: boolean;
 }
 
-/** Measures `strictDisk`. It applies only to native programs, whose runs have a fingerprint. */
+/** The nemeses that cut the power, and so make the disk model decide what survives. */
+const POWER_NEMESES = ['power', 'crash-point'];
+
+/** Measures `strictDisk` for servers that lose power, and for native programs, which have a fingerprint. */
 export async function withStrictDisk(
   shrinking: Shrinking,
-  { pool, budget, tracker }: ShrinkSession,
+  { pool, budget, tracker, isOfServer }: ShrinkSession,
 ): Promise<Shrinking> {
-  if (shrinking.smallest.fingerprint === undefined) return shrinking;
+  const { fingerprint, scenario } = shrinking.smallest;
+  const losesPower = isOfServer && scenario.nemeses.some((name) => POWER_NEMESES.includes(name));
+  if (fingerprint === undefined && !losesPower) return shrinking;
   tracker.phase('comparing disk models');
   pool.continueUntil(budget.signal());
   return { ...shrinking, strictDisk: await strictDiskNeed(shrinking.smallest, pool) };
