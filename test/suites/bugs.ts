@@ -16,7 +16,7 @@ export const EDITS = {
   ],
   /** Needs a restart. */
   amnesia: [['disk.rename(NEXT_FILE, FILE);', "disk.rename(NEXT_FILE, 'registers.jsn');"]],
-  /** Has the signature of `amnesia`, but needs two restarts. The shrunk run of `amnesia` has one. */
+  /** This bug has the signature of `amnesia`, but needs two restarts, where `amnesia` needs one. */
   lateAmnesia: [
     ['onStart(): void {', '#hasLoaded = false;\n  onStart(): void {'],
     [

@@ -88,9 +88,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   const absent = own.failures
     .filter((each) => !found.some(({ before }) => before === each))
     .map((each) => afterAbsence(each, tonight));
-  const failures = occurrences
-    .map((each, i) => failureOf(each, tracked[i]!, stored))
-    .map((each) => (interrupted && each.report === null ? { ...each, note: each.note ?? NOT_STORED } : each));
+  const failures = occurrences.map((each, i) => failureOf(each, tracked[i]!, stored, interrupted));
   const cells = verdicts.map((each) => cellOutcome(each, { stored, occurrences, failures, previous }));
   const remembered = bounded([...tracked, ...absent.flatMap(({ next }) => next ?? [])]).map((each) =>
     withLapse(each, written),
@@ -199,12 +197,18 @@ function tonightOf(
   };
 }
 
-function failureOf(occurrence: Occurrence, tracked: TrackedFailure, stored: SuiteResults): SuiteFailure {
+function failureOf(
+  occurrence: Occurrence,
+  tracked: TrackedFailure,
+  stored: SuiteResults,
+  interrupted: boolean,
+): SuiteFailure {
   const { findings, before, wronglyFixedIn, resemblesFixedIn } = occurrence;
   const { id, subject, checker, type, signature, needs, since, lastGreen, lastPassed } = tracked;
   const { reason, headline, conclusion, report, shrunk } = findings[0]!;
   const notes = findings.map((each) => unacknowledgedNote(each, stored.head.acknowledged));
-  const note = [...new Set([findings[0]!.note, ...notes])].filter(Boolean).join('; ') || null;
+  const ownNote = [...new Set([findings[0]!.note, ...notes])].filter(Boolean).join('; ');
+  const note = ownNote || (interrupted && report === null ? NOT_STORED : null);
   const cells = [...new Set(findings.flatMap(({ cell, place }) => (place === null ? [] : cell)))];
   const reasons = findings.map((each) => acknowledgementOf(each, stored.head.acknowledged));
   const origin = stored.triage.origins.find((each) => each.signature === signature);
