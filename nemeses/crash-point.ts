@@ -53,7 +53,9 @@ function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, ran
   const hasFileCalls = capabilities?.includes('disk.file-calls') === true;
   const defaults = [...Object.keys(DEFAULT_STEPS), ...(hasFileCalls ? FILE_CALL_STEPS : [])];
   const steps = targets.some((target) => target in STEPS) ? selectorsFrom(targets, STEPS) : defaults;
-  const point = { before: random.pick(steps) as FileStep, occurrence: random.pick(OCCURRENCES) };
+  const before = random.pick(steps) as FileStep;
+  const { occurrence = random.pick(OCCURRENCES) } = parameters as Partial<CrashPoint>;
+  const point = { before, occurrence };
   if (!hasFileCalls) return point;
   // A sync matters only to a power failure, and the other steps reach the calls that follow it.
   const isSync = point.before.startsWith('sync');
@@ -73,6 +75,11 @@ const crashPoint: Nemesis = {
   targets: { ...VICTIMS, ...STEPS },
   optInTargets: Object.keys(DATA_STEPS),
   parameters: {
+    occurrence: {
+      unit: 'integer',
+      min: 1,
+      doc: 'which of the selected file operations gets the crash; 1 is the next one',
+    },
     crash: {
       unit: 'text',
       choices: CRASHES,

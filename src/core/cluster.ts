@@ -15,6 +15,7 @@ import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
+import type { RewriteCalls } from './rewrite-calls.ts';
 import type { Time } from './time.ts';
 import type { Checker } from './verdict/checker.ts';
 import type { CheckResult } from './verdict/verdict.ts';
@@ -453,6 +454,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
+  /** The calls with which simulated servers have replaced or discarded files under load. */
+  readonly rewriteCalls?: RewriteCalls;
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
   /** The inputs of a simulated run that are no files, such as its images. */

@@ -74,6 +74,8 @@ export class Storage {
   errors: DiskErrors | null = null;
   /** Where the node will crash. Its `occurrence` is 0 while it counts down `callsLater`. */
   crashPoint: CrashPoint | null = null;
+  /** Told of each call of a server at which a crash point could stop it. */
+  onStep: ((step: string) => void) | null = null;
   /** The operation that the crash point interrupted. */
   crashedBefore: string | null = null;
   /** Writes and syncs that the faults affected. */
@@ -425,7 +427,7 @@ export class Storage {
     return this.#files();
   }
 
-  /** By path. */
+  /** The directories below the root, by path. */
   directories(): Map<string, Directory> {
     const entries = entriesBelow(this.root, '', this.annex?.entries());
     return new Map(entries.filter((each): each is [string, Directory] => each[1] instanceof Directory));

@@ -27,6 +27,7 @@ import { isRecoveryOpen } from '../seeds/slow-recovery.ts';
 import { ALL } from '../seeds/swarm.ts';
 import { Corpus } from './corpus.ts';
 import { Ledger } from './ledger.ts';
+import { RareCalls } from './rare-calls.ts';
 import { assumedShape, observedShape } from './shape.ts';
 import { OPENINGS, type Strategy, sharesOf } from './strategies.ts';
 
@@ -44,6 +45,7 @@ export class Search {
   readonly #firstSeed: number;
   readonly #ledger = new Ledger();
   readonly #corpus = new Corpus();
+  readonly #rareCalls = new RareCalls();
   readonly #links = new Map<string, Shape['links'][number]>();
   readonly #workloadCount: number;
   readonly #mayOpen: boolean;
@@ -71,7 +73,9 @@ export class Search {
     }
     const round = Math.floor(turn / this.#workloadCount);
     const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
-    return { input: this.#input, seed, open: { ...open, ...(this.shape && { shape: this.shape, round }) } };
+    const rareCalls = this.#rareCalls.list();
+    const learned = this.shape && { shape: this.shape, round, ...(rareCalls.length > 0 && { rareCalls }) };
+    return { input: this.#input, seed, open: { ...open, ...learned } };
   }
 
   #nextTurn(): { readonly strategy: Strategy; readonly turn: number } {
@@ -95,6 +99,7 @@ export class Search {
     if (result.valid === true) this.#corpus.add(result.scenario, states);
     // The nodes of a system that has not served may not have talked yet.
     if (this.shape === undefined || result.counts.ok === 0) return;
+    this.#rareCalls.add(result.coverage?.rewriteCalls ?? {}, result.counts.ok, result.durationMs);
     const links = result.coverage?.usedLinks;
     if (links === undefined) return;
     // A burst may be over before the first heartbeat or gossip, so later seeds add their links.

@@ -3,6 +3,7 @@ import { STEP_NEMESIS } from '../../core/faults/protocol-step.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type LoadedTarget, traitsOf } from '../../target/kinds.ts';
 import type { Shape } from '../../views/shape.ts';
+import type { RareCall } from './rare-calls.ts';
 
 export const SAMPLED_STRATEGIES = ['fault-free', 'steps', 'brief', 'adaptive', 'timed', 'long'] as const;
 export const STRATEGIES = [...SAMPLED_STRATEGIES, 'branch'] as const;
@@ -18,6 +19,8 @@ export interface Choice {
   readonly round?: number | undefined;
   /** Set for a server target. */
   readonly shape?: Shape | undefined;
+  /** The file calls that earlier seeds have reached only now and then. */
+  readonly rareCalls?: readonly RareCall[] | undefined;
 }
 
 /** Other faults end within 6 s, so they never expire a session of 10 s or a lease of 15 s. */

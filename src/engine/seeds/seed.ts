@@ -218,6 +218,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const warnings = checkerWarnings(valid, results);
   const probes = probesOf(outcome);
+  const { rewriteCalls = {} } = outcome;
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
@@ -243,6 +244,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
       checkers: results.map(({ checker }) => checker),
       ...(outcome.usedLinks && { usedLinks: outcome.usedLinks }),
+      ...(Object.keys(rewriteCalls).length > 0 && { rewriteCalls }),
       ...(outcome.code && { code: outcome.code }),
     },
     verified: replayed?.same === true,

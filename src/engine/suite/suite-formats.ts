@@ -2,6 +2,7 @@
 
 import * as v from 'valibot';
 import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
+import { REWRITE_STEPS } from '../../core/rewrite-calls.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
 import {
   causes,
@@ -121,6 +122,11 @@ const errorLine = v.object({
       isEarly: v.boolean(),
       round: v.optional(number),
       shape: v.optional(shape),
+      rareCalls: v.optional(
+        v.array(
+          v.object({ step: v.picklist(REWRITE_STEPS, 'a file call'), everyS: number, everyOps: number }),
+        ),
+      ),
     }),
   ),
   branch: v.optional(v.object({ seed: number, atNs: number })),

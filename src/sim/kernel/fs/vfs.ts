@@ -182,6 +182,7 @@ export class Vfs {
     step: FileStep | 'set-attributes',
     { volume, path }: { readonly volume: Volume; readonly path: string },
   ): void {
+    volume.storage.onStep?.(step);
     const point = volume.storage.crashPoint;
     if (point === null || volume.machine === null) return;
     if (!volume.storage.failsBefore(step, this.label(path))) return;

@@ -1,0 +1,63 @@
+/** A default soak crashes a server inside a procedure that the server runs only once in 200 writes. */
+import { expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+import { sample, scaled } from '../tiers.ts';
+
+const TARGET = `
+run: node {dir}/server.mjs
+ports: [8080]
+environment: { HOST: '{host}', PORT: '{port}' }
+clients:
+  counter:
+    http:
+      add: { request: 'POST /{key}/{value}' }
+      read: { request: 'GET /{key}', result: total }
+`;
+
+/** Counters in a log and a snapshot. `skips` selects the records of the log that a restart leaves out. */
+const serverWith = (skips) => `
+  import fs from 'node:fs';
+  import http from 'node:http';
+  const syncDirectory = () => fs.fsyncSync(fs.openSync('.'));
+  const state = fs.existsSync('snapshot') ? JSON.parse(fs.readFileSync('snapshot')) : { last: 0, totals: {} };
+  function apply({ key, amount, position }) {
+    state.totals[key] = (state.totals[key] ?? 0) + amount;
+    state.last = position;
+  }
+  function compact() {
+    fs.writeFileSync('next', JSON.stringify(state), { flush: true });
+    fs.renameSync('next', 'snapshot');
+    syncDirectory();
+    fs.writeFileSync('log', '', { flush: true });
+  }
+  fs.appendFileSync('log', '');
+  fs.truncateSync('log', fs.readFileSync('log').lastIndexOf('\\n') + 1);
+  fs.appendFileSync('log', '', { flush: true });
+  syncDirectory();
+  const records = fs.readFileSync('log', 'utf8').split('\\n').filter(Boolean).map(JSON.parse);
+  for (const record of records) if (!(${skips})) apply(record);
+  http.createServer((request, response) => {
+    const [, key, amount] = request.url.split('/');
+    if (request.method === 'POST') {
+      const record = { key, amount: Number(amount), position: state.last + 1 };
+      fs.appendFileSync('log', JSON.stringify(record) + '\\n', { flush: true });
+      apply(record);
+      if (state.last % 200 === 0) compact();
+    }
+    response.end(JSON.stringify({ total: state.totals[key] ?? 0 }));
+  }).listen(Number(process.env.PORT), process.env.HOST);`;
+
+const userWith = (skips) => new InProcessUser({ 'server.mjs': serverWith(skips), 'target.yaml': TARGET });
+const SOAK = 'soak ./target.yaml --on sim --jobs 1 --no-report';
+
+it.each(sample([0, 1000, 2000], 1))('finds a log that is applied twice, from seed %i', async (seed) => {
+  const { exitCode, stdout } = await userWith('false').run(`${SOAK} --first-seed ${seed}`);
+  expect(exitCode, stdout).toBe(1);
+  expect(stdout).toMatch(/crash-point/);
+});
+
+it('passes a server that skips the records of its snapshot', { timeout: 900_000 }, async () => {
+  const user = userWith('record.position <= state.last');
+  const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 30)}`);
+  expect(exitCode, stdout).toBe(0);
+});
