@@ -2,7 +2,7 @@
 import { appliedAt, isApplied, isSameData, isSameStatement } from './calls.ts';
 import { reference, withoutReferences } from './citations.ts';
 import { storedText, storedWrite } from './erasure.ts';
-import { fileActions, siteOfAction } from './files.ts';
+import { fileActions, pathOf, siteOfAction } from './files.ts';
 import {
   cited,
   clipped,
@@ -32,12 +32,16 @@ export function accountOf(suspects: readonly Suspect[]): Sentences {
 }
 
 /** The only crash fell between changes of two files. */
-function crashBetweenFiles({ run, observer }: Suspect): Sentences {
+function crashBetweenFiles({ run, observer, trail }: Suspect): Sentences {
   const [crash, ...others] = run.crashes.filter(({ at }) => at < observer.responded);
   if (crash === undefined || others.length > 0 || run.native.has(crash.node)) return null;
   const before = run.actions.slice(0, crash.at).filter(({ node }) => node === crash.node);
   const prevented = before.findLast((action) => action.kind === 'interrupted');
-  const done = fileActions(run, crash.node, -1, crash.at).findLast(({ call }) => call === 'rename');
+  const written = trail.filter((call) => call.protocol === 'file' && isApplied(call)).map(pathOf);
+  const done = fileActions(run, crash.node, -1, crash.at).findLast(
+    ({ call, paths, error }) =>
+      call === 'rename' || (call === 'unlink' && !error && written.includes(paths[0]!)),
+  );
   if (
     !prevented ||
     !done ||
@@ -47,7 +51,7 @@ function crashBetweenFiles({ run, observer }: Suspect): Sentences {
     return null;
   const reads = fileReads(run, crash, observer.responded);
   return [
-    `${crashText(run, crash)}, after \`rename ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
+    `${crashText(run, crash)}, after \`${done.call} ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
       `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
     ...(reads.length > 0 ? [`After its restart, it ${readBack(run, reads)}.`] : []),
   ];

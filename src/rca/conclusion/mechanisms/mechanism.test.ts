@@ -46,6 +46,17 @@ describe('durability', () => {
     expect(lost(script)).toMatch(NO_CLAIM);
   });
 
+  it('finds the lost write among many, although the witness lists only earlier ones', () => {
+    const run = new ScriptedRun();
+    for (let n = 1; n <= 50; n++) run.request('add', n).write('old', `${n}`).file('fsync', ['old']).end();
+    run.outsideWitness(() => [77, -5].map((n) => run.request('add', n).write('log', `${n}`, 21).end()));
+    run.cutPower('api', { ...LOSS, before: '77' });
+    fromMemory(run);
+    expect(run.explain('read-too-low')).toMatch(
+      /^api acknowledged add 77 before its write to log was synced/,
+    );
+  });
+
   it('names an unsynced directory, unless the older file has the write too', () => {
     const script = (after) => (run) => {
       run
@@ -681,6 +692,22 @@ describe('without a pattern', () => {
     );
     expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(
       /^For add 7, api wrote `7` to log, and was killed /,
+    );
+  });
+
+  it('a file that was deleted before a crash is not blamed on the recovery', () => {
+    const script = (isInterrupted) => (run) => {
+      run.request('add', 7).write('log', '7', 2).end();
+      run.task('api').file('unlink', ['log'], {}, 5).write('next', '7');
+      if (isInterrupted) run.add('api', { kind: 'interrupted', call: 'rename', path: 'snapshot' });
+      run.kill('api');
+      run.add('api', { kind: 'lifecycle', what: { kind: 'started' } });
+    };
+    expect(explained('read-too-low', script(true), fromMemory)).toMatch(
+      /^api was killed at \S+ s, after `unlink log` \(app.js:5\) and before `rename snapshot`\.$/,
+    );
+    expect(explained('read-too-low', script(false), fromMemory)).toMatch(
+      /^For add 7, api wrote `7` to log \(app.js:2\), deleted log \(app.js:5\), and was killed at \S+ s\.$/,
     );
   });
 

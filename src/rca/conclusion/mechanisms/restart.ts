@@ -34,17 +34,18 @@ export function restoredState({ run, request, observer, trail }: Suspect): Sente
   );
   if (!isRead && isTouched) return null;
   const again = after.find((call) => isApplied(call) && call.text === write.text && call.data === write.data);
+  const erasure = fileActions(run, write.node, write.sent, crash.at).find(
+    ({ call, paths, error }) => /^(rename|unlink)$/.test(call) && paths[0] === pathOf(write) && !error,
+  );
   const clauses = [
     ...(reads.length > 0 ? [readBack(run, reads, write)] : []),
-    ...(isRead ? [] : [`did not read ${write.resource}`]),
+    // A node cannot read a file that it has deleted, so its recovery is not to blame.
+    ...(isRead || erasure?.call === 'unlink' ? [] : [`did not read ${write.resource}`]),
     ...(again && write.change === 'replaces' ? [`wrote the same content again${siteOf(run, again)}`] : []),
   ];
-  const rename = fileActions(run, write.node, write.sent, crash.at).find(
-    ({ call, paths, error }) => call === 'rename' && paths[0] === pathOf(write) && error === undefined,
-  );
   return [
-    `${stored}, ${rename ? `${erasureText(rename)}, ` : ''}${crashed}`,
-    `After its restart, it ${clauses.join(', and ')}.`,
+    `${stored}, ${erasure ? `${erasureText(erasure)}, ` : ''}${crashed}`,
+    ...(clauses.length > 0 ? [`After its restart, it ${clauses.join(', and ')}.`] : []),
   ];
 }
 

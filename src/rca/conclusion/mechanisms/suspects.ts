@@ -64,6 +64,15 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
       ...takers.map((each): Suspect => ({ ...single(each), symptom: 'inconsistent' })),
     ];
   }
+  // Such a witness is a sum, which does not say which of its writes went wrong. A crash takes the latest.
+  if (named.length > SUSPECTS_MAX) {
+    const crash = run.crashes.findLast(({ at }) => at < observer.received);
+    const before = writes
+      .filter(({ responded }) => crash !== undefined && responded < crash.at)
+      // The loss of a decrement would make the read higher.
+      .filter(({ value }) => anomaly.type !== 'read-too-low' || !(Number(value) < 0));
+    if (before.length > 0) return before.slice(-SUSPECTS_MAX).reverse().map(single);
+  }
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
   const others = includesOthers ? writes.filter((each) => !named.includes(each)) : [];
   return [...others, ...named].slice(-SUSPECTS_MAX).reverse().map(single);

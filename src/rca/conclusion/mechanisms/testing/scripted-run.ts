@@ -156,6 +156,13 @@ export class ScriptedRun {
     this.add(node, { kind: 'lifecycle', what });
   }
 
+  /** The anomaly does not list the requests that `script` makes. */
+  outsideWitness(script) {
+    const count = this.#ops.length;
+    script();
+    this.#ops.length = count;
+  }
+
   /** `loss` has the file's content before and after. */
   cutPower(node, loss) {
     this.kill(node, { kind: 'killed', ending: { how: 'power' } });
