@@ -15,6 +15,9 @@ const OUTLINE_LINES_MAX = 50;
 const DETAIL_LINES_MIN = 10;
 /** A power failure may change many files at once, and a node may become the leader of many partitions. */
 const BURST_STEPS_MAX = 2;
+/** A witness such as a counter's may have hundreds of operations. Of so many, the outline has the last few. */
+const LONG_WITNESS = { rowsMin: 32, rowsPerFunction: 6 } as const;
+const OTHER_OPERATION_RANK = 3;
 const BURST_MS = 100;
 const SIMULTANEOUS_MS = 5;
 const SHAPE_LENGTH = 40;
@@ -24,13 +27,14 @@ export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => n
   const rows = mergedRows(
     steps.filter(({ isRoutine, isFolded }) => !isRoutine && !isFolded).map(withoutRecipient),
   );
+  const surplus = surplusOfWitness(rows);
   const counts = new Map<string, number>();
   // The anomaly is at the end, and of many attempts the last one has usually succeeded.
   const ranked = rows.toReversed().map((row) => {
     const series = seriesOf(row.step);
     const repetition = counts.get(series) ?? 0;
     counts.set(series, repetition + 1);
-    return { row, rank: rankOf(row.step, repetition) };
+    return { row, rank: surplus.has(row) ? OTHER_OPERATION_RANK : rankOf(row.step, repetition) };
   });
   const chosen = new Set<StepRow>();
   const take = (candidates: typeof ranked, linesMax: number): number => {
@@ -47,6 +51,20 @@ export function selectedRows(steps: readonly Step[], heightOf: (step: Step) => n
   return rows.filter((row) => chosen.has(row));
 }
 
+/** The earlier operations of a long witness, which would leave no room for the faults. */
+function surplusOfWitness(rows: readonly StepRow[]): ReadonlySet<StepRow> {
+  const own = rows.filter(
+    ({ step }) => step.isWitness && (step.kind === 'operation' || step.kind === 'result'),
+  );
+  if (own.length < LONG_WITNESS.rowsMin) return new Set();
+  const functionOf = ({ step }: StepRow): string => step.title.split(/\W/)[0]!;
+  return new Set(
+    [...new Set(own.map(functionOf))].flatMap((f) =>
+      own.filter((row) => functionOf(row) === f).slice(0, -LONG_WITNESS.rowsPerFunction),
+    ),
+  );
+}
+
 /** Steps of one series say much the same, so the first to be left out are its repetitions. */
 function seriesOf(step: Step): string {
   const { kind, operation, lanes, atMs, title, body = '', mishap } = step;
@@ -61,7 +79,7 @@ function rankOf(step: Step, repetition: number): number {
   const { kind, isWitness, isDecisive, mishap, body } = step;
   if (isCited(step)) return -2;
   if (step.emphasis !== undefined) return 0.5;
-  if (kind === 'operation' || kind === 'result') return isWitness ? -1 : 3;
+  if (kind === 'operation' || kind === 'result') return isWitness ? -1 : OTHER_OPERATION_RANK;
   if ((kind === 'loss' || kind === 'log') && repetition >= BURST_STEPS_MAX) return 6 + repetition;
   if (isLandmark(step)) return 0;
   const isOpaque = kind === 'file' && body === undefined;

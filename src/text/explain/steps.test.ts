@@ -30,6 +30,24 @@ it('keeps an early fault and a new leader among many steps of the witness', () =
   expect(lines.length).toBeLessThanOrEqual(30);
 });
 
+it('keeps the crash and both reads among the hundreds of adds of a witness', () => {
+  const op = (title, atMs) => ({
+    kind: 'operation',
+    atMs,
+    lanes: ['process 0', 'n1'],
+    title,
+    isWitness: true,
+  });
+  const lines = linesOf([
+    op('read key 0', 0),
+    ...Array.from({ length: 200 }, (_, i) => op(`add ${i} on key 0`, 10 * i)),
+    { kind: 'fault', atMs: 3000, lanes: ['n1'], title: 'kill' },
+    op('read key 0', 4000),
+  ]);
+  expect(lines.join('\n')).toMatch(/read key 0\n[\s\S]*add 199 on key 0\n.*kill n1\n.*read key 0/);
+  expect(lines.length).toBeLessThanOrEqual(30);
+});
+
 it('shows the whole condition of a long query that is a key step', () => {
   const condition = `WHERE ${'a = 1 AND '.repeat(9)}created > $1 ORDER BY created`;
   const body = `${'column, '.repeat(20)}id FROM t ${condition} [5]`;
