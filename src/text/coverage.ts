@@ -42,10 +42,14 @@ function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
   return listed('fault pairs', missed.length === 0 ? text : `${text}; never:`, missed);
 }
 
-function outageLines({ isMostlyDown, downMs, underFaultsMs }: SoakCoverage, isSingleNode: boolean): string[] {
+function outageLines(coverage: SoakCoverage, isSingleNode: boolean): string[] {
+  const { isMostlyDown, downMs, underFaultsMs, nemeses } = coverage;
   if (!isMostlyDown) return [];
+  const ofSingleNode = nemeses.some(({ name }) => name === 'disconnect')
+    ? 'that is usual for a single node, and the line "nemeses" shows under which faults it responded'
+    : SINGLE_NODE_ADVICE;
   const advice = isSingleNode
-    ? SINGLE_NODE_ADVICE
+    ? ofSingleNode
     : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
   return [labelled('warning', `${outageText({ downMs, underFaultsMs })};`), labelled('', advice)];
 }
