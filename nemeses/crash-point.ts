@@ -40,6 +40,8 @@ const DATA_STEPS = {
 const FILE_CALL_STEPS: readonly string[] = [...Object.keys(DATA_STEPS), 'rename', 'rename', 'rename'];
 /** Most often right after the step, as between `open` with truncation and the first write. */
 const CALLS_LATER = [0, 0, 0, 1, 1, 1, 2, 2, 3, 4, 6] as const;
+/** A forgotten sync shows only if the power fails after later writes have been acknowledged. */
+const LATE = { ratio: 0.3, callsLater: [8, 16, 32] } as const;
 const CRASHES = ['power', 'kill'] as const;
 
 const STEPS: Readonly<Record<FileStep, string>> = {
@@ -59,10 +61,13 @@ function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, ran
   if (!hasFileCalls) return point;
   // A sync matters only to a power failure, and the other steps reach the calls that follow it.
   const isSync = point.before.startsWith('sync');
+  const given = parameters as Partial<CrashPoint>;
+  const isLate =
+    !isSync && given.callsLater === undefined && given.crash !== 'kill' && random.chance(LATE.ratio);
   const {
-    callsLater = isSync ? 0 : random.pick(CALLS_LATER),
-    crash = isSync ? 'power' : random.pick(CRASHES),
-  } = parameters as Partial<CrashPoint>;
+    callsLater = isSync ? 0 : random.pick(isLate ? LATE.callsLater : CALLS_LATER),
+    crash = isSync || isLate ? 'power' : random.pick(CRASHES),
+  } = given;
   return { ...point, callsLater, crash };
 }
 

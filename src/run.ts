@@ -129,7 +129,7 @@ export interface RunOutcome extends RunRecord, Reasoned {
   readonly outages?: readonly NodeOutage[];
   readonly code?: readonly FileCoverage[];
   readonly usedLinks?: ReturnType<NonNullable<Cluster['usedLinks']>> | undefined;
-  readonly rewriteCalls?: Cluster['rewriteCalls'];
+  readonly fileCalls?: Cluster['fileCalls'];
   /** The nemeses that declare `awaitsRequests`. */
   readonly awaitingNemeses?: readonly string[];
   /** See `Cluster.nativeFiles` and `Cluster.inputDigests`; omitted if there are none. */
@@ -251,7 +251,7 @@ async function runAssembled(
     trace: cluster.trace,
     code,
     usedLinks: cluster.usedLinks?.(),
-    rewriteCalls: cluster.rewriteCalls,
+    fileCalls: cluster.fileCalls,
     awaitingNemeses: parts.nemeses.filter(({ awaitsRequests }) => awaitsRequests).map(({ name }) => name),
     durationMs,
     ...(request.recorder && { outages: mask.messages(outages.before(durationMs)) }),

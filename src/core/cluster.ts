@@ -9,13 +9,13 @@ import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
 import type { TriggerSource } from './faults/trigger.ts';
+import type { FileCallCounts } from './file-calls.ts';
 import type { FileDigest, HostLookup } from './fingerprint.ts';
 import type { NewOp } from './history/history.ts';
 import type { Inspection } from './inspection.ts';
 import type { LogLine } from './log-line.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
-import type { RewriteCalls } from './rewrite-calls.ts';
 import type { Time } from './time.ts';
 import type { Checker } from './verdict/checker.ts';
 import type { CheckResult } from './verdict/verdict.ts';
@@ -454,8 +454,8 @@ export interface Cluster {
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */
   usedLinks?(): readonly (readonly [NodeId, NodeId])[];
-  /** The calls with which simulated servers have replaced or discarded files under load. */
-  readonly rewriteCalls?: RewriteCalls;
+  /** The calls with which simulated servers have changed their files under load. */
+  readonly fileCalls?: FileCallCounts;
   /** The paths of the native programs and libraries that have run in the simulator. */
   nativeFiles?(): readonly string[];
   /** The inputs of a simulated run that are no files, such as its images. */

@@ -1,7 +1,7 @@
 /** What a seed and a soak covered. The field names of `SoakCoverage` are those of `soak --json`. */
 import type { FileCoverage } from '../core/code-coverage.ts';
+import type { FileCallCounts } from '../core/file-calls.ts';
 import type { ProgramCoverage } from '../core/function-watch.ts';
-import type { RewriteCalls } from '../core/rewrite-calls.ts';
 import type { Shape } from './shape.ts';
 
 export interface NemesisCoverage {
@@ -30,8 +30,8 @@ export interface SeedCoverage extends FaultCoverage {
   readonly checkers?: readonly string[];
   /** In the simulator: the pairs of servers that exchanged data. */
   readonly usedLinks?: Shape['links'];
-  /** In the simulator: set if servers renamed, truncated or removed files under load. */
-  readonly rewriteCalls?: RewriteCalls;
+  /** In the simulator: set if servers changed their files under load. */
+  readonly fileCalls?: FileCallCounts;
   /** Set for Node programs in the simulator. */
   readonly code?: readonly FileCoverage[];
   /** Set for the native programs that a soak watches. */

@@ -4,12 +4,12 @@ import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery, TraceView } from '../../core/cluster.ts';
 import type { FileCoverage } from '../../core/code-coverage.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
+import type { FileCallCounts } from '../../core/file-calls.ts';
 import type { FileDigest, HostLookup } from '../../core/fingerprint.ts';
 import { NEMESIS_PROCESS, type NewOp } from '../../core/history/history.ts';
 import type { Inspection } from '../../core/inspection.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
-import type { RewriteCalls } from '../../core/rewrite-calls.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
@@ -21,7 +21,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import { supervisedFaults } from '../server/supervised-faults.ts';
 import { EnvSystem } from './env-system.ts';
 import { SimDeployFaults } from './faults/deploy-faults.ts';
-import { countRewriteCalls } from './faults/rewrite-calls.ts';
+import { countFileCalls } from './faults/file-calls.ts';
 import { type SimFaults, simFaults } from './faults.ts';
 import { SimLateExits } from './late-exits.ts';
 import { SimNodeCommands } from './node-commands.ts';
@@ -48,7 +48,7 @@ export class SimCluster implements Cluster {
   readonly world: SimWorld;
   readonly triggers: SimTriggers | undefined;
   readonly recovery: Recovery | undefined;
-  readonly rewriteCalls: RewriteCalls;
+  readonly fileCalls: FileCallCounts;
   inputDigests: readonly FileDigest[] = [];
   readonly #system: SimSystem;
   readonly #lateExits: SimLateExits;
@@ -99,9 +99,9 @@ export class SimCluster implements Cluster {
     const watched = spec.needs?.includes('disk.full') ? this.#lateExits.watch(own) : own;
     const faults = { ...watched, deploys, ...system.faults };
     this.recovery = system.recovery;
-    this.rewriteCalls = countRewriteCalls(
+    this.fileCalls = countFileCalls(
       this.world,
-      (node) => system.supervisor?.viewOf(node).isStarting === true,
+      (node) => !own.process.isDown(node) && !system.supervisor?.viewOf(node).isStarting,
     );
     this.faults = this.recovery === undefined ? faults : supervisedFaults(faults, () => system.supervisor);
   }

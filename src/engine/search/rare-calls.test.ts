@@ -4,17 +4,28 @@ import { KeyedRandom } from '../../core/random.ts';
 import { RareCalls } from './rare-calls.ts';
 import { briefSeed } from './short-seeds.ts';
 
-it('lists the calls that are rare, with their mean distance over all runs', () => {
+it('lists the calls that are rare, with their mean distance in the runs that reached them', () => {
   const calls = new RareCalls();
-  calls.add({ rename: 300 }, 300, 10_000);
+  calls.add({}, 100, 1000);
+  expect(calls.list()).toBeUndefined();
+  calls.add({ write: 300, rename: 300 }, 300, 10_000);
+  expect(calls.list()).toEqual([]);
   calls.add({ rename: 500, remove: 2 }, 500, 30_000);
-  expect(calls.list()).toEqual([{ step: 'remove', everyS: 20, everyOps: 400 }]);
+  expect(calls.list()).toEqual([{ step: 'remove', everyS: 15, everyOps: 250 }]);
 });
 
-function seedsWith({ kind = 'single', input = {}, rareCalls }) {
+it('lengthens the distance after a run that should have reached the call, but not after a short one', () => {
+  const calls = new RareCalls();
+  calls.add({ write: 100, rename: 1 }, 100, 10_000);
+  calls.add({ write: 50 }, 50, 60_000);
+  calls.add({ write: 600 }, 600, 60_000);
+  expect(calls.list()).toEqual([{ step: 'rename', everyS: 70, everyOps: 700 }]);
+});
+
+function seedsWith({ kind = 'single', input = {}, rareCalls, length = 10 }) {
   const seed = { strategy: 'brief', isEarly: false, isLoadOpen: true, clientNodes: [], input, rareCalls };
   const shape = { kind, links: [], neededNodes: [] };
-  return Array.from({ length: 10 }, (_, turn) =>
+  return Array.from({ length }, (_, turn) =>
     briefSeed({ ...seed, shape, turn, random: new KeyedRandom(turn, 'test').at(0) }, [crashPoint]),
   ).filter(({ nemesisTargets }) => nemesisTargets.length > 0);
 }
@@ -25,12 +36,19 @@ it('aims one brief seed in five at each rare call in turn, within the limits of 
   const rareCalls = [RENAME, { step: 'remove', everyS: 60, everyOps: 1200 }];
   expect(seedsWith({ rareCalls })).toMatchObject([
     { nemesisTargets: ['rename'], rate: 20, nemesisIntervalS: 5, timeLimitS: 60, pace: 'brief' },
-    { nemesisTargets: ['remove'], rate: 20, nemesisIntervalS: 30, timeLimitS: 100 },
+    { nemesisTargets: ['remove'], rate: 20, nemesisIntervalS: 30, timeLimitS: 250 },
+  ]);
+});
+
+it('looks once for a slow timer and once for a high threshold while no rare call is known', () => {
+  expect(seedsWith({ rareCalls: [], length: 50 })).toMatchObject([
+    { rate: 1, timeLimitS: 360 },
+    { rate: 400, timeLimitS: 13 },
   ]);
 });
 
 it.each([
-  ['no call is rare', { rareCalls: [] }],
+  ['the server writes no file', {}],
   ['the calls may be those of a database', { rareCalls: [RENAME], kind: 'services' }],
   ['the user has aimed the faults', { rareCalls: [RENAME], input: { nemesisTargets: ['write'] } }],
 ])('aims no seed if %s', (_, circumstances) => {

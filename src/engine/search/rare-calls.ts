@@ -2,7 +2,7 @@
  * Finds the file calls of a server's rare procedures, such as the rename that ends a snapshot. A crash point
  * that is drawn blindly seldom waits for the right call, or for long enough.
  */
-import { REWRITE_STEPS, type RewriteCalls, type RewriteStep } from '../../core/rewrite-calls.ts';
+import { type FileCallCounts, REWRITE_STEPS, type RewriteStep } from '../../core/file-calls.ts';
 
 /**
  * A call, and the mean distance between two of its occurrences. A timer or a count of writes may start the
@@ -18,21 +18,30 @@ export interface RareCall {
 const EVERY_OPS_MIN = 20;
 
 export class RareCalls {
-  readonly #counts = new Map<RewriteStep, number>();
-  #seconds = 0;
-  #ops = 0;
+  /** For each call, the totals of the runs that reached it, or that were long enough to reach it. */
+  readonly #totals = new Map<RewriteStep, { count: number; seconds: number; ops: number }>();
+  #hasWritten = false;
 
   /** Adds a run, with its successful operations. */
-  add(calls: RewriteCalls, ops: number, durationMs: number): void {
-    for (const step of REWRITE_STEPS)
-      this.#counts.set(step, (this.#counts.get(step) ?? 0) + (calls[step] ?? 0));
-    this.#seconds += durationMs / 1000;
-    this.#ops += ops;
+  add(calls: FileCallCounts, ops: number, durationMs: number): void {
+    this.#hasWritten ||= calls.write !== undefined;
+    const seconds = durationMs / 1000;
+    const due = this.list()?.filter(({ everyS, everyOps }) => seconds >= everyS && ops >= everyOps) ?? [];
+    for (const step of REWRITE_STEPS) {
+      if (calls[step] === undefined && !due.some((each) => each.step === step)) continue;
+      const total = this.#totals.get(step) ?? { count: 0, seconds: 0, ops: 0 };
+      total.count += calls[step] ?? 0;
+      total.seconds += seconds;
+      total.ops += ops;
+      this.#totals.set(step, total);
+    }
   }
 
-  list(): readonly RareCall[] {
-    return [...this.#counts]
-      .filter(([, count]) => count > 0 && this.#ops / count >= EVERY_OPS_MIN)
-      .map(([step, count]) => ({ step, everyS: this.#seconds / count, everyOps: this.#ops / count }));
+  /** Undefined unless a server has written a file. */
+  list(): readonly RareCall[] | undefined {
+    if (!this.#hasWritten) return undefined;
+    return [...this.#totals]
+      .map(([step, { count, seconds, ops }]) => ({ step, everyS: seconds / count, everyOps: ops / count }))
+      .filter(({ everyOps }) => everyOps >= EVERY_OPS_MIN);
   }
 }

@@ -74,7 +74,7 @@ export class Search {
     const round = Math.floor(turn / this.#workloadCount);
     const open = { strategy, turn: this.#firstSeed + turn, isEarly: turn < EARLY_TURNS };
     const rareCalls = this.#rareCalls.list();
-    const learned = this.shape && { shape: this.shape, round, ...(rareCalls.length > 0 && { rareCalls }) };
+    const learned = this.shape && { shape: this.shape, round, ...(rareCalls && { rareCalls }) };
     return { input: this.#input, seed, open: { ...open, ...learned } };
   }
 
@@ -99,7 +99,7 @@ export class Search {
     if (result.valid === true) this.#corpus.add(result.scenario, states);
     // The nodes of a system that has not served may not have talked yet.
     if (this.shape === undefined || result.counts.ok === 0) return;
-    this.#rareCalls.add(result.coverage?.rewriteCalls ?? {}, result.counts.ok, result.durationMs);
+    this.#rareCalls.add(result.coverage?.fileCalls ?? {}, result.counts.ok, result.durationMs);
     const links = result.coverage?.usedLinks;
     if (links === undefined) return;
     // A burst may be over before the first heartbeat or gossip, so later seeds add their links.

@@ -12,6 +12,7 @@ import { isCrash, isCrashPoint } from '../../run/adaptive/kinds.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Shape } from '../../views/shape.ts';
 import { inTurn } from './in-turn.ts';
+import { rareCallSeed } from './rare-call-seeds.ts';
 import { workersOf } from './shape.ts';
 import { areOpen, type Choice } from './strategies.ts';
 
@@ -61,11 +62,6 @@ const STORE_CRASH_LOAD: Load = { nemesisIntervalS: 0.25, rate: 50, timeLimitS: 1
 const BACKLOG_LOAD: Load = { nemesisIntervalS: 10, rate: 150, timeLimitS: 5, opTimeoutS: 5 };
 /** Of this many brief seeds of a workload, the first crashes the stores and the second builds a backlog. */
 const AIMED_EVERY = 10;
-
-/** Of this many brief seeds of a single server, one crashes it at a rare file call. */
-const RARE_CALL_EVERY = 5;
-/** Such a seed lasts long enough to reach the call this many times, within the two limits. */
-const RARE_CALL_SEED = { calls: 6, opsMax: 2000, secondsMax: 180 } as const;
 
 const LASTING: readonly Capability[] = ['disk.full', 'disk.error', 'clock.skew'];
 
@@ -125,28 +121,6 @@ function aimedSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load | undefi
   if (round % AIMED_EVERY === 0) return aimedAt(shape.neededNodes, 'disk.power-failure', STORE_CRASH_LOAD);
   if (round % AIMED_EVERY !== 1 || !isLoadOpen) return undefined;
   return aimedAt(workersOf(shape, clientNodes), 'process.pause', BACKLOG_LOAD);
-}
-
-/** Returns a seed whose crash points all wait for one rare file call, if such a seed is due. */
-function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load | undefined {
-  const { input, shape, turn, round = turn, isLoadOpen, rareCalls = [] } = seed;
-  const nemesis = possible.find(isCrashPoint);
-  const isDue = shape?.kind === 'single' && rareCalls.length > 0 && round % RARE_CALL_EVERY === 0;
-  const isOpen = isLoadOpen && areOpen(input.nemesisTargets, input.nemesisOptions);
-  if (!isDue || !isOpen || nemesis === undefined) return undefined;
-  const { step, everyS, everyOps } = rareCalls[(round / RARE_CALL_EVERY) % rareCalls.length]!;
-  const { calls, opsMax, secondsMax } = RARE_CALL_SEED;
-  const rate = Math.ceil(everyOps / everyS);
-  return {
-    rate,
-    timeLimitS: Math.ceil(Math.min(calls * everyS, opsMax / rate, secondsMax)),
-    // Under the brief pace, a crash point waits for up to three intervals.
-    nemesisIntervalS: Number((everyS / 2).toPrecision(2)),
-    opTimeoutS: 5,
-    nemeses: [nemesis.name],
-    nemesisTargets: [step],
-    nemesisOptions: { [`${nemesis.name}.occurrence`]: 1 },
-  };
 }
 
 /**

@@ -19,7 +19,7 @@ export interface Choice {
   readonly round?: number | undefined;
   /** Set for a server target. */
   readonly shape?: Shape | undefined;
-  /** The file calls that earlier seeds have reached only now and then. */
+  /** Set if a server writes files: the calls that earlier seeds have reached only now and then. */
   readonly rareCalls?: readonly RareCall[] | undefined;
 }
 

@@ -218,7 +218,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
   const warnings = checkerWarnings(valid, results);
   const probes = probesOf(outcome);
-  const { rewriteCalls = {} } = outcome;
+  const { fileCalls = {} } = outcome;
   const assertions = results.flatMap((each) => each.assertions ?? []);
   return {
     seed: scenario.seed,
@@ -244,7 +244,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
       ...faultCoverageOf({ ...outcome, nemeses: outcome.evidence.nemeses ?? [], rate: scenario.rate }),
       checkers: results.map(({ checker }) => checker),
       ...(outcome.usedLinks && { usedLinks: outcome.usedLinks }),
-      ...(Object.keys(rewriteCalls).length > 0 && { rewriteCalls }),
+      ...(Object.keys(fileCalls).length > 0 && { fileCalls }),
       ...(outcome.code && { code: outcome.code }),
     },
     verified: replayed?.same === true,

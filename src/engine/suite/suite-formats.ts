@@ -1,8 +1,8 @@
 /** Schemas of the files in a suite directory (docs/reference/formats.md). Unknown fields are kept. */
 
 import * as v from 'valibot';
+import { REWRITE_STEPS } from '../../core/file-calls.ts';
 import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
-import { REWRITE_STEPS } from '../../core/rewrite-calls.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
 import {
   causes,
