@@ -15,7 +15,7 @@ const OUTLINE_LINES_MAX = 50;
 const DETAIL_LINES_MIN = 10;
 /** A power failure may change many files at once, and a node may become the leader of many partitions. */
 const BURST_STEPS_MAX = 2;
-/** A witness such as a counter's may have hundreds of operations. Of so many, the outline has the last few. */
+/** The witness of a counter may have hundreds of operations. The outline then has only the last few. */
 const LONG_WITNESS = { rowsMin: 32, rowsPerFunction: 6 } as const;
 const OTHER_OPERATION_RANK = 3;
 const BURST_MS = 100;
