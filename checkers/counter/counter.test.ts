@@ -276,7 +276,7 @@ describe('counter', () => {
           ops: [0, 2, 4, 6],
           message: expect.stringContaining(
             'returned 50, but operation 2 had returned 50 and the acknowledged adds between the two reads total 7, ' +
-              'which leaves a change of -7 that no other adds explain',
+              'so a change of -7 is unexplained',
           ),
           steps: [
             'Before operation 6 began, operation 2 had returned 50.',

@@ -89,7 +89,7 @@ export function explainInterval(
     message:
       `${keyPrefix(key)}${describeOp(history, later.index)} ${returned}, but ${before} ` +
       `and ${totalText(between, when)}, ` +
-      `which leaves a change of ${remainder} that no other adds explain`,
+      `so a change of ${remainder} is unexplained`,
     steps,
     ops: inOrder(
       [...(isFirst ? [] : [earlier]), later, ...adds.slice(0, LISTED_MAX)].map(({ index }) => index),
