@@ -56,12 +56,8 @@ const MISTAKES = [
   ],
   ['queue', ', empty: 404', '', /say with "empty"/],
   ['effects', ', ok: 409', '', /409; the workload repeats some operations on purpose/],
-  [
-    'effects',
-    'GET /orders, pattern',
-    'GET /jobs, pattern',
-    /http\.effects .*returned \[\] after this "submit"/,
-  ],
+  ['effects', 'GET /orders, pattern', 'GET /jobs, pattern', /http\.effects .*404; check the path/],
+  ['effects', "pattern: 'order-", "pattern: 'job-", /returned \["order-0","order-1"\] after this "submit"/],
 ];
 
 describe('a mistake in a description', () => {
@@ -73,7 +69,9 @@ describe('a mistake in a description', () => {
       expect(readdirSync(`${user.dir}/runs`)).toEqual([]);
       expect(stderr).toMatch(message);
       expect(stderr).toContain('the mapping is the likely cause');
-      expect(stderr).toContain('If your description is right, the system fails without faults');
+      // Every run needs its set-up, so "check: false" is no way around a mistake in it.
+      const isOfSetUp = stderr.includes('http.setUp does not fit');
+      expect(stderr.includes('If your description is right, the system fails'), stderr).toBe(!isOfSetUp);
       expect([exitCode, stdout]).toEqual([254, '']);
     },
   );
