@@ -56,12 +56,12 @@ function pointOf({ targets, capabilities, parameters = {} }: NemesisOptions, ran
   const defaults = [...Object.keys(DEFAULT_STEPS), ...(hasFileCalls ? FILE_CALL_STEPS : [])];
   const steps = targets.some((target) => target in STEPS) ? selectorsFrom(targets, STEPS) : defaults;
   const before = random.pick(steps) as FileStep;
-  const { occurrence = random.pick(OCCURRENCES) } = parameters as Partial<CrashPoint>;
+  const given = parameters as Partial<CrashPoint>;
+  const { occurrence = random.pick(OCCURRENCES) } = given;
   const point = { before, occurrence };
   if (!hasFileCalls) return point;
   // A sync matters only to a power failure, and the other steps reach the calls that follow it.
   const isSync = point.before.startsWith('sync');
-  const given = parameters as Partial<CrashPoint>;
   const isLate =
     !isSync && given.callsLater === undefined && given.crash !== 'kill' && random.chance(LATE.ratio);
   const {

@@ -74,7 +74,7 @@ export class Storage {
   errors: DiskErrors | null = null;
   /** Where the node will crash. Its `occurrence` is 0 while it counts down `callsLater`. */
   crashPoint: CrashPoint | null = null;
-  /** Told of each call of a server at which a crash point could stop it. */
+  /** This function is called before each file call at which a crash point could stop a server. */
   onStep: ((step: string) => void) | null = null;
   /** The operation that the crash point interrupted. */
   crashedBefore: string | null = null;

@@ -22,9 +22,9 @@ it('lengthens the distance after a run that should have reached the call, but no
   expect(calls.list()).toEqual([{ step: 'rename', everyS: 70, everyOps: 700 }]);
 });
 
-function seedsWith({ kind = 'single', input = {}, rareCalls, length = 10 }) {
+function seedsWith({ kind = 'single', input = {}, rareCalls, neededNodes = [], length = 10 }) {
   const seed = { strategy: 'brief', isEarly: false, isLoadOpen: true, clientNodes: [], input, rareCalls };
-  const shape = { kind, links: [], neededNodes: [] };
+  const shape = { kind, links: [], neededNodes };
   return Array.from({ length }, (_, turn) =>
     briefSeed({ ...seed, shape, turn, random: new KeyedRandom(turn, 'test').at(0) }, [crashPoint]),
   ).filter(({ nemesisTargets }) => nemesisTargets.length > 0);
@@ -47,9 +47,19 @@ it('looks once for a slow timer and once for a high threshold while no rare call
   ]);
 });
 
+it('aims at the stores of a system of services, and only at the calls that a short seed reaches', () => {
+  const rareCalls = [RENAME, { step: 'remove', everyS: 10, everyOps: 50 }];
+  const seeds = seedsWith({ kind: 'services', neededNodes: ['ledger-1'], rareCalls });
+  expect(seeds.filter(({ nemesisOptions }) => nemesisOptions !== undefined)).toMatchObject([
+    { nemesisTargets: ['remove', 'ledger-1'], rate: 5, timeLimitS: 60 },
+    { nemesisTargets: ['remove', 'ledger-1'], rate: 5, timeLimitS: 60 },
+  ]);
+});
+
 it.each([
   ['the server writes no file', {}],
-  ['the calls may be those of a database', { rareCalls: [RENAME], kind: 'services' }],
+  ['a system of services has no known rare call', { rareCalls: [], kind: 'services' }],
+  ['the system is replicated', { rareCalls: [RENAME], kind: 'replicated' }],
   ['the user has aimed the faults', { rareCalls: [RENAME], input: { nemesisTargets: ['write'] } }],
 ])('aims no seed if %s', (_, circumstances) => {
   expect(seedsWith(circumstances)).toEqual([]);

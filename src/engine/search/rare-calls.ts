@@ -37,7 +37,7 @@ export class RareCalls {
     }
   }
 
-  /** Undefined unless a server has written a file. */
+  /** The list is undefined until a server has written a file. */
   list(): readonly RareCall[] | undefined {
     if (!this.#hasWritten) return undefined;
     return [...this.#totals]

@@ -12,11 +12,10 @@ import { isCrash, isCrashPoint } from '../../run/adaptive/kinds.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Shape } from '../../views/shape.ts';
 import { inTurn } from './in-turn.ts';
+import type { Load, ShortSeed } from './load.ts';
 import { rareCallSeed } from './rare-call-seeds.ts';
 import { workersOf } from './shape.ts';
 import { areOpen, type Choice } from './strategies.ts';
-
-type Load = Required<Pick<ScenarioInput, 'rate' | 'timeLimitS'>> & Partial<ScenarioInput>;
 
 /** Enough clients that some are free while others wait for a held reply or a dead node. */
 const CONCURRENCY = '24';
@@ -64,15 +63,6 @@ const BACKLOG_LOAD: Load = { nemesisIntervalS: 10, rate: 150, timeLimitS: 5, opT
 const AIMED_EVERY = 10;
 
 const LASTING: readonly Capability[] = ['disk.full', 'disk.error', 'clock.skew'];
-
-/** What a short seed is sampled from. */
-export interface ShortSeed extends Choice {
-  readonly input: ScenarioInput;
-  /** False if the user has given a part of the load, which may not suit a long seed. */
-  readonly isLoadOpen: boolean;
-  readonly clientNodes: readonly NodeId[];
-  readonly random: Random;
-}
 
 export function stepsSeed({ turn, round = turn, isLoadOpen }: ShortSeed): Load {
   const load = isLoadOpen ? STEP_LOADS[round % STEP_LOADS.length]! : RACE_STEPS;
