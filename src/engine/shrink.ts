@@ -97,7 +97,7 @@ export async function withShrunk<T>(
   const signal = budget.part(share).signal();
   const pool = new TrialPool({ jobs, launcher, signal, log });
   const tracker = observer.trackShrinking(budgetMs, () => pool.runs);
-  const session = { pool, budget, tracker, isOfServer };
+  const session = { pool, budget, tracker, isOfServer, nemeses };
   const startMs = performance.now();
   try {
     // The stored history says when the anomaly occurs, so the rest of the run is seldom replayed at all.

@@ -1,7 +1,9 @@
 /** The workers, the budget and the progress line of a shrink, and the measurements that may follow it. */
 import path from 'node:path';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { strictDiskNeed } from '../../rca/strict-disk.ts';
 import type { Variant } from '../../rca/variants.ts';
+import { mayCutPower } from '../../run/adaptive/kinds.ts';
 import { writeContained } from '../../store/contained-file.ts';
 import { reproductionText } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
@@ -20,18 +22,18 @@ export interface ShrinkSession {
   readonly tracker: ShrinkTracker;
   /** Whether the target is a server, whose command selects a disk model. */
   readonly isOfServer: boolean;
+  /** The nemeses of the original run. */
+  readonly nemeses: readonly Nemesis[];
 }
-
-/** The nemeses that cut the power, and so make the disk model decide what survives. */
-const POWER_NEMESES = ['power', 'crash-point'];
 
 /** Measures `strictDisk` for servers that lose power, and for native programs, which have a fingerprint. */
 export async function withStrictDisk(
   shrinking: Shrinking,
-  { pool, budget, tracker, isOfServer }: ShrinkSession,
+  { pool, budget, tracker, isOfServer, nemeses }: ShrinkSession,
 ): Promise<Shrinking> {
   const { fingerprint, scenario } = shrinking.smallest;
-  const losesPower = isOfServer && scenario.nemeses.some((name) => POWER_NEMESES.includes(name));
+  const used = nemeses.filter(({ name }) => scenario.nemeses.includes(name));
+  const losesPower = isOfServer && used.some(mayCutPower);
   if (fingerprint === undefined && !losesPower) return shrinking;
   tracker.phase('comparing disk models');
   pool.continueUntil(budget.signal());

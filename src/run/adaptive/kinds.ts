@@ -9,6 +9,8 @@ function needsOneOf(...capabilities: readonly Capability[]): (nemesis: Nemesis) 
 export const isPartition = needsOneOf('net.partition');
 export const isCrash = needsOneOf('process.kill', 'disk.power-failure');
 export const isCrashPoint = needsOneOf('disk.crash-point');
+/** After a power failure, the disk model decides what survives. An I/O error may end with a reboot. */
+export const mayCutPower = needsOneOf('disk.power-failure', 'disk.crash-point', 'disk.error');
 /** A brief one holds a few messages back, and releases them after later ones. */
 export const isDelay = needsOneOf('net.shape');
 /** It may count the nodes that it has put into a state, however briefly, and leaves nothing behind. */
