@@ -52,7 +52,7 @@ export function firstInvokedFrom(requests: readonly Request[], timeNs: number): 
   return low;
 }
 
-const BACKOFF = 'the heal and the wait for TCP to resend';
+const BACKOFF = 'the TCP retransmission that followed the heal';
 
 /** A period without any active fault, or connection that is still backing off from one. */
 export interface QuietPeriod {

@@ -44,8 +44,9 @@ export function suspectsOf(blame: Blame): Suspect[] {
 function evidenceOf({ site, kind, responses }: ConfirmedPatch, { seeds, sample }: Blame): string {
   const change = `With \`${asWritten(site.text, site.within.file)}\` in line ${site.line} ${EFFECTS[kind]}`;
   const rates = `0/${seeds.runs} ${RUN_NAMES[sample]}s fail instead of ${seeds.failing}/${seeds.runs}`;
-  const served = `${grouped(responses[0])} responses, against ${grouped(responses[1])} without the patch`;
-  return `${change}, the shrunk run passes, and ${rates}. They get ${served}.`;
+  const counts = `${grouped(responses[0])} responses with the patch, and ${grouped(responses[1])} without it`;
+  const served = `The system still serves: these runs get ${counts}.`;
+  return `${change}, the shrunk run passes, and ${rates}. ${served}`;
 }
 
 /** The loader of simulated Node programs compiles each use of an import to `import_module.name`. */
