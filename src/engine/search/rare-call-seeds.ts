@@ -7,13 +7,11 @@ import { areOpen, type Choice } from './strategies.ts';
 
 /** The fourth of every five brief seeds is such a seed. The first three try the most common faults. */
 const ROUNDS = { every: 5, first: 3 } as const;
-/** A seed lasts long enough to reach its call this many times, within the two limits. */
-const LENGTH = { calls: 6, opsMax: 5000, secondsMax: 600 } as const;
-/**
- * In a system of services, an operation is costly, and the calls are often those of a well-tested database.
- * Such a system therefore gets these seeds only for a call that a short seed reaches several times.
- */
-const SERVICES_EVERY_OPS_MAX = 150;
+/** A seed lasts long enough to reach its call this many times, within the limits below. */
+const CALLS = 6;
+const SECONDS_MAX = 600;
+/** An operation of a system of services is costly, and its calls may be those of a well-tested database. */
+const OPS_MAX = { single: 5000, services: 1000 } as const;
 /**
  * Ordinary seeds are too short for a timer of a minute, or for a threshold of a thousand writes. While a
  * single server has no known rare call, the first two of these seeds therefore assume such a procedure.
@@ -32,9 +30,10 @@ export function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Loa
   if (call === undefined || nemesis === undefined || !isOpen) return undefined;
   const { step, everyS, everyOps } = call;
   const rate = Math.ceil(everyOps / everyS);
+  const opsMax = shape?.kind === 'single' ? OPS_MAX.single : OPS_MAX.services;
   return {
     rate,
-    timeLimitS: Math.ceil(Math.min(LENGTH.calls * everyS, LENGTH.opsMax / rate, LENGTH.secondsMax)),
+    timeLimitS: Math.ceil(Math.min(CALLS * everyS, opsMax / rate, SECONDS_MAX)),
     // Under the brief pace, a crash point waits for up to three intervals.
     nemesisIntervalS: Number((everyS / 2).toPrecision(2)),
     opTimeoutS: 5,
@@ -50,6 +49,6 @@ function dueCall({ shape, turn, round = turn, rareCalls }: Choice): RareCall | u
   if (shape?.kind === 'single')
     return rareCalls.length === 0 ? ASSUMED[count] : rareCalls[count % rareCalls.length];
   if (shape?.kind !== 'services') return undefined;
-  const cheap = rareCalls.filter(({ everyOps }) => everyOps <= SERVICES_EVERY_OPS_MAX);
-  return cheap.length === 0 ? undefined : cheap[count % cheap.length];
+  const reachable = rareCalls.filter(({ everyOps }) => everyOps <= OPS_MAX.services);
+  return reachable.length === 0 ? undefined : reachable[count % reachable.length];
 }

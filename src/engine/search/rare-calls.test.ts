@@ -47,12 +47,12 @@ it('looks once for a slow timer and once for a high threshold while no rare call
   ]);
 });
 
-it('aims at the stores of a system of services, and only at the calls that a short seed reaches', () => {
-  const rareCalls = [RENAME, { step: 'remove', everyS: 10, everyOps: 50 }];
+it('aims at the stores of a system of services, and only at the calls that 1,000 operations reach', () => {
+  const rareCalls = [{ step: 'remove', everyS: 60, everyOps: 1200 }, RENAME];
   const seeds = seedsWith({ kind: 'services', neededNodes: ['ledger-1'], rareCalls });
   expect(seeds.filter(({ nemesisOptions }) => nemesisOptions !== undefined)).toMatchObject([
-    { nemesisTargets: ['remove', 'ledger-1'], rate: 5, timeLimitS: 60 },
-    { nemesisTargets: ['remove', 'ledger-1'], rate: 5, timeLimitS: 60 },
+    { nemesisTargets: ['rename', 'ledger-1'], rate: 20, timeLimitS: 50 },
+    { nemesisTargets: ['rename', 'ledger-1'], rate: 20, timeLimitS: 50 },
   ]);
 });
 
