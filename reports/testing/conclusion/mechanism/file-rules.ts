@@ -100,6 +100,20 @@ export const FILE_RULES: readonly Rule[] = [
     },
   ),
   rule(
+    "after (?:<node>'s|its) write to <path><site>, but the directory was not synced after the rename of " +
+      '<path> to <path><site>',
+    ([given, path, site, from, to, renameSite], reading, run) => {
+      const node = given ?? reading.node!;
+      const syncs = fileCalls(run, node, 'fsync', [dirname(path!)]);
+      const renames = fileCalls(run, node, 'rename', [from!, to!], renameSite).filter(
+        (rename) => to === path && !syncs.some(({ at }) => at > rename.at && at < reading.at),
+      );
+      return fileCalls(run, node, 'write', [path!], site)
+        .filter((file) => file.at < reading.at && renames.some(({ at }) => at < file.at))
+        .map((file) => ({ ...reading, file }));
+    },
+  ),
+  rule(
     '<node> renamed <path> to <path><site> before the new content was synced',
     ([node, from, to, site], reading, run) =>
       fileCalls(run, node!, 'rename', [from!, to!], site).flatMap(({ at }) => {

@@ -3,7 +3,7 @@ import type { FileLoss, ProgramAction } from '../../../core/program-action.ts';
 import type { FileWrite } from '../../steps/file-steps.ts';
 import { appliedAt, type Call, decidingCall, isApplied, NEVER } from './calls.ts';
 import { reference } from './citations.ts';
-import { fileActions, siteOfAction } from './files.ts';
+import { type FileAction, fileActions, siteOfAction } from './files.ts';
 import { cited, crashText, firstOf, later, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
 import type { Crash, Recording } from './recording.ts';
 import { isObserved, mayBeMissed, mentions, type Suspect } from './suspects.ts';
@@ -41,18 +41,32 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
       return null;
     const rename = after.find(({ call, paths }) => call === 'rename' && paths[1] === resource);
     if ((rename?.at ?? sent) > request.responded) return null;
+    // The sync is missing after the rename that put the file in place, which may lie far before the write.
+    const earlier = rename || loss.revertedDirectory !== undefined ? undefined : namingRename(run, call);
     const step = rename
-      ? `rename of ${rename.paths[0]} to ${resource}${siteOfAction(rename)}`
-      : `write to the new file ${resource}${siteOf(run, call)}`;
+      ? renameText(rename)
+      : `write to ${earlier ? '' : 'the new file '}${resource}${siteOf(run, call)}`;
     const cause =
       loss.revertedDirectory === undefined
-        ? 'the directory was not synced'
+        ? `the directory was not synced${earlier ? ` after the ${renameText(earlier)}` : ''}`
         : `the directory ${loss.revertedDirectory} was new, and its parent was not synced`;
     return [
       `${acknowledged} after ${whose} ${step}, but ${cause}.`,
       `${power}, and ${loss.after === null ? `${resource} was gone` : `an older ${resource} came back`}.`,
     ];
   });
+}
+
+/** Returns the rename that gave the written file its name, unless the file was created under that name. */
+function namingRename(run: Recording, { node, resource, sent }: Call): FileAction | undefined {
+  const last = fileActions(run, node, -1, sent).findLast(
+    ({ call, paths, error }) => /^(rename|exchange|unlink)$/.test(call) && !error && paths.includes(resource),
+  );
+  return last?.call === 'rename' && last.paths[1] === resource ? last : undefined;
+}
+
+function renameText(rename: FileAction): string {
+  return `rename of ${rename.paths.join(' to ')}${siteOfAction(rename)}`;
 }
 
 function lossText({ keptBytes }: FileWrite): string {

@@ -74,6 +74,21 @@ describe('durability', () => {
     expect(lost(script('7'))).toMatch(NO_CLAIM);
   });
 
+  it('names the earlier rename whose directory was not synced, unless the file was created since', () => {
+    const script = (meanwhile) => (run) => {
+      meanwhile(run.task('api').file('rename', ['new', 'log'], {}, 5));
+      run.request('add', 7).write('log', '7', 21).file('fsync', ['log']).end();
+      run.cutPower('api', { ...LOSS, after: '0', isNameLost: true });
+    };
+    expect(lost(script(() => {}))).toContain(
+      'api acknowledged add 7 after its write to log (app.js:21), but the directory was not synced after ' +
+        'the rename of new to log (app.js:5).\n',
+    );
+    expect(lost(script((task) => task.file('unlink', ['log'])))).toContain(
+      'after its write to the new file log (app.js:21), but the directory was not synced.\n',
+    );
+  });
+
   it('names a rewrite in place, but neither a completed one nor a log that a snapshot replaces', () => {
     const truncate = (task) => task.file('truncate', ['log'], { bytes: 0 }, 8);
     const script = (rewrite) => (run) => {
