@@ -27,6 +27,8 @@ const DURATIONS = [0.02, 0.4, 0.4, 1] as const;
 const OUTAGE = 0.4;
 /** A crash point does nothing until the node reaches its file operation, which may take many updates. */
 const CRASH_POINT_DURATION = 3;
+/** A crash point that waits long must not keep its node down for long, or no retry would reach the node. */
+const CRASH_POINT_OUTAGE_NS_MAX = 2e9;
 
 /** Yields nothing before the time that `timeNs` returns, which may change with each event. */
 function at(timeNs: () => number, next: (random: Random) => GeneratorLike): Generator {
@@ -62,9 +64,11 @@ function cycle(
     });
   };
   const healNs = (): number => {
-    const { faultNs, acknowledgedNs } = activity.refresh();
+    const { faultNs, acknowledgedNs, unservedSinceNs } = activity.refresh();
     const stalledNs = Math.max(faultNs, acknowledgedNs) + OUTAGE * intervalNs;
-    return Math.round(Math.min(faultNs + durationNs, stalledNs)) + DELAY_NS;
+    const outageNsMax = isCrashPoint(nemesis) ? CRASH_POINT_OUTAGE_NS_MAX : Infinity;
+    const downNs = Math.max(faultNs, unservedSinceNs) + outageNsMax;
+    return Math.round(Math.min(faultNs + durationNs, stalledNs, downNs)) + DELAY_NS;
   };
   const heal = (next: Random): GeneratorLike => [
     nemesis.finalGenerator(optionsOf(nemesis)),

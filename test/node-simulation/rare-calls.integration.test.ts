@@ -61,3 +61,14 @@ it('passes a server that skips the records of its snapshot', { timeout: 900_000 
   const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 30)}`);
   expect(exitCode, stdout).toBe(0);
 });
+
+it('restarts a node within seconds, although its crash point may wait for minutes', async () => {
+  const faults = '--nemesis crash-point --nemesis-targets write --pace brief --nemesis-interval 60';
+  const user = userWith('record.position <= state.last');
+  const { stdout } = await user.run(
+    `test ./target.yaml --on sim ${faults} -r 10 -t 25 -s 1 --no-report --json`,
+  );
+  const [{ atMs, untilMs, evidence }] = JSON.parse(stdout).faults;
+  expect(evidence.crashed).toEqual(['n1']);
+  expect(untilMs - atMs).toBeLessThan(10_000);
+});

@@ -21,16 +21,27 @@ const ASSUMED: readonly RareCall[] = [
   { step: 'rename', everyS: 6, everyOps: 2400 },
 ];
 
+/**
+ * A seed of services has only two or three crashes. The first seed for each call therefore does not draw
+ * their moments, but kills the node right after the call, when the procedure is half done.
+ */
+const RIGHT_AFTER = { callsLater: 1, crash: 'kill' } as const;
+
+interface Aim extends RareCall {
+  readonly opsMax: number;
+  readonly moment?: typeof RIGHT_AFTER;
+}
+
 /** The load is undefined unless such a seed is due and would override none of the user's options. */
 export function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load | undefined {
   const { input, shape, isLoadOpen } = seed;
   const nemesis = possible.find(isCrashPoint);
-  const call = dueCall(seed);
+  const aim = dueAim(seed);
   const isOpen = isLoadOpen && areOpen(input.nemesisTargets, input.nemesisOptions);
-  if (call === undefined || nemesis === undefined || !isOpen) return undefined;
-  const { step, everyS, everyOps } = call;
+  if (aim === undefined || nemesis === undefined || !isOpen) return undefined;
+  const { step, everyS, everyOps, opsMax, moment } = aim;
   const rate = Math.ceil(everyOps / everyS);
-  const opsMax = shape?.kind === 'single' ? OPS_MAX.single : OPS_MAX.services;
+  const options = Object.entries({ occurrence: 1, ...moment });
   return {
     rate,
     timeLimitS: Math.ceil(Math.min(CALLS * everyS, opsMax / rate, SECONDS_MAX)),
@@ -39,16 +50,20 @@ export function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Loa
     opTimeoutS: 5,
     nemeses: [nemesis.name],
     nemesisTargets: [step, ...(shape?.neededNodes ?? [])],
-    nemesisOptions: { [`${nemesis.name}.occurrence`]: 1 },
+    nemesisOptions: Object.fromEntries(options.map(([name, value]) => [`${nemesis.name}.${name}`, value])),
   };
 }
 
-function dueCall({ shape, turn, round = turn, rareCalls }: Choice): RareCall | undefined {
+function dueAim({ shape, turn, round = turn, rareCalls }: Choice): Aim | undefined {
   if (rareCalls === undefined || round % ROUNDS.every !== ROUNDS.first) return undefined;
   const count = Math.floor(round / ROUNDS.every);
-  if (shape?.kind === 'single')
-    return rareCalls.length === 0 ? ASSUMED[count] : rareCalls[count % rareCalls.length];
+  if (shape?.kind === 'single') {
+    const call = rareCalls.length === 0 ? ASSUMED[count] : rareCalls[count % rareCalls.length];
+    return call && { ...call, opsMax: OPS_MAX.single };
+  }
   if (shape?.kind !== 'services') return undefined;
   const reachable = rareCalls.filter(({ everyOps }) => everyOps <= OPS_MAX.services);
-  return reachable.length === 0 ? undefined : reachable[count % reachable.length];
+  if (reachable.length === 0) return undefined;
+  const aim = { ...reachable[count % reachable.length]!, opsMax: OPS_MAX.services };
+  return count < reachable.length ? { ...aim, moment: RIGHT_AFTER } : aim;
 }

@@ -56,6 +56,14 @@ it('aims at the stores of a system of services, and only at the calls that 1,000
   ]);
 });
 
+it('kills a store right after the call in the first such seed, and draws the moments of the later ones', () => {
+  const seeds = seedsWith({ kind: 'services', rareCalls: [RENAME] });
+  expect(seeds.map(({ nemesisOptions }) => nemesisOptions)).toEqual([
+    { 'crash-point.occurrence': 1, 'crash-point.callsLater': 1, 'crash-point.crash': 'kill' },
+    { 'crash-point.occurrence': 1 },
+  ]);
+});
+
 it.each([
   ['the server writes no file', {}],
   ['a system of services has no known rare call', { rareCalls: [], kind: 'services' }],

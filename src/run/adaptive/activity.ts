@@ -37,6 +37,8 @@ export class Activity {
   acknowledgedNs = -Infinity;
   /** How long that one took. */
   latencyNs = 0;
+  /** When the first update was invoked that no served update has followed. */
+  unservedSinceNs = Infinity;
   /** The latest line that its node had not logged for a while. */
   rareLine: Trigger | null = null;
   /** Called when a log line makes operations due. */
@@ -97,11 +99,13 @@ export class Activity {
     const isUpdate = history.fAt(index) !== 'read';
     if (type === 'invoke') {
       if (isUpdate && endpoint.isServing) this.sentNs = timeNs;
+      if (isUpdate) this.unservedSinceNs = Math.min(this.unservedSinceNs, timeNs);
       return;
     }
     const invokedNs = history.timeNsAt(history.pairOf(index));
     const error = history.errorAt(index);
     const isServed = type === 'ok' || isRejection(error) || error === 'empty';
+    if (isServed && isUpdate) this.unservedSinceNs = Infinity;
     // An operation that times out is older than what the node has served since.
     if (isServed || invokedNs > endpoint.updatedNs) this.#setServing(endpoint, isServed, timeNs);
     if (type !== 'ok' || !isUpdate) return;
