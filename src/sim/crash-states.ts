@@ -30,6 +30,11 @@ export interface Flush {
   readonly possibleSize: number;
 }
 
+/** A flush that has written nothing only makes its size possible, and keeps no earlier truncation. */
+export function hasWritten({ from, to, size }: Flush): boolean {
+  return from < to || size > 0;
+}
+
 export interface UnsyncedFile<Change extends FileChange> {
   /** What the program sees. */
   readonly content: Uint8Array;
@@ -92,7 +97,7 @@ export class CrashStates<Change extends FileChange = FileChange> {
     for (const { count, from, to } of flushes)
       for (const start of sectorsOf(from, to))
         this.#flushed.set(start, Math.max(count, this.#flushed.get(start) ?? 0));
-    const flushedCount = flushes.reduce((most, { count }) => Math.max(most, count), 0);
+    const flushedCount = flushes.filter(hasWritten).reduce((most, { count }) => Math.max(most, count), 0);
     const isCommitted = (change: Change): boolean =>
       journalMark !== null && change.journalMark <= journalMark;
     this.#keptMin =

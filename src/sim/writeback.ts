@@ -3,7 +3,7 @@
  * of the file commits. Only the files of Node and native programs have this.
  */
 import { BLOCK_BYTES, BlockMap, type Range, roundedUp, WHOLE_FILE } from './block-map.ts';
-import type { FileChange, Flush } from './crash-states.ts';
+import { type FileChange, type Flush, hasWritten } from './crash-states.ts';
 import { COMMIT_INTERVAL_NS, type DataWrite, type Journal } from './journal.ts';
 
 /** Timestamps advance at this rate, and a write that does not change one leaves the inode clean. */
@@ -76,7 +76,10 @@ export class Writeback {
   /** `size` is the least that the file has from now on. */
   reserve(range: Range, size: number, fileMark: number): void {
     const { journalMark } = this.#changeMetadata(this.#blocks.reserve(range));
-    if (size > 0) this.#promise({ from: 0, to: 0, size, fileMark, journalMark });
+    if (size === 0) return;
+    if (this.#disk.isJournaled) this.#flushes.push({ from: 0, to: 0, size, fileMark, journalMark });
+    // `posix` promises nothing here, but it must allow the size that ext4 can leave.
+    else this.#flushes.push({ from: 0, to: 0, size: 0, possibleSize: size, fileMark, journalMark: 0 });
   }
 
   /** For a reserved range. `fileMark` follows the write of zeros that the stamp is for. */
@@ -164,7 +167,7 @@ export class Writeback {
     const durableMark = this.durableMark ?? -1;
     const count = changes.findIndex(({ offset, length, sizeBefore, sizeAfter, journalMark }, i) =>
       length === 0
-        ? journalMark > durableMark && !flushes.some(({ count }) => count > i)
+        ? journalMark > durableMark && !flushes.some((each) => each.count > i && hasWritten(each))
         : !flushes.some(
             ({ count, from, to, size }) =>
               count > i &&

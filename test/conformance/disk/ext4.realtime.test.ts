@@ -5,13 +5,19 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { SECTOR_BYTES } from '../../../src/core/faults/sector-faults.ts';
 import { DiskImage } from '../../../src/deployments/linux/agent/disk-image.ts';
+import { drawConditions } from '../../../src/sim/conditions.ts';
 import { sectorsOf } from '../../../src/sim/crash-states.ts';
 import { scaled } from '../../tiers.ts';
 import { CAN_RUN_GUESTS, inWorld, Scratch, withGuests } from '../native/guest.ts';
 import { LINUX_CALLS, programOf } from './programs.ts';
 
 /** Each of these has left a state that an earlier model did not allow. */
-const TELLING_SEEDS = [68, 132, 202];
+const TELLING_SEEDS = [68, 132, 202, 525, 648, 896, 1031, 1278];
+/**
+ * A write leaves the inode clean unless the timestamps have advanced. The real image is in memory, where a
+ * whole program can run within one tick, so the simulated syncs must take no time either.
+ */
+const conditions = { ...drawConditions(1), syncBaseMs: 0, syncMeanMs: 1e-6, tailRatio: 0 };
 const SEEDS = new Set([
   ...TELLING_SEEDS,
   ...Array(Number(process.env.FAULTLINE_DISK_PROGRAMS ?? scaled(12, 1500))).keys(),
@@ -54,7 +60,7 @@ function canLeave(inode, content) {
 
 /** Tries each prefix of the journal. */
 function isAllowed(disk, words, files) {
-  return inWorld({ disk }, (guests) => {
+  return inWorld({ disk, conditions }, (guests) => {
     expect(guests.run([interpreter, ...words])).toMatchObject({ stderr: '', exit: { code: 0 } });
     const { storage } = guests.world.machine('n1');
     const { durable } = storage.root;
