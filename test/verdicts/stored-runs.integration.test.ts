@@ -26,8 +26,11 @@ const RUNS = [
 
 const COMMANDS = ['check RUN', 'replay RUN', 'report RUN --out report.html'];
 
+/** At full size, a test starts about a hundred commands. */
+const TIMEOUT_MS = scaled(180_000, 900_000);
+
 describe.each(RUNS)('test $args', ({ args, valid, code }) => {
-  it(`is ${valid} in every command, and no damage makes it valid`, async () => {
+  it(`is ${valid} in every command, and no damage makes it valid`, { timeout: TIMEOUT_MS }, async () => {
     const user = serviceUser({ 'drifting.mjs': DRIFTING });
     const tested = await user.runJson(`test ${args} -s 1`);
     expect(tested.valid, tested.reasons.join()).toBe(valid);
