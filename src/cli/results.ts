@@ -3,9 +3,10 @@
  * `github` annotates the job. The files exist from the start and say that the command has not finished, so
  * that neither an error nor SIGKILL leaves them missing, or green from an earlier run.
  */
-import { appendFileSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
+import { createDirectory } from '../store/create-directory.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, whyProtected } from '../store/output-file.ts';
 import type { Diagnostic } from '../text/error.ts';
@@ -94,7 +95,7 @@ export class Results {
     // The command itself may have created it since.
     checkOutput(destination, 'results');
     const dir = path.dirname(destination);
-    guarded({ verb: 'create', path: dir }, () => mkdirSync(dir, { recursive: true }));
+    guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
     const text = FORMATS[path.extname(destination)]!(outcome);
     guarded({ verb: 'write', path: destination }, () => writeFileSync(destination, text));
   }

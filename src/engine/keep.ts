@@ -2,11 +2,12 @@
  * Keeps a simulated failure as a regression: a shrunk run with its baseline, and optionally a vitest test.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import type { Reproduction } from '../core/reproduction.ts';
 import type { Tally } from '../rca/tally.ts';
+import { createDirectory } from '../store/create-directory.ts';
 import { guarded } from '../store/file-errors.ts';
 import { isReproductionFile, readReproduction, reproductionText } from '../store/reproduction-file.ts';
 import { portable } from '../store/scenario-modules.ts';
@@ -96,7 +97,7 @@ it(${literal(`${path.parse(name).name} stays fixed`)}, async () => {
 
 function write(file: string, text: string): void {
   guarded({ verb: 'write', path: file }, () => {
-    mkdirSync(path.dirname(file), { recursive: true });
+    createDirectory(path.dirname(file));
     writeFileSync(file, text);
   });
 }

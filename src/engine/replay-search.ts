@@ -2,7 +2,7 @@
  * Looks for the failure of a stored run near its plan. For a replay that has diverged on other programs,
  * another CPU or another kernel, and whose passing therefore says little.
  */
-import { mkdirSync } from 'node:fs';
+
 import path from 'node:path';
 import type { Plan } from '../core/plan.ts';
 import { DISK_MODEL, type Failure, type Reproduction } from '../core/reproduction.ts';
@@ -10,6 +10,7 @@ import type { RunResult } from '../core/verdict/run-result.ts';
 import { anomaliesLike } from '../run/trial.ts';
 import { run } from '../run.ts';
 import { writeContained } from '../store/contained-file.ts';
+import { createDirectory } from '../store/create-directory.ts';
 import { guarded } from '../store/file-errors.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import type { StoredRun } from '../store/stored-run.ts';
@@ -86,7 +87,7 @@ export async function searchAround(
 
 /** No seed generates a variant, so the command that reproduces it needs a file. */
 function write(found: Reproduction, stored: StoredRun, runsDir: string): string {
-  guarded({ verb: 'write', path: runsDir }, () => mkdirSync(runsDir, { recursive: true }));
+  guarded({ verb: 'write', path: runsDir }, () => createDirectory(runsDir));
   const name = `${path.basename(path.resolve(stored.dir))}.variant.json`;
   return writeContained(runsDir, name, reproductionText(found));
 }

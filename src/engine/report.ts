@@ -1,10 +1,11 @@
 /** Renders the report of a run from what its directory holds. The renderer is loaded on first use. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../catalog.ts';
 import { conclusionOfRun } from '../rca/conclusion/conclusion.ts';
 import { writeContained } from '../store/contained-file.ts';
+import { createDirectory } from '../store/create-directory.ts';
 import { readExplainedRun } from '../store/explained-run.ts';
 import { guarded } from '../store/file-errors.ts';
 import { checkOutput, outputError } from '../store/output-file.ts';
@@ -20,7 +21,7 @@ export async function writeCharts(input: ReportInput, dir: string, catalog: Cata
   const charts = (await plugin.charts?.(input)) ?? [];
   for (const { name } of charts) checkChartFiles(path.join(dir, name));
   return guarded({ verb: 'write', path: dir }, () => {
-    mkdirSync(dir, { recursive: true });
+    createDirectory(dir);
     return charts.flatMap(({ name, svg, png }) =>
       [['svg', svg] as const, ['png', png] as const].map(([extension, data]) =>
         writeContained(dir, `${name}.${extension}`, data),

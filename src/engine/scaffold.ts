@@ -1,7 +1,8 @@
 /** Copies the starter project of examples/starter into a user's project. Never overwrites a file. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError, messageOf } from '../core/errors.ts';
+import { createDirectory } from '../store/create-directory.ts';
 
 export const DEFAULT_DIRECTORY = 'chaos';
 /** The directory appears unquoted in shell commands and in YAML. */
@@ -47,7 +48,7 @@ export function scaffold(directory: string, templateDirectory: string): Scaffold
 /** Returns false if the file exists. */
 function create(file: string, text: string): boolean {
   try {
-    mkdirSync(path.dirname(file), { recursive: true });
+    createDirectory(path.dirname(file));
     writeFileSync(file, text, { flag: 'wx' });
     return true;
   } catch (error) {

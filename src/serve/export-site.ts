@@ -1,8 +1,9 @@
 /** Writes the site as static files, for example as a CI artifact. The runs' files are copied into it. */
-import { mkdirSync } from 'node:fs';
+
 import path from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import { copyFiles, listFiles, writeContained } from '../store/contained-file.ts';
+import { createDirectory } from '../store/create-directory.ts';
 import { guarded, isMissing } from '../store/file-errors.ts';
 import { checkOutput, isSameFile, outputError } from '../store/output-file.ts';
 import type { SitePage } from '../views/site.ts';
@@ -30,7 +31,7 @@ export interface DamagedRun {
 export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
   const { site, directory } = request;
   checkDestination(request);
-  guarded({ verb: 'create', path: directory }, () => mkdirSync(directory, { recursive: true }));
+  guarded({ verb: 'create', path: directory }, () => createDirectory(directory));
   const runs = site.index.runs();
   const damaged: DamagedRun[] = [];
   for (const run of runs) {

@@ -1,7 +1,8 @@
 /** `soak --lcov FILE`. */
-import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { createDirectory } from '../../store/create-directory.ts';
 import { guarded } from '../../store/file-errors.ts';
 import { checkOutput } from '../../store/output-file.ts';
 import { lcovOf } from '../../text/lcov.ts';
@@ -25,6 +26,6 @@ export function openLcov(file: string, { target, on, hasCodeCoverage }: SoakSubj
 export function writeLcov(file: string, files: readonly CoveredFile[]): void {
   checkOutput(file, 'lcov');
   const dir = path.dirname(file);
-  guarded({ verb: 'create', path: dir }, () => mkdirSync(dir, { recursive: true }));
+  guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
   guarded({ verb: 'write', path: file }, () => writeFileSync(file, lcovOf(files)));
 }

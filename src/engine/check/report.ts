@@ -3,13 +3,14 @@
  * the file instead.
  */
 
-import { mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Catalog } from '../../catalog.ts';
 import type { Scenario } from '../../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../../core/verdict/run-result.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { countOutcomes } from '../../run/analysis.ts';
+import { createDirectory } from '../../store/create-directory.ts';
 import { guarded } from '../../store/file-errors.ts';
 import { checkOutput } from '../../store/output-file.ts';
 import type { LoadedHistory } from '../history-source.ts';
@@ -44,7 +45,7 @@ export async function writeCheckReport(
   const file = out ?? path.join(runsDir, `${checked.stem}.report.html`);
   checkOutput(file, 'report');
   guarded({ verb: 'write', path: file }, () => {
-    if (out === undefined) mkdirSync(path.dirname(file), { recursive: true });
+    if (out === undefined) createDirectory(path.dirname(file));
     writeFileSync(file, text);
   });
   return file;

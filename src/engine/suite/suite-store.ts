@@ -3,12 +3,13 @@
  * the outcome and its page. An interrupted suite resumes from it, and the directories of shards merge into
  * one.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import type { Provenance } from '../../core/verdict/run-result.ts';
 import { AppendFile } from '../../store/append-file.ts';
 import { containedPath, readContained, writeContained } from '../../store/contained-file.ts';
+import { createDirectory } from '../../store/create-directory.ts';
 import { guarded, isMissing } from '../../store/file-errors.ts';
 import { parseStored, readStored, storedText } from '../../store/stored-json.ts';
 import { displayPath, plural } from '../../text/format.ts';
@@ -81,7 +82,7 @@ export class SuiteStore {
 
   /** The directory must not hold any file of a suite. */
   static create(dir: string, head: SuiteHead): SuiteStore {
-    guarded({ verb: 'create', path: dir }, () => mkdirSync(dir, { recursive: true }));
+    guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
     writeContained(dir, SUITE_FILES.head, storedText('suite', head));
     writeContained(dir, SUITE_FILES.results, '');
     return new SuiteStore(dir);
