@@ -1,8 +1,8 @@
 /** The brief seeds whose crash points all wait for one rare file call. */
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { isCrashPoint } from '../../run/adaptive/kinds.ts';
-import type { Load, ShortSeed } from './load.ts';
 import type { RareCall } from './rare-calls.ts';
+import type { Load, ShortSeed } from './short-seed-types.ts';
 import { areOpen, type Choice } from './strategies.ts';
 
 /** The fourth of every five brief seeds is such a seed. The first three try the most common faults. */
@@ -22,13 +22,12 @@ const ASSUMED: readonly RareCall[] = [
 ];
 
 /**
- * A seed of services has only two or three crashes. The first seed for each call therefore does not draw
- * their moments, but kills the node right after the call, when the procedure is half done.
+ * A seed of services has too few crashes to leave their moments to chance. The first seed for each call
+ * therefore kills the node right after the call, when the procedure is half done.
  */
 const RIGHT_AFTER = { callsLater: 1, crash: 'kill' } as const;
 
 interface Aim extends RareCall {
-  readonly opsMax: number;
   readonly moment?: typeof RIGHT_AFTER;
 }
 
@@ -39,7 +38,8 @@ export function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Loa
   const aim = dueAim(seed);
   const isOpen = isLoadOpen && areOpen(input.nemesisTargets, input.nemesisOptions);
   if (aim === undefined || nemesis === undefined || !isOpen) return undefined;
-  const { step, everyS, everyOps, opsMax, moment } = aim;
+  const { step, everyS, everyOps, moment } = aim;
+  const opsMax = shape?.kind === 'services' ? OPS_MAX.services : OPS_MAX.single;
   const rate = Math.ceil(everyOps / everyS);
   const options = Object.entries({ occurrence: 1, ...moment });
   return {
@@ -57,13 +57,11 @@ export function rareCallSeed(seed: ShortSeed, possible: readonly Nemesis[]): Loa
 function dueAim({ shape, turn, round = turn, rareCalls }: Choice): Aim | undefined {
   if (rareCalls === undefined || round % ROUNDS.every !== ROUNDS.first) return undefined;
   const count = Math.floor(round / ROUNDS.every);
-  if (shape?.kind === 'single') {
-    const call = rareCalls.length === 0 ? ASSUMED[count] : rareCalls[count % rareCalls.length];
-    return call && { ...call, opsMax: OPS_MAX.single };
-  }
+  if (shape?.kind === 'single')
+    return rareCalls.length === 0 ? ASSUMED[count] : rareCalls[count % rareCalls.length];
   if (shape?.kind !== 'services') return undefined;
   const reachable = rareCalls.filter(({ everyOps }) => everyOps <= OPS_MAX.services);
   if (reachable.length === 0) return undefined;
-  const aim = { ...reachable[count % reachable.length]!, opsMax: OPS_MAX.services };
+  const aim = reachable[count % reachable.length]!;
   return count < reachable.length ? { ...aim, moment: RIGHT_AFTER } : aim;
 }

@@ -12,9 +12,9 @@ import { isCrash, isCrashPoint } from '../../run/adaptive/kinds.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Shape } from '../../views/shape.ts';
 import { inTurn } from './in-turn.ts';
-import type { Load, ShortSeed } from './load.ts';
 import { rareCallSeed } from './rare-call-seeds.ts';
 import { workersOf } from './shape.ts';
+import type { Load, ShortSeed } from './short-seed-types.ts';
 import { areOpen, type Choice } from './strategies.ts';
 
 /** Enough clients that some are free while others wait for a held reply or a dead node. */

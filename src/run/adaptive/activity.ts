@@ -37,7 +37,7 @@ export class Activity {
   acknowledgedNs = -Infinity;
   /** How long that one took. */
   latencyNs = 0;
-  /** When the first update was invoked that no served update has followed. */
+  /** Updates have been failing or waiting since this time. Each served update resets it to infinity. */
   unservedSinceNs = Infinity;
   /** The latest line that its node had not logged for a while. */
   rareLine: Trigger | null = null;

@@ -9,7 +9,7 @@ function needsOneOf(...capabilities: readonly Capability[]): (nemesis: Nemesis) 
 export const isPartition = needsOneOf('net.partition');
 export const isCrash = needsOneOf('process.kill', 'disk.power-failure');
 export const isCrashPoint = needsOneOf('disk.crash-point');
-/** After a power failure, the disk model decides what survives. An I/O error may end with a reboot. */
+/** Returns true if the nemesis can cause a power failure, as the reboot after an I/O error does. */
 export const mayCutPower = needsOneOf('disk.power-failure', 'disk.crash-point', 'disk.error');
 /** A brief one holds a few messages back, and releases them after later ones. */
 export const isDelay = needsOneOf('net.shape');
