@@ -32,13 +32,12 @@ import { provenanceOf } from './provenance.ts';
 import { nemesesOf } from './recheck.ts';
 import { type Recording, recordedRun } from './recorded-run.ts';
 import { versionChanges } from './replay-comparison.ts';
+import { InterimResults, type SearchState } from './shrink/interim-results.ts';
 import { type ShrinkSession, withStrictDisk } from './shrink/session.ts';
 import { TrialPool } from './shrink/trial-pool.ts';
 import { planOfStored } from './stored-run.ts';
 import { cutoffOf, TimeBudget } from './time-budget.ts';
 
-/** A search that has taken this long reports its interim result. */
-const SLOW_SEARCH_MS = 30_000;
 /**
  * A caller that keeps a share of the budget records the shrunk run in its own process. Like the first trial,
  * that starts cold, so shrinking leaves a multiple of that trial's time.
@@ -55,7 +54,7 @@ export interface ShrinkRequest {
   readonly jobs: number;
   /** The share of the budget for shrinking; by default all of it. */
   readonly share?: number;
-  /** Called once in a slow search, when most faults and operations are gone. The search waits for it. */
+  /** A slow search passes its smallest run so far to this function, and waits for it. */
   onInterim?(shrinking: Shrinking, session: ShrinkSession): Promise<void>;
 }
 
@@ -125,9 +124,15 @@ export async function withShrunk<T>(
       const effort = { runs: pool.runs, wallMs: performance.now() - startMs };
       return { original, smallest, pairs, isMinimal: false, cutoff: null, file, ...effort };
     };
-    const onReduced = async (best: Reproduction): Promise<void> => {
-      if (areReplaysSlow || budgetMs - budget.leftMs >= SLOW_SEARCH_MS)
-        await onInterim?.(store(best), session);
+    const stateOf = (best: Reproduction): SearchState => ({
+      operations: sizeOf(best, pairs).operations,
+      replays: pool.runs,
+      elapsedMs: budgetMs - budget.leftMs,
+    });
+    const interim = new InterimResults(stateOf(first?.reproduction ?? original), areReplaysSlow);
+    const report = async (best: Reproduction): Promise<void> => {
+      interim.markReported(stateOf(best));
+      await onInterim?.(store(best), session);
       onSmaller(best);
     };
     const input = {
@@ -138,7 +143,12 @@ export async function withShrunk<T>(
       areReplaysSlow,
       recoveryNs: (await mayBeLate(original, catalog)) ? outlastedNs(original, proof.provenNs) : 0,
       onSmaller,
-      onReduced,
+      async onStep(best: Reproduction): Promise<void> {
+        if (interim.isDueAfterStep(stateOf(best))) await report(best);
+      },
+      async onReduced(best: Reproduction): Promise<void> {
+        if (interim.isDueWhenReduced(stateOf(best))) await report(best);
+      },
     };
     const shrunk = trial === null ? null : await shrink({ ...input, trials: pool });
     if (shrunk === null && pool.isOver) {

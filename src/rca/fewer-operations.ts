@@ -25,6 +25,15 @@ export function sharingWithWitness(run: Reproduction, proof: Proof, field: 'key'
   return smaller.plan.ops.length < run.plan.ops.length ? [smaller] : [];
 }
 
+/**
+ * A failure may need a certain number of writes. Every large chunk of its run then contains a necessary
+ * operation, so delta debugging would have to remove the reads one by one.
+ */
+export function withoutReads(run: Reproduction, proof: Proof): Reproduction[] {
+  const smaller = keeping(run, proof, ({ f }) => f !== 'read');
+  return smaller.plan.ops.length < run.plan.ops.length ? [smaller] : [];
+}
+
 /** Most failures need little of what was done long before. */
 export function nearWitness(run: Reproduction, proof: Proof): Reproduction[] {
   const firstNs = Math.min(...timesOf(run, proof));

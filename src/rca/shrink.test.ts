@@ -121,3 +121,39 @@ it('drops the load after a lost write before it minimizes the faults', async () 
   expect(plan.ops.map(({ f, value }) => (f === 'add' ? value : f))).toEqual([3, 20, 'kill', 299, 'start']);
   expect(sizesWithoutFault[0]).toBeLessThan(50);
 });
+
+it('needs few replays for each write of a failure that needs hundreds of writes', async () => {
+  const writes = 120;
+  const load = Array.from({ length: 2 * writes }, (_, i) => ({
+    thread: 0,
+    timeNs: i * 2e8,
+    f: i % 2 === 0 ? 'add' : 'read',
+  }));
+  const replayed = new Set();
+  const firstFailing = async (candidates) => {
+    let index = 0;
+    for (const run of candidates) {
+      const { ops, endNs } = run.plan;
+      replayed.add(JSON.stringify(run));
+      const fails = count(run, 'add') === writes && count(run, 'kill') > 0 && endNs > 40e9;
+      const witness = [ops.findLastIndex(({ f }) => f === 'read')];
+      if (fails && witness[0] !== -1)
+        return { reproduction: run, index, trial: { fails, provenNs: endNs, witness } };
+      index++;
+    }
+    return null;
+  };
+  const plan = { ops: [fault('kill', 0), fault('kill', 0), ...load], endNs: load.at(-1).timeNs };
+  const scenario = { seed: 1, nodes: 1, concurrency: 1, nemeses: [], timeLimitS: 48 };
+  const killsAtSteps = new Set();
+  const { reproduction, isMinimal } = await shrink({
+    reproduction: { scenario, plan, failure: LOST },
+    pairs: PAIRS,
+    simplifiers: [],
+    trials: { isOver: false, firstFailing },
+    onStep: async (best) => void killsAtSteps.add(count(best, 'kill')),
+  });
+  expect([count(reproduction, 'add'), count(reproduction, 'read'), isMinimal]).toEqual([writes, 1, true]);
+  expect(replayed.size).toBeLessThan(3 * writes);
+  expect([...killsAtSteps]).toEqual([1]);
+});

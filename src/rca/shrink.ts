@@ -10,7 +10,13 @@ import type { Simplifier } from '../core/simplifier.ts';
 import { forked } from './change.ts';
 import { type FirstFailing, minimize } from './delta-debugging.ts';
 import { fewerNodes } from './fewer-nodes.ts';
-import { nearWitness, onlyWitness, sharingWithWitness, withoutLoadInGaps } from './fewer-operations.ts';
+import {
+  nearWitness,
+  onlyWitness,
+  sharingWithWitness,
+  withoutLoadInGaps,
+  withoutReads,
+} from './fewer-operations.ts';
 import { focusedOnWitness, truncations } from './focus-on-witness.ts';
 import { isFault, missingEnds, unpairedHeals, withoutFaults } from './planned-faults.ts';
 import { isMerelyLate, patientTrials } from './recovery-period.ts';
@@ -47,6 +53,8 @@ export interface ShrinkInput {
   readonly firstViolation?: Failure | undefined;
   /** Called for each smaller run that fails. */
   onSmaller?(best: Reproduction): void;
+  /** Once the faults have been minimized, the search waits for this function between its steps. */
+  onStep?(best: Reproduction): Promise<void>;
   /** Called when faults and operations have been minimized once. Nodes, times and values are still to do. */
   onReduced?(best: Reproduction): Promise<void>;
 }
@@ -122,6 +130,11 @@ const PERIOD_ATTEMPTS = 3;
 const PROGRESS = 0.75;
 /** If waiting for a response is this share of a slow replay, a cut must save the second share of it. */
 const WAITING = { share: 0.5, savingMin: 0.1 };
+/**
+ * A run that still has this many operations has as many pauses, and after each cut every operation must be
+ * proven necessary again. A cut must then save this share of the run.
+ */
+const LARGE = { ops: 100, savingMin: 0.05 };
 
 type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
 type Keeping = (kept: readonly PlanOp[]) => Change;
@@ -132,6 +145,7 @@ class Shrinker {
   readonly #input: ShrinkInput;
   /** Re-seeded attempts per candidate. */
   #attempts = 1;
+  #hasMinimizedFaults = false;
 
   constructor(input: ShrinkInput, { reproduction, trial }: Failing) {
     this.#input = input;
@@ -172,6 +186,7 @@ class Shrinker {
   async finePass(): Promise<void> {
     if (this.#clientOps().length > OPS_ENOUGH)
       await this.#adopt(sharingWithWitness(this.best, this.trial, 'thread'));
+    if (this.#isLarge()) await this.#adopt(withoutReads(this.best, this.trial));
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
       await this.#minimizeFaults();
@@ -213,7 +228,7 @@ class Shrinker {
   /** Each long pause has dozens of unlikely candidates, so it gets them once, and only if they are cheap. */
   async #shortenPauses(): Promise<void> {
     await this.#adoptAll(() => this.#worthwhile(shorterTimes(this.best, 'same')));
-    if (this.#input.areReplaysSlow === true) return;
+    if (this.#input.areReplaysSlow === true || this.#isLarge()) return;
     const before = this.best;
     for (const index of before.plan.ops.keys()) await this.#adopt(phaseAligned(this.best, index));
     if (this.best !== before) await this.#adoptAll(() => shorterTimes(this.best, 'same'));
@@ -267,9 +282,18 @@ class Shrinker {
 
   /** The candidates with shorter pauses that are worth a replay. */
   *#worthwhile(candidates: Iterable<Reproduction>): Generator<Reproduction> {
-    const savingNsMin = this.#isMostlyWaiting() ? WAITING.savingMin * this.trial.provenNs : -Infinity;
+    const savingNsMin = this.#savingNsMin();
     const lastNs = lastNsOf(this.best);
     for (const each of candidates) if (lastNs - lastNsOf(each) >= savingNsMin) yield each;
+  }
+
+  #savingNsMin(): number {
+    if (this.#isMostlyWaiting()) return WAITING.savingMin * this.trial.provenNs;
+    return this.#isLarge() ? LARGE.savingMin * this.trial.provenNs : -Infinity;
+  }
+
+  #isLarge(): boolean {
+    return this.#clientOps().length >= LARGE.ops;
   }
 
   #lengthNs(): number {
@@ -343,6 +367,7 @@ class Shrinker {
     await this.#minimize(heals, keepingAmong(heals));
     const faults = this.#faults();
     await this.#minimize(faults, (kept) => this.#onlyFaults(faults, kept));
+    this.#hasMinimizedFaults = true;
   }
 
   /**
@@ -397,6 +422,7 @@ class Shrinker {
 
   /** Continues from the first failing candidate, and returns its index. */
   async #adopt(proposals: Iterable<Reproduction>, attempts = this.#attempts): Promise<number | null> {
+    if (this.#hasMinimizedFaults && !this.#input.trials.isOver) await this.#input.onStep?.(this.best);
     const found = await this.#input.trials.firstFailing(withReseeds(proposals, attempts));
     if (found === null) return null;
     this.best = found.reproduction;
