@@ -174,6 +174,16 @@ describe('while no fault is active', () => {
     expect(check(list, [faultOf(100, 1000), faultOf(1900, 2000)]).valid).toBe(true);
   });
 
+  it('recovery is timed from the TCP retransmission that was pending at the heal', () => {
+    const list = [...reads(0, 100), ...reads(100, 2000, 'info'), ...reads(2000, 4000)];
+    const healed = (retransmitsAtMs) => [{ ...faultOf(100, 500), evidence: { retransmitsAtMs } }];
+    expect(check(list, healed(1500)).valid).toBe(true);
+    expect(check(list, healed(600))).toMatchObject({
+      valid: false,
+      summary: expect.stringContaining('the TCP retransmission that followed the heal'),
+    });
+  });
+
   it('a function that hangs is invalid, but one that is rejected or comes back is not', () => {
     const writes = (outcome: Line[4]) => [
       ...reads(0, 3000),
