@@ -352,6 +352,20 @@ it('keeps the faults between the time that a checker gives and the end of the wi
   );
 });
 
+it('quotes the error that a node keeps logging during an outage', () => {
+  const errors = (node, fromMs, count, text) =>
+    Array.from({ length: count }, (_, i) => line(node, fromMs + i, `request ${i} failed: ${text}`));
+  const logs = [
+    ...errors('n2', 600, 9, 'connection reset'),
+    ...errors('n3', 5100, 9, 'no quorum'),
+    ...errors('n2', 5200, 5, 'the pool is empty'),
+  ];
+  const input = staleRead([kill(500)], { logs });
+  const anomaly = { type: 'unavailable', message: 'no response', ops: input.anomaly.ops };
+  expect(conclusionText({ ...input, anomaly })).toContain('n2 logged "request 0 failed: the pool is empty"');
+  expect(conclusionText(input)).not.toContain('logged');
+});
+
 it('quotes a harmless log line only for a lone operation of a minimal run', () => {
   const input = staleRead([kill(500)], { logs: [line('n2', 800, 'breaker open')], isMinimal: true });
   const anomaly = { type: 'shed', message: 'a read was shed', ops: input.anomaly.ops.slice(1) };

@@ -4,7 +4,7 @@ import { faultFacts } from './fault-facts.ts';
 import { Leadership } from './leadership.ts';
 import { decisiveUpdate, lastResponse, overlapIn, withMessages } from './operation-facts.ts';
 import { scopeOf } from './scope.ts';
-import { earlierViolation, rareLogLine } from './symptoms.ts';
+import { earlierViolation, outageLogLine, rareLogLine } from './symptoms.ts';
 
 /** More facts do not fit into two sentences. */
 const FACTS_MAX = 4;
@@ -32,13 +32,16 @@ export function storyOf(input: ConclusionInput): Story {
     traced?.missed ||
     traced?.isRetried ||
     traced?.retry;
+  const logLine =
+    outageLogLine(input, scope) ??
+    (first?.kind === 'faults' ? undefined : rareLogLine(input, sinceMs, scope));
   const byImportance = [
     ...faults,
     violation,
     hasRival ? election : undefined,
     overlap ?? (isUpdateRelevant ? traced : undefined),
     followsFault && !hasRival ? election : undefined,
-    violation === undefined && first?.kind !== 'faults' ? rareLogLine(input, sinceMs, scope) : undefined,
+    violation === undefined ? logLine : undefined,
   ];
   const facts = byImportance.filter((fact) => fact !== undefined).slice(0, FACTS_MAX);
   return { facts, candidates, response };

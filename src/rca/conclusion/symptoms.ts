@@ -12,6 +12,13 @@ const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncate
 const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
+const OUTAGES = ['unavailable', 'partly-unavailable', 'partial-outage'];
+
+/** The lines of one kind differ only in their values. */
+interface LineKind {
+  readonly first: LogFact;
+  count: number;
+}
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */
 export function earlierViolation(
@@ -33,21 +40,41 @@ export function earlierViolation(
  */
 export function rareLogLine(input: ConclusionInput, sinceMs: number, scope: Scope): LogFact | undefined {
   const isAnyKind = input.isMinimal && input.faults.length > 0 && scope.ops.length <= 1;
-  const kinds = new Map<string, { readonly line: LogLine; count: number }>();
-  for (const line of input.logs) {
-    const isCandidate = ALARMING.test(line.text) || (isAnyKind && !ROUTINE.test(line.text));
-    if (!isCandidate || OF_HARNESS.test(line.text) || !input.nodes.includes(line.node)) continue;
-    const name = logEventName(line.text);
-    const kind = kinds.get(name) ?? { line, count: 0 };
-    kind.count++;
-    kinds.set(name, kind);
-  }
-  const rare = [...kinds.values()]
+  const candidates = input.logs.filter(
+    ({ text }) => ALARMING.test(text) || (isAnyKind && !ROUTINE.test(text)),
+  );
+  const rare = kindsOf(candidates, input.nodes)
     .filter(({ count }) => count <= RARE_MAX)
-    .map(({ line }): LogFact => ({ kind: 'log', atMs: line.timeNs / 1e6, line }))
+    .map(({ first }) => first)
     .filter(({ atMs }) => atMs > sinceMs && atMs < scope.untilMs);
   return (
     rare.find(({ line }) => ALARMING.test(line.text)) ??
     rare.findLast(({ line }) => scope.nodes.includes(line.node))
   );
+}
+
+/**
+ * A node that rejects every request often logs the reason each time, such as an exhausted connection pool.
+ * This function returns the problem that the witness's nodes logged most often during an outage.
+ */
+export function outageLogLine({ anomaly, logs }: ConclusionInput, scope: Scope): LogFact | undefined {
+  if (!OUTAGES.includes(anomaly.type)) return undefined;
+  const problems = logs.filter(
+    ({ text, timeNs }) => timeNs / 1e6 > scope.fromMs && timeNs / 1e6 < scope.untilMs && ALARMING.test(text),
+  );
+  const [commonest] = kindsOf(problems, scope.nodes).sort((a, b) => b.count - a.count);
+  return commonest !== undefined && commonest.count > 1 ? commonest.first : undefined;
+}
+
+/** Groups the lines that the programs of these nodes have logged. */
+function kindsOf(lines: readonly LogLine[], nodes: readonly string[]): LineKind[] {
+  const kinds = new Map<string, LineKind>();
+  for (const line of lines) {
+    if (OF_HARNESS.test(line.text) || !nodes.includes(line.node)) continue;
+    const name = logEventName(line.text);
+    const kind = kinds.get(name) ?? { first: { kind: 'log', atMs: line.timeNs / 1e6, line }, count: 0 };
+    kind.count++;
+    kinds.set(name, kind);
+  }
+  return [...kinds.values()];
 }

@@ -54,6 +54,28 @@ function readPairs(ones: PlainCall[], others: PlainCall[], reply: string, readin
 
 const RACES: readonly Rule[] = [
   rule(
+    'for <op>, <node> got <reply> from <call>\\. The concurrent <op> made that result stale before <call> took effect',
+    ([name, node, reply, query, rivalName, statement], _, run) => {
+      const isOf = (op: string, call: PlainCall): boolean =>
+        run.named(op).some(({ index }) => index === call.operation);
+      const isBetween = (read: PlainCall, rival: PlainCall, write: PlainCall): boolean =>
+        isOf(rivalName!, rival) &&
+        rival.operation !== read.operation &&
+        shapeOf(rival) === shapeOf(write) &&
+        read.answered < run.executedAt(rival) &&
+        run.executedAt(rival) < run.executedAt(write);
+      const writes = run.cited(statement!).filter((write) => run.executedAt(write) < Infinity);
+      return run
+        .cited(query!, node)
+        .filter((read) => isOf(name!, read) && hasReply(read, reply!))
+        .some((read) =>
+          callsAfter(read, run).some(
+            (write) => writes.includes(write) && run.calls.some((rival) => isBetween(read, rival, write)),
+          ),
+        );
+    },
+  ),
+  rule(
     'two concurrent ([\\w-]+)(?: and ([\\w-]+))? requests on <node>(?: and <node>)? ' +
       'both got (?:(\\S+) for (\\S+)|<reply>) from (?:<call> and )?<call>',
     ([f, g, one, two, value, key, reply, first, second], reading, run) => {

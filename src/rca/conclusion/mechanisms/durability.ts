@@ -3,7 +3,7 @@ import type { FileLoss, ProgramAction } from '../../../core/program-action.ts';
 import type { FileWrite } from '../../steps/file-steps.ts';
 import { appliedAt, type Call, decidingCall, isApplied, NEVER } from './calls.ts';
 import { reference } from './citations.ts';
-import { type FileAction, fileActions, siteOfAction } from './files.ts';
+import { erasureText, type FileAction, fileActions, siteOfAction } from './files.ts';
 import { cited, crashText, firstOf, later, lineOf, nameOf, type Sentences, siteOf } from './phrases.ts';
 import type { Crash, Recording } from './recording.ts';
 import { isObserved, mayBeMissed, mentions, type Suspect } from './suspects.ts';
@@ -17,9 +17,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
     const { node, resource, sent } = call;
     const write = run.fileWrites.find(({ order }) => order === sent)!;
     const { path: written, synced, lost } = write;
-    const failure = run.actions.findIndex(
-      (each, at) => at > sent && each.kind === 'power-loss' && each.node === node,
-    );
+    const failure = powerLossAfter(run, node, sent);
     if (failure < 0 || failure > observer.responded) return null;
     const whose = node === request.node ? 'its' : `${node}'s`;
     const acknowledged = `${request.node} acknowledged ${nameOf(request)}`;
@@ -50,10 +48,7 @@ export function unsyncedWrite(suspect: Suspect): Sentences {
       loss.revertedDirectory === undefined
         ? `the directory was not synced${earlier ? ` after the ${renameText(earlier)}` : ''}`
         : `the directory ${loss.revertedDirectory} was new, and its parent was not synced`;
-    return [
-      `${acknowledged} after ${whose} ${step}, but ${cause}.`,
-      `${power}, and ${loss.after === null ? `${resource} was gone` : `an older ${resource} came back`}.`,
-    ];
+    return [`${acknowledged} after ${whose} ${step}, but ${cause}.`, `${power}, and ${lostNameText(loss)}.`];
   });
 }
 
@@ -67,6 +62,10 @@ function namingRename(run: Recording, { node, resource, sent }: Call): FileActio
 
 function renameText(rename: FileAction): string {
   return `rename of ${rename.paths.join(' to ')}${siteOfAction(rename)}`;
+}
+
+function lostNameText({ path, after }: FileLoss): string {
+  return after === null ? `${path} was gone` : `an older ${path} came back`;
 }
 
 function lossText({ keptBytes }: FileWrite): string {
@@ -103,6 +102,11 @@ function fileOf(action: ProgramAction): number | undefined {
 
 function contains(content: Uint8Array, write: ProgramAction): boolean {
   return write.kind === 'file' && write.data!.every((byte, i) => content[write.offset! + i] === byte);
+}
+
+/** Returns the moment of the node's next power failure, or -1. */
+function powerLossAfter(run: Recording, node: string, from: number): number {
+  return run.actions.findIndex((each, at) => at > from && each.kind === 'power-loss' && each.node === node);
 }
 
 function lossesAt(run: Recording, moment: number): readonly FileLoss[] {
@@ -177,7 +181,7 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
   // A log is emptied on purpose when a snapshot has its content.
   const previous = writes.findLast(({ order }) => order < start.at);
   if (previous !== undefined && previous.path !== path) {
-    if (previous.lost === undefined) return null;
+    if (previous.lost === undefined) return lostSnapshot(run, crash, previous, start);
     return [
       `${emptied}${site} before its write to ${previous.path}${reference(previous.order)} was synced.`,
       `${crashText(run, crash)}, and ${lossText(previous)}.`,
@@ -194,6 +198,24 @@ function brokenRewrite(run: Recording, crash: Crash, path: string, from: number)
   return [
     `${emptied}${site}, which held earlier writes.`,
     `${crashText(run, crash)}, before the new content was ${rewrites.length === 0 ? 'written' : 'synced'}.`,
+  ];
+}
+
+/** The node emptied its log when the content of its snapshot was durable, but the snapshot's name was not. */
+function lostSnapshot(run: Recording, crash: Crash, snapshot: FileWrite, erasure: FileAction): Sentences {
+  const { node, how } = crash;
+  if (how !== 'lost power') return null;
+  const rename = fileActions(run, node, snapshot.order, erasure.at).find(
+    ({ call, paths, error }) => call === 'rename' && paths[0] === snapshot.path && !error,
+  );
+  const path = rename?.paths[1] ?? snapshot.path;
+  const loss = lossesAt(run, powerLossAfter(run, node, erasure.at)).find((each) => each.path === path);
+  if (!loss?.isNameLost || loss.revertedDirectory !== undefined) return null;
+  if (loss.after !== null && contains(loss.after, run.actions[snapshot.order]!)) return null;
+  const step = rename ? renameText(rename) : `write to the new file ${path}${reference(snapshot.order)}`;
+  return [
+    `${node} ${erasureText(erasure)} after its ${step}, but the directory was not synced.`,
+    `${crashText(run, crash)}, and ${lostNameText(loss)}.`,
   ];
 }
 

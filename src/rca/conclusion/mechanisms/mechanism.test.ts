@@ -104,6 +104,22 @@ describe('durability', () => {
     expect(lost(script((task) => truncate(task.write('snapshot', '7'))))).toMatch(NO_CLAIM);
   });
 
+  it('names a log that was emptied before the name of its snapshot was durable', () => {
+    const script = (path, after) => (run) => {
+      run.request('add', 7).write('log', '7').file('fsync', ['log']).end();
+      const task = run.task('api').write(path, 'sum=9').file('fsync', [path]);
+      if (path === 'new') task.file('rename', ['new', 'snapshot'], {}, 5);
+      task.file('truncate', ['log'], { bytes: 0 }, 8);
+      run.cutPower('api', { path: 'snapshot', before: 'sum=9', after, isNameLost: true });
+    };
+    expect(lost(script('new', 'sum=2'))).toBe(
+      'api truncated log (app.js:8) after its rename of new to snapshot (app.js:5), but the directory was not synced.\n' +
+        'api lost power at 0.010 s, and an older snapshot came back.',
+    );
+    expect(lost(script('snapshot', 'sum=2'))).toContain('after its write to the new file snapshot, but');
+    expect(lost(script('new', 'sum=9'))).toMatch(NO_CLAIM);
+  });
+
   it('names a torn record before an exit, but not a record that was lost whole', () => {
     const script = (after) => (run) => {
       run.task('api').call('ledger', 'GET /', '200').write('log', '{"a":7}', 4);

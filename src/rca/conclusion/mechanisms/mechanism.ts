@@ -20,6 +20,7 @@ import { evictedKey, expiredData } from './expiry.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
 import { lateReply } from './late-reply.ts';
 import { withNeededFaults, withOnlyFault } from './needed-fault.ts';
+import { staleBalance } from './overdraft.ts';
 import { firstOf, type Sentences } from './phrases.ts';
 import { type RecordedRun, Recording } from './recording.ts';
 import { repeatedWrite } from './repetition.ts';
@@ -110,5 +111,9 @@ function recordingOf({ actions = [], anomaly, ...input }: MechanismInput): Recor
 function explain(run: Recording, anomaly: Anomaly): Sentences {
   if (anomaly.type === 'node-exit') return damagedAtStart(run);
   const suspects = suspectsOf(run, anomaly);
-  return firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern)) ?? accountOf(suspects);
+  return (
+    firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern)) ??
+    staleBalance(run, anomaly) ??
+    accountOf(suspects)
+  );
 }
