@@ -2,6 +2,7 @@
 import { isTrapped } from '../catalog/error-trap.ts';
 import { FaultlineError } from '../core/errors.ts';
 import { EXIT } from '../core/verdict/verdict.ts';
+import { waitForKilledWorkers } from '../engine/pool/killed-workers.ts';
 import { Interrupt } from './interrupt.ts';
 import { Invocation, type Parser, parseLazily } from './invocation.ts';
 import { runAssignment } from './isolation/child.ts';
@@ -56,6 +57,7 @@ export async function main(argv: readonly string[], parse: Parser = parseLazily)
   process.on('uncaughtException', onUncaught).on('unhandledRejection', onUncaught).on('exit', onEarlyExit);
 
   const exitCode = await invocation.run(() => onTermination(onSignal));
+  await waitForKilledWorkers();
   // A forced exit in progress has its own exit code.
   if (interrupt.isExiting) await new Promise(() => {});
   return exit(exitCode);

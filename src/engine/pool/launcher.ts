@@ -2,6 +2,7 @@
 import { fork } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { killWorker } from './killed-workers.ts';
 import { workerExecArgv } from './v8-flags.ts';
 import type { PoolMessage, WorkerMessage } from './worker.ts';
 
@@ -34,6 +35,6 @@ export const CHILD_PROCESSES: WorkerLauncher = {
     child.on('message', onMessage);
     child.on('error', (error) => onExit(error.message));
     child.on('exit', (code, signal) => onExit(signal ?? `exit code ${code}`));
-    return { send: (message) => child.send(message), kill: () => child.kill('SIGKILL') };
+    return { send: (message) => child.send(message), kill: () => killWorker(child) };
   },
 };
