@@ -78,7 +78,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
-  const search = isGuided ? new OrderedSearch(new SeedSearch(input, target, firstSeed, seeds)) : null;
+  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed, seeds) : null;
+  const search = seedSearch && new OrderedSearch(seedSearch);
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
   const jobs = search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds);
@@ -140,7 +141,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
     coverage: coverage.summary,
-    ...(shape && { shape }),
+    ...(shape && { shape, openingSeeds: seedSearch!.openingSeeds }),
     wallMs: Math.round(performance.now() - startMs),
   };
 }

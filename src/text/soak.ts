@@ -21,7 +21,7 @@ import { duration, grouped, labelled, plural, speed, verdictWord } from './forma
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
-import { qualifiedVerdict, seedWarnings, soakWarnings, warningLines } from './warnings.ts';
+import { openingWarnings, qualifiedVerdict, seedWarnings, soakWarnings, warningLines } from './warnings.ts';
 
 const SEEDS_SHOWN_MAX = 8;
 
@@ -52,7 +52,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
-    ...warningLines(valid === false ? [] : seedWarnings(results), paint),
+    ...warningLines(valid === false ? [] : [...openingWarnings(soak), ...seedWarnings(results)], paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),

@@ -68,7 +68,19 @@ export function seedWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'warnings
   return mergedWarnings(seeds.map(({ seed, warnings }) => ({ name: `seed ${seed}`, warnings })));
 }
 
+/** A short soak of several workloads may end before its first power failure. */
+export function openingWarnings({ valid, results, openingSeeds = 0, wallMs }: SoakResult): string[] {
+  if (valid !== true || results.length >= openingSeeds) return [];
+  const neededMs = (wallMs * openingSeeds) / results.length;
+  return [
+    'the soak ended before it had tried each basic kind of fault on every workload; ' +
+      `that takes ${openingSeeds} seeds, or about ${duration(neededMs)} at this speed`,
+  ];
+}
+
 /** Downtime counts over all seeds, because a soak samples some harsh seeds on purpose. */
-export function soakWarnings({ valid, results, coverage, subject }: SoakResult): string[] {
-  return valid === false ? [] : [...seedWarnings(results), ...outageWarnings(coverage, subject.workload)];
+export function soakWarnings(soak: SoakResult): string[] {
+  const { valid, results, coverage, subject } = soak;
+  if (valid === false) return [];
+  return [...openingWarnings(soak), ...seedWarnings(results), ...outageWarnings(coverage, subject.workload)];
 }

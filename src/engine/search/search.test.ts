@@ -90,4 +90,6 @@ it('gives each workload of services the whole opening, round by round', () => {
   expect(seeds.map(({ strategy, round }) => `${strategy} ${round}`)).toEqual(
     ['fault-free 0', 'steps 0', 'steps 1', 'brief 0', 'steps 2', 'brief 1'].flatMap((each) => [each, each]),
   );
+  expect(search.openingSeeds).toBe(seeds.length);
+  expect(new Search({ target: 'any', nemeses: ['kill'] }, target, 0).openingSeeds).toBe(0);
 });

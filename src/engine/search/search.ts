@@ -78,6 +78,14 @@ export class Search {
     return { input: this.#input, seed, open: { ...open, ...learned } };
   }
 
+  /** The number of opening seeds of a system of services, or 0 if the user has chosen the faults. */
+  get openingSeeds(): number {
+    if (this.shape?.kind !== 'services') return 0;
+    const shares = sharesOf(this.#input, this.#target, this.shape);
+    const isOpen = OPENINGS.services.every((each) => each in shares);
+    return isOpen ? OPENINGS.services.length * this.#workloadCount : 0;
+  }
+
   #nextTurn(): { readonly strategy: Strategy; readonly turn: number } {
     const { branch, ...sampled } = sharesOf(this.#input, this.#target, this.shape);
     const opening = this.#mayOpen && this.shape !== undefined ? OPENINGS[this.shape.kind] : [];
