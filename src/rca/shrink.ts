@@ -134,7 +134,7 @@ const WAITING = { share: 0.5, savingMin: 0.1 };
  * A run that still has this many operations has as many pauses, and after each cut every operation must be
  * proven necessary again. A cut must then save this share of the run.
  */
-const LARGE = { ops: 100, savingMin: 0.05 };
+const LARGE = { ops: 50, savingMin: 0.05 };
 
 type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
 type Keeping = (kept: readonly PlanOp[]) => Change;

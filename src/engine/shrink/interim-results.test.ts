@@ -14,7 +14,7 @@ it('reports a large run that stops getting smaller, once', () => {
 
 it('does not interrupt a search that is fast, makes progress, or has a small run', () => {
   const interim = started();
-  const steps = [state(990, 200, 4), state(400, 220, 20), state(50, 240, 30), state(50, 500, 90)];
+  const steps = [state(990, 200, 4), state(400, 220, 20), state(20, 240, 30), state(20, 500, 90)];
   expect(steps.map((step) => interim.isDueAfterStep(step))).toEqual([false, false, false, false]);
 });
 

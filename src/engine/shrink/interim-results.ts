@@ -7,7 +7,7 @@ const SLOW_SEARCH_MS = 30_000;
  * necessary takes minutes, and adds nothing to the conclusion. A search has stalled if its run has at least
  * `opsMin` operations, and it has made no progress for `replaysMin` replays and for `msMin`.
  */
-const STALL = { opsMin: 100, replaysMin: 10, msMin: 5000 } as const;
+const STALL = { opsMin: 50, replaysMin: 10, msMin: 5000 } as const;
 /** A search has made progress when at most this share of the operations remains. */
 const PROGRESS = 0.5;
 
