@@ -138,6 +138,11 @@ function callText({ call, paths, bytes, error }: FileCall, known?: string): stri
   return `${verb}${on}${bytes === undefined ? '' : ` to ${byteCount(bytes)}`}${error ? ` fails with ${error}` : ''}`;
 }
 
+/** Describes the call that a crash point prevented. Crash points have their own names for the syncs. */
+export function preventedCallText({ call, path }: { readonly call: string; readonly path: string }): string {
+  return `${call.startsWith('sync-') ? 'sync' : call} ${pathText(path)}`;
+}
+
 function pathText(path: string): string {
   return path === '.' ? 'the data directory' : path;
 }

@@ -11,7 +11,7 @@ import { eventText } from '../plain-text.ts';
 import { siteChooser } from './call-sites.ts';
 import type { Draft } from './draft.ts';
 import { envMessagesOf } from './env-messages.ts';
-import { fileSteps } from './file-steps.ts';
+import { fileSteps, preventedCallText } from './file-steps.ts';
 import { HistorySteps } from './history-steps.ts';
 import { type Evidence, withKeyStepsMarked, withKeyStepsShown } from './key-steps.ts';
 import { messageSteps } from './message-steps.ts';
@@ -173,7 +173,7 @@ function processSteps(action: ProgramAction, order: number): Draft[] {
         {
           ...step,
           kind: 'file',
-          title: `${action.call} ${action.path}`,
+          title: preventedCallText(action),
           notes: ['the crash prevents it'],
           mishap: 'prevented',
         },

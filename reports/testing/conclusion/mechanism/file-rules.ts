@@ -181,17 +181,19 @@ export const FILE_RULES: readonly Rule[] = [
     'without having written it to disk or to another node|had still not stored it',
     (_, reading, run) => writesFor(reading, reading.at, run).length === 0,
   ),
-  rule('before `(\\w+) <path>`<site>', ([name, path, site], { node, call, at }, run) =>
-    run
-      .actions('interrupted', node)
-      .some(
-        (each) =>
-          each.call === name &&
-          each.path === path &&
-          hasSite(each, site!) &&
-          each.at > call!.sent &&
-          each.at < at,
-      ),
+  rule(
+    'before `(\\w+) (?:the data directory|<path>)`<site>',
+    ([name, path = '.', site], { node, call, at }, run) =>
+      run
+        .actions('interrupted', node)
+        .some(
+          (each) =>
+            each.call.replace(/-(file|folder)$/, '') === name &&
+            each.path === path &&
+            hasSite(each, site!) &&
+            each.at > call!.sent &&
+            each.at < at,
+        ),
   ),
   rule(
     'the first wrote `(.*?)` to <path>, and then the second wrote `(.*?)`<site>',

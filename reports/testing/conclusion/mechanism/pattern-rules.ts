@@ -98,10 +98,13 @@ const RACES: readonly Rule[] = [
     },
   ),
   rule(
-    "(?:then )?(?:the second one's <call> overwrote the first one's update|both went on to write, the second with <call>)",
-    ([overwriting, adding], { call, other }, run) =>
+    "(?:then )?(?:(?:the second one|<node>)'s <call> overwrote (?:the first one|<node>)'s update|" +
+      'both went on to write, the second with <call>)',
+    ([last, overwriting, first, adding], { call, other }, run) =>
       call !== undefined &&
       other !== undefined &&
+      (first ?? call.node) === call.node &&
+      (last ?? other.node) === other.node &&
       run
         .cited(overwriting ?? adding!)
         .filter((write) => callsAfter(other, run).includes(write))
@@ -155,8 +158,8 @@ const RACES: readonly Rule[] = [
   }),
   rule('the check and the write are not atomic', (_, { call, other }) => Boolean(call && other)),
   rule(
-    '<node> took <op> at <time>, and <node> took it too(.*?), with <call>',
-    ([one, name, time, two, fault, text], reading, run) =>
+    '<node> took <op> at <time>, and <node> took it too at <time>(.*?), with <call>',
+    ([one, name, time, two, secondTime, fault, text], reading, run) =>
       run.named(name!).flatMap((op) =>
         run.calls
           .filter((call) => call.node === one && isAt(time!, call.answered, run) && run.isFor(call, op))
@@ -165,6 +168,7 @@ const RACES: readonly Rule[] = [
             run
               .cited(text!, two)
               .filter((other) => other.answered > call.answered && run.isFor(other, op))
+              .filter((other) => isAt(secondTime!, other.answered, run))
               .map((other) => ({ ...reading, op, call, other })),
           ),
       ),

@@ -1,4 +1,5 @@
 /** When no pattern fits: the last steps that changed any state, without naming a cause. */
+import { preventedCallText } from '../../steps/file-steps.ts';
 import { appliedAt, isApplied, isSameData, isSameStatement } from './calls.ts';
 import { reference, withoutReferences } from './citations.ts';
 import { storedText, storedWrite } from './erasure.ts';
@@ -52,7 +53,7 @@ function crashBetweenFiles({ run, observer, trail }: Suspect): Sentences {
   const reads = fileReads(run, crash, observer.responded);
   return [
     `${crashText(run, crash)}, after \`${done.call} ${done.paths.join(' to ')}\`${siteOfAction(done)} ` +
-      `and before \`${prevented.call} ${prevented.path}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
+      `and before \`${preventedCallText(prevented)}\`${lineOf(prevented.stack)}${reference(run.actions.indexOf(prevented))}.`,
     ...(reads.length > 0 ? [`After its restart, it ${readBack(run, reads)}.`] : []),
   ];
 }

@@ -75,9 +75,11 @@ function raceText(run: Recording, first: Update, second: Update): Sentences {
   const rival =
     reference(first.read.sent, first.read.resource) + reference(first.write.sent, first.write.resource);
   const reads = `Two concurrent ${fs} requests on ${nodes} both got ${result}${key} from ${queries}${rival}`;
+  const [last, other] =
+    write.node === first.write.node ? ['the second one', 'the first one'] : [write.node, first.write.node];
   const writes =
     write.change === 'replaces'
-      ? `the second one's ${cited(run, write)} overwrote the first one's update`
+      ? `${last}'s ${cited(run, write)} overwrote ${other}'s update`
       : `both went on to write, the second with ${cited(run, write)}`;
   const lock = sharedLock(run, first, second) ?? sharedLock(run, second, first);
   return [`${reads}.`, lock === undefined ? `Then ${writes}.` : `${lock}, and ${writes}.`];

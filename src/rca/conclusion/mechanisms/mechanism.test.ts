@@ -280,7 +280,7 @@ describe('interleaving', () => {
   it('names a lost update, but not with a row lock, increments or different rows', () => {
     expect(race('0', set(7), set(3))).toBe(
       'Two concurrent add requests on api and api2 both got 0 from `SELECT n FROM t WHERE id = 1` (app.js:2).\n' +
-        "Then the second one's `UPDATE t SET n = 3 WHERE id = 1` (app.js:3) overwrote the first one's update.",
+        "Then api2's `UPDATE t SET n = 3 WHERE id = 1` (app.js:3) overwrote api's update.",
     );
     expect(race('7', set(7), set(10))).toBe('');
     expect(race('0', INCREMENT, INCREMENT)).toBe('');
@@ -324,8 +324,7 @@ describe('interleaving', () => {
     };
     expect(explained('read-too-low', script(false), fromCache)).toBe(
       'Two concurrent add requests on api2 and api both got 0 from `GET c`.\n' +
-        "api's lock `lock` expired during a pause of api, and the second one's `SET c 7` overwrote " +
-        "the first one's update.",
+        "api's lock `lock` expired during a pause of api, and api's `SET c 7` overwrote api2's update.",
     );
     expect(explained('read-too-low', script(true), fromCache)).toContain('was released too early');
   });
@@ -428,7 +427,7 @@ describe('a repeated write', () => {
       for (const worker of workers) worker.call('db', INSERT, 'INSERT 0 1');
     };
     expect(explained('duplicated-effect', script)).toBe(
-      'worker took submit 7 at 0.003 s, and worker2 took it too during a pause of worker, with `RPOPLPUSH jobs busy`.\n' +
+      'worker took submit 7 at 0.003 s, and worker2 took it too at 0.004 s during a pause of worker, with `RPOPLPUSH jobs busy`.\n' +
         'worker and worker2 both ran `INSERT INTO t VALUES (7)`.',
     );
   });
@@ -611,6 +610,13 @@ describe('a stale read', () => {
       'api stored add 7 in db and acknowledged it at 0.002 s.\n' +
         'For a later read, api queried replica (app.js:9), without asking db.',
     );
+    const failedQuery = (run) => {
+      const pool = add(run);
+      run.request('read').useConnectionsOf(pool).loseRequest('db', SELECT, 9).end();
+    };
+    expect(explained('read-too-low', failedQuery, () => {})).toContain(
+      `api used its own state, after its \`${SELECT}\` (app.js:9) never reached db`,
+    );
     expect(explained('read-too-low', add, fromDb)).toMatch(NO_CLAIM);
   });
 });
@@ -708,18 +714,23 @@ describe('without a pattern', () => {
   });
 
   it('a crash between two files is described, unless the first change was long before', () => {
-    const script = (gapNs) => (run) => {
-      run.request('add', 7).write('log', '7').end();
-      const task = run.task('api').file('rename', ['new', 'snapshot'], {}, 5);
-      run.timeNs += gapNs;
-      run.add('api', { kind: 'interrupted', call: 'truncate', path: 'log' });
-      run.kill('api');
-      run.add('api', { kind: 'lifecycle', what: { kind: 'started' } });
-      for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
-    };
+    const script =
+      (gapNs, prevented = { call: 'truncate', path: 'log' }) =>
+      (run) => {
+        run.request('add', 7).write('log', '7').end();
+        const task = run.task('api').file('rename', ['new', 'snapshot'], {}, 5);
+        run.timeNs += gapNs;
+        run.add('api', { kind: 'interrupted', ...prevented });
+        run.kill('api');
+        run.add('api', { kind: 'lifecycle', what: { kind: 'started' } });
+        for (const path of ['snapshot', 'log']) task.file('read', [path], { data: Buffer.from('7') });
+      };
     expect(explained('read-too-high', script(0), fromMemory)).toBe(
       'api was killed at 0.006 s, after `rename new to snapshot` (app.js:5) and before `truncate log`.\n' +
         'After its restart, it read `7` from snapshot and `7` from log.',
+    );
+    expect(explained('read-too-high', script(0, { call: 'sync-folder', path: '.' }), fromMemory)).toContain(
+      'and before `sync the data directory`.',
     );
     expect(explained('read-too-high', script(1e9), fromMemory)).toMatch(
       /^For add 7, api wrote `7` to log, and was killed /,

@@ -214,7 +214,7 @@ function checkedTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   if (other.change === 'takes' && one.node !== other.node && attempts.length === 1)
     return [
       `${one.node} took ${nameOf(request)} at ${timeOf(run, one.answered)}, ` +
-        `and ${other.node} took it too${fault}, with ${cited(run, other)}.`,
+        `and ${other.node} took it too at ${timeOf(run, other.answered)}${fault}, with ${cited(run, other)}.`,
       `${one.node} and ${other.node} both ran ${twice}.`,
     ];
   const done = decidingCall(nextWrite(suspect, first, suspect.observer.responded) ?? first).confirmed;

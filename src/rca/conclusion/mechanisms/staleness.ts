@@ -97,7 +97,7 @@ export function readElsewhere(suspect: Suspect): Sentences {
     return null;
   const failed = observer.calls.find(({ peer }) => peer === holder);
   const instead = failed
-    ? `after its call to ${holder} ${failureOf(run, failed, observer.responded)}`
+    ? `after its ${cited(run, failed)} ${failureOf(run, failed, observer.responded)}`
     : `without asking ${holder}`;
   const origin = query
     ? `queried ${source}${siteOf(run, query)}, ${instead}`

@@ -22,6 +22,9 @@ export function withOwnHit(
 ): readonly string[] {
   const fact = facts.find((each) => each.kind === 'fault' && each.ownHit !== undefined);
   if (fact?.kind !== 'fault' || fact.isConfirmed || (isShrunk && faults.length === 1)) return mechanism;
+  // A fault at the API says nothing about a race between two workers.
+  const words = mechanism.join(' ').split(/[\s',;]+|\.(?= |$)/);
+  if (!fact.record.nodes.some((node) => words.includes(node))) return mechanism;
   const lead = `the step faults, ${faultText(fact, `at ${moment(fact.atMs)}`, nodes)} (not confirmed as the cause).`;
   const [first = '', second] = mechanism;
   return [first, second === undefined ? `Among ${lead}` : `${second.slice(0, -1)}; among ${lead}`];
