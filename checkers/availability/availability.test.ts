@@ -43,7 +43,7 @@ describe('availability', () => {
     expect(result.anomalies).toHaveLength(1);
     expect(result.anomalies[0]).toMatchObject({ type: 'unavailable', ops: [3, 6, 8] });
     expect(result.anomalies[0]!.message).toBe(
-      'no response within 1 s of the last heal at 0.5 s (3 operations invoked)',
+      'no successful response within 1 s of the last heal at 0.5 s (3 operations invoked)',
     );
   });
 
@@ -143,7 +143,7 @@ describe('while no fault is active', () => {
     expect(result.valid).toBe(false);
     expect(result.anomalies).toMatchObject([{ type: 'unavailable', detail: { sinceMs: 500, asked: 15 } }]);
     expect(result.summary).toBe(
-      'no response for 1.45 s from 0.5 s on, with no fault active (15 operations invoked)',
+      'no successful response for 1.45 s from 0.5 s on, with no fault active (15 operations invoked)',
     );
   });
 
@@ -170,7 +170,9 @@ describe('while no fault is active', () => {
   it('a failure to recover is invalid even if a later fault revives the system', () => {
     const list = [...reads(0, 100), ...reads(100, 2000, 'info'), ...reads(2000, 4000)];
     const result = check(list, [faultOf(100, 500), faultOf(1900, 2000)]);
-    expect(result.summary).toBe('no response within 1 s of the heal at 0.5 s (11 operations invoked)');
+    expect(result.summary).toBe(
+      'no successful response within 1 s of the heal at 0.5 s (11 operations invoked)',
+    );
     expect(check(list, [faultOf(100, 1000), faultOf(1900, 2000)]).valid).toBe(true);
   });
 
@@ -215,7 +217,9 @@ describe('while no fault is active', () => {
   it('a stall at the end that is shorter than the bound is unknown', () => {
     expect(check([...reads(0, 500), ...reads(500, 800, 'info')], [])).toMatchObject({
       valid: 'unknown',
-      summary: expect.stringMatching(/^no response after 0.45 s \(3 operations invoked\).*--time-limit/),
+      summary: expect.stringMatching(
+        /^no successful response after 0.45 s \(3 operations invoked\).*--time-limit/,
+      ),
     });
     const onlyClient: Line[] = [
       [1, 'read 1', 0, 10],

@@ -60,7 +60,7 @@ export function checkRecovery(period: QuietPeriod, boundNs: number, served: Firs
     {
       type: 'unavailable',
       message:
-        `no response within ${seconds(observedNs)} of ${after} at ${seconds(beginNs)} ` +
+        `no successful response within ${seconds(observedNs)} of ${after} at ${seconds(beginNs)} ` +
         `(${counted(unserved.length, 'operation')} invoked)`,
       ops: witnessOf(unserved),
       detail: { healMs: msOf(beginNs), boundMs: msOf(observedNs), asked: unserved.length },
@@ -83,7 +83,7 @@ function unrecoveredFunctions(period: QuietPeriod, boundNs: number, served: Firs
     return {
       type: 'partly-unavailable',
       message:
-        `${f} got no response within ${seconds(observedNs)} of ${after} at ${seconds(beginNs)}, ` +
+        `${f} got no successful response within ${seconds(observedNs)} of ${after} at ${seconds(beginNs)}, ` +
         'although it worked before and other operations succeed again',
       ops: witnessOf(early),
       detail: { healMs: msOf(beginNs), boundMs: msOf(observedNs), f, asked: early.length },

@@ -56,7 +56,7 @@ export function stallsIn(period: QuietPeriod, boundNs: number, isCutShort: boole
       {
         type: 'unavailable',
         message:
-          `no response for ${seconds(nextNs - sinceNs)} from ${seconds(sinceNs)} on, with no fault active ` +
+          `no successful response for ${seconds(nextNs - sinceNs)} from ${seconds(sinceNs)} on, with no fault active ` +
           `(${counted(failed.length, 'operation')} invoked)`,
         ops: witnessOf(failed),
         detail: {
@@ -91,7 +91,7 @@ function hungFunctions({ requests, endNs }: QuietPeriod, boundNs: number, lastRe
     return {
       type: 'partly-unavailable',
       message:
-        `${f} got no response for ${seconds(untilNs - sinceNs)} from ${seconds(sinceNs)} on, with no fault ` +
+        `${f} got no successful response for ${seconds(untilNs - sinceNs)} from ${seconds(sinceNs)} on, with no fault ` +
         'active, while other operations succeeded',
       ops: witnessOf(lost),
       detail: {
@@ -119,7 +119,7 @@ export function stallAtEnd(period: QuietPeriod): string | undefined {
   const isHung = lost.length >= REQUESTS_MIN || (lost.length > 0 && isEveryClientStuck(period.requests));
   if (!keepsFailing && !isHung) return undefined;
   return (
-    `no response after ${seconds(lastNs)} (${counted(failed.length, 'operation')} invoked), but the run ended ` +
+    `no successful response after ${seconds(lastNs)} (${counted(failed.length, 'operation')} invoked), but the run ended ` +
     'too soon to prove an outage; use a longer --time-limit'
   );
 }

@@ -71,7 +71,7 @@ describe('counter', () => {
         type: 'read-too-high',
         message: "process 3's read (op 6) returned 6, but the adds until then put the counter at 5 or less",
         steps: [
-          'By the completion of operation 6, at 0.03 s, adds had begun and not failed, totaling 5: operations 4 (3) and 0 (2).',
+          'By the completion of operation 6, at 0.03 s, the adds that may have taken effect total 5: operations 4 (3) and 0 (2).',
           'So it can return at most 5, but it returned 6.',
         ],
         ops: [0, 4, 6],
@@ -104,7 +104,7 @@ describe('counter', () => {
     expect(low).toMatchObject({ type: 'read-too-low', ops: [0, 2, 4], detail: { low: 7, high: 12 } });
     expect(low.steps).toEqual([
       'When operation 4 began, at 0.01 s, acknowledged adds of positive amounts totaled 10: operation 0 (10).',
-      'By the completion of operation 4, at 0.02 s, adds of negative amounts had begun and not failed, totaling -3: operation 2 (-3).',
+      'By the completion of operation 4, at 0.02 s, the adds of negative amounts that may have taken effect total -3: operation 2 (-3).',
       'So it must return at least 7, but it returned 6.',
     ]);
     expect(checkLines(specs('read 13')).anomalies[0]).toMatchObject({
@@ -132,7 +132,7 @@ describe('counter', () => {
     expect(anomaly).toMatchObject({
       ops: [0, 2, 4],
       steps: [
-        expect.stringContaining('adds of positive amounts had begun and not failed, totaling 4'),
+        expect.stringContaining('the adds of positive amounts that may have taken effect total 4'),
         expect.stringContaining('adds of negative amounts totaled -1: operation 2 (-1)'),
         'So it can return at most 3, but it returned 9.',
       ],

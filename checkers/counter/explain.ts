@@ -160,7 +160,7 @@ function stepsOf({ history, index, isLow }: WrongRead, { certain, needed, possib
   const possibleStep =
     possible.length === 0
       ? `${begun} nothing could have been ${isLow ? 'subtracted' : 'added'}.`
-      : `${begun} adds${away} had begun and not failed, totaling ${sumOf(possible)}: ${named(possible)}.`;
+      : `${begun} the adds${away} that may have taken effect total ${sumOf(possible)}: ${named(possible)}.`;
   if (needed.length === 0) return [possibleStep];
   const which = needed.length < certain.length ? ', among them ' : ': ';
   const began = `When operation ${index} began, at ${at(index)},`;

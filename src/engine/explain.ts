@@ -140,7 +140,7 @@ class Investigation {
   #counterfactuals({ smallest, pairs }: Shrinking, budget: TimeBudget): Promise<Explanation> {
     const { pool, tracker } = this.#session;
     const replay = this.#replay;
-    tracker.phase('rerunning without each fault');
+    tracker.phase('testing what the failure depends on');
     const signal = budget.signal();
     pool.continueUntil(signal);
     const messages = isOnKernel(replay) ? dataPackets(replay.messages, replay.actions) : replay.messages;

@@ -30,7 +30,7 @@ export function fieldsText(object: object, depth = 0): string {
   const { kind, ...fields } = object as Record<string, unknown>;
   const texts = Object.entries(fields)
     .filter(([, value]) => value !== undefined && (value as { length?: number } | null)?.length !== 0)
-    .map(([name, value]) => `${name} ${plainText(value, depth)}`);
+    .map(([name, value]) => `${name}${/^\d+$/.test(name) ? ':' : ''} ${plainText(value, depth)}`);
   return `${kind === undefined ? '' : plainText(kind, depth)} ${texts.join(', ')}`.trim();
 }
 

@@ -174,7 +174,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
     ];
   if (isCutShort) return [];
   if (run.evidence.isExternal && last.invokedNs! - last.workedNs! >= SILENCE_NS) {
-    const message = `nothing has succeeded since ${(last.workedNs! / 1e9).toFixed(1)} s, and the end was not tested`;
+    const message = `nothing has succeeded since ${(last.workedNs! / 1e9).toFixed(1)} s, so the final state could not be checked`;
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }
   // An anomaly decides the verdict, and often explains the outage.

@@ -31,7 +31,7 @@ export function coverageJson({ files, ...faults }: SoakCoverage): JsonObject {
 function nemesisLines({ nemeses }: SoakCoverage, load: string): string[] {
   if (nemeses.length === 0) return [];
   const items = nemeses.map(({ name, faults, ok }) => `${name} ${grouped(faults)} (${grouped(ok)})`);
-  return listed('nemeses', `faults with effect (${load} ok under them):`, items);
+  return listed('nemeses', `effective faults (and ${load} that succeeded during them):`, items);
 }
 
 function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {

@@ -10,6 +10,6 @@ it('a local node that spins forever makes the run invalid', async () => {
   const { reasons, exitCode } = await user.runJson(
     'test ./spinning.mjs --on local -t 7 --recovery 2 --op-timeout 1 --seed 1 --no-report',
   );
-  expect(reasons).toContainEqual(expect.stringMatching(/availability: no response/));
+  expect(reasons).toContainEqual(expect.stringMatching(/availability: no successful response/));
   expect(exitCode, reasons.join('\n')).toBe(1);
 });

@@ -12,9 +12,9 @@ describe('without any fault', { timeout: 120_000 }, () => {
   });
 
   it.each([
-    ['mute.mjs -t 60', 1, /availability: no response for .* with no fault active/],
-    ['mute.mjs -t 3', 2, /availability: no response after .* too soon to prove an outage/],
-    ['mute-writes.mjs -t 60 -c 20', 1, /availability: write got no response/],
+    ['mute.mjs -t 60', 1, /availability: no successful response for .* with no fault active/],
+    ['mute.mjs -t 3', 2, /availability: no successful response after .* too soon to prove an outage/],
+    ['mute-writes.mjs -t 60 -c 20', 1, /availability: write got no successful response/],
   ])('test %s exits with %i', async (words, exitCode, reason) => {
     const result = await user.runJson(`test ./${words} --seed 1 --no-report`);
     expect(result.reasons).toContainEqual(expect.stringMatching(reason));

@@ -110,7 +110,7 @@ describe('a server that', () => {
   it('hangs for longer than the liveness bound is invalid', async () => {
     const words = 'troubled-server.ts --set trouble=hangs-later --time-limit 7 --recovery 3 --op-timeout 2';
     const { exitCode, reasons } = await tested(words);
-    expect(reasons.join('\n')).toMatch(/availability: no response for/);
+    expect(reasons.join('\n')).toMatch(/availability: no successful response for/);
     expect(exitCode).toBe(1);
   });
 });

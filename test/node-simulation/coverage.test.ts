@@ -43,7 +43,9 @@ describe('a soak', () => {
     const user = userOf('server.cjs');
     user.write('lcov.info', 'TN:faultline\nSF:/old.js\n');
     const { stdout } = await user.run(`${SOAK} --seeds 1 --nemesis pause --lcov lcov.info`);
-    expect(stdout).toMatch(/\nnemeses +faults with effect \(operations ok under them\): pause [1-9]/);
+    expect(stdout).toMatch(
+      /\nnemeses +effective faults \(and operations that succeeded during them\): pause [1-9]/,
+    );
     expect(stdout).toContain('\nfunctions     1 of 3 never ran: server.cjs:4 compact\n');
     expect(stdout).toContain(
       '\ncatch blocks  2 of 2 never ran: server.cjs:11 in lock, server.cjs:21 in createServer',

@@ -126,7 +126,9 @@ describe.each(NIGHTS.map((_, i) => [i + 1, i]))('night %i', (_, i) => {
       ]);
     }
     for (const { evidence } of gone)
-      expect(evidence).toMatch(/^0 of \d+ variants fail; \d+( of \d+)? did before \(.* pass too\)$/);
+      expect(evidence).toMatch(
+        /^0 of \d+ variants fail; \d+( of \d+)? did before \(.* pass too\)(; .* were not run)?$/,
+      );
   });
 
   it('remembers when and how often', () => {

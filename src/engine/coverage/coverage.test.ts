@@ -119,7 +119,8 @@ describe('the coverage of a soak', () => {
   it('names the pairs that never met, and warns only if the system was mostly down', () => {
     const first = seed(['kill', 'pause'], [['kill', 'pause']], 1000);
     const lines = [
-      'nemeses       faults with effect (operations ok under them): clock 2 (600), kill 4 (1,200), pause 2 (600)',
+      'nemeses       effective faults (and operations that succeeded during them): clock 2 (600), kill 4 (1,200),',
+      '              pause 2 (600)',
       'fault pairs   1 of 3 active at the same time; never: clock+kill, clock+pause',
     ];
     expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 0)), false)).toEqual(lines);

@@ -127,10 +127,12 @@ async function searchOnce(
   const isInterrupted = runner.isOver;
   const conclusion = withoutFailure(now, before, isInterrupted ? INTERRUPTED : untested);
   const more = conclusion.valid === true && passed.length > 0 ? ` (${passed.join(' and ')} pass too)` : '';
+  const isEarly = conclusion.status === 'fixed' && main.length < order.length;
+  const skipped = isEarly ? '; that is enough evidence, so the remaining variants were not run' : '';
   return {
     ...ofExact,
     ...conclusion,
-    message: conclusion.message + more,
+    message: conclusion.message + more + skipped,
     now,
     ...(isInterrupted && { isInterrupted }),
   };
