@@ -24,7 +24,7 @@ export function withOwnHit(
   if (fact?.kind !== 'fault' || fact.isConfirmed || (isShrunk && faults.length === 1)) return mechanism;
   // A fault at the API says nothing about a race between two workers.
   const words = mechanism.join(' ').split(/[\s',;]+|\.(?= |$)/);
-  if (!fact.record.nodes.some((node) => words.includes(node))) return mechanism;
+  if (!words.includes(fact.ownHit!.hit.node)) return mechanism;
   const lead = `the step faults, ${faultText(fact, `at ${moment(fact.atMs)}`, nodes)} (not confirmed as the cause).`;
   const [first = '', second] = mechanism;
   return [first, second === undefined ? `Among ${lead}` : `${second.slice(0, -1)}; among ${lead}`];
