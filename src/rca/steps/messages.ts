@@ -145,7 +145,8 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
     response.request = requests[i]!;
     requests[i]!.response = response;
     const owner = ownerOf(requests[i]!, response, senders.get(response.received)!);
-    if (owner !== requests[i]!.operation) requests[i]!.stack = withoutWaitingLine(requests[i]!.stack);
+    if (owner !== requests[i]!.operation)
+      requests[i]!.stack = withoutOtherOperation(requests[i]!.stack, dialogue !== undefined);
     response.operation = requests[i]!.operation = owner;
   });
   return [...out, ...back];
@@ -167,9 +168,13 @@ function ownerOf(
     : (resumed.findLast((each) => each !== undefined && !senders.has(each)) ?? operation);
 }
 
-/** The user's frames behind those of a package are those of the operation in whose turn the package ran. */
-function withoutWaitingLine(stack: CallStack): CallStack {
-  return stack.length > 0 && isInPackage(stack[0]!) ? stack.filter(isInPackage) : stack;
+/**
+ * If a package has sent the request, the user's frames are those of the operation in whose turn the package
+ * ran, such as the line that released a connection. A database query is assumed to come from a package.
+ */
+function withoutOtherOperation(stack: CallStack, isOfDatabase: boolean): CallStack {
+  const isSentByPackage = isOfDatabase || (stack.length > 0 && isInPackage(stack[0]!));
+  return isSentByPackage ? stack.filter(isInPackage) : stack;
 }
 
 function sentBy(
