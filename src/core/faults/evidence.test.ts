@@ -23,5 +23,5 @@ test("a clock's skews at the injection and at the heal give one maximum", () => 
 
 test('says what a late crash is', () => {
   const totals = evidenceTotals([{ evidence: { crashed: ['n1'], crashedLate: ['n2'] } }]);
-  expect(totals.map(({ what }) => what)).toEqual(['crashed', 'crashed only at the heal']);
+  expect(totals.map(({ what }) => what)).toEqual(['crashed', 'crashed when the fault ended']);
 });

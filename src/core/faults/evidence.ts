@@ -98,7 +98,7 @@ export function obstaclesOf(faults: readonly Pick<FaultRecord, 'evidence'>[]): s
 /** `messagesStopped` becomes `messages stopped`. */
 export function nameInWords(name: string): string {
   // Stored runs have this name, which means nothing to a reader.
-  if (name === 'crashedLate') return 'crashed only at the heal';
+  if (name === 'crashedLate') return 'crashed when the fault ended';
   return name.replace(
     /([a-z0-9])([A-Z])/g,
     (_, end: string, start: string) => `${end} ${start.toLowerCase()}`,

@@ -11,12 +11,18 @@ export function faultText(f: string, value: unknown): string {
 
 /** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
 export function parameterTexts(f: string, fields: Readonly<Record<string, unknown>>): string[] {
-  if (f === 'crash-at' && typeof fields.before === 'string') return [crashPointText(fields)];
+  if (f === 'crash-at' && typeof fields.before === 'string')
+    return [`${crashPointText(fields)}, or else at the heal`];
   if (isStepFault({ f }) && typeof fields.step === 'string') return [stepText(fields)];
   return Object.entries(fields)
     .filter(([name, value]) => name !== 'target' && (name !== 'shape' || value !== 'given'))
     .map(([name, value]) => `${name}: ${plainText(value)}`);
 }
+
+const SYNC_NAMES = new Map<unknown, string>([
+  ['sync-folder', 'directory sync'],
+  ['sync-file', 'file sync'],
+]);
 
 /** The operation only arms the crash point. */
 function crashPointText({
@@ -24,8 +30,8 @@ function crashPointText({
   occurrence = 1,
   callsLater = 0,
 }: Readonly<Record<string, unknown>>): string {
-  const step =
-    occurrence === 1 ? `its next ${before}` : `its ${ordinal(Number(occurrence))} ${before} from now`;
+  const call = SYNC_NAMES.get(before) ?? before;
+  const step = occurrence === 1 ? `its next ${call}` : `its ${ordinal(Number(occurrence))} ${call} from now`;
   const between = Number(callsLater) - 1;
   if (between <= 0) return `will crash right ${between < 0 ? 'before' : 'after'} ${step}`;
   return `will crash ${between} file ${between === 1 ? 'call' : 'calls'} after ${step}`;
