@@ -2,6 +2,7 @@
 import { logEventName } from '../../core/log-event-name.ts';
 import type { LogLine } from '../../core/log-line.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
+import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { ConclusionInput, LogFact, ViolationFact } from './facts.ts';
 import type { Scope } from './scope.ts';
 
@@ -18,6 +19,10 @@ const OUTAGES = ['unavailable', 'partly-unavailable', 'partial-outage'];
 interface LineKind {
   readonly first: LogFact;
   count: number;
+}
+
+export function isOutage({ type }: Anomaly): boolean {
+  return OUTAGES.includes(type);
 }
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */
@@ -58,7 +63,7 @@ export function rareLogLine(input: ConclusionInput, sinceMs: number, scope: Scop
  * This function returns the problem that the witness's nodes logged most often during an outage.
  */
 export function outageLogLine({ anomaly, logs }: ConclusionInput, scope: Scope): LogFact | undefined {
-  if (!OUTAGES.includes(anomaly.type)) return undefined;
+  if (!isOutage(anomaly)) return undefined;
   const problems = logs.filter(
     ({ text, timeNs }) => timeNs / 1e6 > scope.fromMs && timeNs / 1e6 < scope.untilMs && ALARMING.test(text),
   );

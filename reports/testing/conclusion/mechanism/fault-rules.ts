@@ -112,12 +112,15 @@ export const FAULT_RULES: readonly Rule[] = [
         hitsDescribedBy(clause!, fault, record).some(({ atMs }) => isTime(time!, atMs / 1000)),
       ),
   ),
-  rule('the failure needs (?:all (\\d+) faults of this run|(the .+ s))(?=\\.$)', ([count, list], _, run) => {
-    const { faults, isMinimal = false } = run.record;
-    if (list === undefined) return isMinimal && Number(count) === faults.length;
-    const names = list.split(/(?<=\d s)(?:,|,? and) /);
-    return isMinimal && names.every((name) => faults.some((fault) => describes(name, fault, run)));
-  }),
+  rule(
+    'the failure (?:also )?needs (?:all (\\d+) faults of this run|(the .+ s))(?=\\.$)',
+    ([count, list], _, run) => {
+      const { faults, isMinimal = false } = run.record;
+      if (list === undefined) return isMinimal && Number(count) === faults.length;
+      const names = list.split(/(?<=\d s)(?:,|,? and) /);
+      return isMinimal && names.every((name) => faults.some((fault) => describes(name, fault, run)));
+    },
+  ),
   rule("the run's only fault is (the .+ s)(?=\\.$)", ([name], _, run) => {
     const { faults } = run.record;
     return faults.length === 1 && describes(name!, faults[0]!, run);

@@ -53,24 +53,27 @@ function readPairs(ones: PlainCall[], others: PlainCall[], reply: string, readin
 }
 
 const RACES: readonly Rule[] = [
-  rule(
-    'for <op>, <node> got <reply> from <call>\\. The concurrent <op> made that result stale before <call> took effect',
-    ([name, node, reply, query, rivalName, statement], _, run) => {
-      const isOf = (op: string, call: PlainCall): boolean =>
-        run.named(op).some(({ index }) => index === call.operation);
-      const isBetween = (read: PlainCall, rival: PlainCall, write: PlainCall): boolean =>
-        isOf(rivalName!, rival) &&
-        rival.operation !== read.operation &&
-        shapeOf(rival) === shapeOf(write) &&
-        read.answered < run.executedAt(rival) &&
-        run.executedAt(rival) < run.executedAt(write);
-      const writes = run.cited(statement!).filter((write) => run.executedAt(write) < Infinity);
-      return run
+  rule('for <op>, <node> got <reply> from <call>', ([name, node, reply, query], _, run) =>
+    run.named(name!).flatMap((op) =>
+      run
         .cited(query!, node)
-        .filter((read) => isOf(name!, read) && hasReply(read, reply!))
-        .some((read) =>
-          callsAfter(read, run).some(
-            (write) => writes.includes(write) && run.calls.some((rival) => isBetween(read, rival, write)),
+        .filter((call) => call.operation === op.index && hasReply(call, reply!))
+        .map((call) => ({ node, op, call, at: call.confirmed })),
+    ),
+  ),
+  rule(
+    'the concurrent <op> made that result stale before <call> took effect',
+    ([name, text], { call }, run) => {
+      if (call === undefined) return false;
+      const rivals = run.calls
+        .filter(({ operation }) => run.named(name!).some(({ index }) => index === operation))
+        .filter((rival) => rival.operation !== call.operation && run.executedAt(rival) > call.answered);
+      return run
+        .cited(text!)
+        .filter((write) => callsAfter(call, run).includes(write) && run.executedAt(write) < Infinity)
+        .some((write) =>
+          rivals.some(
+            (rival) => shapeOf(rival) === shapeOf(write) && run.executedAt(rival) < run.executedAt(write),
           ),
         );
     },

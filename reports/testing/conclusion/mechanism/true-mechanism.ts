@@ -7,6 +7,7 @@ import { DATA_RULES } from './data-rules.ts';
 import { EVENT_RULES } from './event-rules.ts';
 import { FAULT_RULES, omittedFault } from './fault-rules.ts';
 import { FILE_RULES } from './file-rules.ts';
+import { OUTAGE_RULES } from './outage-rules.ts';
 import { PATTERN_RULES } from './pattern-rules.ts';
 import { PlainRun, type RunRecord } from './plain-run.ts';
 import type { Reading } from './reading.ts';
@@ -20,6 +21,7 @@ const RULES = [
   PATTERN_RULES,
   DATA_RULES,
   SEQUENCE_RULES,
+  OUTAGE_RULES,
 ].flat();
 /** The punctuation and the conjunctions between two phrases, which claim nothing. */
 const CONNECTIVE = /^[.,;: ]*(?:(?:and|but|although|when) )?/i;

@@ -86,7 +86,7 @@ const SCRIPTS = {
 const SENTENCES = {
   fragment: [
     'api lost power at 0.004 s, which left only the first 2 of the 5 bytes of a write to log (app.js:2).',
-    'After its restart, it appended add 7 directly to that fragment (app.js:2); the failure needs the crash of api at 0.010 s.',
+    'After its restart, it appended add 7 directly to that fragment (app.js:2); the failure also needs the crash of api at 0.010 s.',
   ],
   sharedReply: [
     'api stored add 7 in db and acknowledged it at 0.003 s.',

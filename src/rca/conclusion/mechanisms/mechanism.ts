@@ -2,6 +2,8 @@
 import type { ProgramAction } from '../../../core/program-action.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { Evidence, StepReference } from '../../steps/key-steps.ts';
+import { isOutage } from '../symptoms.ts';
+import { abandonedPeer } from './abandoned-peer.ts';
 import { accountOf } from './account.ts';
 import type { Call } from './calls.ts';
 import { referencesIn, withoutReferences } from './citations.ts';
@@ -20,7 +22,7 @@ import { evictedKey, expiredData } from './expiry.ts';
 import { blindOverwrite, fracturedRead, racingUpdates, skippedRow } from './interleaving.ts';
 import { lateReply } from './late-reply.ts';
 import { withNeededFaults, withOnlyFault } from './needed-fault.ts';
-import { staleBalance } from './overdraft.ts';
+import { overdraft } from './overdraft.ts';
 import { firstOf, type Sentences } from './phrases.ts';
 import { type RecordedRun, Recording } from './recording.ts';
 import { repeatedWrite } from './repetition.ts';
@@ -86,7 +88,8 @@ export function evidenceOf(input: MechanismInput): Evidence {
   const run = recordingOf(input);
   if (run === null) return { cited: [], related: [] };
   const cited = referencesIn(explain(run, input.anomaly) ?? []);
-  return { cited, main: mainOf(run, cited), related: dataTrail(run, input.anomaly, cited) };
+  const related = isOutage(input.anomaly) ? [] : dataTrail(run, input.anomaly, cited);
+  return { cited, main: mainOf(run, cited), related };
 }
 
 /** The last cited step that changed anything. A read or a repetition usually only follows from it. */
@@ -105,15 +108,17 @@ function mainOf(run: Recording, cited: readonly StepReference[]): StepReference 
 
 function recordingOf({ actions = [], anomaly, ...input }: MechanismInput): Recording | null {
   const isService = actions.some(({ kind }) => kind === 'connect');
-  return isService && !NOT_ABOUT_DATA.test(anomaly.type) ? new Recording({ ...input, actions }) : null;
+  const hasPatterns = isOutage(anomaly) || !NOT_ABOUT_DATA.test(anomaly.type);
+  return isService && hasPatterns ? new Recording({ ...input, actions }) : null;
 }
 
 function explain(run: Recording, anomaly: Anomaly): Sentences {
   if (anomaly.type === 'node-exit') return damagedAtStart(run);
+  if (isOutage(anomaly)) return abandonedPeer(run, anomaly);
   const suspects = suspectsOf(run, anomaly);
   return (
     firstOf(PATTERNS, (pattern) => firstOf(suspects, pattern)) ??
-    staleBalance(run, anomaly) ??
+    overdraft(run, anomaly) ??
     accountOf(suspects)
   );
 }

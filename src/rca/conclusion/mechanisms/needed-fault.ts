@@ -39,7 +39,8 @@ export function withNeededFaults(sentences: readonly string[], run: Recording): 
     missing.length > NAMED_MAX
       ? `all ${run.faults.length} faults of this run`
       : listed(missing.map((fault) => faultName(fault, run)));
-  return withClause(sentences, `failure needs ${names}.`);
+  const isAddition = missing.length <= NAMED_MAX && missing.length < run.faults.length;
+  return withClause(sentences, `failure ${isAddition ? 'also ' : ''}needs ${names}.`);
 }
 
 /** Names the only fault of a run, without the claim that the failure needs it. */

@@ -33,7 +33,10 @@ it('names the balance that a transfer read before a concurrent debit', () => {
 });
 
 it('blames no race for transfers in turn, for a locking read, or for another account', () => {
-  expect(explained(overdraft({ isConcurrent: false }))).not.toContain('stale');
+  expect(explained(overdraft({ isConcurrent: false }))).toBe(
+    'For transfer {from: 4, to: 2}, api got 2 from `SELECT n FROM t WHERE id = 4` (app.js:42).\n' +
+      'api went on with `UPDATE t SET n = n - 3 WHERE id = 4` (app.js:48).',
+  );
   expect(explained(overdraft({ isConcurrent: true, check: `${CHECK} FOR UPDATE` }))).not.toContain('stale');
   expect(explained(overdraft({ isConcurrent: true }), 3)).not.toContain('stale');
 });

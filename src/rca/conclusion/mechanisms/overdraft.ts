@@ -1,4 +1,4 @@
-/** Recognizes a transfer that overdrew an account, because it had read the balance before another debit. */
+/** Names the last debit of an overdrawn account, and the balance that its transfer had read. */
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { fieldsOf } from '../facts.ts';
 import { appliedAt, type Call, isApplied, isSameData } from './calls.ts';
@@ -16,20 +16,22 @@ interface Debit {
 const LOCKING_READ = /\bFOR (NO KEY )?(UPDATE|SHARE)\b/i;
 
 /** The witness of an overdraft is a single read, so this pattern finds the transfers by their account. */
-export function staleBalance(run: Recording, { type, ops, detail }: Anomaly): Sentences {
+export function overdraft(run: Recording, { type, ops, detail }: Anomaly): Sentences {
   const { accounts } = fieldsOf(detail);
   const observer = run.requestOf({ operation: ops.at(-1) });
   if (type !== 'negative-balance' || observer === undefined || !Array.isArray(accounts)) return null;
   return firstOf(accounts.filter(Array.isArray), ([account]) => {
     const [last, rival] = debitsOf(run, String(account), observer);
-    if (last === undefined || rival === undefined) return null;
+    if (last === undefined) return null;
     const check = last.request.calls.find(
       (call) => call.kind === 'read' && !call.isRejected && isSameData(call, last.write),
     );
-    if (check === undefined || LOCKING_READ.test(check.text)) return null;
-    if (check.confirmed > last.write.sent || check.answered > appliedAt(rival.write)) return null;
+    if (check === undefined || check.confirmed > last.write.sent) return null;
+    const read = `For ${nameOf(last.request)}, ${check.node} got ${replyOf(check)} from ${cited(run, check)}.`;
+    if (rival === undefined || LOCKING_READ.test(check.text) || check.answered > appliedAt(rival.write))
+      return [read, `${check.node} went on with ${cited(run, last.write)}.`];
     return [
-      `For ${nameOf(last.request)}, ${check.node} got ${replyOf(check)} from ${cited(run, check)}.`,
+      read,
       `The concurrent ${nameOf(rival.request)}${reference(rival.write.sent, rival.write.resource)} ` +
         `made that result stale before ${cited(run, last.write)} took effect.`,
     ];
