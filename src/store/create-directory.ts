@@ -1,3 +1,4 @@
+/** Creates the directories for runs, reports and other output. */
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { FaultlineError } from '../core/errors.ts';
