@@ -27,6 +27,7 @@ it('says that a node stopped calling its database after connection resets', () =
 
 it.each([
   ['reconnects', { afterwards: reconnect }],
+  ['still replies to its peer', { afterwards: (run) => run.task('db').call('api', 'GET /', '200') }],
   ['has restarted since', { meanwhile: (run) => run.kill('api') }],
   ['waits for a reply', { meanwhile: (run) => run.task('api').send('db', 'SELECT 1').deliver() }],
   ['has had no reset', { resets: 0, meanwhile: reconnect }],

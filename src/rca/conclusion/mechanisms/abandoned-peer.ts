@@ -36,8 +36,11 @@ function silenceAfterReset(run: Recording, request: Request, calls: readonly Cal
     (each) => each.kind === 'connect' && each.node === node && each.peer === peer,
   );
   const silentFrom = Math.max(connected, calls.at(-1)!.sent, last.closing!.order);
+  const hasReplied = run.calls.some(
+    (call) => call.node === peer && call.peer === node && call.answered > silentFrom && call.answered < NEVER,
+  );
   const later = run.requests.filter((each) => each.node === node && each.received > silentFrom);
-  if (later.length < 2 || !later.includes(request)) return null;
+  if (hasReplied || later.length < 2 || !later.includes(request)) return null;
   const count = new Set(broken.map(({ connection }) => connection)).size;
   const resets =
     count === 1
