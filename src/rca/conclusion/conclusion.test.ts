@@ -107,6 +107,19 @@ describe('the words for a fault', () => {
       'by 0.700 s, just before the file operation "rename a"',
       fault('crash-point', 'crash-at', {}, { crashed: ['n2'], crashedBefore: { n2: 'rename a' } }),
     ],
+    [
+      'just before the file operation "sync old logs"',
+      fault(
+        'crash-point',
+        'crash-at',
+        {},
+        { crashed: ['n2'], crashedBefore: { n2: 'sync-folder old logs' } },
+      ),
+    ],
+    [
+      'just before the file operation "sync the data directory"',
+      fault('crash-point', 'crash-at', {}, { crashed: ['n2'], crashedBefore: { n2: 'sync-folder' } }),
+    ],
     ['Clients of n2 disconnected', fault('disconnect', 'start-disconnect')],
     ['(flipped bits)', fault('disk-corrupt', 'corrupt-disk', { damage: 'flip' })],
     ['Disk syncs on n2 failed', fault('disk-error', 'fail-disk', { call: 'fsync' })],

@@ -140,7 +140,7 @@ function callText({ call, paths, bytes, error }: FileCall, known?: string): stri
 
 /** Describes the call that a crash point prevented. Crash points have their own names for the syncs. */
 export function preventedCallText({ call, path }: { readonly call: string; readonly path: string }): string {
-  return `${call.startsWith('sync-') ? 'sync' : call} ${pathText(path)}`;
+  return `${call.startsWith('sync-') ? 'sync' : call} ${pathText(path || '.')}`;
 }
 
 function pathText(path: string): string {

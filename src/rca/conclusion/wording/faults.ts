@@ -1,5 +1,6 @@
 /** Each kind of fault in plain words, with its victims and its size. */
 import type { FaultRecord } from '../../../core/faults/fault-record.ts';
+import { preventedCallText } from '../../steps/file-steps.ts';
 import { type FaultFact, type Fields, fieldsOf, namesIn } from '../facts.ts';
 import { linksText, partitionText } from './links.ts';
 import { counted, duration, listed, nodesText, percent } from './phrases.ts';
@@ -102,8 +103,16 @@ function crashPoint({ fact, value, evidence, who, was, when }: Parts): string | 
   const steps = new Set(fact.victims.map((node) => fieldsOf(evidence.crashedBefore)[node]));
   const [step] = steps;
   const before =
-    steps.size === 1 && typeof step === 'string' ? `, just before the file operation "${step}"` : '';
+    steps.size === 1 && typeof step === 'string'
+      ? `, just before the file operation "${fileOperationText(step)}"`
+      : '';
   return `${who} ${value.crash === 'kill' ? `${was} killed` : 'lost power'} ${when}${before}`;
+}
+
+/** The evidence of a crash point has the call and its path in one string, such as `sync-folder wal`. */
+function fileOperationText(step: string): string {
+  const [call = '', ...words] = step.split(' ');
+  return preventedCallText({ call, path: words.join(' ') });
 }
 
 function corruption({ value, evidence, who, was, when }: Parts): string {
