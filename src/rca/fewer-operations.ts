@@ -21,8 +21,7 @@ export function onlyWitness(run: Reproduction, proof: Proof): Reproduction {
 /** Keeps the operations on the witness's keys, or those of its threads. */
 export function sharingWithWitness(run: Reproduction, proof: Proof, field: 'key' | 'thread'): Reproduction[] {
   const shared = new Set(proof.witness.map((index) => run.plan.ops[index]![field]));
-  const smaller = keeping(run, proof, (op) => op[field] === undefined || shared.has(op[field]));
-  return smaller.plan.ops.length < run.plan.ops.length ? [smaller] : [];
+  return keepingIfSmaller(run, proof, (op) => op[field] === undefined || shared.has(op[field]));
 }
 
 /**
@@ -30,8 +29,7 @@ export function sharingWithWitness(run: Reproduction, proof: Proof, field: 'key'
  * operation, so delta debugging would have to remove the reads one by one.
  */
 export function withoutReads(run: Reproduction, proof: Proof): Reproduction[] {
-  const smaller = keeping(run, proof, ({ f }) => f !== 'read');
-  return smaller.plan.ops.length < run.plan.ops.length ? [smaller] : [];
+  return keepingIfSmaller(run, proof, ({ f }) => f !== 'read');
 }
 
 /** Most failures need little of what was done long before. */
@@ -67,4 +65,13 @@ function keeping(run: Reproduction, { witness }: Proof, isRelated: (op: PlanOp) 
   const indices = new Set(witness);
   const ops = run.plan.ops.filter((op, index) => op.thread < 0 || indices.has(index) || isRelated(op));
   return { ...run, plan: { ...run.plan, ops } };
+}
+
+function keepingIfSmaller(
+  run: Reproduction,
+  proof: Proof,
+  isRelated: (op: PlanOp) => boolean,
+): Reproduction[] {
+  const smaller = keeping(run, proof, isRelated);
+  return smaller.plan.ops.length < run.plan.ops.length ? [smaller] : [];
 }

@@ -5,6 +5,7 @@ it.each([
   [{ kind: 'append', term: 2n, entries: [], data: new Uint8Array(3) }, 'append', 'term 2, data 3 bytes'],
   [{ kind: 'request', id: 7, request: { kind: 'fetch', offset: 1 } }, 'request', 'fetch offset 1; id 7'],
   [{ kind: 'replies', items: [{ value: '{"a":[1,null]}' }] }, 'replies', 'value (a [1, null])'],
+  [{ kind: 'balances', 0: 5, 1: 7 }, 'balances', '0: 5, 1: 7'],
   ['ping', 'message', 'ping'],
 ])('shows message %# without JSON', (message, title, body) => {
   expect(messageParts(message)).toEqual({ title, body });

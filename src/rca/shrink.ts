@@ -130,11 +130,13 @@ const PERIOD_ATTEMPTS = 3;
 const PROGRESS = 0.75;
 /** If waiting for a response is this share of a slow replay, a cut must save the second share of it. */
 const WAITING = { share: 0.5, savingMin: 0.1 };
+/** A run with at least this many client operations is large: trying to remove each of them takes long. */
+export const LARGE_RUN_OPS = 50;
 /**
- * A run that still has this many operations has as many pauses, and after each cut every operation must be
- * proven necessary again. A cut must then save this share of the run.
+ * After the shrinker has shortened a pause, it tries again to remove each operation. In a large run, it
+ * therefore shortens a pause only if that saves at least this share of the run's duration.
  */
-const LARGE = { ops: 50, savingMin: 0.05 };
+const LARGE_RUN_SAVING_MIN = 0.05;
 
 type Change = (ops: readonly PlanOp[]) => readonly PlanOp[];
 type Keeping = (kept: readonly PlanOp[]) => Change;
@@ -289,11 +291,11 @@ class Shrinker {
 
   #savingNsMin(): number {
     if (this.#isMostlyWaiting()) return WAITING.savingMin * this.trial.provenNs;
-    return this.#isLarge() ? LARGE.savingMin * this.trial.provenNs : -Infinity;
+    return this.#isLarge() ? LARGE_RUN_SAVING_MIN * this.trial.provenNs : -Infinity;
   }
 
   #isLarge(): boolean {
-    return this.#clientOps().length >= LARGE.ops;
+    return this.#clientOps().length >= LARGE_RUN_OPS;
   }
 
   #lengthNs(): number {

@@ -1,13 +1,14 @@
 /** Decides when a slow search reports its smallest run so far, so that the user need not wait for its end. */
+import { LARGE_RUN_OPS } from '../../rca/shrink.ts';
 
 /** A search that has taken this long is slow. */
 const SLOW_SEARCH_MS = 30_000;
 /**
  * A failure may need hundreds of operations, for example to trigger a snapshot. Proving each of them
- * necessary takes minutes, and adds nothing to the conclusion. A search has stalled if its run has at least
- * `opsMin` operations, and it has made no progress for `replaysMin` replays and for `msMin`.
+ * necessary takes minutes, and adds nothing to the conclusion. A search has stalled if its run is large,
+ * and it has made no progress for `replaysMin` replays and for `msMin`.
  */
-const STALL = { opsMin: 50, replaysMin: 10, msMin: 5000 } as const;
+const STALL = { replaysMin: 10, msMin: 5000 } as const;
 /** A search has made progress when at most this share of the operations remains. */
 const PROGRESS = 0.5;
 
@@ -32,7 +33,7 @@ export class InterimResults {
   isDueAfterStep(now: SearchState): boolean {
     if (now.operations <= PROGRESS * this.#lastProgress.operations) this.#lastProgress = now;
     const hasStalled =
-      now.operations >= STALL.opsMin &&
+      now.operations >= LARGE_RUN_OPS &&
       now.replays - this.#lastProgress.replays >= STALL.replaysMin &&
       now.elapsedMs - this.#lastProgress.elapsedMs >= STALL.msMin;
     return hasStalled && this.#reportedOperations === Infinity;

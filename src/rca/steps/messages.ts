@@ -169,8 +169,9 @@ function ownerOf(
 }
 
 /**
- * If a package has sent the request, the user's frames are those of the operation in whose turn the package
- * ran, such as the line that released a connection. A database query is assumed to come from a package.
+ * A connection pool sends a queued request when another operation releases its connection. The user's frames
+ * on the stack then belong to that other operation, so this function keeps only the frames of packages.
+ * It assumes that every database query is sent by a package.
  */
 function withoutOtherOperation(stack: CallStack, isOfDatabase: boolean): CallStack {
   const isSentByPackage = isOfDatabase || (stack.length > 0 && isInPackage(stack[0]!));
