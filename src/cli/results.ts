@@ -94,8 +94,7 @@ export class Results {
     }
     // The command itself may have created it since.
     checkOutput(destination, 'results');
-    const dir = path.dirname(destination);
-    guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
+    createDirectory(path.dirname(destination));
     const text = FORMATS[path.extname(destination)]!(outcome);
     guarded({ verb: 'write', path: destination }, () => writeFileSync(destination, text));
   }

@@ -11,7 +11,6 @@ import { anomaliesLike } from '../run/trial.ts';
 import { run } from '../run.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { createDirectory } from '../store/create-directory.ts';
-import { guarded } from '../store/file-errors.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import { displayPath, plural } from '../text/format.ts';
@@ -87,7 +86,7 @@ export async function searchAround(
 
 /** No seed generates a variant, so the command that reproduces it needs a file. */
 function write(found: Reproduction, stored: StoredRun, runsDir: string): string {
-  guarded({ verb: 'write', path: runsDir }, () => createDirectory(runsDir));
+  createDirectory(runsDir);
   const name = `${path.basename(path.resolve(stored.dir))}.variant.json`;
   return writeContained(runsDir, name, reproductionText(found));
 }

@@ -1,7 +1,7 @@
 /** Copies the starter project of examples/starter into a user's project. Never overwrites a file. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { BadInputError, messageOf } from '../core/errors.ts';
+import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import { createDirectory } from '../store/create-directory.ts';
 
 export const DEFAULT_DIRECTORY = 'chaos';
@@ -54,6 +54,8 @@ function create(file: string, text: string): boolean {
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST' && syscall === 'open') return false;
-    throw new BadInputError('cannot-write', `cannot create ${file}: ${messageOf(error)}`, error);
+    const message =
+      error instanceof FaultlineError ? error.message : `cannot create ${file}: ${messageOf(error)}`;
+    throw new BadInputError('cannot-write', message, error);
   }
 }

@@ -3,6 +3,7 @@
  * DIRECTORY`. It listens at its address in the cluster file, and stores its data in DIRECTORY.
  */
 import { mkdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { loadClusterStrictly, monitorAddress } from './cluster-file.ts';
@@ -16,7 +17,8 @@ async function main([source, id, dataDirectory]: readonly string[]): Promise<voi
   if (!cluster.nodes.includes(id))
     throw new BadInputError('unknown-name', unknownName('node', id, cluster.nodes));
   const listen = cluster.addresses[id]!;
-  mkdirSync(dataDirectory, { recursive: true });
+  // Node retries a relative path forever if the working directory has been deleted.
+  mkdirSync(resolve(dataDirectory), { recursive: true });
   await startNode({
     ...cluster,
     id,

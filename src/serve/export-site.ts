@@ -4,7 +4,7 @@ import path from 'node:path';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import { copyFiles, listFiles, writeContained } from '../store/contained-file.ts';
 import { createDirectory } from '../store/create-directory.ts';
-import { guarded, isMissing } from '../store/file-errors.ts';
+import { isMissing } from '../store/file-errors.ts';
 import { checkOutput, isSameFile, outputError } from '../store/output-file.ts';
 import type { SitePage } from '../views/site.ts';
 import { jsonOf, type Render } from './router.ts';
@@ -31,7 +31,7 @@ export interface DamagedRun {
 export async function exportSite(request: SiteExport): Promise<DamagedRun[]> {
   const { site, directory } = request;
   checkDestination(request);
-  guarded({ verb: 'create', path: directory }, () => createDirectory(directory));
+  createDirectory(directory);
   const runs = site.index.runs();
   const damaged: DamagedRun[] = [];
   for (const run of runs) {

@@ -2,7 +2,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { FaultlineError } from '../core/errors.ts';
-import { isMissing } from './file-errors.ts';
+import { guarded, isMissing } from './file-errors.ts';
 
 /**
  * Creates a directory that the user has named, with its parents. If the working directory has been deleted,
@@ -11,7 +11,7 @@ import { isMissing } from './file-errors.ts';
 export function createDirectory(dir: string): void {
   if (!path.isAbsolute(dir) && isWorkingDirectoryDeleted())
     throw new FaultlineError('file-trouble', `cannot create ${dir}: the working directory has been deleted`);
-  mkdirSync(dir, { recursive: true });
+  guarded({ verb: 'create', path: dir }, () => mkdirSync(dir, { recursive: true }));
 }
 
 function isWorkingDirectoryDeleted(): boolean {

@@ -12,7 +12,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import type { Scenario } from '../core/scenario.ts';
 import { createDirectory } from './create-directory.ts';
-import { errnoOf, fileError, guarded } from './file-errors.ts';
+import { errnoOf, fileError } from './file-errors.ts';
 import { isRunName, runName } from './run-name.ts';
 
 /** The default parent of run directories, relative to the working directory. */
@@ -42,7 +42,7 @@ export const FILES = {
  * the next millisecond as its timestamp.
  */
 export function createRunDirectory(runsDir: string, scenario: Scenario, startedAt: Date): string {
-  guarded({ verb: 'create', path: runsDir }, () => createDirectory(runsDir));
+  createDirectory(runsDir);
   for (let ms = startedAt.getTime(); ; ms++) {
     const dir = join(runsDir, runName(scenario, new Date(ms)));
     try {

@@ -31,7 +31,7 @@ describe.concurrent('faultline init', () => {
   it.each([
     ['../elsewhere', /must be inside the current one/],
     ['a;b', /only letters, digits/],
-    ['file', /cannot create file\/target\.ts/],
+    ['file', /cannot create file: there is a file where a directory should be/],
   ])('rejects the directory %s and writes nothing', async (directory, message) => {
     const user = new InProcessUser({ file: '' });
     const { exitCode, stderr } = await user.run(`init ${directory}`);

@@ -25,7 +25,6 @@ export function openLcov(file: string, { target, on, hasCodeCoverage }: SoakSubj
 
 export function writeLcov(file: string, files: readonly CoveredFile[]): void {
   checkOutput(file, 'lcov');
-  const dir = path.dirname(file);
-  guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
+  createDirectory(path.dirname(file));
   guarded({ verb: 'write', path: file }, () => writeFileSync(file, lcovOf(files)));
 }

@@ -82,7 +82,7 @@ export class SuiteStore {
 
   /** The directory must not hold any file of a suite. */
   static create(dir: string, head: SuiteHead): SuiteStore {
-    guarded({ verb: 'create', path: dir }, () => createDirectory(dir));
+    createDirectory(dir);
     writeContained(dir, SUITE_FILES.head, storedText('suite', head));
     writeContained(dir, SUITE_FILES.results, '');
     return new SuiteStore(dir);
