@@ -1,13 +1,10 @@
 /**
  * All that a bundled plug-in (target, workload, nemesis, checker, report) may import from `src`. It is
  * internal: src/api/sdk.ts selects what the package exports, and nothing else inside `src` imports it.
+ * The targets of third-party servers take only types from this file, and values from src/server-sdk.ts.
  */
 
-export { connectRedis, REDIS_ERRORS, withRedisCode } from './clients/redis/connection.ts';
 export type { Sql } from './clients/sql/connection.ts';
-export { connectMysql } from './clients/sql/mysql.ts';
-export { connectPostgres } from './clients/sql/postgres.ts';
-export { SQL_ERRORS, transact } from './clients/sql/transaction.ts';
 export {
   type AssertionEvent,
   type AssertionKind,
@@ -321,7 +318,6 @@ export {
   type RoleConfig,
   type RoleOptions,
   redis,
-  withPostgres,
 } from './roles/index.ts';
 
 export type {

@@ -38,7 +38,7 @@ export const LAYERS: readonly Layer[] = [
     files: /^src\/api\/checkers[./]/,
     imports: ['core', 'views', 'store', 'formats', 'run'],
   },
-  { name: 'sdk', files: /^src\/index\.ts$/, imports: [...ENV, 'views', 'roles', 'clients'] },
+  { name: 'sdk', files: /^src\/(index|server-sdk)\.ts$/, imports: [...ENV, 'views', 'roles', 'clients'] },
   { name: 'roles', files: /^src\/roles\//, imports: ENV },
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
@@ -90,6 +90,8 @@ const PLUG_INS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const SDK = 'src/index.ts';
+const SERVER_SDK = 'src/server-sdk.ts';
+const THIRD_PARTY_TARGET = /^targets\/external\//;
 /** The files of bundled targets that only the simulator loads. */
 const HAS_MONITORS = /^targets\/(?!external\/)[^/]+\/(index\.ts$|invariants[./])/;
 /** A target's own entry points for a real Kubernetes cluster. Like `src/host`, they construct an `Env`. */
@@ -132,12 +134,20 @@ function homeless(source: Source): Violation {
 function violationsIn(source: Source, each: Import, project: Project): Violation[] {
   const target = resolved(source, each.specifier);
   if (target === undefined || each.kind === 'url') return [];
-  const problem = problemOf(source, target, project);
+  const problem = slowImportProblem(source.path, target, each) ?? problemOf(source, target, project);
   if (problem === undefined) return [];
   return [{ file: source.path, line: each.line, ...problem }];
 }
 
 type Problem = Pick<Violation, 'problem' | 'fix'>;
+
+function slowImportProblem(file: string, target: string, { kind }: Import): Problem | undefined {
+  if (!THIRD_PARTY_TARGET.test(file) || target !== SDK || kind === 'type') return undefined;
+  return {
+    problem: `imports values from ${SDK}: every simulated run would load the whole SDK`,
+    fix: `Import them from ${SERVER_SDK}`,
+  };
+}
 
 function problemOf(source: Source, target: string, project: Project): Problem | undefined {
   const imported = project.sources.get(target);
@@ -168,7 +178,7 @@ function layerProblem(file: string, target: string): Problem | undefined {
 }
 
 function plugInProblem(file: string, target: string, project: Project): Problem | undefined {
-  if (target === SDK) return undefined;
+  if (target === SDK || (target === SERVER_SDK && THIRD_PARTY_TARGET.test(file))) return undefined;
   if (IN_PODS.test(file) && ['real', 'host'].includes(homeOf(target) ?? '')) return undefined;
   const [own, other] = [kindOf(file), kindOf(target)];
   if (!(other in PLUG_INS)) {

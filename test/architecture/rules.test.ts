@@ -52,6 +52,7 @@ describe('layers', () => {
     ['nemeses/kill.ts', '../src/core/op.ts', 'src/core/op.ts', 'sees nothing of src but src/index.ts'],
     ['targets/a/node.ts', './invariants/x.ts', 'targets/a/invariants/x.ts', 'would load monitors'],
     ['targets/a/node.ts', '../b/index.ts', 'targets/b/index.ts', 'would load monitors'],
+    ['targets/external/a/index.ts', '../../../src/index.ts', 'src/index.ts', 'would load the whole SDK'],
     ['nemeses/kill.ts', '../checkers/set.ts', 'checkers/set.ts', 'nemeses may not import checkers'],
     ['checkers/set.ts', '../workloads/set.ts', 'workloads/set.ts', 'checkers may not import workloads'],
   ])('%s may not import %s', (file, specifier, target, words) => {

@@ -1,13 +1,12 @@
 /** MariaDB Galera Cluster from Debian. Every node accepts writes, and each client stays with its own node. */
-import {
-  type ClientDescription,
-  connectMysql,
-  mariadb as mariadbRole,
-  type RoleConfig,
-  type ServerCommand,
-  type ServerNode,
-  type ServerTarget,
+import type {
+  ClientDescription,
+  RoleConfig,
+  ServerCommand,
+  ServerNode,
+  ServerTarget,
 } from '../../../src/index.ts';
+import { connectMysql, mariadb as mariadbRole } from '../../../src/server-sdk.ts';
 import mariadb, { config as standaloneConfig } from '../mariadb/index.ts';
 import { SCHEMA } from '../postgres/clients.ts';
 

@@ -1,11 +1,6 @@
 /** A single MariaDB server from Debian. */
-import {
-  type ClientDescription,
-  mariadb as mariadbRole,
-  type RoleConfig,
-  type ServerNode,
-  type ServerTarget,
-} from '../../../src/index.ts';
+import type { ClientDescription, RoleConfig, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { mariadb as mariadbRole } from '../../../src/server-sdk.ts';
 import { SCHEMA, sqlClients } from '../postgres/clients.ts';
 
 export function config({ settings }: ServerNode): RoleConfig {

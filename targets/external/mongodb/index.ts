@@ -2,7 +2,7 @@
 import { createRequire } from 'node:module';
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import type { AsyncClient, ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
-import { BadInputError } from '../../../src/index.ts';
+import { BadInputError } from '../../../src/server-sdk.ts';
 import { nodeAt } from '../shared/node-at.ts';
 
 const PORT = 27017;

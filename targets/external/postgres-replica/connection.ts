@@ -1,5 +1,6 @@
 /** A PostgreSQL connection with the run's isolation level. */
-import { connectPostgres, type ServerNode, type Sql } from '../../../src/index.ts';
+import type { ServerNode, Sql } from '../../../src/index.ts';
+import { connectPostgres } from '../../../src/server-sdk.ts';
 
 export const PORT = 5432;
 export const USER = 'postgres';

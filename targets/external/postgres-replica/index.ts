@@ -2,15 +2,8 @@
  * PostgreSQL with streaming replication: the first node is the primary, and the others are hot standbys.
  * Read-only transactions go to the client's standby, all others to the primary.
  */
-import {
-  type AsyncClient,
-  type Invocation,
-  postgres as postgresRole,
-  type ServerCommand,
-  type ServerNode,
-  type ServerTarget,
-  withPostgres,
-} from '../../../src/index.ts';
+import type { AsyncClient, Invocation, ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { postgres as postgresRole, withPostgres } from '../../../src/server-sdk.ts';
 import { SCHEMA } from '../postgres/clients.ts';
 import postgres, { CONFIG } from '../postgres/index.ts';
 import { ERRORS, SqlClient, WORK } from '../shared/sql.ts';

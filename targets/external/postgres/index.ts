@@ -1,5 +1,6 @@
 /** A single PostgreSQL server from Debian. */
-import { type ClientDescription, postgres as postgresRole, type ServerTarget } from '../../../src/index.ts';
+import type { ClientDescription, ServerTarget } from '../../../src/index.ts';
+import { postgres as postgresRole } from '../../../src/server-sdk.ts';
 import { SCHEMA, sqlClients } from './clients.ts';
 
 export const CONFIG = {

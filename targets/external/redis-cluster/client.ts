@@ -2,14 +2,8 @@
  * A Redis Cluster client that follows redirects. It resends a command only after MOVED, which guarantees that
  * the command was not executed; the cluster client of ioredis also retries other errors.
  */
-import {
-  type AsyncClient,
-  type Completion,
-  type Invocation,
-  messageOf,
-  type NodeId,
-  type ServerNode,
-} from '../../../src/index.ts';
+import type { AsyncClient, Completion, Invocation, NodeId, ServerNode } from '../../../src/index.ts';
+import { messageOf } from '../../../src/server-sdk.ts';
 import { type Operation, RedisClient } from '../redis/client.ts';
 import { connect } from '../redis/connection.ts';
 import { nodeAt } from '../shared/node-at.ts';

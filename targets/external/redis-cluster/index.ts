@@ -3,7 +3,8 @@
  * their replicas. A replica is promoted when a majority of primaries considers its primary failed.
  */
 import type { Redis } from 'ioredis';
-import { redis as redisRole, type ServerNode, type ServerTarget } from '../../../src/index.ts';
+import type { ServerNode, ServerTarget } from '../../../src/index.ts';
+import { redis as redisRole } from '../../../src/server-sdk.ts';
 import { ERRORS } from '../redis/client.ts';
 import { PORT, REPLICATED, roleOf, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';

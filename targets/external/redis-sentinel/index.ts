@@ -4,12 +4,8 @@
  * error.
  */
 import type { Redis } from 'ioredis';
-import {
-  redis as redisRole,
-  type ServerCommand,
-  type ServerNode,
-  type ServerTarget,
-} from '../../../src/index.ts';
+import type { ServerCommand, ServerNode, ServerTarget } from '../../../src/index.ts';
+import { redis as redisRole } from '../../../src/server-sdk.ts';
 import { ERRORS, type Operation, RedisClient } from '../redis/client.ts';
 import { connect, PORT, REPLICATED, roleOf, withConnection } from '../redis/connection.ts';
 import { OPERATIONS } from '../redis/operations.ts';

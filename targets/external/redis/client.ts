@@ -1,8 +1,9 @@
 /** A Redis client for any workload, over one connection. */
 import type { Redis } from 'ioredis';
-import { type AsyncClient, type Completion, type Invocation, withRedisCode } from '../../../src/index.ts';
+import type { AsyncClient, Completion, Invocation } from '../../../src/index.ts';
+import { withRedisCode } from '../../../src/server-sdk.ts';
 
-export { REDIS_ERRORS as ERRORS } from '../../../src/index.ts';
+export { REDIS_ERRORS as ERRORS } from '../../../src/server-sdk.ts';
 
 export type Operation = (redis: Redis, op: Invocation) => Promise<Completion>;
 

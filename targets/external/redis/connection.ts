@@ -1,6 +1,6 @@
 /** Connections to the Redis servers of a target. */
 import type { Redis } from 'ioredis';
-import { connectRedis } from '../../../src/index.ts';
+import { connectRedis } from '../../../src/server-sdk.ts';
 
 export const PORT = 6379;
 

@@ -1,5 +1,6 @@
 /** A single Redis server from Debian, with an append-only file. */
-import { type ClientDescription, redis as redisRole, type ServerTarget } from '../../../src/index.ts';
+import type { ClientDescription, ServerTarget } from '../../../src/index.ts';
+import { redis as redisRole } from '../../../src/server-sdk.ts';
 import { ERRORS, RedisClient } from './client.ts';
 import { connect } from './connection.ts';
 import { OPERATIONS, SWAP } from './operations.ts';

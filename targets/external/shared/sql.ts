@@ -1,13 +1,9 @@
 /** Workloads in SQL, for a client that chooses its server for each operation, as no description can. */
-import {
-  type AsyncClient,
-  type Completion,
-  type Invocation,
-  type Sql,
-  transact,
-} from '../../../src/index.ts';
+import type { AsyncClient, Completion, Invocation, Sql } from '../../../src/index.ts';
+import { transact } from '../../../src/server-sdk.ts';
 
-export { SQL_ERRORS as ERRORS, type Sql } from '../../../src/index.ts';
+export type { Sql } from '../../../src/index.ts';
+export { SQL_ERRORS as ERRORS } from '../../../src/server-sdk.ts';
 
 type Work = (sql: Sql, op: Invocation) => Promise<unknown>;
 
