@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { searchWith } from './search.ts';
+
+const BASELINE = { readyNs: 0, variants: { reseeded: { failing: 30, runs: 60 } } };
+
+/** Checks a fix after which every variant passes, each at this cost. */
+function checkedAtCost(cost) {
+  const run = { kind: 'passes', variant: {}, outcome: { valid: true }, cost };
+  const runner = {
+    exact: run,
+    readyNs: 0,
+    families: ['reseeded'],
+    run: async () => run,
+    onFormerDisk: async () => null,
+  };
+  return searchWith(runner, { baseline: BASELINE });
+}
+
+it('runs all variants if they are cheap', async () => {
+  expect(await checkedAtCost(1)).toMatchObject({
+    status: 'fixed',
+    message: '0 of 60 variants fail; 30 did before',
+  });
+});
+
+it('says why it has not run all costly variants', async () => {
+  const { status, now, message } = await checkedAtCost(10_000);
+  expect(status).toBe('fixed');
+  expect(now.runs).toBeLessThan(60);
+  expect(message).toContain('that is enough evidence, so the remaining variants were not run');
+});
