@@ -9,7 +9,7 @@ import { cellCount } from '../views/suite-names.ts';
 import type { Context } from './context.ts';
 import { Checkpoints } from './suite/checkpoints.ts';
 import { type OpenRequest, openBaseline, openSuite } from './suite/directory.ts';
-import { explore } from './suite/explore.ts';
+import { explore, simulatedAmong } from './suite/explore.ts';
 import { isInvalid } from './suite/failure-kind.ts';
 import { type FinishedSuite, finish } from './suite/finish.ts';
 import { investigate } from './suite/investigate.ts';
@@ -39,7 +39,9 @@ export async function suite(request: SuiteRequest, context: Context): Promise<Fi
     const state = () => ({ store, previous, records: store.records, errors, isExplored });
     const checkpoints = new Checkpoints(state, context);
     const work = { ...request, cells, store, previous, known, onFailure: () => checkpoints.schedule() };
-    context.observer.note(announcement(store, request.jobs));
+    // Real runs take place one at a time.
+    const jobs = (await simulatedAmong(cells, context)).length > 0 ? request.jobs : 1;
+    context.observer.note(announcement(store, jobs));
     try {
       await retryFailures(work, context);
       isExplored = await explore(work, context);

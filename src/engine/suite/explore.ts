@@ -185,7 +185,7 @@ function shareOf(simulated: Group, real: Group): number {
   return count / (count + real.cells.length);
 }
 
-async function simulatedAmong(cells: readonly Cell[], { catalog }: Context): Promise<Cell[]> {
+export async function simulatedAmong(cells: readonly Cell[], { catalog }: Context): Promise<Cell[]> {
   const deployments = await Promise.all(cells.map((cell) => catalog.find('deployment', inputOf(cell).on!)));
   return cells.filter((_, i) => deployments[i]!.plugin.deterministic === true);
 }
