@@ -135,6 +135,8 @@ function linkCommand(root) {
   const link = path.join(bin, 'faultline');
   fs.chmodSync(command, 0o755);
   fs.mkdirSync(bin, { recursive: true });
+  // Tests that are running in this clone may be using the link.
+  if (fs.existsSync(link) && fs.realpathSync(link) === fs.realpathSync(command)) return;
   fs.rmSync(link, { force: true });
   if (process.platform === 'win32')
     fs.writeFileSync(`${link}.cmd`, `@node "%~dp0\\..\\..\\dist\\src\\cli.js" %*\r\n`);
