@@ -4,6 +4,6 @@ workload: set
 set: { syncWait: 1 }
 on: netns
 schedule: targets/external/galera/slow-replica.yaml
-concurrency: 9
-rate: 100
+concurrency: 90
+rate: 200
 time-limit: 10

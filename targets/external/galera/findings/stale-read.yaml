@@ -5,6 +5,7 @@ workload: set
 set: { syncWait: 0 }
 on: netns
 schedule: targets/external/galera/slow-replica.yaml
-concurrency: 9
-rate: 100
+# A client that writes to the slow node has to wait, so others must be free to read from it.
+concurrency: 90
+rate: 200
 time-limit: 10
