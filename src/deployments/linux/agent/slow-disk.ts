@@ -9,11 +9,14 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runCommand } from './run-command.ts';
 
 /** The default value. */
 const USUAL = 'min_batch_time=0,max_batch_time=15000';
 const PROBES = 3;
+/** This pause prevents a busy loop on a full disk, where commits do not stall. */
+const COMMIT_PAUSE_MS = 1;
 
 export class SlowDisk {
   readonly #mountPoint: string;
@@ -47,9 +50,8 @@ export class SlowDisk {
     this.#isOn = true;
     const directories = ['1', '2'].map((turn) => join(this.#directory, turn));
     const made = directories.map(make);
-    this.#strokes = Promise.all(
-      directories.map((directory, i) => made[i]!.then(() => this.#linger(directory))),
-    );
+    const workers = directories.map((directory, i) => made[i]!.then(() => this.#linger(directory)));
+    this.#strokes = Promise.all([...workers, Promise.race(made).then(() => this.#keepCommitting())]);
     await Promise.race(made);
   }
 
@@ -89,6 +91,18 @@ export class SlowDisk {
     }
   }
 
+  /**
+   * A database that overwrites a preallocated log needs no journal commit for its `fdatasync`. However, its
+   * write updates the file's modification time, which must wait while a commit is pending. This loop
+   * therefore keeps a commit pending.
+   */
+  async #keepCommitting(): Promise<void> {
+    while (this.#isOn) {
+      await commitJournal(this.#probe).catch(() => {});
+      await sleep(COMMIT_PAUSE_MS);
+    }
+  }
+
   #remount(options: string): Promise<string> {
     return runCommand(['mount', '-o', `remount,${options}`, this.#mountPoint]);
   }
@@ -97,6 +111,17 @@ export class SlowDisk {
 /** On a full disk the directory cannot be created, and syncs do not stall. */
 async function make(directory: string): Promise<void> {
   await runCommand(['mkdir', directory]).catch(() => '');
+}
+
+/** Changes only the times of the file, so it needs no free space. */
+async function commitJournal(path: string): Promise<void> {
+  const file = await open(path, 'r');
+  try {
+    await file.utimes(new Date(), new Date());
+    await file.sync();
+  } finally {
+    await file.close();
+  }
 }
 
 function syncPath(path: string): void {
