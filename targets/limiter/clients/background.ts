@@ -53,7 +53,7 @@ class CheckedRequests {
   readonly #client: LimiterClient | ClientProgram<Message>;
   /** By id: the library numbers requests from 1. */
   readonly #pending = new Map<number, TakeOptions>();
-  /** The final decisions in the message that is being handled. */
+  /** The decisions in the message that is being handled. */
   #decisions: readonly Decision[] = [];
   #lastId = 0;
   #sentId = 0;
@@ -126,9 +126,11 @@ class CheckedRequests {
 
   onMessage(from: NodeId, message: Message): void {
     if (message.kind !== 'taken') return;
-    this.#decisions = message.items.filter(({ outcome }) => outcome !== 'unavailable');
+    this.#decisions = message.items;
     this.#client.onMessage(from, message);
-    assert(!this.#decisions.some(({ id }) => this.#pending.has(id)), 'a decision is returned at once');
+    // The client retries after `unavailable`, unless the request has passed its deadline.
+    const final = this.#decisions.filter(({ outcome }) => outcome !== 'unavailable');
+    assert(!final.some(({ id }) => this.#pending.has(id)), 'a decision is returned at once');
     this.#decisions = [];
   }
 
