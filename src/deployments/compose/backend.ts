@@ -183,6 +183,7 @@ export class ComposeBackend implements NodeBackend {
         (other) => other.isJob || (other.pod === id) === (other === replica),
       ),
       wipe: () => this.#serviceFaults.wipe(id),
+      withoutStalls: (act) => this.#serviceFaults.withoutStalls(id, act),
       upgrades: this.#upgrades,
     });
     this.#containers.set(id, node);

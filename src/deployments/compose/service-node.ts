@@ -50,6 +50,8 @@ export interface ServiceNodeOptions {
   readonly isAloneInPod: boolean;
   /** Empties its volumes, and resolves to the number of files. */
   wipe(): Promise<number>;
+  /** A slow disk of the service runs at its usual speed during the action. */
+  withoutStalls<T>(act: () => Promise<T>): Promise<T>;
 }
 
 export class ServiceNode implements ManagedNode {
@@ -335,7 +337,10 @@ export class ServiceNode implements ManagedNode {
 
   async #pause(): Promise<number | null> {
     if (this.#state !== 'up') return null;
-    await this.#attempt('pause', this.container.pause(), ({ Running, Restarting }) => !Running || Restarting);
+    // The engine fails to freeze a process that waits for a stalled sync.
+    await this.#options.withoutStalls(() =>
+      this.#attempt('pause', this.container.pause(), ({ Running, Restarting }) => !Running || Restarting),
+    );
     const { Paused, Pid } = await this.state();
     if (!Paused) return null;
     this.#state = 'paused';

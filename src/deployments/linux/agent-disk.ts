@@ -7,6 +7,8 @@ import type { AgentCalls } from './protocol.ts';
 
 /** A disk counts as slow if a sync exceeds its baseline by this fraction of the requested stall. */
 const SLOWER_RATIO = 0.5;
+/** ext4 computes the stall in nanoseconds with 32 bits, so a stall of over 4.29 s would wrap around. */
+const STALL_MS_MAX = 4000;
 
 type DiskCalls = Pick<AgentCalls, 'damage' | 'repair' | 'fill' | 'free' | 'slow' | 'unslow'>;
 
@@ -18,6 +20,7 @@ export class AgentDiskFaults
   implements Required<Omit<DiskFaults, 'crashAt' | 'crashRest' | 'fail' | 'unfail'>>
 {
   readonly #nodes: ReadonlyMap<NodeId, DiskNode>;
+  readonly #slow = new Set<NodeId>();
 
   constructor(nodes: ReadonlyMap<NodeId, DiskNode>) {
     this.#nodes = nodes;
@@ -52,7 +55,9 @@ export class AgentDiskFaults
     return { count: 0, evidence: {} };
   }
 
-  async slow(nodes: readonly NodeId[], stallMs: number): Promise<Effect> {
+  async slow(nodes: readonly NodeId[], requestedMs: number): Promise<Effect> {
+    const stallMs = Math.min(requestedMs, STALL_MS_MAX);
+    for (const id of nodes) this.#slow.add(id);
     const all = await this.#each(nodes, ({ agent }) => agent.call('slow', stallMs));
     const slower = all.filter(([, { usualSyncMs, syncMs }]) => syncMs > usualSyncMs + stallMs * SLOWER_RATIO);
     const rounded = (pick: (each: (typeof all)[number][1]) => number) =>
@@ -65,12 +70,15 @@ export class AgentDiskFaults
 
   async unslow(nodes: readonly NodeId[]): Promise<Effect> {
     await this.#each(nodes, ({ agent }) => agent.call('unslow', undefined));
+    for (const id of nodes) this.#slow.delete(id);
     return { count: 0, evidence: {} };
   }
 
   /** Pause all nodes before the first disk loses power, so that the failure is simultaneous. */
   async cutPower(nodes: readonly NodeId[]): Promise<Effect> {
-    await this.#each(nodes, (node) => node.pause());
+    // On a slow disk, a pause would wait until the stalled sync has made its data durable.
+    const fast = nodes.filter((id) => !this.#slow.has(id));
+    await this.#each(fast, (node) => node.pause());
     const all = await this.#each(nodes, (node) => node.cutPower());
     const cut = all.filter(([, { pid }]) => pid !== null).map(([id]) => id);
     const lost = all.reduce((sum, [, { lostBytes }]) => sum + lostBytes, 0);

@@ -21,7 +21,7 @@ import { REAL_START_TIMEOUT_S } from './start-timeout.ts';
 import { unreadRequests } from './unread-requests.ts';
 
 /** How long the kernel may take to stop or continue a process, which may be blocked on its disk. */
-const SIGNAL_MS_MAX = 10_000;
+const SIGNAL_MS_MAX = 30_000;
 const SIGNAL_POLL_MS = 1;
 
 export interface NodeRunnerOptions {
@@ -173,6 +173,11 @@ export class NodeRunner implements ManagedNode {
     });
   }
 
+  /** The action begins as soon as the node has been sent SIGKILL, when it can run no more of its code. */
+  whileExiting<T>(act: (exited: Promise<unknown>) => Promise<T>): Promise<T> {
+    return this.#inOrder(() => act(this.kill()));
+  }
+
   async retire(): Promise<void> {
     this.#retired = true;
     await this.kill();
@@ -187,7 +192,14 @@ export class NodeRunner implements ManagedNode {
     const process = this.#process;
     if (process === null || this.#state !== 'up') return null;
     process.signal('SIGSTOP');
-    if (!(await settled(() => process.isStopped()))) return null;
+    const hasExited = () => this.#process !== process;
+    const isSettled = await settled(() => hasExited() || process.isStopped());
+    if (hasExited()) return null;
+    if (!isSettled) {
+      // Otherwise the process would stop later, and no heal would resume it.
+      process.signal('SIGCONT');
+      return null;
+    }
     this.#state = 'paused';
     return process.ref.pid;
   }

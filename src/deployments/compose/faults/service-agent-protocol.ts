@@ -24,6 +24,9 @@ export interface ServiceAgentCalls extends DiskCalls {
   prepare(setup: ServiceAgentSetup): null;
   /** Makes what the engine has copied from the image durable. */
   sync(): null;
+  /** A slow disk runs at its usual speed between these two calls. */
+  suspendStalls(): null;
+  resumeStalls(): null;
   /** The service must be down. Returns the bytes lost; `DEVICE_LINK` then leads to another device. */
   cutPower(): number;
   /** The service has started. */

@@ -37,13 +37,15 @@ const handlers: Handlers<ServiceAgentCalls> = {
     return null;
   },
   sync: () => done(runCommand(['sync', '--file-system', disk!.dataDirectory])),
-  damage: (damage) => disk!.corruption.damage(damage),
+  damage: (damage) => disk!.withoutStalls(() => disk!.corruption.damage(damage)),
   repair: () => disk!.repair(),
-  wipe: () => volumes.reduce((count, volume) => count + wipeDirectory(volume), 0),
+  wipe: () => disk!.withoutStalls(() => volumes.reduce((count, volume) => count + wipeDirectory(volume), 0)),
   fill: () => disk!.fill(),
   free: () => done(disk!.free()),
   slow: (stallMs) => disk!.slow(stallMs),
   unslow: () => done(disk!.unslow()),
+  suspendStalls: () => done(disk!.suspendStalls()),
+  resumeStalls: () => done(disk!.resumeStalls()),
   async cutPower() {
     const lostBytes = await disk!.cutPower(async () => {});
     await linkDevice();

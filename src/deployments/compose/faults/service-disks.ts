@@ -74,6 +74,16 @@ export class ServiceDiskFaults implements DiskFaults {
     return (await this.#quiet.inject(async () => this.#disks.get(node)?.agent.call('wipe', undefined))) ?? 0;
   }
 
+  async withoutStalls<T>(node: NodeId, act: () => Promise<T>): Promise<T> {
+    const agent = this.#disks.get(node)?.agent;
+    await agent?.call('suspendStalls', undefined);
+    try {
+      return await act();
+    } finally {
+      await agent?.call('resumeStalls', undefined);
+    }
+  }
+
   async #cutPower(node: ServiceNode): Promise<{ pid: number | null; lostBytes: number; isSilent: boolean }> {
     const { pid, isSilent } = await node.powerOff();
     const disk = node.view.state === 'down' ? this.#disks.get(node.id) : undefined;

@@ -80,6 +80,10 @@ export class ServiceFaults {
     return this.#disks!.wipe(node);
   }
 
+  withoutStalls<T>(node: NodeId, act: () => Promise<T>): Promise<T> {
+    return this.#disks!.withoutStalls(node, act);
+  }
+
   /** What the lease must restore. Undefined if the run has no such fault. */
   get ownLimits(): OwnLimits | undefined {
     if (this.#limits.size === 0) return undefined;

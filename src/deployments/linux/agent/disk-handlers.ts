@@ -4,7 +4,7 @@ import type { NodeRunner } from '../node-runner.ts';
 import type { Handlers } from '../protocol.ts';
 import type { NodeDisk } from './node-disk.ts';
 
-type DiskCalls = 'damage' | 'repair' | 'fill' | 'free' | 'slow' | 'unslow' | 'cutPower';
+type DiskCalls = 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'cutPower';
 
 export interface NodeWithDisk {
   readonly runner: NodeRunner;
@@ -16,8 +16,11 @@ export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls
   return {
     damage: (damage) => {
       const { runner, disk } = node();
-      return runner.whileDown((setUpFiles) => disk.corruption.damage(damage, setUpFiles));
+      return disk.withoutStalls(() =>
+        runner.whileDown((setUpFiles) => disk.corruption.damage(damage, setUpFiles)),
+      );
     },
+    wipe: () => node().disk.withoutStalls(() => node().runner.wipe()),
     repair: () => node().disk.repair(),
     fill: () => node().disk.fill(),
     free: async () => {
@@ -32,9 +35,13 @@ export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls
     cutPower: async () => {
       const { runner, disk, network } = node();
       const { pid } = runner;
-      await runner.pause();
+      // A process neither stops nor exits before its stalled sync has ended, but the power must fail first.
+      const { isSlow } = disk;
+      if (!isSlow) await runner.pause();
       const isSilent = await network.powerOff();
-      const lostBytes = await disk.cutPower(() => runner.kill());
+      const lostBytes = await (isSlow
+        ? runner.whileExiting((exited) => disk.cutPower(() => exited))
+        : disk.cutPower(() => runner.kill()));
       return { pid, lostBytes, isSilent };
     },
   };

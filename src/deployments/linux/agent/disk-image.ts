@@ -4,9 +4,10 @@
  * real disk would hold after a power failure. The file is unlinked while in use and mounted in the agent's
  * private namespace, so the kernel releases the mount, the loop device and the file however the agent exits.
  */
-import { mkdirSync, rmdirSync, unlinkSync } from 'node:fs';
+import { fstatSync, mkdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError, messageOf } from '../../../core/errors.ts';
 import { missingPrograms } from '../programs.ts';
 import { runCommand } from './run-command.ts';
@@ -22,6 +23,8 @@ const LAZILY = ['-E', 'lazy_itable_init=1,lazy_journal_init=1,nodiscard'];
  * so nothing waits for the machine's real disk.
  */
 const MOUNT_OPTIONS = 'loop,noatime,noinit_itable,commit=300,nobarrier';
+/** The kernel gives all writes within one clock tick the same modification time. */
+const TICK_MS_MAX = 10;
 
 export class DiskImage {
   readonly mountPoint: string;
@@ -54,16 +57,22 @@ export class DiskImage {
   }
 
   /**
-   * Continues with the disk's current durable contents. No process may write meanwhile. `release` kills the
-   * users of the old image.
+   * Continues with the disk's current durable contents, without waiting for a stalled sync. `release` ends
+   * all use of the old image.
    */
   async cutPower(release: () => Promise<unknown>): Promise<void> {
     const old = this.#file!;
     try {
       const source = `/proc/${process.pid}/fd/${old.fd}`;
+      const modifiedMs = fstatSync(old.fd).mtimeMs;
+      await sleep(TICK_MS_MAX);
       await this.#mount(async (path) => {
-        await runCommand(['cp', '--sparse=always', '--reflink=auto', source, path]);
+        const copy = () => runCommand(['cp', '--sparse=always', '--reflink=auto', source, path]);
+        await copy();
+        // A copy that overlaps a write may hold a state that the disk never had.
+        const isTorn = fstatSync(old.fd).mtimeMs !== modifiedMs;
         await release();
+        if (isTorn) await copy();
         await runCommand(['umount', '--lazy', this.mountPoint]);
       });
     } finally {

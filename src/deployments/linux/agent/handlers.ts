@@ -52,7 +52,6 @@ export class AgentHandlers {
     start: (spec) => this.#start(spec),
     kill: () => this.#node.runner.kill(),
     stop: (request) => this.#node.runner.stop(request),
-    wipe: () => this.#node.runner.wipe(),
     pause: () => this.#node.runner.pause(),
     resume: () => this.#node.runner.resume(),
     ...agentNetworkHandlers(() => this.#node),

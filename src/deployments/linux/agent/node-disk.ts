@@ -56,22 +56,48 @@ export class NodeDisk {
   /** Resolves to the error with which a test write failed. */
   fill(): Promise<string> {
     this.#isFull = true;
-    return fillDisk(this.#fileSystem.image.mountPoint);
+    return this.withoutStalls(() => fillDisk(this.#fileSystem.image.mountPoint));
   }
 
   async free(): Promise<void> {
     if (!this.#isFull) return;
     this.#isFull = false;
-    await freeDisk(this.#fileSystem.image.mountPoint);
+    await this.withoutStalls(() => freeDisk(this.#fileSystem.image.mountPoint));
   }
 
   /** Restores corrupted files. A truncated file needs space for its tail, even on a full disk. */
-  async repair(): Promise<string[]> {
-    const wasFull = this.#isFull;
-    if (wasFull) await this.free();
-    const files = this.corruption.repair();
-    if (wasFull) await this.fill();
-    return files;
+  repair(): Promise<string[]> {
+    return this.withoutStalls(async () => {
+      if (this.#isFull) await freeDisk(this.#fileSystem.image.mountPoint);
+      const files = this.corruption.repair();
+      if (this.#isFull) await fillDisk(this.#fileSystem.image.mountPoint);
+      return files;
+    });
+  }
+
+  get isSlow(): boolean {
+    return this.#stallMs > 0;
+  }
+
+  /** Other disk faults make many writes, and would time out if a slow disk stalled each of them. */
+  async withoutStalls<T>(act: () => T | Promise<T>): Promise<T> {
+    await this.suspendStalls();
+    try {
+      return await act();
+    } finally {
+      await this.resumeStalls();
+    }
+  }
+
+  async suspendStalls(): Promise<void> {
+    await this.#own?.slow.end();
+  }
+
+  async resumeStalls(): Promise<void> {
+    if (!this.isSlow) return;
+    await this.#fileSystem.slow.begin(this.#stallMs);
+    // The fault may have been healed meanwhile.
+    if (!this.isSlow) await this.suspendStalls();
   }
 
   async slow(stallMs: number): Promise<DiskSlowness> {
@@ -80,7 +106,7 @@ export class NodeDisk {
     const usualSyncMs = await slow.syncMs();
     this.#stallMs = stallMs;
     await slow.begin(stallMs);
-    return { usualSyncMs, syncMs: await slow.syncMs() };
+    return { usualSyncMs, syncMs: await slow.syncMs(usualSyncMs + stallMs) };
   }
 
   async unslow(): Promise<void> {
@@ -89,19 +115,23 @@ export class NodeDisk {
   }
 
   /**
-   * Discards unsynced writes. No process may write meanwhile; `release` kills the node. A disk that was full
-   * or slow stays so. Resolves to the number of bytes by which files shrank.
+   * Discards unsynced writes. The node must be paused or killed, and `release` waits for its exit. A disk
+   * that was full or slow stays so. Resolves to the number of bytes by which files shrank.
    */
   async cutPower(release: () => Promise<unknown>): Promise<number> {
-    const { image, slow } = this.#fileSystem;
-    await slow.end();
-    const before = sizes(this.dataDirectory);
-    await image.cutPower(release);
+    const { image } = this.#fileSystem;
+    let before = new Map<string, number>();
+    await image.cutPower(async () => {
+      await Promise.all([this.suspendStalls(), release()]);
+      before = sizes(this.dataDirectory);
+    });
+    // The heal of a full disk may not have been synced.
+    if (!this.#isFull) await freeDisk(image.mountPoint);
     // The directory itself may not have been synced.
     this.#makeDirectory();
     const after = sizes(this.dataDirectory);
-    if (this.#isFull) await this.fill();
-    if (this.#stallMs > 0) await slow.begin(this.#stallMs);
+    if (this.#isFull) await fillDisk(image.mountPoint);
+    await this.resumeStalls();
     return [...before].reduce((lost, [name, size]) => lost + Math.max(0, size - (after.get(name) ?? 0)), 0);
   }
 
@@ -111,7 +141,8 @@ export class NodeDisk {
   }
 
   async heal(): Promise<void> {
-    await Promise.all([this.free(), this.unslow()]);
+    await this.unslow();
+    await this.free();
     this.corruption.repair();
   }
 

@@ -1,5 +1,5 @@
-/** Lists the files that a disk fault may hit. */
-import { lstatSync, readdirSync, rmSync } from 'node:fs';
+/** Lists, removes and syncs the files that a disk fault may hit. */
+import { closeSync, fsyncSync, lstatSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The regular files below `directory`, except those that a symbolic or hard link shares with the outside. */
@@ -15,7 +15,18 @@ export function wipeDirectory(directory: string, uncounted: readonly string[] = 
   if (!isDirectory(directory)) return 0;
   const files = filesBelow(directory).filter(({ path }) => !uncounted.includes(path));
   for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
+  // Otherwise a power failure would bring the files back.
+  syncPath(directory);
   return files.length;
+}
+
+export function syncPath(path: string): void {
+  const fd = openSync(path, 'r');
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
 }
 
 function isDirectory(path: string): boolean {

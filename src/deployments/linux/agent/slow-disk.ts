@@ -6,10 +6,11 @@
  * left behind after a crash, because each operation ends on its own. (Freezing is unsuitable: a file system
  * stays frozen if the freezer dies, and freezing flushes unsynced writes.)
  */
-import { closeSync, fsyncSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { syncPath } from './own-files.ts';
 import { runCommand } from './run-command.ts';
 
 /** The default value. */
@@ -51,8 +52,9 @@ export class SlowDisk {
     const directories = ['1', '2'].map((turn) => join(this.#directory, turn));
     const made = directories.map(make);
     const workers = directories.map((directory, i) => made[i]!.then(() => this.#linger(directory)));
-    this.#strokes = Promise.all([...workers, Promise.race(made).then(() => this.#keepCommitting())]);
-    await Promise.race(made);
+    const firstStall = Promise.race(made);
+    this.#strokes = Promise.all([...workers, firstStall.then(() => this.#keepCommitting())]);
+    await firstStall;
   }
 
   async end(): Promise<void> {
@@ -63,14 +65,17 @@ export class SlowDisk {
     await this.#strokes;
   }
 
-  /** The latency of a sync: the slowest of several, because some slip through even on a slow disk. */
-  async syncMs(): Promise<number> {
+  /**
+   * The latency of a sync: the slowest of several, because some slip through even on a slow disk. The probes
+   * end early once a sync has taken `enoughMs`.
+   */
+  async syncMs(enoughMs: number = Infinity): Promise<number> {
     const file = await open(this.#probe, 'r+');
     const took: number[] = [];
     try {
       // Stays within one block, so it works on a full disk, but grows each time, or the sync would not wait.
       await file.truncate(1);
-      while (took.length < PROBES) {
+      while (took.length < PROBES && took.every((ms) => ms < enoughMs)) {
         const startMs = performance.now();
         await file.write('.', 1 + took.length);
         await file.datasync();
@@ -113,7 +118,7 @@ async function make(directory: string): Promise<void> {
   await runCommand(['mkdir', directory]).catch(() => '');
 }
 
-/** Changes only the times of the file, so it needs no free space. */
+/** The commit changes only the times of the file, so it needs no free space. */
 async function commitJournal(path: string): Promise<void> {
   const file = await open(path, 'r');
   try {
@@ -121,14 +126,5 @@ async function commitJournal(path: string): Promise<void> {
     await file.sync();
   } finally {
     await file.close();
-  }
-}
-
-function syncPath(path: string): void {
-  const fd = openSync(path, 'r');
-  try {
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
   }
 }
