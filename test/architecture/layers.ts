@@ -2,9 +2,9 @@
  * The layering rules. A file belongs to the first layer whose pattern matches, and may import only its own
  * layer and the layers listed for it. Type imports count too.
  *
- * Plug-ins may import the SDK (`src/index.ts`) and, along targets → workloads → checkers, each other's public
- * file (`NAME.ts`, `NAME/index.ts` or a target's `system.ts`). A directory without an index is shared by all
- * plug-ins of its kind.
+ * Plug-ins may import the SDK (`src/index.ts` or `src/server-sdk.ts`) and, along targets → workloads →
+ * checkers, each other's public file (`NAME.ts`, `NAME/index.ts` or a target's `system.ts`). A directory
+ * without an index is shared by all plug-ins of its kind.
  */
 import { type Import, importsOf, resolved } from './imports.ts';
 import type { Project, Source, Violation } from './project.ts';
