@@ -1,4 +1,5 @@
-/** The warnings of a run or a suite's cell: those of the checkers, and one if the system was mostly down. */
+/** The warnings of a run or a suite's cell: from the checkers, about the schedule, and about downtime. */
+import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
@@ -6,6 +7,7 @@ import { outageWarnings, SINGLE_NODE_ADVICE, seedWarnings } from '../text/warnin
 import type { FaultCoverage } from '../views/coverage.ts';
 import type { SeedResult } from '../views/seed.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
+import { scheduleWarnings } from './schedule-warnings.ts';
 
 type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings'> & {
   readonly faultCoverage?: FaultCoverage;
@@ -19,11 +21,21 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
     return ofCheckers;
   const durationMs = history.timeNsAt(history.length - 1) / 1e6;
   const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
-  const advice =
-    scenario.nodes === 1
-      ? SINGLE_NODE_ADVICE
-      : `also test with ${scenario.nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
-  return [...ofCheckers, ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${advice}`)];
+  return [
+    ...ofCheckers,
+    // The reasons of an unknown run already say what was not tested.
+    ...(valid === true ? scheduleWarnings(run) : []),
+    ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${outageAdvice(scenario)}`),
+  ];
+}
+
+function outageAdvice({ nodes, nemeses, schedule }: Scenario): string {
+  if (schedule !== undefined)
+    return nodes === 1
+      ? 'it has only one node, so also schedule a fault that lets the node respond, such as disconnect'
+      : 'also schedule faults that hit fewer nodes';
+  if (nodes === 1) return SINGLE_NODE_ADVICE;
+  return `also test with ${nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
 }
 
 export function warningsOfCell(seeds: readonly CellSeed[]): string[] {

@@ -22,7 +22,7 @@ import type { Bug } from '../target/target.ts';
 import { capabilitiesOf, checkCapabilities, checkDeployment } from './capabilities.ts';
 import { checkersOf, workloadOptionsOf } from './checkers.ts';
 import { checkTargetNeeds, eligibleNodesOf } from './resolve/node-targets.ts';
-import { nemesisFor } from './scheduled-faults.ts';
+import { canInject } from './scheduled-faults.ts';
 
 export interface Parts {
   readonly target: Found<LoadedTarget>;
@@ -63,8 +63,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
   const eligibleNodes = eligibleNodesOf(scenario.nemesisTargets, { nemeses, layout });
   const capabilities = capabilitiesOf(setup);
   for (const nemesis of nemeses) {
-    const scheduled =
-      scenario.schedule?.faults.filter((fault) => nemesisFor(fault, nemeses) === nemesis) ?? [];
+    const scheduled = scenario.schedule?.faults.filter((fault) => canInject(nemesis, fault)) ?? [];
     const named = [...scenario.nemesisTargets, ...scheduled.flatMap(({ on }) => on)];
     checkTargetNeeds(nemesis, named, { layout, capabilities });
   }

@@ -15,6 +15,8 @@ const SLOW = {
       time.after(f === 'begin' ? 2e9 : 0, () => done({ count: 1, evidence: {} })),
 };
 
+const IDLE = { ...SLOW, name: 'idle', faults: [{ begin: 'try', end: 'give-up' }], generator: () => null };
+
 /** The invocations, with their times in seconds, of faults that are to last one second. */
 function invocations(timesS, postponesHeals) {
   const faults = timesS.map((atS) => ({ atS, forS: 1, fault: 'slow', on: [], settings: {}, line: 1 }));
@@ -30,4 +32,22 @@ it('in real time, a late fault has its whole duration and its turn, and the sche
 
 it('in virtual time, a heal does not move', () => {
   expect(invocations([1, 2.5, 20], false)).toBe('begin 1, end 3, begin 3, end 5, begin 20, end 22');
+});
+
+it.each([
+  ['that its nemesis cannot inject', [SLOW, IDLE]],
+  ['whose nemesis shrinking has removed', [SLOW]],
+])('a schedule continues after a fault %s', (_, nemeses) => {
+  const faults = ['idle', 'slow'].map((fault, atS) => ({
+    atS,
+    forS: 1,
+    fault,
+    on: [],
+    settings: {},
+    line: 1,
+  }));
+  const history = play(onNemesis(scheduledFaults(faults, { nemeses, optionsOf: () => ({}) }, 0)), {
+    nemeses,
+  });
+  expect([history.fAt(0), history.valueAt(0)]).toEqual(['begin', { nodes: ['n1'], scheduleIndex: 1 }]);
 });

@@ -2,24 +2,30 @@
  * Executes a schedule of faults. The nemesis itself picks the targets when a fault is due: its generator is
  * polled until it yields a fault of the requested kind. A schedule therefore specifies only what matters.
  */
-import type { Context } from '../core/context.ts';
+import type { ClusterView, Context } from '../core/context.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { aimedLinks } from '../core/faults/links.ts';
 import type { FaultValue, Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
-import { eligibleNodes } from '../core/faults/victims.ts';
+import { eligibleNodes, VICTIMS } from '../core/faults/victims.ts';
 import type { Asked, Generator, GeneratorEvent, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
 import type { Invocation } from '../core/history/op.ts';
+import type { NodeId } from '../core/node.ts';
 import type { GivenParameters } from './resolve/fault-parameters.ts';
 
 const NS_PER_S = 1e9;
 /** A nemesis that has not yielded the requested fault after this many operations never will. */
 const POLLS_MAX = 1000;
 
+interface Entry extends ScheduledFault {
+  /** The entry's position in the schedule. */
+  readonly index: number;
+}
+
 /** A fault to inject, or the operation that heals one. */
 interface Due {
   readonly timeNs: number;
-  readonly next: ScheduledFault | Invocation;
+  readonly next: Entry | Invocation;
   /** Of a heal whose fault is still being injected: how long that fault must then last. */
   readonly lastsNs?: number;
   /** Of a heal whose fault was late. It retains its position, so that later faults wait for it. */
@@ -59,12 +65,14 @@ class ScheduledFaults implements Generator {
       const stepNs = (next.forS * NS_PER_S) / (steps.length || 1);
       const due = steps.flatMap((step, i) => {
         const timeNs = first.timeNs + Math.round(i * stepNs);
-        return [step, healOf(step, nemesis)].map((each) => ({ timeNs, next: each }));
+        return [tagged(step, next), healOf(step, nemesis)].map((each) => ({ timeNs, next: each }));
       });
       return new ScheduledFaults(this.#injectors, [...due, ...rest]).op(context);
     }
     const begin = beginFault(next, nemesis, options, context);
-    if (typeof begin !== 'object' || begin === null) return begin;
+    // The nemesis has no such fault to inject now, but the later entries are still due.
+    if (begin === null) return new ScheduledFaults(this.#injectors, rest).op(context);
+    if (typeof begin !== 'object') return begin;
     const heal = healOf(begin[0], nemesis);
     const lastsNs = next.forS * NS_PER_S;
     const due = {
@@ -72,7 +80,7 @@ class ScheduledFaults implements Generator {
       next: heal,
       ...(this.#injectors.postponesHeals && { lastsNs }),
     };
-    return this.#with(begin, [...rest, due]);
+    return this.#with([tagged(begin[0], next), null], [...rest, due]);
   }
 
   update(_: Context, { op }: GeneratorEvent): Generator {
@@ -90,6 +98,11 @@ class ScheduledFaults implements Generator {
 }
 
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;
+
+/** The history records which entry an injection belongs to, so that the verdict can name the entry's line. */
+function tagged<T extends Invocation>(op: T, { index }: Entry): T {
+  return { ...op, value: { ...(op.value as FaultValue), scheduleIndex: index } };
+}
 
 function healOf({ f, value }: Invocation, { faults }: Nemesis): Invocation {
   return { f: faults.find(({ begin }) => begin === f)!.end, value: { nodes: (value as FaultValue).nodes } };
@@ -111,7 +124,7 @@ function beginFault(
   options: NemesisOptions,
   context: Context,
 ): Asked {
-  const nodes = context.cluster.nodes.map((node) => node.id).filter((id) => request.on.includes(id));
+  const nodes = fixedVictims(request, nemesis, context.cluster);
   const wanted = nemesis.faults
     .map(({ begin }) => begin)
     .filter((f) => request.fault === nemesis.name || request.fault === f);
@@ -133,6 +146,19 @@ function beginFault(
     value: { ...value, nodes, ...nemesis.aimedAt?.(nodes, context.cluster, { ...options, targets }) },
   };
   return [aimed, null];
+}
+
+/**
+ * The nodes that the schedule itself selects; none if the nemesis chooses. A nemesis passes over paused
+ * nodes, but `all` must include them: a node that survives a power failure of all nodes hides lost writes.
+ */
+function fixedVictims({ on }: FaultRequest, { needs }: Nemesis, cluster: ClusterView): NodeId[] {
+  const named = cluster.nodes.map(({ id }) => id).filter((id) => on.includes(id));
+  const isAll = on.includes('all') && on.filter((word) => word in VICTIMS).length === 1;
+  // A second pause of a paused node would only end the first pause early.
+  if (named.length > 0 || !isAll || needs.includes('process.pause')) return named;
+  const alive = eligibleNodes(cluster).filter(({ state }) => state !== 'down');
+  return alive.some(({ state }) => state === 'paused') ? alive.map(({ id }) => id) : [];
 }
 
 /** The generator's first operation that has one of these names; the ones before it are discarded. */
@@ -158,12 +184,19 @@ export function firstFault(nemesis: Nemesis, options: NemesisOptions): Generator
   return generator;
 }
 
+export function canInject(
+  { name, faults }: Pick<Nemesis, 'name' | 'faults'>,
+  { fault }: ScheduledFault,
+): boolean {
+  return name === fault || faults.some(({ begin }) => begin === fault);
+}
+
 /** The nemesis that injects this fault. */
 export function nemesisFor<N extends Pick<Nemesis, 'name' | 'faults'>>(
-  { fault }: ScheduledFault,
+  fault: ScheduledFault,
   nemeses: readonly N[],
 ): N {
-  return nemeses.find(({ name, faults }) => name === fault || faults.some(({ begin }) => begin === fault))!;
+  return nemeses.find((nemesis) => canInject(nemesis, fault))!;
 }
 
 /** The faults of the schedule, each followed by its heal. Ends after the last heal. */
@@ -172,6 +205,10 @@ export function scheduledFaults(
   injectors: Injectors,
   startNs: number,
 ): GeneratorLike {
-  const due = faults.map((fault) => ({ timeNs: startNs + Math.round(fault.atS * NS_PER_S), next: fault }));
+  const due = faults
+    .map((fault, index) => ({ ...fault, index }))
+    // A shrunk scenario keeps its whole schedule, but only the nemeses that its failure needs.
+    .filter((entry) => injectors.nemeses.some((nemesis) => canInject(nemesis, entry)))
+    .map((entry) => ({ timeNs: startNs + Math.round(entry.atS * NS_PER_S), next: entry }));
   return new ScheduledFaults(injectors, due);
 }

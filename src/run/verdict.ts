@@ -5,7 +5,7 @@
  */
 
 import { isRejection } from '../core/errors.ts';
-import { type FaultRecord, lastHealMs } from '../core/faults/fault-record.ts';
+import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
@@ -13,6 +13,7 @@ import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
+import { scheduleOutcomes } from './schedule-outcomes.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
 
@@ -222,18 +223,14 @@ function idle(run: RunRecord): Reason[] {
 }
 
 /** A scheduled fault with its own parameters must take effect itself, even if others of its nemesis have. */
-function missedAims({ scenario: { schedule }, faults }: RunRecord): Reason[] {
-  const lines = schedule?.faults.toSorted((a, b) => a.atS - b.atS) ?? [];
-  return lines.flatMap((each): Reason[] => {
-    const { fault, settings, texts, line } = each;
-    if (texts === undefined && !('port' in settings)) return [];
-    const peers = lines.filter((other) => other.fault === fault);
-    const records = faults.filter(({ nemesis, f }) => nemesis === fault || f === fault);
-    // A line may stand for several faults, such as the steps of a rollout.
-    const record = records.length === peers.length ? records[peers.indexOf(each)] : undefined;
-    if (record === undefined || record.effectCount > 0) return [];
-    const why = record.isNegligible ? record.evidence.reason : 'check its nodes and port';
-    const message = `${schedule!.file}, line ${line}: the ${fault} fault had no effect; ${why}`;
+function missedAims(run: RunRecord): Reason[] {
+  return scheduleOutcomes(run.scenario.schedule, run.faults).flatMap(({ entry, name, records }): Reason[] => {
+    if (entry.texts === undefined && !('port' in entry.settings)) return [];
+    const [record] = records;
+    if (record === undefined || records.some(({ effectCount }) => effectCount > 0)) return [];
+    // Shrinking makes a fault as small as the failure allows.
+    if (record.isNegligible && isShrunk(run)) return [];
+    const message = `${name} had no effect; ${whyIneffective(record) ?? 'check its nodes and port'}`;
     return [{ code: 'missed-aim', subject: record.nemesis, message }];
   });
 }
@@ -248,8 +245,8 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   if (effective.length === 0 && negligible !== undefined)
     return `had too small an effect (${negligible.evidence.reason})`;
   if (effective.length === 0) {
-    const hasReason = own.every(({ evidence }) => typeof evidence.reason === 'string');
-    const why = hasReason ? ` (${own[0]!.evidence.reason})` : '';
+    const reasons = own.map(whyIneffective);
+    const why = reasons.includes(undefined) ? '' : ` (${reasons[0]})`;
     return `injected faults, but none is proven to have taken effect${why}`;
   }
   if (isShrunk(run) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;

@@ -222,6 +222,7 @@ const result = v.object({
       effectCount: number,
       evidence: v.object({}),
       repeatedEvidence: v.optional(strings),
+      scheduleIndex: v.optional(v.number()),
     }),
   ),
   outages: v.optional(v.array(v.object({ node: string, fromMs: number, untilMs: v.nullable(number) }))),

@@ -81,3 +81,15 @@ describe.each(scaled([SHORT_RUN], [SHORT_RUN, LONG_RUN]))('the failing run of %s
     expect(again).toMatchObject({ traceHash: shrunk.traceHash, size: shrunk.size, replays: 1 });
   });
 });
+
+it('shrinks a scheduled run that needs only one of its nemeses', async () => {
+  const user = new InProcessUser({
+    'isolate-leader.yaml': `
+      - { at: 0.8, fault: partition, on: leader, for: 1.2 }
+      - { at: 1.9, fault: clock, on: n1, offset: 20ms, for: 0.1 }`,
+  });
+  await user.runJson(`${SHORT_RUN} --no-report`);
+  const { valid, faults } = await user.runJson('shrink latest --no-report');
+  expect(valid).toBe(false);
+  expect(faults.map(({ nemesis }) => nemesis)).not.toContain('clock');
+});

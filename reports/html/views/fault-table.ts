@@ -4,8 +4,8 @@ import { durationText, fieldsText, momentText, NS_PER_MS } from '../format.ts';
 import { coloursOf, nodesText } from './bands.ts';
 
 const ROWS_MAX = 500;
-/** Fields of a fault's operation that have a column of their own. */
-const KNOWN_FIELDS = new Set(['nodes', 'effect']);
+/** Fields of a fault's operation that have a column of their own, or only identify the fault. */
+const KNOWN_FIELDS = new Set(['nodes', 'effect', 'scheduleIndex']);
 const LIST_LENGTH_MAX = 4;
 
 export function faultTableOf(result: RunResult, history: History) {

@@ -17,9 +17,16 @@ export interface FaultRecord {
   readonly evidence: Readonly<Record<string, unknown>>;
   /** The fields of `evidence` that an earlier fault has too, because one heal ended both. */
   readonly repeatedEvidence?: readonly string[];
+  /** The position of the fault's entry in the run's schedule, from 0. */
+  readonly scheduleIndex?: number;
 }
 
 /** When the last fault ended. Infinity if one was never healed, and -Infinity without faults. */
 export function lastHealMs(faults: readonly Pick<FaultRecord, 'untilMs'>[]): number {
   return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -Infinity);
+}
+
+/** Why the fault had no effect, if its evidence says so. */
+export function whyIneffective({ evidence: { reason } }: FaultRecord): string | undefined {
+  return typeof reason === 'string' ? reason : undefined;
 }

@@ -162,6 +162,14 @@ describe('faultsOf', () => {
     expect(faultsOf(hanging, [KILL])).toMatchObject([{ nodes: ['n1'], effectCount: 0, untilMs: null }]);
   });
 
+  it('keeps the message of a failed injection', () => {
+    const [invocation, completion] = opsOf({ f: 'kill', atMs: 10, evidence: { error: 'busy' } });
+    const [{ evidence }] = faultsOf(History.of([invocation, { ...completion, error: 'nemesis-failed' }]), [
+      KILL,
+    ]);
+    expect(evidence).toEqual({ error: 'nemesis-failed', reason: 'the injection failed: busy' });
+  });
+
   it('loses no evidence when start and heal use the same field name', () => {
     const history = historyOf([
       { f: 'kill', atMs: 10, nodes: ['n1'], count: 1, evidence: { pid: 7, signal: 'SIGKILL' } },

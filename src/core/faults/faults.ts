@@ -31,6 +31,7 @@ interface Draft {
   evidence: Evidence;
   repeatedEvidence?: string[];
   isNegligible?: true;
+  readonly scheduleIndex?: number;
   readonly whyNegligible: (fault: FaultRecord) => string | undefined;
 }
 
@@ -105,7 +106,18 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
     atMs: history.timeNsAt(invocation) / NS_PER_MS,
     untilMs: null,
     effectCount: outcome.count,
-    evidence: error === undefined ? outcome.evidence : { ...outcome.evidence, error },
+    evidence: error === undefined ? outcome.evidence : withError(outcome.evidence, error),
+    ...(typeof value.scheduleIndex === 'number' && { scheduleIndex: value.scheduleIndex }),
+  };
+}
+
+/** The error's code replaces its message in the evidence, so the message becomes the reason. */
+function withError(evidence: Evidence, error: string): Evidence {
+  const message = evidence.error;
+  return {
+    ...(typeof message === 'string' && { reason: `the injection failed: ${message}` }),
+    ...evidence,
+    error,
   };
 }
 

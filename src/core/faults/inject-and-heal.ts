@@ -50,9 +50,10 @@ class InjectAndHealGenerator implements Generator {
   }
 
   #next({ cluster, random }: Context): Invocation {
-    const { begin, end, targets, how } = this.#config;
+    const { begin, end, targets, how, isScheduled } = this.#config;
     const noneUp = eligibleNodes(cluster).every((node) => node.state !== 'up');
-    if (noneUp || (this.#affected.length > 0 && random.chance(HEAL_RATIO)))
+    // A schedule has its own heals, and its fault is due whatever state the nodes are in.
+    if ((noneUp && !isScheduled) || (this.#affected.length > 0 && random.chance(HEAL_RATIO)))
       return { f: end, value: { nodes: this.#someAffected(random) } };
     const target = random.pick(selectorsFrom(targets, VICTIMS));
     const nodes = victims(target, cluster, random);

@@ -15,7 +15,10 @@ export function parameterTexts(f: string, fields: Readonly<Record<string, unknow
     return [`${crashPointText(fields)}, or else at the heal`];
   if (isStepFault({ f }) && typeof fields.step === 'string') return [stepText(fields)];
   return Object.entries(fields)
-    .filter(([name, value]) => name !== 'target' && (name !== 'shape' || value !== 'given'))
+    .filter(
+      ([name, value]) =>
+        !['target', 'scheduleIndex'].includes(name) && (name !== 'shape' || value !== 'given'),
+    )
     .map(([name, value]) => `${name}: ${plainText(value)}`);
 }
 

@@ -3,7 +3,7 @@ import type { Capability } from '../../core/cluster.ts';
 import { CLIENTS_TARGET } from '../../core/faults/connection-aim.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Scenario } from '../../core/scenario.ts';
-import { nemesisFor } from '../scheduled-faults.ts';
+import { canInject } from '../scheduled-faults.ts';
 import { type GivenParameters, NODE_SEPARATOR, optionsFor } from './fault-parameters.ts';
 
 interface Aim {
@@ -47,7 +47,9 @@ export function ineffectiveFaults(
     schedule === undefined
       ? nemeses.map((nemesis) => problemOf(nemesis, nemesisTargets))
       : schedule.faults.map((fault) => {
-          const problem = problemOf(nemesisFor(fault, nemeses), fault.on, fault.texts);
+          // A shrunk scenario lacks the nemeses that its failure does not need.
+          const nemesis = nemeses.find((each) => canInject(each, fault));
+          const problem = nemesis && problemOf(nemesis, fault.on, fault.texts);
           // Another line may aim the same nemesis at the clients, and have an effect.
           return problem && `${schedule.file}:${fault.line}: ${problem}`;
         });

@@ -1,0 +1,55 @@
+/** A run carries out every line of its schedule, or says which line it did not. */
+import { expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const TEST =
+  'test raft -w register --nodes 3 -t 8 -r 10 -c 2 --recovery 3 -s 1 --schedule faults.yaml --no-report';
+
+async function runWith(...lines) {
+  const user = new InProcessUser({ 'faults.yaml': lines.map((line) => `- { ${line} }`).join('\n') });
+  const result = await user.runJson(TEST);
+  return { ...result, user, warnings: result.warnings.filter((text) => text.includes('faults.yaml')) };
+}
+
+it('continues after a fault that is due while no node is up, and names its line', async () => {
+  const { user, faults, warnings } = await runWith(
+    'at: 6, for: 1, fault: power, on: n2',
+    'at: 2, for: 1, fault: kill, on: all',
+    'at: 2.5, for: 1, fault: cut-power, on: n1',
+  );
+  expect(faults.map(({ scheduleIndex, effectCount }) => [scheduleIndex, effectCount])).toEqual([
+    [1, 3],
+    [2, 0],
+    [0, 1],
+  ]);
+  expect(warnings).toEqual(['faults.yaml, line 3: the cut-power fault had no proven effect']);
+  expect((await user.runJson('check latest --no-report')).warnings).toContain(warnings[0]);
+});
+
+it.each([
+  ['power', ['n1', 'n2', 'n3']],
+  ['kill', ['n1', 'n2', 'n3']],
+  ['clock', ['n1', 'n2', 'n3']],
+  ['pause', ['n2', 'n3']],
+])('while n1 is paused, %s on all nodes hits %j', async (fault, nodes) => {
+  const { faults } = await runWith(
+    'at: 2, for: 3, fault: pause, on: n1',
+    `at: 3, for: 1, fault: ${fault}, on: all`,
+  );
+  expect(faults[1].nodes.toSorted()).toEqual(nodes);
+});
+
+it('warns about a fault that the heal of another has ended', async () => {
+  const { warnings } = await runWith(
+    'at: 2, for: 6, fault: kill, on: n1',
+    'at: 3, for: 1, fault: kill, on: [n1, n2]',
+  );
+  expect(warnings).toEqual([
+    expect.stringMatching(/line 1: the kill fault lasted 2(\.0)? s instead of 6(\.0)? s/),
+  ]);
+});
+
+it('does not warn about the brief steps of a rolling restart', async () => {
+  const { valid, faults, warnings } = await runWith('at: 2, for: 6, fault: restart, on: rolling');
+  expect([valid, faults.map(({ scheduleIndex }) => scheduleIndex), warnings]).toEqual([true, [0, 0, 0], []]);
+});
