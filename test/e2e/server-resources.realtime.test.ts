@@ -38,6 +38,7 @@ const TARGET = tutorial.target().replace(
 const WORKER = `import fs from 'node:fs';
   import net from 'node:net';
   if (!/^x{100000}$/.test(fs.readFileSync('table', 'latin1'))) throw new Error('bad checksum');
+  if (fs.statSync(process.env.ANTITHESIS_OUTPUT_DIR).dev !== fs.statSync('.').dev) console.log('separate disks');
   net.createServer((socket) => socket.destroy()).listen(9000);
   ${readFileSync(new URL('../fixtures/resource-user.mjs', import.meta.url), 'utf8')}`;
 
@@ -97,6 +98,11 @@ nightly(() => {
   describe.skipIf(noNetns)(title('a server on netns', noNetns), { timeout: RUN_MS_MAX }, () => {
     it('loses only its own data, and is prepared again', async () => {
       expectOnlyOwnDataLost(await tested('netns', DISK_FAULTS, DISK_GATES));
+    });
+
+    it('keeps its assertions outside the disk that fills up', async () => {
+      const user = await tested('netns', '- { at: 0.1, fault: disk-full, on: [worker-1], for: 0.1 }', []);
+      expect(user.read('runs/latest/logs/worker-1.log')).toContain('separate disks');
     });
   });
 });

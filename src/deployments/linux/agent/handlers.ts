@@ -130,7 +130,10 @@ export class AgentHandlers {
     const { runner, setup, disk, running } = this.#node;
     if (this.#spec === null && isServerSpec(spec))
       running.addResource({ kind: 'marked-processes', marker: spec.marker });
-    this.#spec = { ...(isServerSpec(spec) ? spec : this.#hostSpec(spec)), dataDirectory: disk.dataDirectory };
+    // The directory is outside the node's file system, so that a full disk cannot lose a failed assertion.
+    const assertionDirectory = join(setup.directory, 'data.assertions');
+    const adapted = isServerSpec(spec) ? { ...spec, assertionDirectory } : this.#hostSpec(spec);
+    this.#spec = { ...adapted, dataDirectory: disk.dataDirectory };
     await this.#node.network.powerOn();
     await runner.start();
     const { pid, address } = runner;

@@ -56,7 +56,7 @@ export class ServerProcess implements Incarnation {
     const inherited = inheritedEnvironment(spec);
     const environment = environmentOf(spec);
     // Outside the data directory, which disk faults may hit.
-    const output = `${spec.dataDirectory}.assertions`;
+    const output = spec.assertionDirectory ?? `${spec.dataDirectory}.assertions`;
     const assertions = new AssertionFiles(output, (line) => events.onLog(line), spec.user);
     const lastLines: string[] = [];
     const onLine = (line: string): void => {

@@ -13,6 +13,8 @@ const PREPARE_TIMEOUT_MS_MIN = 40_000;
 export interface ServerSpec {
   readonly id: NodeId;
   readonly dataDirectory: string;
+  /** Where the programs write their assertions. Default: beside the data directory. */
+  readonly assertionDirectory?: string;
   /** The node has started when this address accepts connections. */
   readonly listen: Address;
   readonly command: ServerCommand;
