@@ -23,8 +23,7 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
   const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
   return [
     ...ofCheckers,
-    // The reasons of an unknown run already say what was not tested.
-    ...(valid === true ? scheduleWarnings(run) : []),
+    ...scheduleWarnings(valid, run),
     ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${outageAdvice(scenario)}`),
   ];
 }
@@ -33,7 +32,7 @@ function outageAdvice({ nodes, nemeses, schedule }: Scenario): string {
   if (schedule !== undefined)
     return nodes === 1
       ? 'it has only one node, so also schedule a fault that lets the node respond, such as disconnect'
-      : 'also schedule faults that hit fewer nodes';
+      : 'also schedule faults under which the system can respond';
   if (nodes === 1) return SINGLE_NODE_ADVICE;
   return `also test with ${nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { History } from '../core/history/history.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
 
 /** The load begins at 5 s, and kills are due 10, 20 and 30 s later. */
@@ -12,7 +13,7 @@ function warningsOf(...records) {
     line,
   }));
   const kill = { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {} };
-  return scheduleWarnings({
+  return scheduleWarnings(true, {
     scenario: { schedule: { file: 'f.yaml', faults: entries } },
     history: { timeNsAt: () => 5e9 },
     faults: records.map((record) => ({ ...kill, untilMs: record.atMs + 1000, ...record })),
@@ -25,16 +26,29 @@ it('names a skipped line, and gives the reason of an ineffective one', () => {
     warningsOf({ atMs: 15_000, scheduleIndex: 0 }, { atMs: 35_000, scheduleIndex: 2, ...failed }),
   ).toEqual([
     expect.stringContaining('f.yaml, line 2: the kill fault was skipped'),
-    'f.yaml, line 3: the kill fault had no proven effect (the injection failed: busy)',
+    'f.yaml, line 3: the kill fault had no proven effect on n1 (the injection failed: busy)',
   ]);
 });
 
 it('has one warning for all late lines', () => {
   expect(warningsOf({ atMs: 15_900 }, { atMs: 28_000 }, { atMs: 37_000 })).toEqual([
-    expect.stringMatching(/line 2: the kill fault began 3(\.0)? s late, and 1 more/),
+    expect.stringMatching(/line 2: the kill fault began 3(\.0)? s late, and line 3 also/),
   ]);
 });
 
 it('does not guess which line a fault of an older run belongs to', () => {
   expect(warningsOf({ atMs: 25_000 }, { atMs: 35_000 })).toEqual([]);
+});
+
+it('warns about a late heal', () => {
+  const entry = { atS: 0, forS: 1, fault: 'pause', on: [], settings: {}, line: 1 };
+  const value = { nodes: ['n1'], scheduleIndex: 0 };
+  const opsAt = (timeNs, f) =>
+    ['invoke', 'info'].map((type) => ({ process: 'nemesis', type, f, value, timeNs }));
+  const warnings = scheduleWarnings(true, {
+    scenario: { schedule: { file: 'f.yaml', faults: [entry] } },
+    history: History.of([...opsAt(0, 'pause'), ...opsAt(5e9, 'resume')]),
+    faults: [{ ...value, atMs: 0, effectCount: 1 }],
+  });
+  expect(warnings).toEqual([expect.stringMatching(/lasted 5(\.0)? s .* its heal waited/)]);
 });

@@ -1,56 +1,105 @@
 /** Warns about the entries of a schedule that a run did not carry out as written. */
-import { type FaultRecord, whyIneffective } from '../core/faults/fault-record.ts';
+import type { Effect } from '../core/cluster.ts';
+import { whyIneffective } from '../core/faults/fault-record.ts';
+import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
+import { type History, NONE } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { type ScheduleOutcome, scheduleOutcomes } from '../run/schedule-outcomes.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { duration } from '../text/format.ts';
 
-/** Real injections and heals take time, so a smaller deviation is normal. */
-const TOLERANCE_MS = 1000;
+/** Real injections and heals take time, so a smaller delay is normal. */
+const DELAY_MS_MAX = 1000;
 
-export function scheduleWarnings({
-  scenario,
-  history,
-  faults,
-}: Pick<RunRecord, 'scenario' | 'history' | 'faults'>): string[] {
-  const startMs = history.timeNsAt(0) / 1e6;
-  const outcomes = scheduleOutcomes(scenario.schedule, faults);
-  const late = outcomes.filter((outcome) => delayMsOf(outcome, startMs) > TOLERANCE_MS);
+/** A completed injection or heal. */
+interface ScheduledOp {
+  readonly entry: ScheduledFault;
+  readonly f: string;
+  readonly nodes: readonly string[];
+  readonly evidence: Effect['evidence'];
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** Only a valid run gets these warnings. The reasons of an unknown run already say what was not tested. */
+export function scheduleWarnings(
+  valid: Verdict,
+  { scenario: { schedule }, history, faults }: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
+): string[] {
+  if (valid !== true || schedule === undefined) return [];
+  const outcomes = scheduleOutcomes(schedule, faults);
+  const ops = scheduledOps(history, schedule.faults);
   return [
-    ...outcomes.flatMap((outcome) => effectWarning(outcome, faults) ?? []),
-    ...delayWarnings(late, startMs),
+    ...outcomes.flatMap((outcome) => effectWarning(outcome) ?? durationWarning(outcome, ops) ?? []),
+    ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
 }
 
-function effectWarning(
-  { entry, name, records }: ScheduleOutcome,
-  faults: readonly FaultRecord[],
-): string | undefined {
-  const [first] = records;
-  if (first === undefined) return `${name} was skipped, because its nemesis could not inject it at that time`;
-  if (records.every(({ effectCount }) => effectCount === 0)) {
-    const reason = whyIneffective(first);
-    return `${name} had no proven effect${reason === undefined ? '' : ` (${reason})`}`;
+function scheduledOps(history: History, entries: readonly ScheduledFault[]): ScheduledOp[] {
+  const ops: ScheduledOp[] = [];
+  for (let i = 0; i < history.length; i++) {
+    if (history.isClient(i) || history.typeAt(i) === 'invoke' || history.pairOf(i) === NONE) continue;
+    const { scheduleIndex, nodes, effect } = Object(history.valueAt(i));
+    const entry = entries[scheduleIndex];
+    if (entry === undefined) continue;
+    ops.push({
+      entry,
+      f: history.fAt(i),
+      nodes: listOf(nodes),
+      evidence: Object(effect?.evidence),
+      startMs: history.timeNsAt(history.pairOf(i)) / 1e6,
+      endMs: history.timeNsAt(i) / 1e6,
+    });
   }
-  const lastedMs = (first.untilMs ?? Infinity) - first.atMs;
-  const plannedMs = 1000 * entry.forS;
-  // The steps of a rolling fault are short by design, but they share no heal with another entry.
-  const sharesHeal = faults.some(
-    (other) => !records.includes(other) && other.nemesis === first.nemesis && other.untilMs === first.untilMs,
-  );
-  if (!sharesHeal || lastedMs >= plannedMs - TOLERANCE_MS) return undefined;
-  return `${name} lasted ${duration(lastedMs)} instead of ${duration(plannedMs)}, because the heal of an overlapping fault ended it`;
+  return ops;
 }
 
-function delayMsOf({ entry, records: [first] }: ScheduleOutcome, startMs: number): number {
-  return first === undefined ? 0 : first.atMs - startMs - 1000 * entry.atS;
+function listOf(nodes: unknown): readonly string[] {
+  return Array.isArray(nodes) ? nodes : [];
+}
+
+function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
+  if (records.length === 0)
+    return `${name} was skipped, because its nemesis could not inject it at that time`;
+  const ineffective = records.filter(({ effectCount }) => effectCount === 0);
+  if (ineffective.length === 0) return undefined;
+  const nodes = ineffective.flatMap((record) => record.nodes).join(', ');
+  const reason = whyIneffective(ineffective[0]!);
+  return `${name} had no proven effect${nodes && ` on ${nodes}`}${reason === undefined ? '' : ` (${reason})`}`;
+}
+
+function durationWarning({ entry, name }: ScheduleOutcome, ops: readonly ScheduledOp[]): string | undefined {
+  const [injection, heal] = ops.filter((op) => op.entry === entry);
+  if (injection === undefined || heal === undefined) return undefined;
+  const plannedMs = 1000 * entry.forS;
+  const lasted = (end: ScheduledOp): string =>
+    `${name} lasted ${duration(end.startMs - injection.endMs)} instead of ${duration(plannedMs)}`;
+  for (const other of ops.slice(ops.indexOf(injection) + 1, ops.indexOf(heal))) {
+    const nodes = healedInAdvance(heal, other);
+    if (nodes.length > 0 && Math.round(other.startMs - injection.startMs) < Math.round(plannedMs))
+      return `${lasted(other)} on ${nodes.join(', ')}, because the heal of line ${other.entry.line} ended it`;
+  }
+  const isLate = heal.startMs - injection.endMs > plannedMs + DELAY_MS_MAX;
+  return isLate ? `${lasted(heal)}, because its heal waited for another fault` : undefined;
+}
+
+/** The nodes on which the other operation did the heal's work. Any restart ends a kill or a pause. */
+function healedInAdvance(heal: ScheduledOp, other: ScheduledOp): string[] {
+  const endsStop = 'started' in heal.evidence || 'resumed' in heal.evidence;
+  const restarted = endsStop ? listOf(other.evidence.started) : [];
+  return (other.f === heal.f ? other.nodes : restarted).filter((node) => heal.nodes.includes(node));
 }
 
 /** One slow injection delays all that follow, so one warning stands for them. */
-function delayWarnings([first, ...others]: readonly ScheduleOutcome[], startMs: number): string[] {
+function delayWarnings(outcomes: readonly ScheduleOutcome[], loadStartMs: number): string[] {
+  const delayMsOf = ({ entry, records: [record] }: ScheduleOutcome): number =>
+    record === undefined ? 0 : record.atMs - loadStartMs - 1000 * entry.atS;
+  const [first, ...others] = outcomes.filter((outcome) => delayMsOf(outcome) > DELAY_MS_MAX);
   if (first === undefined) return [];
-  const more = others.length === 0 ? '' : `, and ${others.length} more also began late`;
+  const lines = `${others.length === 1 ? 'line' : 'lines'} ${others.map(({ entry }) => entry.line).join(', ')}`;
+  const more = others.length === 0 ? '' : `, and ${lines} also began late`;
   return [
-    `${first.name} began ${duration(delayMsOf(first, startMs))} late${more}; ` +
+    `${first.name} began ${duration(delayMsOf(first))} late${more}; ` +
       'a fault waits for the first successful operation, and for earlier injections and heals',
   ];
 }

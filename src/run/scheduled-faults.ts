@@ -48,7 +48,7 @@ class ScheduledFaults implements Generator {
 
   constructor(injectors: Injectors, due: readonly Due[]) {
     this.#injectors = injectors;
-    this.#due = due.toSorted((a, b) => a.timeNs - b.timeNs);
+    this.#due = due.toSorted((a, b) => a.timeNs - b.timeNs || rankOf(a) - rankOf(b));
   }
 
   op(context: Context): Asked {
@@ -65,7 +65,7 @@ class ScheduledFaults implements Generator {
       const stepNs = (next.forS * NS_PER_S) / (steps.length || 1);
       const due = steps.flatMap((step, i) => {
         const timeNs = first.timeNs + Math.round(i * stepNs);
-        return [tagged(step, next), healOf(step, nemesis)].map((each) => ({ timeNs, next: each }));
+        return [step, healOf(step, nemesis)].map((each) => ({ timeNs, next: tagged(each, next) }));
       });
       return new ScheduledFaults(this.#injectors, [...due, ...rest]).op(context);
     }
@@ -73,8 +73,8 @@ class ScheduledFaults implements Generator {
     // The nemesis has no such fault to inject now, but the later entries are still due.
     if (begin === null) return new ScheduledFaults(this.#injectors, rest).op(context);
     if (typeof begin !== 'object') return begin;
-    const heal = healOf(begin[0], nemesis);
-    const lastsNs = next.forS * NS_PER_S;
+    const heal = tagged(healOf(begin[0], nemesis), next);
+    const lastsNs = Math.round(next.forS * NS_PER_S);
     const due = {
       timeNs: first.timeNs + lastsNs,
       next: heal,
@@ -86,7 +86,7 @@ class ScheduledFaults implements Generator {
   update(_: Context, { op }: GeneratorEvent): Generator {
     if (op.process !== 'nemesis' || op.type === 'invoke') return this;
     const due = this.#due.map(({ lastsNs, ...each }) =>
-      lastsNs === undefined ? each : { ...each, postponedNs: op.timeNs + Math.round(lastsNs) },
+      lastsNs === undefined ? each : { ...each, postponedNs: op.timeNs + lastsNs },
     );
     return new ScheduledFaults(this.#injectors, due);
   }
@@ -97,9 +97,14 @@ class ScheduledFaults implements Generator {
   }
 }
 
+/** A heal precedes an entry that is due at the same time, because it would otherwise end that fault too. */
+function rankOf({ next }: Due): number {
+  return 'f' in next ? 0 : 1;
+}
+
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;
 
-/** The history records which entry an injection belongs to, so that the verdict can name the entry's line. */
+/** The history records which entry an operation belongs to, so that a warning can name the entry's line. */
 function tagged<T extends Invocation>(op: T, { index }: Entry): T {
   return { ...op, value: { ...(op.value as FaultValue), scheduleIndex: index } };
 }

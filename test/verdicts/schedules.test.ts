@@ -2,12 +2,11 @@
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 
-const TEST =
-  'test raft -w register --nodes 3 -t 8 -r 10 -c 2 --recovery 3 -s 1 --schedule faults.yaml --no-report';
+const LOAD = 'raft -w register --nodes 3 -t 8 -r 10 -c 2 --recovery 3 --schedule faults.yaml';
 
 async function runWith(...lines) {
   const user = new InProcessUser({ 'faults.yaml': lines.map((line) => `- { ${line} }`).join('\n') });
-  const result = await user.runJson(TEST);
+  const result = await user.runJson(`test ${LOAD} -s 1 --no-report`);
   return { ...result, user, warnings: result.warnings.filter((text) => text.includes('faults.yaml')) };
 }
 
@@ -22,8 +21,9 @@ it('continues after a fault that is due while no node is up, and names its line'
     [2, 0],
     [0, 1],
   ]);
-  expect(warnings).toEqual(['faults.yaml, line 3: the cut-power fault had no proven effect']);
+  expect(warnings).toEqual(['faults.yaml, line 3: the cut-power fault had no proven effect on n1']);
   expect((await user.runJson('check latest --no-report')).warnings).toContain(warnings[0]);
+  expect((await user.run(`soak ${LOAD} --seeds 1`)).stdout).toContain(warnings[0]);
 });
 
 it.each([
@@ -39,15 +39,31 @@ it.each([
   expect(faults[1].nodes.toSorted()).toEqual(nodes);
 });
 
-it('warns about a fault that the heal of another has ended', async () => {
+it.each([
+  ['kill', 'kill'],
+  ['kill', 'power'],
+  ['pause', 'kill'],
+])('warns if a %s ends on one node with the heal of a %s', async (long, short) => {
   const { warnings } = await runWith(
-    'at: 2, for: 6, fault: kill, on: n1',
-    'at: 3, for: 1, fault: kill, on: [n1, n2]',
+    `at: 2, for: 4, fault: ${long}, on: [n1, n3]`,
+    `at: 3, for: 1, fault: ${short}, on: [n1, n2]`,
   );
   expect(warnings).toEqual([
-    expect.stringMatching(/line 1: the kill fault lasted 2(\.0)? s instead of 6(\.0)? s/),
+    expect.stringMatching(/line 1: .* lasted 2(\.0)? s instead of 4(\.0)? s on n1, .* line 2/),
   ]);
 });
+
+it.each(['kill', 'partition'])(
+  'heals a %s before the next one, which is due at the same time',
+  async (fault) => {
+    const { faults, warnings } = await runWith(
+      `at: 2, for: 1, fault: ${fault}, on: n1`,
+      `at: 3, for: 3, fault: ${fault}, on: n1`,
+    );
+    expect(faults.map(({ atMs, untilMs }) => Math.round(untilMs - atMs))).toEqual([1000, 3000]);
+    expect(warnings).toEqual([]);
+  },
+);
 
 it('does not warn about the brief steps of a rolling restart', async () => {
   const { valid, faults, warnings } = await runWith('at: 2, for: 6, fault: restart, on: rolling');

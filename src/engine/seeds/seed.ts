@@ -19,6 +19,7 @@ import { faultCoverageOf } from '../coverage/fault-coverage.ts';
 import { afterReplay, replayOf } from '../determinism-check.ts';
 import { searchVariants, verdictOfCheck } from '../fix/search.ts';
 import type { KnownFailure } from '../fix/variant-runner.ts';
+import { scheduleWarnings } from '../schedule-warnings.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
 import { finalAnomaliesOf } from './final-anomalies.ts';
@@ -216,7 +217,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
-  const warnings = checkerWarnings(valid, results);
+  const warnings = [...checkerWarnings(valid, results), ...scheduleWarnings(valid, outcome)];
   const probes = probesOf(outcome);
   const { fileCalls = {} } = outcome;
   const assertions = results.flatMap((each) => each.assertions ?? []);
