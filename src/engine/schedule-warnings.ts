@@ -10,6 +10,12 @@ import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
 const DELAY_MS_MAX = 1000;
+/** For each operation that stops nodes, the field of its evidence that lists those that it did stop. */
+const STOPPED_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['kill', 'killed'],
+  ['pause', 'paused'],
+  ['cut-power', 'cut'],
+]);
 
 /** A completed injection or heal. */
 interface ScheduledOp {
@@ -30,7 +36,9 @@ export function scheduleWarnings(
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
   return [
-    ...outcomes.flatMap((outcome) => effectWarning(outcome) ?? durationWarning(outcome, ops) ?? []),
+    ...outcomes
+      .flatMap((outcome) => [effectWarning(outcome), durationWarning(outcome, ops)])
+      .filter((warning) => warning !== undefined),
     ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
 }
@@ -58,9 +66,18 @@ function listOf(nodes: unknown): readonly string[] {
   return Array.isArray(nodes) ? nodes : [];
 }
 
+/** The nodes that the operation was to stop, but did not. */
+function missedNodes({ f, nodes, evidence }: Pick<ScheduledOp, 'f' | 'nodes' | 'evidence'>): string[] {
+  const field = STOPPED_FIELDS.get(f);
+  const stopped = field && evidence[field];
+  return Array.isArray(stopped) ? nodes.filter((node) => !stopped.includes(node)) : [];
+}
+
 function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
   if (records.length === 0)
     return `${name} was skipped, because its nemesis could not inject it at that time`;
+  const missed = records.flatMap(missedNodes);
+  if (missed.length > 0) return `${name} found no running process to stop on ${missed.join(', ')}`;
   const ineffective = records.filter(({ effectCount }) => effectCount === 0);
   if (ineffective.length === 0) return undefined;
   const nodes = ineffective.flatMap((record) => record.nodes).join(', ');
@@ -75,19 +92,23 @@ function durationWarning({ entry, name }: ScheduleOutcome, ops: readonly Schedul
   const lasted = (end: ScheduledOp): string =>
     `${name} lasted ${duration(end.startMs - injection.endMs)} instead of ${duration(plannedMs)}`;
   for (const other of ops.slice(ops.indexOf(injection) + 1, ops.indexOf(heal))) {
-    const nodes = healedInAdvance(heal, other);
+    const nodes = endedInAdvance(heal, other).filter((node) => !missedNodes(injection).includes(node));
     if (nodes.length > 0 && Math.round(other.startMs - injection.startMs) < Math.round(plannedMs))
-      return `${lasted(other)} on ${nodes.join(', ')}, because the heal of line ${other.entry.line} ended it`;
+      return `${lasted(other)} on ${nodes.join(', ')}, because the operation "${other.f}" of line ${other.entry.line} ended it`;
   }
   const isLate = heal.startMs - injection.endMs > plannedMs + DELAY_MS_MAX;
   return isLate ? `${lasted(heal)}, because its heal waited for another fault` : undefined;
 }
 
-/** The nodes on which the other operation did the heal's work. Any restart ends a kill or a pause. */
-function healedInAdvance(heal: ScheduledOp, other: ScheduledOp): string[] {
-  const endsStop = 'started' in heal.evidence || 'resumed' in heal.evidence;
-  const restarted = endsStop ? listOf(other.evidence.started) : [];
-  return (other.f === heal.f ? other.nodes : restarted).filter((node) => heal.nodes.includes(node));
+/** The nodes on which the other operation ended a fault before its own heal. */
+function endedInAdvance(heal: ScheduledOp, other: ScheduledOp): string[] {
+  const { started, killed, cut } = other.evidence;
+  const ended = [
+    ...(other.f === heal.f ? other.nodes : []),
+    ...('started' in heal.evidence || 'resumed' in heal.evidence ? listOf(started) : []),
+    ...('resumed' in heal.evidence ? listOf(killed ?? cut) : []),
+  ];
+  return heal.nodes.filter((node) => ended.includes(node));
 }
 
 /** One slow injection delays all that follow, so one warning stands for them. */

@@ -21,7 +21,9 @@ it('continues after a fault that is due while no node is up, and names its line'
     [2, 0],
     [0, 1],
   ]);
-  expect(warnings).toEqual(['faults.yaml, line 3: the cut-power fault had no proven effect on n1']);
+  expect(warnings).toEqual([
+    'faults.yaml, line 3: the cut-power fault found no running process to stop on n1',
+  ]);
   expect((await user.runJson('check latest --no-report')).warnings).toContain(warnings[0]);
   expect((await user.run(`soak ${LOAD} --seeds 1`)).stdout).toContain(warnings[0]);
 });
@@ -39,18 +41,19 @@ it.each([
   expect(faults[1].nodes.toSorted()).toEqual(nodes);
 });
 
+const MISSED = /line 2: .* found no running process to stop on n1$/;
+
 it.each([
-  ['kill', 'kill'],
-  ['kill', 'power'],
-  ['pause', 'kill'],
-])('warns if a %s ends on one node with the heal of a %s', async (long, short) => {
+  ['kill', 'kill', [/line 1: .* lasted 2.0 s instead of 4.0 s on n1, .* "start" of line 2/, MISSED]],
+  ['kill', 'power', [/line 1: .* lasted 2.0 s .* "restore-power" of line 2/, MISSED]],
+  ['kill', 'pause', [MISSED]],
+  ['pause', 'kill', [/line 1: .* lasted 1.0 s .* "kill" of line 2/]],
+])('says what happens on a node where %s and %s overlap', async (long, short, expected) => {
   const { warnings } = await runWith(
     `at: 2, for: 4, fault: ${long}, on: [n1, n3]`,
     `at: 3, for: 1, fault: ${short}, on: [n1, n2]`,
   );
-  expect(warnings).toEqual([
-    expect.stringMatching(/line 1: .* lasted 2(\.0)? s instead of 4(\.0)? s on n1, .* line 2/),
-  ]);
+  expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
 });
 
 it.each(['kill', 'partition'])(
