@@ -26,7 +26,7 @@ it('names a skipped line, and gives the reason of an ineffective one', () => {
     warningsOf({ atMs: 15_000, scheduleIndex: 0 }, { atMs: 35_000, scheduleIndex: 2, ...failed }),
   ).toEqual([
     expect.stringContaining('f.yaml, line 2: the kill fault was skipped'),
-    'f.yaml, line 3: the kill fault had no proven effect on n1 (the injection failed: busy)',
+    'in f.yaml, line 3: the kill fault had no proven effect on n1 (the injection failed: busy)',
   ]);
 });
 

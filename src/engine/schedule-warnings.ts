@@ -35,12 +35,12 @@ export function scheduleWarnings(
   if (valid !== true || schedule === undefined) return [];
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
-  return [
-    ...outcomes
-      .flatMap((outcome) => [effectWarning(outcome), durationWarning(outcome, ops)])
-      .filter((warning) => warning !== undefined),
+  const warnings = [
+    ...outcomes.flatMap((outcome) => [effectWarning(outcome), durationWarning(outcome, ops)]),
     ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
+  // A report capitalizes the first word, which must therefore not be the name of the file.
+  return warnings.filter((warning) => warning !== undefined).map((warning) => `in ${warning}`);
 }
 
 function scheduledOps(history: History, entries: readonly ScheduledFault[]): ScheduledOp[] {

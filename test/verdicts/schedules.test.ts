@@ -22,7 +22,7 @@ it('continues after a fault that is due while no node is up, and names its line'
     [0, 1],
   ]);
   expect(warnings).toEqual([
-    'faults.yaml, line 3: the cut-power fault found no running process to stop on n1',
+    'in faults.yaml, line 3: the cut-power fault found no running process to stop on n1',
   ]);
   expect((await user.runJson('check latest --no-report')).warnings).toContain(warnings[0]);
   expect((await user.run(`soak ${LOAD} --seeds 1`)).stdout).toContain(warnings[0]);
