@@ -38,7 +38,8 @@ const TARGET = tutorial.target().replace(
 const WORKER = `import fs from 'node:fs';
   import net from 'node:net';
   if (!/^x{100000}$/.test(fs.readFileSync('table', 'latin1'))) throw new Error('bad checksum');
-  if (fs.statSync(process.env.ANTITHESIS_OUTPUT_DIR).dev !== fs.statSync('.').dev) console.log('separate disks');
+  if (fs.statSync(process.env.ANTITHESIS_OUTPUT_DIR).dev !== fs.statSync('.').dev)
+    console.log('separate disks');
   net.createServer((socket) => socket.destroy()).listen(9000);
   ${readFileSync(new URL('../fixtures/resource-user.mjs', import.meta.url), 'utf8')}`;
 
