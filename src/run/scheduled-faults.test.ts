@@ -34,10 +34,7 @@ it('in virtual time, a heal does not move', () => {
   expect(invocations([1, 2.5, 20], false)).toBe('begin 1, end 3, begin 3, end 5, begin 20, end 22');
 });
 
-it.each([
-  ['that its nemesis cannot inject', [SLOW, IDLE]],
-  ['whose nemesis shrinking has removed', [SLOW]],
-])('a schedule continues after a fault %s', (_, nemeses) => {
+function firstOpOfTwoLines(nemeses) {
   const faults = ['idle', 'slow'].map((fault, atS) => ({
     atS,
     forS: 1,
@@ -49,5 +46,18 @@ it.each([
   const history = play(onNemesis(scheduledFaults(faults, { nemeses, optionsOf: () => ({}) }, 0)), {
     nemeses,
   });
-  expect([history.fAt(0), history.valueAt(0)]).toEqual(['begin', { nodes: ['n1'], scheduleIndex: 1 }]);
+  return [history.fAt(0), history.valueAt(0)];
+}
+
+it.each([
+  ['that its nemesis cannot inject', [SLOW, IDLE]],
+  ['whose nemesis shrinking has removed', [SLOW]],
+])('a schedule continues after a fault %s', (_, nemeses) => {
+  expect(firstOpOfTwoLines(nemeses)).toEqual(['begin', { nodes: ['n1'], scheduleIndex: 1 }]);
+});
+
+it('does not inject a skipped fault later, when its nemesis could', () => {
+  const generator = ({ timeNs }) => (timeNs === 0 ? null : { f: 'try', value: { nodes: ['n1'] } });
+  const nemeses = [SLOW, { ...IDLE, generator: () => generator }];
+  expect(firstOpOfTwoLines(nemeses)[0]).toBe('begin');
 });

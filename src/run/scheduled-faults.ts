@@ -9,6 +9,7 @@ import type { FaultValue, Nemesis, NemesisOptions } from '../core/faults/nemesis
 import { eligibleNodes, VICTIMS } from '../core/faults/victims.ts';
 import type { Asked, Generator, GeneratorEvent, GeneratorLike, PlannedOp } from '../core/generator.ts';
 import { nextOp } from '../core/generators/ask.ts';
+import { sleep } from '../core/generators/sleep.ts';
 import type { Invocation } from '../core/history/op.ts';
 import type { NodeId } from '../core/node.ts';
 import type { GivenParameters } from './resolve/fault-parameters.ts';
@@ -26,6 +27,8 @@ interface Entry extends ScheduledFault {
 interface Due {
   readonly timeNs: number;
   readonly next: Entry | Invocation;
+  /** The operation injects or heals one step of a rolling fault. */
+  readonly isStep?: true;
   /** Of a heal whose fault is still being injected: how long that fault must then last. */
   readonly lastsNs?: number;
   /** Of a heal whose fault was late. It retains its position, so that later faults wait for it. */
@@ -61,17 +64,18 @@ class ScheduledFaults implements Generator {
     const nemesis = nemesisFor(next, this.#injectors.nemeses);
     const options = this.#injectors.optionsOf(nemesis, { ...next.settings, ...next.texts });
     const steps = stepsOf(next, nemesis, options, context);
+    if (steps?.length === 0) return this.#skip(context);
     if (steps !== undefined) {
-      const stepNs = (next.forS * NS_PER_S) / (steps.length || 1);
+      const stepNs = (next.forS * NS_PER_S) / steps.length;
       const due = steps.flatMap((step, i) => {
         const timeNs = first.timeNs + Math.round(i * stepNs);
-        return [step, healOf(step, nemesis)].map((each) => ({ timeNs, next: tagged(each, next) }));
+        const ops = [step, healOf(step, nemesis)];
+        return ops.map((op): Due => ({ timeNs, next: tagged(op, next), isStep: true }));
       });
       return new ScheduledFaults(this.#injectors, [...due, ...rest]).op(context);
     }
     const begin = beginFault(next, nemesis, options, context);
-    // The nemesis has no such fault to inject now, but the later entries are still due.
-    if (begin === null) return new ScheduledFaults(this.#injectors, rest).op(context);
+    if (begin === null) return this.#skip(context);
     if (typeof begin !== 'object') return begin;
     const heal = tagged(healOf(begin[0], nemesis), next);
     const lastsNs = Math.round(next.forS * NS_PER_S);
@@ -91,15 +95,23 @@ class ScheduledFaults implements Generator {
     return new ScheduledFaults(this.#injectors, due);
   }
 
+  /** Drops the first entry. A generator advances only with an operation, so the skip is an empty sleep. */
+  #skip(context: Context): Asked {
+    return this.#with(nextOp(sleep(0), context), this.#due.slice(1));
+  }
+
   #with(step: Asked, due: readonly Due[]): Asked {
     if (typeof step !== 'object' || step === null) return step;
     return [step[0], new ScheduledFaults(this.#injectors, due)];
   }
 }
 
-/** A heal precedes an entry that is due at the same time, because it would otherwise end that fault too. */
-function rankOf({ next }: Due): number {
-  return 'f' in next ? 0 : 1;
+/**
+ * A heal precedes a fault that is due at the same time, because it would otherwise end that fault too. The
+ * heal of a rolling step stays behind its own injection.
+ */
+function rankOf({ next, isStep }: Due): number {
+  return 'f' in next && !isStep ? 0 : 1;
 }
 
 type FaultRequest = Pick<ScheduledFault, 'fault' | 'on' | 'settings'>;

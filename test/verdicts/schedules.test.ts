@@ -72,3 +72,11 @@ it('does not warn about the brief steps of a rolling restart', async () => {
   const { valid, faults, warnings } = await runWith('at: 2, for: 6, fault: restart, on: rolling');
   expect([valid, faults.map(({ scheduleIndex }) => scheduleIndex), warnings]).toEqual([true, [0, 0, 0], []]);
 });
+
+it('resumes a node before the step of a rolling restart that is due at the same time', async () => {
+  const { faults, warnings } = await runWith(
+    'at: 2, for: 6, fault: restart, on: rolling',
+    'at: 3, for: 1, fault: pause, on: n2',
+  );
+  expect([faults.map(({ effectCount }) => effectCount), warnings]).toEqual([[1, 1, 1, 1], []]);
+});
