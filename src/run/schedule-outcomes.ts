@@ -2,6 +2,8 @@
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
 
+export const WAS_SKIPPED = 'was skipped, because its nemesis could not inject it at that time';
+
 export interface ScheduleOutcome {
   readonly entry: ScheduledFault;
   /** The entry's file, line and fault, as the subject of a message. */

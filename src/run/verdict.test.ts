@@ -12,12 +12,12 @@ const kill = (atS, untilS) => ({
 });
 
 /** Operations are `[from, to, error]`, in seconds; without an error they succeed. */
-function verdict({ ops, faults = [], results = [PASSED], evidence = {} }) {
+function verdict({ ops, faults = [], results = [PASSED], evidence = {}, ...fields }) {
   const events = ops.flatMap(([fromS, toS, error], process) => [
     { type: 'invoke', process, f: 'read', value: null, timeNs: fromS * 1e9 },
     { type: error ? 'fail' : 'ok', process, f: 'read', value: null, timeNs: toS * 1e9, error },
   ]);
-  const scenario = { nemeses: faults.length === 0 ? [] : ['kill'], rate: 10 };
+  const scenario = { nemeses: faults.length === 0 ? [] : ['kill'], rate: 10, ...fields };
   const history = History.of(events.toSorted((a, b) => a.timeNs - b.timeNs));
   const { valid, causes } = verdictOfRun({ scenario, history, faults, results, evidence });
   return [valid, ...causes.map(({ code }) => code)];
@@ -54,4 +54,33 @@ it('an anomaly outweighs every gap, except a run that does not replay', () => {
   expect(failing({ interrupted: true })).toEqual([false, 'anomaly', 'interrupted']);
   expect(failing({ incomplete: 'cut' })).toEqual([false, 'anomaly', 'incomplete']);
   expect(failing({ replayDifference: 'event 3' })).toEqual(['unknown', 'no-replay', 'anomaly']);
+});
+
+/** Line 1 of the schedule takes effect. Line 2 has a size, and these fault records. */
+function scheduled(records, fields) {
+  const entry = { atS: 5, forS: 1, fault: 'kill', on: [], settings: {}, line: 1 };
+  const schedule = { file: 'f.yaml', faults: [entry, { ...entry, texts: { delay: '2s' }, line: 2 }] };
+  const faults = [{}, ...records].map((record, scheduleIndex) => ({
+    ...kill(5, 6),
+    evidence: {},
+    scheduleIndex,
+    ...record,
+  }));
+  return verdict({ ops: [BEFORE, AFTER], faults, schedule, ...fields });
+}
+
+const NEGLIGIBLE = { effectCount: 0, isNegligible: true };
+
+it('a scheduled fault with a size must take effect itself', () => {
+  expect(scheduled([{}])).toEqual([true]);
+  expect(scheduled([])).toEqual(['unknown', 'missed-aim']);
+  expect(scheduled([NEGLIGIBLE])).toEqual(['unknown', 'missed-aim']);
+  expect(scheduled([], { evidence: { interrupted: true } })).toEqual(['unknown', 'interrupted']);
+});
+
+it('shrinking may remove such a fault or make it negligible, but a remaining one must have some effect', () => {
+  const shrunk = { file: 'shrunk.json' };
+  expect(scheduled([], shrunk)).toEqual([true]);
+  expect(scheduled([NEGLIGIBLE], shrunk)).toEqual([true]);
+  expect(scheduled([{ effectCount: 0 }], shrunk)).toEqual(['unknown', 'missed-aim']);
 });

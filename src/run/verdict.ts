@@ -13,7 +13,7 @@ import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
-import { scheduleOutcomes } from './schedule-outcomes.ts';
+import { scheduleOutcomes, WAS_SKIPPED } from './schedule-outcomes.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
 
@@ -227,12 +227,21 @@ function missedAims(run: RunRecord): Reason[] {
   return scheduleOutcomes(run.scenario.schedule, run.faults).flatMap(({ entry, name, records }): Reason[] => {
     if (entry.texts === undefined && !('port' in entry.settings)) return [];
     const [record] = records;
-    if (record === undefined || records.some(({ effectCount }) => effectCount > 0)) return [];
+    if (record === undefined) {
+      const message = `${name} ${WAS_SKIPPED}`;
+      return triedEveryEntry(run) ? [{ code: 'missed-aim', subject: entry.fault, message }] : [];
+    }
+    if (records.some(({ effectCount }) => effectCount > 0)) return [];
     // Shrinking makes a fault as small as the failure allows.
     if (record.isNegligible && isShrunk(run)) return [];
     const message = `${name} had no effect; ${whyIneffective(record) ?? 'check its nodes and port'}`;
     return [{ code: 'missed-aim', subject: record.nemesis, message }];
   });
+}
+
+/** Shrinking removes entries of the schedule, and a run that ends early does not reach the last ones. */
+function triedEveryEntry(run: RunRecord): boolean {
+  return !isShrunk(run) && !run.evidence.interrupted && run.evidence.incomplete === undefined;
 }
 
 function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
