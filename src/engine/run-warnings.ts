@@ -3,7 +3,7 @@ import type { Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
-import { outageWarnings, SINGLE_NODE_ADVICE, seedWarnings } from '../text/warnings.ts';
+import { outageWarnings, SINGLE_NODE_ADVICE, scheduleAdvice, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
 import type { SeedResult } from '../views/seed.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
@@ -29,10 +29,7 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
 }
 
 function outageAdvice({ nodes, nemeses, schedule }: Scenario): string {
-  if (schedule !== undefined)
-    return nodes === 1
-      ? 'it has only one node, so also schedule a fault that lets the node respond, such as disconnect'
-      : 'also schedule faults under which the system can respond';
+  if (schedule !== undefined) return scheduleAdvice(nodes === 1);
   if (nodes === 1) return SINGLE_NODE_ADVICE;
   return `also test with ${nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
 }

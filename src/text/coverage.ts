@@ -2,7 +2,7 @@
 import { type CoveredProgram, neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
 import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
-import { outageText, SINGLE_NODE_ADVICE } from './warnings.ts';
+import { outageText, SINGLE_NODE_ADVICE, scheduleAdvice } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
@@ -11,12 +11,19 @@ const WHY = {
   'no-functions': 'no table of its functions could be read',
 } as const;
 
-export function coverageLines(coverage: SoakCoverage, isSingleNode: boolean, isProbing = false): string[] {
+interface SoakTraits {
+  readonly isSingleNode?: boolean;
+  readonly hasSchedule?: boolean;
+  readonly isProbing?: boolean;
+}
+
+export function coverageLines(coverage: SoakCoverage, traits: SoakTraits = {}): string[] {
+  const { isProbing } = traits;
   return [
     ...nemesisLines(coverage, isProbing ? 'probes' : 'operations'),
     ...(coverage.untried.length === 0 ? [] : listed('never tried', 'no seed had', coverage.untried)),
     ...pairLines(coverage),
-    ...(isProbing ? [] : outageLines(coverage, isSingleNode)),
+    ...(isProbing ? [] : outageLines(coverage, traits)),
     ...codeLines(coverage, 'functions', 'functions'),
     ...codeLines(coverage, 'catches', 'catch blocks'),
     ...(coverage.programs ?? []).flatMap(programLines),
@@ -42,16 +49,17 @@ function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
   return listed('fault pairs', missed.length === 0 ? text : `${text}; never:`, missed);
 }
 
-function outageLines(coverage: SoakCoverage, isSingleNode: boolean): string[] {
-  const { isMostlyDown, downMs, underFaultsMs, nemeses } = coverage;
-  if (!isMostlyDown) return [];
-  const ofSingleNode = nemeses.some(({ name }) => name === 'disconnect')
-    ? 'that is usual for a single node, and the line "nemeses" shows under which faults it responded'
-    : SINGLE_NODE_ADVICE;
-  const advice = isSingleNode
-    ? ofSingleNode
-    : 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
-  return [labelled('warning', `${outageText({ downMs, underFaultsMs })};`), labelled('', advice)];
+function outageLines(coverage: SoakCoverage, traits: SoakTraits): string[] {
+  if (!coverage.isMostlyDown) return [];
+  return [labelled('warning', `${outageText(coverage)};`), labelled('', outageAdvice(coverage, traits))];
+}
+
+function outageAdvice({ nemeses }: SoakCoverage, { isSingleNode = false, hasSchedule }: SoakTraits): string {
+  if (isSingleNode && nemeses.some(({ name }) => name === 'disconnect'))
+    return 'that is usual for a single node, and the line "nemeses" shows under which faults it responded';
+  if (hasSchedule) return scheduleAdvice(isSingleNode);
+  if (isSingleNode) return SINGLE_NODE_ADVICE;
+  return 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
 }
 
 function codeLines({ files }: SoakCoverage, kind: 'functions' | 'catches', label: string): string[] {

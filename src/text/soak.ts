@@ -49,6 +49,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
+  const hasSchedule = results.some(({ scenario }) => scenario.schedule !== undefined);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
@@ -65,7 +66,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),
-    ...coverageLines(soak.coverage, isSingleNode, probes !== undefined),
+    ...coverageLines(soak.coverage, { isSingleNode, hasSchedule, isProbing: probes !== undefined }),
     ...searchLines(soak),
     ...(assertions.length === 0
       ? []

@@ -28,6 +28,13 @@ export function warningLines(warnings: readonly string[], paint: Painter): strin
 export const SINGLE_NODE_ADVICE =
   'it has only one node, so also use a --nemesis that lets the node respond, such as disconnect';
 
+/** A run with a schedule gets its own advice, because it accepts no options that choose faults. */
+export function scheduleAdvice(isSingleNode: boolean): string {
+  return isSingleNode
+    ? 'it has only one node, so also schedule a fault that lets the node respond, such as disconnect'
+    : 'also schedule faults under which the system can respond';
+}
+
 export function outageText({ downMs, underFaultsMs }: Downtime): string {
   const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
   return `the system was down for ${share}, when clients could observe little`;

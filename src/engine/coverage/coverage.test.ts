@@ -123,20 +123,21 @@ describe('the coverage of a soak', () => {
       '              pause 2 (600)',
       'fault pairs   1 of 3 active at the same time; never: clock+kill, clock+pause',
     ];
-    expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 0)), false)).toEqual(lines);
-    expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 500)), false)).toEqual([
+    expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 0)))).toEqual(lines);
+    expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 500)))).toEqual([
       ...lines,
       expect.stringMatching(/^warning +the system was down for 75 % of the 2.0 s under faults/),
       expect.stringContaining('--nemesis-targets one'),
     ]);
-    expect(coverageLines(summaryOf(first), true).at(-1)).toContain('such as disconnect');
-    expect(coverageLines(summaryOf(), false)).toEqual([]);
+    expect(coverageLines(summaryOf(first), { isSingleNode: true }).at(-1)).toContain('such as disconnect');
+    expect(coverageLines(summaryOf(first), { hasSchedule: true }).at(-1)).toContain('also schedule faults');
+    expect(coverageLines(summaryOf())).toEqual([]);
   });
 
   it('names the nemeses that no seed had', () => {
     const totals = new CoverageTotals(['disk-full', 'kill', 'reset']);
     totals.add(seed(['kill'], [], 0));
-    expect(coverageLines(totals.summary, false)).toContain('never tried   no seed had disk-full, reset');
+    expect(coverageLines(totals.summary)).toContain('never tried   no seed had disk-full, reset');
   });
 
   it('merges two compilations of a file by position', () => {
