@@ -52,3 +52,11 @@ it('warns about a late heal', () => {
   });
   expect(warnings).toEqual([expect.stringMatching(/lasted 5(\.0)? s .* its heal waited/)]);
 });
+
+it('does not warn about the lines that shrinking has removed', () => {
+  const entry = { atS: 0, forS: 1, fault: 'kill', on: [], settings: {}, line: 1 };
+  const schedule = { file: 'f.yaml', faults: [entry, { ...entry, line: 2 }] };
+  const run = { history: { timeNsAt: () => 0 }, faults: [{ atMs: 0, effectCount: 1, scheduleIndex: 0 }] };
+  expect(scheduleWarnings(true, { ...run, scenario: { schedule } })).toHaveLength(1);
+  expect(scheduleWarnings(true, { ...run, scenario: { schedule, file: 'shrunk.json' } })).toEqual([]);
+});

@@ -1,21 +1,18 @@
 /** Warns about the entries of a schedule that a run did not carry out as written. */
 import type { Effect } from '../core/cluster.ts';
-import { whyIneffective } from '../core/faults/fault-record.ts';
+import { stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
+import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { type ScheduleOutcome, scheduleOutcomes } from '../run/schedule-outcomes.ts';
+import { type ScheduleOutcome, scheduleOutcomes, WAS_SKIPPED } from '../run/schedule-outcomes.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
 const DELAY_MS_MAX = 1000;
-/** For each operation that stops nodes, the field of its evidence that lists those that it did stop. */
-const STOPPED_FIELDS: ReadonlyMap<string, string> = new Map([
-  ['kill', 'killed'],
-  ['pause', 'paused'],
-  ['cut-power', 'cut'],
-]);
+/** The evidence of these operations lists the nodes that they stopped. */
+const STOPPING_OPS: readonly string[] = ['kill', 'pause', 'cut-power'];
 
 /** A completed injection or heal. */
 interface ScheduledOp {
@@ -30,9 +27,10 @@ interface ScheduledOp {
 /** Only a valid run gets these warnings. The reasons of an unknown run already say what was not tested. */
 export function scheduleWarnings(
   valid: Verdict,
-  { scenario: { schedule }, history, faults }: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
+  { scenario: { schedule, file }, history, faults }: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
 ): string[] {
-  if (valid !== true || schedule === undefined) return [];
+  // A shrunk run keeps the schedule, but has removed and moved its faults.
+  if (valid !== true || schedule === undefined || file !== undefined) return [];
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
   const warnings = [
@@ -47,14 +45,14 @@ function scheduledOps(history: History, entries: readonly ScheduledFault[]): Sch
   const ops: ScheduledOp[] = [];
   for (let i = 0; i < history.length; i++) {
     if (history.isClient(i) || history.typeAt(i) === 'invoke' || history.pairOf(i) === NONE) continue;
-    const { scheduleIndex, nodes, effect } = Object(history.valueAt(i));
-    const entry = entries[scheduleIndex];
+    const entry = entries[Object(history.valueAt(i)).scheduleIndex];
     if (entry === undefined) continue;
+    const { nodes, evidence } = outcomeOf(history.valueAt(i));
     ops.push({
       entry,
       f: history.fAt(i),
-      nodes: listOf(nodes),
-      evidence: Object(effect?.evidence),
+      nodes,
+      evidence,
       startMs: history.timeNsAt(history.pairOf(i)) / 1e6,
       endMs: history.timeNsAt(i) / 1e6,
     });
@@ -68,14 +66,12 @@ function listOf(nodes: unknown): readonly string[] {
 
 /** The nodes that the operation was to stop, but did not. */
 function missedNodes({ f, nodes, evidence }: Pick<ScheduledOp, 'f' | 'nodes' | 'evidence'>): string[] {
-  const field = STOPPED_FIELDS.get(f);
-  const stopped = field && evidence[field];
-  return Array.isArray(stopped) ? nodes.filter((node) => !stopped.includes(node)) : [];
+  const stopped = STOPPING_OPS.includes(f) ? stoppedNodes(evidence) : undefined;
+  return stopped === undefined ? [] : nodes.filter((node) => !stopped.includes(node));
 }
 
 function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
-  if (records.length === 0)
-    return `${name} was skipped, because its nemesis could not inject it at that time`;
+  if (records.length === 0) return `${name} ${WAS_SKIPPED}`;
   const missed = records.flatMap(missedNodes);
   if (missed.length > 0) return `${name} found no running process to stop on ${missed.join(', ')}`;
   const ineffective = records.filter(({ effectCount }) => effectCount === 0);

@@ -30,3 +30,14 @@ export function lastHealMs(faults: readonly Pick<FaultRecord, 'untilMs'>[]): num
 export function whyIneffective({ evidence: { reason } }: FaultRecord): string | undefined {
   return typeof reason === 'string' ? reason : undefined;
 }
+
+/** The nodes whose processes a fault has ended or paused. Undefined if its evidence has no such list. */
+export function stoppedNodes({
+  killed,
+  cut,
+  stopped,
+  paused,
+}: FaultRecord['evidence']): unknown[] | undefined {
+  const lists = [killed, cut, stopped, paused].filter((list) => Array.isArray(list));
+  return lists.length === 0 ? undefined : lists.flat();
+}

@@ -167,7 +167,7 @@ function merged(begin: Evidence, end: Evidence, f: string): Evidence {
   return all;
 }
 
-function outcomeOf(value: unknown): Outcome {
+export function outcomeOf(value: unknown): Outcome {
   const fields = recordOf(value);
   const effect = recordOf(fields.effect);
   return {

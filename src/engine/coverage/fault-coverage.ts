@@ -1,13 +1,11 @@
 /** Summarizes how the faults of one run overlapped with each other and with successful operations. */
-import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { type FaultRecord, stoppedNodes } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
 import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
 
 const NS_PER_MS = 1e6;
 /** A time without a success is an outage if it exceeds all of these, which a slow or idle system does not. */
 const OUTAGE = { ms: 500, operations: 5, latencies: 3 } as const;
-/** The evidence that lists the nodes which a fault has stopped. */
-const STOPPED_FIELDS = ['killed', 'cut', 'stopped', 'paused'] as const;
 
 type Interval = readonly [fromMs: number, toMs: number];
 
@@ -49,7 +47,7 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
 /** A fault that has stopped nodes ends before its own heal if the heal of another starts them. */
 function endMsOf(fault: FaultRecord, all: readonly FaultRecord[]): number | null {
   const nodesIn = ({ evidence }: FaultRecord, field: string): unknown[] => [evidence[field] ?? []].flat();
-  const stopped = STOPPED_FIELDS.flatMap((field) => nodesIn(fault, field));
+  const stopped = stoppedNodes(fault.evidence) ?? [];
   if (stopped.length === 0) return fault.untilMs;
   const heals = all.filter(({ untilMs }) => untilMs !== null && untilMs > fault.atMs);
   const startMs = (node: unknown) =>
