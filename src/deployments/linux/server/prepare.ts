@@ -3,20 +3,12 @@
  * without it, the directory is cleared and initialized again.
  */
 
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { StartError } from '../../server/start-error.ts';
+import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
@@ -47,15 +39,15 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
   const { id, dataDirectory, command, user } = spec;
   if (existsSync(join(dataDirectory, MARK))) return;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
-  for (const [name, text] of Object.entries(command.files ?? {}))
-    writeDurably(join(dataDirectory, name), text);
   try {
+    for (const [name, text] of Object.entries(command.files ?? {}))
+      writeDurably(join(dataDirectory, name), text);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
+    writeDurably(join(dataDirectory, MARK), '');
   } catch (error) {
     throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error);
   }
-  writeDurably(join(dataDirectory, MARK), '');
 }
 
 /** Throws with the last line of the command's standard error. */
@@ -81,11 +73,7 @@ async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: reado
 /** Synced, so that a simulated power failure cannot take the server's configuration. */
 function writeDurably(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
-  const file = openSync(path, 'w');
-  writeSync(file, text);
-  fsyncSync(file);
-  closeSync(file);
-  const directory = openSync(dirname(path), 'r');
-  fsyncSync(directory);
-  closeSync(directory);
+  writeFileSync(path, text);
+  syncPath(path);
+  syncPath(dirname(path));
 }
