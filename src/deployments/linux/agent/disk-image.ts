@@ -57,8 +57,8 @@ export class DiskImage {
   }
 
   /**
-   * Continues with the disk's current durable contents, without waiting for a stalled sync. `release` ends
-   * all use of the old image.
+   * A power failure replaces the image with a copy of its durable contents, and does not wait for a stalled
+   * sync. `release` must end all use of the old image.
    */
   async cutPower(release: () => Promise<unknown>): Promise<void> {
     const old = this.#file!;

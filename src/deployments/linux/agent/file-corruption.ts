@@ -98,6 +98,10 @@ export class FileCorruption {
     if (this.#earlier.size > EARLIER_FILES_MAX) this.#earlier.delete(oldest!);
   }
 
+  get needsRepair(): boolean {
+    return this.#hits.length > 0;
+  }
+
   /** Restores the ranges that are still corrupted, and returns their files. */
   repair(): string[] {
     const found = new Set(this.#files());

@@ -66,7 +66,8 @@ export class NodeDisk {
   }
 
   /** Restores corrupted files. A truncated file needs space for its tail, even on a full disk. */
-  repair(): Promise<string[]> {
+  async repair(): Promise<string[]> {
+    if (!this.corruption.needsRepair) return [];
     return this.withoutStalls(async () => {
       if (this.#isFull) await freeDisk(this.#fileSystem.image.mountPoint);
       const files = this.corruption.repair();
@@ -115,8 +116,8 @@ export class NodeDisk {
   }
 
   /**
-   * Discards unsynced writes. The node must be paused or killed, and `release` waits for its exit. A disk
-   * that was full or slow stays so. Resolves to the number of bytes by which files shrank.
+   * A power failure discards unsynced writes. The node must be paused or killed, and `release` waits for its
+   * exit. A disk that was full or slow stays so. The result is the number of bytes by which files shrank.
    */
   async cutPower(release: () => Promise<unknown>): Promise<number> {
     const { image } = this.#fileSystem;

@@ -103,6 +103,7 @@ export class SlowDisk {
    */
   async #keepCommitting(): Promise<void> {
     while (this.#isOn) {
+      // A failed commit only lets some syncs through, and `syncMs` measures whether the disk is slow.
       await commitJournal(this.#probe).catch(() => {});
       await sleep(COMMIT_PAUSE_MS);
     }
