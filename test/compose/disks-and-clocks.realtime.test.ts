@@ -60,13 +60,15 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
       - { at: 0.1, fault: clock, on: [db], for: 0.3, offset: 3600s }
       - { at: 0.2, fault: disk-full, on: [db], for: 0.3 }
       - { at: 0.6, fault: power, on: [db], for: 0.1 }
-      - { at: 0.8, fault: disk-slow, on: [db], for: 0.1, stall: 300ms }`,
+      - { at: 0.8, fault: disk-slow, on: [db], for: 0.3, stall: 300ms }
+      - { at: 0.9, fault: pause, on: [db], for: 0.1 }`,
       { after: 'bump-clock', log: 'db', match: /saw: a wrong time/ },
       { after: 'fill-disk', log: 'db', match: /saw: ENOSPC/ },
     );
     expect(observations(user)).toEqual(['start with nothing', 'a wrong time', 'ENOSPC', 'start with table']);
     expect(evidenceOf(user, 'bump-clock')).toEqual([{ wrongTimeReadBy: ['db'] }]);
     expect(evidenceOf(user, 'cut-power')[0].unsyncedBytesLost).toBeGreaterThan(0);
+    expect(evidenceOf(user, 'pause')[0].paused).toEqual(['db']);
     expect(stderr).toMatch(/disk faults need a volume .* none in api/);
   });
 
