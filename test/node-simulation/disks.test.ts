@@ -132,3 +132,22 @@ it('a valid run warns if the server wrote files under power failures and never s
   expect(exitCode, stdout).toBe(0);
   expect(stdout).toMatch(/warning: the nodes wrote files but never synced one.*--nemesis-interval/);
 });
+
+it.each([
+  ['is paused', 'fault: pause, on: n1', true],
+  ['is down', 'fault: kill, on: n1', true],
+  ['gets no requests', 'fault: partition, from: clients, to: n1', true],
+  ['was paused before any sync', 'fault: pause, on: n1', false],
+])('a full or slow disk proves nothing while its node %s', async (_, outage, hasUsedDisk) => {
+  const user = new InProcessUser({
+    'server.mjs': audited(hasUsedDisk ? 5000 : 0, hasUsedDisk),
+    'my-server.ts': tutorial.target(),
+    'faults.yaml': `
+      - { at: 1, for: 9, ${outage} }
+      - { at: 7, for: 2, fault: disk-slow, on: n1 }
+      - { at: 7, for: 2, fault: disk-full, on: n1 }`,
+  });
+  const options = '--on sim --no-report -t 10 --recovery 2 --rate 10 --seed 1 --schedule faults.yaml';
+  const { faults } = await user.runJson(`test ./my-server.ts ${options}`);
+  expect(faults.map(({ effectCount }) => effectCount > 0)).toEqual([true, false, false]);
+});

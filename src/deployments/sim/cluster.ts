@@ -183,7 +183,7 @@ export class SimCluster implements Cluster {
   }
 
   observe(op: NewOp): void {
-    this.faults.disk.onOperation();
+    this.faults.disk.onOperation(op);
     const process = op.process === 'nemesis' ? NEMESIS_PROCESS : op.process;
     const kind = op.process === 'nemesis' ? KIND.fault : KIND.operation;
     const words = [op.type, op.f, `${op.key ?? ''}`, valueText(op.value), `${op.error ?? ''}`];

@@ -13,6 +13,7 @@ import type {
   FillOptions,
   Repair,
 } from '../../../core/cluster.ts';
+import type { NewOp } from '../../../core/history/history.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { Random } from '../../../core/random.ts';
 import type { CheckResult } from '../../../core/verdict/verdict.ts';
@@ -20,7 +21,7 @@ import type { Storage } from '../../../sim/storage.ts';
 import type { SimWorld } from '../../../sim/world.ts';
 import { unsyncedDataResult } from './unsynced-data.ts';
 
-/** A system that has not written, or synced, for this long does not need to for its load. */
+/** A system that has served clients for this long without a write, or a sync, needs none for its load. */
 const UNUSED_NS = 5e9;
 
 /** The process control that disk faults need. */
@@ -37,6 +38,7 @@ export class SimDiskFaults implements Required<DiskFaults> {
   readonly #switch: NodeSwitch;
   readonly #random: Random;
   #loadStartNs: number | undefined;
+  #lastSuccessNs = 0;
 
   constructor(world: SimWorld, nodes: NodeSwitch) {
     this.#world = world;
@@ -49,8 +51,9 @@ export class SimDiskFaults implements Required<DiskFaults> {
   }
 
   /** What nodes write when they first start says nothing about their use of the disks under load. */
-  onOperation(): void {
+  onOperation({ type, process }: NewOp): void {
     this.#loadStartNs ??= this.#world.nowNs;
+    if (type === 'ok' && process !== 'nemesis') this.#lastSuccessNs = this.#world.nowNs;
   }
 
   unsyncedData(): CheckResult | undefined {
@@ -59,9 +62,13 @@ export class SimDiskFaults implements Required<DiskFaults> {
     return unsyncedDataResult(disks, this.#loadStartNs);
   }
 
-  #isUnused(last: 'writtenNs' | 'syncedNs'): boolean {
-    const sinceNs = Math.max(this.#loadStartNs ?? 0, this.#world.nowNs - UNUSED_NS);
-    return this.#world.nodes.every((node) => this.#disk(node)[last] <= sinceNs);
+  /** Neither an outage nor a stopped node shows that the load needs no disk. */
+  #unneededDisks(last: 'writtenNs' | 'syncedNs'): Storage[] {
+    const { nodes } = this.#world;
+    const sinceNs = Math.max(this.#loadStartNs ?? 0, this.#lastSuccessNs - UNUSED_NS);
+    if (nodes.some((node) => this.#disk(node)[last] > sinceNs)) return [];
+    const running = nodes.filter((node) => this.#world.machine(node).process?.paused === false);
+    return running.map((node) => this.#disk(node));
   }
 
   corrupt(nodes: readonly NodeId[], damage: DiskDamage): Effect {
@@ -92,12 +99,12 @@ export class SimDiskFaults implements Required<DiskFaults> {
   }
 
   free(nodes: readonly NodeId[]): Effect {
-    const isUnused = this.#isUnused('writtenNs');
+    const unneeded = this.#unneededDisks('writtenNs');
     let writesRefused = 0;
     let count = 0;
     for (const disk of nodes.map((node) => this.#disk(node))) {
       writesRefused += disk.refusedWrites;
-      count += disk.refusedWrites + disk.fullReports + Number(isUnused && disk.isFull);
+      count += disk.refusedWrites + disk.fullReports + Number(unneeded.includes(disk) && disk.isFull);
       disk.refusedWrites = 0;
       disk.fullReports = 0;
       disk.isFull = false;
@@ -111,12 +118,12 @@ export class SimDiskFaults implements Required<DiskFaults> {
   }
 
   unslow(nodes: readonly NodeId[]): Effect {
-    const isUnused = this.#isUnused('syncedNs');
+    const unneeded = this.#unneededDisks('syncedNs');
     let syncsStalled = 0;
     let count = 0;
     for (const disk of nodes.map((node) => this.#disk(node))) {
       syncsStalled += disk.stalledSyncs;
-      count += disk.stalledSyncs + Number(isUnused && disk.stallMs > 0);
+      count += disk.stalledSyncs + Number(unneeded.includes(disk) && disk.stallMs > 0);
       disk.stalledSyncs = 0;
       disk.stallMs = 0;
     }
