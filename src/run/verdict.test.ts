@@ -75,6 +75,7 @@ it('a scheduled fault with a size must take effect itself', () => {
   expect(scheduled([{}])).toEqual([true]);
   expect(scheduled([])).toEqual(['unknown', 'missed-aim']);
   expect(scheduled([NEGLIGIBLE])).toEqual(['unknown', 'missed-aim']);
+  expect(scheduled([], { nemeses: ['kill', 'reset'] })).toEqual(['unknown', 'idle-nemesis', 'missed-aim']);
   expect(scheduled([], { evidence: { interrupted: true } })).toEqual(['unknown', 'interrupted']);
 });
 

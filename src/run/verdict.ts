@@ -219,7 +219,10 @@ function idle(run: RunRecord): Reason[] {
       message: `the trigger "${subject}" injected no fault`,
     }),
   );
-  return [...ofNemeses, ...ofTriggers, ...(ofNemeses.length === 0 ? missedAims(run) : [])];
+  const ofLines = missedAims(run).filter(
+    (line) => !ofNemeses.some(({ subject }) => subject === line.subject),
+  );
+  return [...ofNemeses, ...ofTriggers, ...ofLines];
 }
 
 /** A scheduled fault with its own parameters must take effect itself, even if others of its nemesis have. */
