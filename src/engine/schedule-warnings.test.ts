@@ -60,3 +60,8 @@ it('does not warn about the lines that shrinking has removed', () => {
   expect(scheduleWarnings(true, { ...run, scenario: { schedule } })).toHaveLength(1);
   expect(scheduleWarnings(true, { ...run, scenario: { schedule, file: 'shrunk.json' } })).toEqual([]);
 });
+
+it('warns about a rolling fault that overruns its duration', () => {
+  const steps = [15_000, 18_000].map((atMs) => ({ atMs, scheduleIndex: 0 }));
+  expect(warningsOf(...steps)[0]).toMatch(/line 1: .* took 4.0 s instead of 1.0 s for its 2 nodes/);
+});

@@ -1,6 +1,6 @@
 /** Warns about the entries of a schedule that a run did not carry out as written. */
 import type { Effect } from '../core/cluster.ts';
-import { stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
+import { lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
@@ -34,7 +34,11 @@ export function scheduleWarnings(
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
   const warnings = [
-    ...outcomes.flatMap((outcome) => [effectWarning(outcome), durationWarning(outcome, ops)]),
+    ...outcomes.flatMap((outcome) => [
+      effectWarning(outcome),
+      durationWarning(outcome, ops),
+      overrunWarning(outcome),
+    ]),
     ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
   // A report capitalizes the first word, which must therefore not be the name of the file.
@@ -94,6 +98,15 @@ function durationWarning({ entry, name }: ScheduleOutcome, ops: readonly Schedul
   }
   const isLate = heal.startMs - injection.endMs > plannedMs + DELAY_MS_MAX;
   return isLate ? `${lasted(heal)}, because its heal waited for another fault` : undefined;
+}
+
+/** A rolling fault overruns if its nodes take longer to stop and start than the entry allows. */
+function overrunWarning({ entry, name, records }: ScheduleOutcome): string | undefined {
+  if (records.length < 2) return undefined;
+  const tookMs = lastHealMs(records) - records[0]!.atMs;
+  const plannedMs = 1000 * entry.forS;
+  if (tookMs <= plannedMs + DELAY_MS_MAX) return undefined;
+  return `${name} took ${duration(tookMs)} instead of ${duration(plannedMs)} for its ${records.length} nodes`;
 }
 
 /** The nodes on which the other operation ended a fault before its own heal. */
