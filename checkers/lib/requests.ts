@@ -52,7 +52,7 @@ export function firstInvokedFrom(requests: readonly Request[], timeNs: number): 
   return low;
 }
 
-const BACKOFF = 'the TCP retransmission that followed the heal';
+const BACKOFF = 'the end of the TCP backoff';
 
 /** A period without any active fault, or connection that is still backing off from one. */
 export interface QuietPeriod {
