@@ -32,7 +32,7 @@ export interface MainPhaseOptions {
   /** The regular faults and their healing, already routed to the nemesis thread. */
   readonly faults: GeneratorLike;
   readonly recoveryNs: number;
-  /** Real nodes take time to start, so the load continues for a whole recovery period after the last heal. */
+  /** Heals may be slow or late, so the load continues for a whole recovery period after the last heal. */
   readonly waitsForHeals: boolean;
   /** Set if a recovery period ends once the system has recovered. */
   readonly short?: ShortRecovery | undefined;

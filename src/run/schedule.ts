@@ -78,15 +78,17 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
     lateDuplicatesMs,
     ...(isServer(target) && { clientNodes: clientNodesOf(target, scenario.nodes) }),
   });
-  const postponesHeals = parts.deployment.deterministic !== true;
   const faults = (startNs: number) =>
-    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf, postponesHeals }, startNs));
+    onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf }, startNs));
   const main = mainPhase({
     load: loadOf(scenario, workload.generator(workloadOptions), live),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
-    waitsForHeals: parts.deployment.deterministic !== true || traitsOf(parts.target.plugin).isExternal,
+    waitsForHeals:
+      parts.deployment.deterministic !== true ||
+      traitsOf(target).isExternal ||
+      scenario.schedule !== undefined,
     short: recoveryS > 0 ? live.shortRecovery : undefined,
     // A schedule file lists exactly the faults that the user wants.
     required: scenario.schedule === undefined ? nemeses : [],
@@ -145,8 +147,6 @@ function lazy(create: (context: Context) => GeneratorLike): Generator {
 /** The nemeses, and what they are run with. */
 interface Injection extends Pick<Parts, 'nemeses'>, Pick<LiveRun, 'triggers' | 'activity'> {
   readonly optionsOf: OptionsOf;
-  /** See `scheduledFaults`. */
-  readonly postponesHeals?: boolean;
 }
 
 function regularFaults(scenario: Scenario, injection: Injection, startNs: number): GeneratorLike {

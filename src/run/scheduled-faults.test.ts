@@ -18,20 +18,16 @@ const SLOW = {
 const IDLE = { ...SLOW, name: 'idle', faults: [{ begin: 'try', end: 'give-up' }], generator: () => null };
 
 /** The invocations, with their times in seconds, of faults that are to last one second. */
-function invocations(timesS, postponesHeals) {
+function invocations(timesS) {
   const faults = timesS.map((atS) => ({ atS, forS: 1, fault: 'slow', on: [], settings: {}, line: 1 }));
-  const injectors = { nemeses: [SLOW], optionsOf: () => ({}), postponesHeals };
+  const injectors = { nemeses: [SLOW], optionsOf: () => ({}) };
   const history = play(onNemesis(scheduledFaults(faults, injectors, 0)), { nemeses: [SLOW] });
   const invoked = [...Array(history.length).keys()].filter((i) => history.typeAt(i) === 'invoke');
   return invoked.map((i) => `${history.fAt(i)} ${history.timeNsAt(i) / 1e9}`).join(', ');
 }
 
-it('in real time, a late fault has its whole duration and its turn, and the schedule catches up', () => {
-  expect(invocations([1, 2.5, 20], true)).toBe('begin 1, end 4, begin 4, end 7, begin 20, end 23');
-});
-
-it('in virtual time, a heal does not move', () => {
-  expect(invocations([1, 2.5, 20], false)).toBe('begin 1, end 3, begin 3, end 5, begin 20, end 22');
+it('a late fault has its whole duration and its turn, and the schedule catches up', () => {
+  expect(invocations([1, 2.5, 20])).toBe('begin 1, end 4, begin 4, end 7, begin 20, end 23');
 });
 
 function firstOpOfTwoLines(nemeses) {

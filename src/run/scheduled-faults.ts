@@ -41,8 +41,6 @@ export type OptionsOf = (nemesis: Nemesis, given?: GivenParameters) => NemesisOp
 interface Injectors {
   readonly nemeses: readonly Nemesis[];
   readonly optionsOf: OptionsOf;
-  /** A fault's duration counts from the end of its injection, which in real time may be late and slow. */
-  readonly postponesHeals?: boolean;
 }
 
 class ScheduledFaults implements Generator {
@@ -79,14 +77,11 @@ class ScheduledFaults implements Generator {
     if (typeof begin !== 'object') return begin;
     const heal = tagged(healOf(begin[0], nemesis), next);
     const lastsNs = Math.round(next.forS * NS_PER_S);
-    const due = {
-      timeNs: first.timeNs + lastsNs,
-      next: heal,
-      ...(this.#injectors.postponesHeals && { lastsNs }),
-    };
+    const due = { timeNs: first.timeNs + lastsNs, next: heal, lastsNs };
     return this.#with([tagged(begin[0], next), null], [...rest, due]);
   }
 
+  /** A fault's duration counts from the end of its injection, which may be late and slow. */
   update(_: Context, { op }: GeneratorEvent): Generator {
     if (op.process !== 'nemesis' || op.type === 'invoke') return this;
     const due = this.#due.map(({ lastsNs, ...each }) =>
