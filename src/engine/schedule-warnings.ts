@@ -6,7 +6,7 @@ import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { type ScheduleOutcome, scheduleOutcomes, WAS_SKIPPED } from '../run/schedule-outcomes.ts';
-import type { RunRecord } from '../run/verdict.ts';
+import { isShrunk, type RunRecord } from '../run/verdict.ts';
 import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
@@ -27,10 +27,12 @@ interface ScheduledOp {
 /** Only a valid run gets these warnings. The reasons of an unknown run already say what was not tested. */
 export function scheduleWarnings(
   valid: Verdict,
-  { scenario: { schedule, file }, history, faults }: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
+  run: Pick<RunRecord, 'scenario' | 'history' | 'faults'>,
 ): string[] {
+  const { history, faults } = run;
+  const { schedule } = run.scenario;
   // A shrunk run keeps the schedule, but has removed and moved its faults.
-  if (valid !== true || schedule === undefined || file !== undefined) return [];
+  if (valid !== true || schedule === undefined || isShrunk(run)) return [];
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
   const warnings = [

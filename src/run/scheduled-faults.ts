@@ -90,7 +90,7 @@ class ScheduledFaults implements Generator {
     return new ScheduledFaults(this.#injectors, due);
   }
 
-  /** Drops the first entry. A generator advances only with an operation, so the skip is an empty sleep. */
+  /** A generator advances only with an operation, so an empty sleep replaces the skipped first entry. */
   #skip(context: Context): Asked {
     return this.#with(nextOp(sleep(0), context), this.#due.slice(1));
   }

@@ -47,9 +47,7 @@ export function verdictOfRun(run: RunRecord): Reasoned {
  */
 function noResponse({ scenario, history, faults, results, evidence }: RunRecord): Reason[] {
   const hasOtherCause =
-    evidence.interrupted ||
-    evidence.incomplete !== undefined ||
-    results.some(({ checker, valid }) => valid === false || checker === USER_CODE);
+    endedEarly(evidence) || results.some(({ checker, valid }) => valid === false || checker === USER_CODE);
   if (isSimulated(scenario) || hasOtherCause) return [];
   const isSlowStart = results.some(({ stats }) => stats?.isSlowStart === true);
   if (faults.length > 0) {
@@ -127,7 +125,7 @@ function gaps(run: RunRecord): Reason[] {
   ];
   const last = lastTimes(run.history);
   const known = [
-    ...untested(run, last, cutShort.length > 0),
+    ...untested(run, last, endedEarly(run.evidence)),
     ...cutShort,
     // No fault is injected before the first success.
     ...(isExternal && last.okNs === undefined ? [] : idle(run)),
@@ -199,7 +197,7 @@ function commonErrors({ history, evidence }: RunRecord, isCutShort: boolean): Re
 }
 
 /** Shrinking removes all load and all faults that the failure does not need. */
-function isShrunk({ scenario }: RunRecord): boolean {
+export function isShrunk({ scenario }: Pick<RunRecord, 'scenario'>): boolean {
   return scenario.file !== undefined;
 }
 
@@ -242,9 +240,13 @@ function missedAims(run: RunRecord): Reason[] {
   });
 }
 
-/** Shrinking removes entries of the schedule, and a run that ends early does not reach the last ones. */
+/** Shrinking removes faults, and a run that ends early does not reach the last entries of its schedule. */
 function triedEveryEntry(run: RunRecord): boolean {
-  return !isShrunk(run) && !run.evidence.interrupted && run.evidence.incomplete === undefined;
+  return !isShrunk(run) && !endedEarly(run.evidence);
+}
+
+function endedEarly({ interrupted, incomplete }: RunEvidence): boolean {
+  return interrupted || incomplete !== undefined;
 }
 
 function idlenessOf(nemesis: string, run: RunRecord): string | undefined {

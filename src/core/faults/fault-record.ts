@@ -31,7 +31,7 @@ export function whyIneffective({ evidence: { reason } }: FaultRecord): string | 
   return typeof reason === 'string' ? reason : undefined;
 }
 
-/** The nodes whose processes a fault has ended or paused. Undefined if its evidence has no such list. */
+/** The nodes whose processes a fault has ended or paused, or undefined if its evidence has no such list. */
 export function stoppedNodes({
   killed,
   cut,
