@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { NodeDisk } from '../../src/deployments/linux/agent/node-disk.ts';
 import { wipeDirectory } from '../../src/deployments/linux/agent/own-files.ts';
 
@@ -47,6 +47,14 @@ describe.runIf(disk)(`a real disk${obstacle}`, () => {
     syncDisk();
     const { bavail, blocks } = statfsSync(disk.dataDirectory);
     expect(bavail / blocks).toBeGreaterThan(0.9);
+  });
+
+  it('stays slow throughout a repair that has nothing to restore', async () => {
+    await disk.slow(50);
+    const withoutStalls = vi.spyOn(disk, 'withoutStalls');
+    onTestFinished(() => withoutStalls.mockRestore());
+    expect(await disk.repair()).toEqual([]);
+    expect(withoutStalls).not.toHaveBeenCalled();
   });
 
   it('loses a sync that ends after the power has failed', async () => {

@@ -80,3 +80,12 @@ it('resumes a node before the step of a rolling restart that is due at the same 
   );
   expect([faults.map(({ effectCount }) => effectCount), warnings]).toEqual([[1, 1, 1, 1], []]);
 });
+
+it('gives the system a whole recovery period after a late heal', async () => {
+  // The fault is late because it waits for the first success, which needs an election.
+  const user = new InProcessUser({ 'faults.yaml': '- { at: 0, for: 1, fault: pause, on: n1 }' });
+  const { faults } = await user.runJson(`test ${LOAD} -t 1 -r 100 -s 1 --no-report`);
+  const lastOp = JSON.parse(user.read('runs/latest/history.jsonl').trim().split('\n').at(-1));
+  expect(faults[0].untilMs).toBeGreaterThan(1100);
+  expect(lastOp.time / 1e6 - faults[0].untilMs).toBeGreaterThan(2950);
+});

@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { scratchDirectory } from '../../../test/setup/scratch.ts';
 import { NodeRunner } from './node-runner.ts';
 import { ServerProcess } from './server/process.ts';
 
 /** The server neither stops nor exits at a signal, as if it were waiting for a stalled sync. */
 function stalledServer(command = {}) {
-  const dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-node-runner-'));
+  const dataDirectory = scratchDirectory('faultline-node-runner-');
   const signals = [];
   const spawn = vi.spyOn(ServerProcess, 'spawn').mockReturnValue({
     ref: { pid: process.pid },
@@ -16,10 +14,7 @@ function stalledServer(command = {}) {
     signal: (name) => signals.push(name),
     isStopped: () => false,
   });
-  onTestFinished(() => {
-    spawn.mockRestore();
-    rmSync(dataDirectory, { recursive: true });
-  });
+  onTestFinished(() => spawn.mockRestore());
   const spec = { id: 'n1', dataDirectory, command, listen: { host: '127.0.0.1', port: 1 } };
   return { runner: new NodeRunner('n1', { spec: () => spec, onSpawn: () => {} }), signals };
 }
