@@ -99,6 +99,9 @@ install_nightly_programs() {
   if ! { can_install && install_packages beanstalkd influxdb mosquitto strace; }; then
     echo '!!! beanstalkd, InfluxDB and Mosquitto may be missing: their findings are then NOT TESTED'
   fi
+  if ! [ -x /usr/sbin/mariadbd ] && ! { can_install && install_packages mariadb-server; }; then
+    echo '!!! NO MARIADB: its ready-made role is NOT TESTED'
+  fi
   if can_install && install_packages nats-server redis-sentinel; then return; fi
   echo '!!! NATS and Redis Sentinel may be missing: they are then NOT TESTED in the simulator'
 }
