@@ -15,6 +15,15 @@ const REAL_TIME = { timeLimitS: 2, recoveryS: 1, checkerOptions: { 'availability
 
 export const fault = (name, on, atS, forS) => ({ fault: name, on, atS, forS, settings: {}, line: 1 });
 
+function createFileAfterHeal(disk, file) {
+  const free = disk.free.bind(disk);
+  disk.free = async (nodes) => {
+    const effect = await free(nodes);
+    writeFileSync(file, '');
+    return effect;
+  };
+}
+
 /** Runs the fixture with further fields for its front end. Also returns the cluster's exits and health. */
 export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, faults = [], plan, ...more }) {
   const directory = mkdtempSync(path.join(tmpdir(), 'life-cycle-'));
@@ -26,6 +35,7 @@ export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, f
   const schedule = faults.length === 0 ? {} : { schedule: { file: 'faults.yaml', faults } };
   const needsTimeout = on === 'sim' || faults.some((each) => each.fault === 'pause');
   const settings = { mode, startTimeoutMs: needsTimeout ? startTimeoutS(on) * 1000 : 60_000 };
+  if (on !== 'sim' && mode.startsWith('disk-')) settings.healedFile = path.join(directory, 'healed');
   const input = { target, on, seed: 1, rate: 10, timeLimitS: 3, recoveryS: 2, settings };
   const scenario = await resolveScenario(
     { ...input, ...(on !== 'sim' && REAL_TIME), ...schedule, ...more },
@@ -37,6 +47,7 @@ export async function runLifeCycle({ on = 'sim', mode = 'correct', front = {}, f
   plugin.start = async (spec) => {
     const cluster = await start.call(plugin, spec);
     const [ready, health, close] = ['ready', 'health', 'close'].map((name) => cluster[name].bind(cluster));
+    if (settings.healedFile) createFileAfterHeal(cluster.faults.disk, settings.healedFile);
     let isReady = false;
     cluster.ready = async () => {
       await ready();

@@ -14,8 +14,7 @@ it.each([['disk-logged', 'proven', true], ...scaled([], [['disk-silent', 'possib
     const faults = [fault('disk-full', ['front'], 0.3, 1.5)];
     const { exits, problems, results } = await runLifeCycle({ on: 'netns', mode, faults, recoveryS: 3 });
     expect(exits).toMatchObject([{ node: 'front-1', afterFullDisk }]);
-    // There is no result if a slow heal has outlasted the exit.
-    expect(results.find(({ checker }) => checker === 'node-exits')?.valid ?? valid).toBe(valid);
+    expect(results.find(({ checker }) => checker === 'node-exits').valid).toBe(valid);
     expect(problems).toEqual([]);
   },
 );
