@@ -40,7 +40,7 @@ describe('real nodes', () => {
     expect(exitCode).toBe(1);
   });
 
-  // These faults show only at the full rate of requests. `sim.test.ts` finds each of them on any machine.
+  // These faults show only at the full rate of requests. The simulator finds each of them on any machine.
   nightly(() => {
     it.each(FAULTY)('a faulty node fails %s', async (workload, file, options, witness) => {
       const { exitCode, stdout } = await new User().run(

@@ -30,7 +30,7 @@ export const SHARDS: readonly (readonly RegExp[])[] = [
  * tier. A fresh clone has no recorded durations, and vitest would order the files by size.
  */
 const LONGEST: readonly RegExp[] = [
-  /^test\/(cli\/commands|contract\/(target-runs|bugs|remaining-plugins))\.test\./,
+  /^test\/(cli\/commands|contract\/(target-runs|bugs))\.test\./,
   /^test\/(package\/install|architecture\/tidy|e2e\/readme-bug|invariants\/\w+)\.integration\./,
   /^test\/(compose\/[\w-]+|deployments\/[\w-]+|cli\/hangs|e2e\/(life-cycle|servers|roles))\.realtime\./,
 ];
