@@ -415,6 +415,7 @@ export {
   type GoneFailure,
   isNews,
   matrixOf,
+  ownCells,
   type ShrunkFailure,
   SUITE_VERSION,
   type SuiteCell,

@@ -30,6 +30,7 @@ export function seedCount({ ran, failing = 0 }: CellOutcome, format: (n: number)
 
 /** `3 test cases and 1 regression` */
 export function cellCount(cells: readonly Pick<CellOutcome, 'isRegression'>[]): string {
+  if (cells.length === 0) return '0 test cases';
   const regressions = cells.filter(({ isRegression }) => isRegression).length;
   const counts = [
     [cells.length - regressions, 'test case'],

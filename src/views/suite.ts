@@ -64,6 +64,11 @@ export interface SuiteMatrix {
   readonly rows: readonly { readonly name: string; readonly cells: readonly (CellOutcome | null)[] }[];
 }
 
+/** The cells to report. A shard omits the cells whose seeds all belong to other shards. */
+export function ownCells({ cells, shard }: SuiteOutcome): readonly CellOutcome[] {
+  return shard ? cells.filter(({ ran, valid }) => ran > 0 || valid !== true) : cells;
+}
+
 /** The matrix of all cells but the regressions, in suite order. */
 export function matrixOf(outcomes: readonly CellOutcome[]): SuiteMatrix {
   const cells = outcomes.filter(({ isRegression }) => !isRegression);

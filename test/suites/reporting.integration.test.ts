@@ -143,6 +143,23 @@ describe('faults that are left open', () => {
     expect(await user.runJson('merge o')).toMatchObject({ exitCode: 2, troubles: [{ isShard: true }] });
   });
 
+  it('are reported only by the shards that run them', async () => {
+    const user = new InProcessUser({
+      't.mjs': register(),
+      's.yaml': 'tests: [{ targets: ./t.mjs, nemeses: [none, pause], seeds: 1, time-limit: 2 }]',
+    });
+    const suite = 'suite s.yaml -j 1 --night a';
+    const { stdout } = await user.run(`${suite} --shard 1/3 --out o --results j.xml,m.md`);
+    for (const text of [stdout, user.read('m.md')]) {
+      expect(text).toMatch(/^1 test case .*1 valid.*, 1 seed/m);
+      expect(text).not.toContain('pause');
+    }
+    expect(user.read('j.xml').match(/<testcase /g)).toHaveLength(1);
+    expect(user.read('o/index.html')).toContain('No failure in 1 test case');
+    expect(JSON.parse(user.read('o/outcome.json')).cells).toMatchObject([{ ran: 1 }, { ran: 0 }]);
+    expect((await user.run(`${suite} --shard 3/3`)).stdout).toContain('belong to other shards');
+  });
+
   it('are sampled on the deployment of "test" unless the target runs Node programs', async () => {
     const server = `export default { name: 's', summary: 's', nodeCount: 1, ports: [7311],
       command: () => ({ run: ['sleep', '9'] }), clients: { register: () => ({ invoke: async () => ({ type: 'ok' }) }) } };`;

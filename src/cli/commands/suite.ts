@@ -11,7 +11,7 @@ import { type Case, incompleteCase } from '../../text/results/case.ts';
 import { suiteLines } from '../../text/suite/console.ts';
 import { suiteMarkdown } from '../../text/suite/markdown.ts';
 import { statusText } from '../../text/suite/summary.ts';
-import type { SuiteFailure } from '../../views/suite.ts';
+import { ownCells, type SuiteFailure } from '../../views/suite.ts';
 import type { Command, CommandOutcome, Session } from '../command.ts';
 import { contextOf } from '../context.ts';
 import { jobsOf, runsDirOf } from '../options/inputs.ts';
@@ -79,7 +79,8 @@ function present(finished: FinishedSuite, { terminal }: Session): CommandOutcome
 }
 
 function casesOf({ outcome, dir }: FinishedSuite): Case[] {
-  const { name, valid: verdict, cells, failures, troubles } = outcome;
+  const { name, valid: verdict, failures, troubles } = outcome;
+  const cells = ownCells(outcome);
   const filesOf = (report: string | null = null) => ({
     run: report === null ? null : path.dirname(path.join(dir, report)),
     report: report === null ? null : path.join(dir, report),

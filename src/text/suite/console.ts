@@ -4,6 +4,7 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
+  ownCells,
   type SuiteFailure,
   type SuiteOutcome,
   trackedIn,
@@ -37,7 +38,8 @@ interface StoredSuite {
 }
 
 export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter): string[] {
-  const { valid, cells, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
+  const cells = ownCells(outcome);
+  const { valid, failures, gone, troubles: errors, changes, warnings = [] } = outcome;
   const unknown = cellsWithOwnRun(outcome).filter((cell) => cell.valid === 'unknown');
   // A known failure that turns another cell red may be another bug, so that cell shows its own run.
   const turnedRed = cellsWithOwnRun(outcome).filter(

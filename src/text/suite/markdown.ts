@@ -4,6 +4,7 @@ import {
   type CellOutcome,
   cellsWithOwnRun,
   isNews,
+  ownCells,
   type SuiteFailure,
   type SuiteOutcome,
 } from '../../views/suite.ts';
@@ -45,7 +46,7 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
       .filter(({ wasTested }) => wasTested === isFixed)
       .map((each) => `${goneText(each, outcome)} (${each.evidence})`);
   const parts = [
-    `### ${markOf({ valid })} ${qualifiedVerdict(valid, outcome.cells)}: ${inert(headlineOf(outcome))}`,
+    `### ${markOf({ valid })} ${qualifiedVerdict(valid, ownCells(outcome))}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
     ...section('Warnings', warnings),
     ...listed(failures, (failure) => [
@@ -68,7 +69,7 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
     ),
     ...(history === undefined ? [] : propertyTable(history)),
     ...section('Changed metrics', changes.slice(0, CHANGES_MAX).map(changeText)),
-    matrixTable(outcome.cells),
+    matrixTable(ownCells(outcome)),
   ];
   return `${parts.join('\n\n')}\n`;
 }

@@ -2,6 +2,7 @@
 import {
   type CellChange,
   type GoneFailure,
+  ownCells,
   type SuiteFailure,
   type SuiteOutcome,
   trackedIn,
@@ -46,7 +47,9 @@ export function changeText({ cell, name, from, to, isWorse }: CellChange): strin
 }
 
 /** `24 test cases (22 valid, 2 invalid), 480 seeds, 36,000 operations, 1,200 faults in 2 min 40 s …` */
-export function sumOf({ cells, totals }: SuiteOutcome): string {
+export function sumOf(outcome: SuiteOutcome): string {
+  const cells = ownCells(outcome);
+  if (cells.length === 0 && outcome.shard) return 'All seeds of the suite belong to other shards';
   const words = cells.map((cell) =>
     cell.isAcknowledged ? 'acknowledged' : verdictWord(cell.valid).toLowerCase(),
   );
@@ -54,7 +57,7 @@ export function sumOf({ cells, totals }: SuiteOutcome): string {
     .map((word) => [words.filter((each) => each === word).length, word] as const)
     .filter(([count]) => count > 0)
     .map((pair) => pair.join(' '));
-  const { seeds, operations, probes, faults, ownMs } = totals;
+  const { seeds, operations, probes, faults, ownMs } = outcome.totals;
   const load = probes === undefined ? plural(operations, 'operation') : plural(probes, 'probe');
   const sums = [plural(seeds, 'seed'), load, plural(faults, 'fault')];
   const own = `in ${duration(ownMs)} of run time`;

@@ -17,6 +17,7 @@ import {
   isNews,
   METRICS,
   namedMatrixOf,
+  ownCells,
   rerunCommand,
   type SuiteFailure,
   type SuiteOutcome,
@@ -42,7 +43,8 @@ const SPARK = { width: 100, height: 18 } as const;
 const ACKNOWLEDGED = { name: 'unknown', sign: '✗', word: 'acknowledged' } as const;
 
 export function suiteView(outcome: SuiteOutcome) {
-  const { name, git, startedAt, valid, cells, failures, gone, troubles, previous, totals } = outcome;
+  const { name, git, startedAt, valid, failures, gone, troubles, previous, totals } = outcome;
+  const cells = ownCells(outcome);
   const { columns, rows } = namedMatrixOf(cells);
   const cellView = (cell: CellOutcome) => ({
     ...cell,
@@ -71,7 +73,7 @@ export function suiteView(outcome: SuiteOutcome) {
   return {
     title: `Suite ${name}`,
     status: verdictLabel(valid),
-    sentence: headlineOf(outcome),
+    sentence: headlineOf({ ...outcome, cells }),
     name,
     rerun: { id: 'rerun', command: commandPieces(rerunCommand(outcome)) },
     shard: outcome.shard ?? null,
