@@ -58,6 +58,43 @@ describe('goodput', () => {
     expect([50, 199, 201].map(admittedAt)).toEqual([true, true, false]);
   });
 
+  describe('on a real deployment', () => {
+    const real = contextOf({ mayBeOverloaded: true });
+    const timeouts = (fromMs, toMs) => Array(150).fill({ outcome: 'info', fromMs, toMs });
+    const rejection = (fromMs, toMs) => ({ ...SHED, fromMs, toMs });
+    const withWaste = (queries, context = real) => {
+      const served = 2 + queries.filter(({ outcome }) => outcome === 'info').length;
+      return check([{ served: 1 }, ...queries, { served, fromMs: 2000, toMs: 2001 }], context);
+    };
+
+    it.each([
+      ['a slow rejection', [...timeouts(200, 300), rejection(180, 240)]],
+      ['late timers', timeouts(200, 360)],
+    ])('is unknown if the waste coincides with %s, unlike in the simulator', (_, queries) => {
+      const result = withWaste(queries);
+      expect(result).toMatchObject({ valid: 'unknown', anomalies: [], stats: { done: 152 } });
+      expect(result.summary).toMatch(/99 % of its work was wasted; but 150 clients .* lower --rate/);
+      expect(withWaste(queries, contextOf()).valid).toBe(false);
+    });
+
+    it.each([
+      ['rejections and timers are prompt', [...timeouts(200, 340), rejection(200, 240)]],
+      ['the stalls are at other times', [rejection(10, 190), ...timeouts(200, 300), rejection(310, 500)]],
+      ['a stall explains too little', [...timeouts(200, 400), ...timeouts(500, 600)]],
+    ])('reports the waste if %s', (_, queries) => {
+      expect(withWaste(queries)).toMatchObject({ valid: false, anomalies: [{ type: 'work-in-vain' }] });
+    });
+
+    it('is valid after a stall that wasted no work', () => {
+      expect(withWaste([rejection(10, 500)]).valid).toBe(true);
+    });
+
+    it('reports other anomalies despite a stall', () => {
+      const result = withWaste([...timeouts(200, 400), { ...rejection(900, 901), alone: true }]);
+      expect(result).toMatchObject({ valid: false, anomalies: [{ type: 'turned-away-without-need' }] });
+    });
+  });
+
   it('finds urgent-turned-away when other requests were admitted', () => {
     const urgent = Array.from({ length: 120 }, () => SHED);
     const others = Array.from({ length: 120 }, (_, i) => ({ priority: 2, served: i + 1 }));

@@ -23,10 +23,11 @@ import {
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { meetsOnset, overlapsFault, spanOf } from './lib/fault-overlap.ts';
+import { meetsOnset, overlapsFault, type Span, spanOf } from './lib/fault-overlap.ts';
 import { formatValue, malformed, unknownResult, withSkippedResponses } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { PerSecond } from './lib/per-second.ts';
+import { countStalled } from './lib/stalled-queries.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'goodput';
@@ -92,6 +93,8 @@ class Tally {
   readonly needless: number[] = [];
   answered = 0;
   heldUp = 0;
+  /** The timed-out requests that no fault explains. */
+  readonly timeouts: Span[] = [];
   malformedResponse: string | undefined;
   /** The two responses between which the most work was wasted. */
   widest = { gap: 0, ops: [] as number[] };
@@ -153,6 +156,10 @@ class Tally {
     return [...this.served.values()].reduce((sum, served) => sum + served, 0);
   }
 
+  get wasted(): number {
+    return this.done - this.answered - this.heldUp;
+  }
+
   plot(): Plot {
     const { asked, done, answered } = this.#rates;
     return {
@@ -174,7 +181,7 @@ function fieldsOf(value: unknown): Readonly<Record<'priority' | 'life' | 'served
   return { priority: numberOf('priority'), life: numberOf('life'), served: numberOf('served') };
 }
 
-function check(history: History, { faults }: CheckContext, vainRatio: number): CheckResult {
+function check(history: History, { faults, mayBeOverloaded }: CheckContext, vainRatio: number): CheckResult {
   const tally = new Tally(history);
   let inputError: string | undefined;
   const holding = faults.filter(({ nemesis }) => HOLDING_UP.includes(nemesis));
@@ -188,15 +195,26 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
       slowing.some((fault) => meetsOnset(fault, span))
     )
       tally.heldUp++;
+    else tally.timeouts.push(span);
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   if (tally.answered === 0) return unknownResult(NAME, 'no query succeeded, so there is nothing to check');
-  const { done, answered } = tally;
+  const stalled = mayBeOverloaded ? countStalled(history, tally.timeouts) : 0;
   const anomalies = [
-    ...wastedWork(tally, vainRatio),
+    ...(wastesTooMuch(tally, vainRatio, stalled) ? [wastedWork(tally)] : []),
     ...turnedAway(history, tally),
     ...urgentTurnedAway(tally),
   ];
+  const result = resultOf(tally, anomalies);
+  const isInDoubt = anomalies.length === 0 && wastesTooMuch(tally, vainRatio, 0);
+  return withSkippedResponses(
+    isInDoubt ? { ...result, valid: 'unknown', summary: doubtText(tally, stalled) } : result,
+    tally.malformedResponse,
+  );
+}
+
+function resultOf(tally: Tally, anomalies: Anomaly[]): CheckResult {
+  const { done, answered } = tally;
   const shed = [...tally.classes.values()].reduce((sum, each) => sum + each.shed, 0);
   const stats = {
     done,
@@ -208,7 +226,7 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
   const summary =
     anomalies[0]?.message ??
     `${answered} of the ${done} executed queries had a waiting client; ${counted(shed, 'other')} shed`;
-  const result = {
+  return {
     checker: NAME,
     valid: anomalies.length === 0,
     summary,
@@ -216,16 +234,25 @@ function check(history: History, { faults }: CheckContext, vainRatio: number): C
     stats,
     plots: [tally.plot()],
   };
-  return withSkippedResponses(result, tally.malformedResponse);
 }
 
-function wastedWork({ done, answered, heldUp, widest }: Tally, vainRatio: number): Anomaly[] {
-  const wasted = done - answered - heldUp;
-  if (wasted < WASTED_MIN || wasted <= vainRatio * done) return [];
+/** `excused` is the number of wasted requests that do not count against the system. */
+function wastesTooMuch({ done, wasted }: Tally, vainRatio: number, excused: number): boolean {
+  return wasted - excused >= WASTED_MIN && wasted - excused > vainRatio * done;
+}
+
+function doubtText(tally: Tally, stalled: number): string {
+  return (
+    `${wastedWork(tally).message}; but ${counted(stalled, 'client')} timed out while even rejections or ` +
+    "the clients' own timers were late; if the machine is busy, lower --rate and --concurrency"
+  );
+}
+
+function wastedWork({ done, answered, wasted, widest }: Tally): Anomaly {
   const message =
     `the system executed ${done} queries, ${wasted} of them after the client had timed out: ` +
     `${Math.round((100 * wasted) / done)} % of its work was wasted`;
-  return [{ type: 'work-in-vain', message, ops: widest.ops, detail: { done, answered } }];
+  return { type: 'work-in-vain', message, ops: widest.ops, detail: { done, answered } };
 }
 
 function turnedAway(history: History, { needless }: Tally): Anomaly[] {

@@ -4,7 +4,7 @@ import type { ClientOp } from './client-ops.ts';
 
 const NS_PER_MS = 1e6;
 
-interface Span {
+export interface Span {
   readonly fromMs: number;
   readonly untilMs: number;
 }

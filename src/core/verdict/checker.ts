@@ -19,7 +19,7 @@ export interface CheckContext {
   readonly logs?: readonly LogLine[];
   /** The run was interrupted, or its history is truncated: the end of the history is not that of the test. */
   readonly isCutShort?: boolean;
-  /** The run was on a real deployment, where a busy machine can make a correct system start slowly. */
+  /** The run was on a real deployment, where a busy machine can make a correct system slow. */
   readonly mayBeOverloaded?: boolean;
 }
 
