@@ -23,7 +23,7 @@ import { NodeFailure } from './core/node-failure.ts';
 import { type NodeOutage, OutageLog } from './core/outage.ts';
 import type { Plan, PlannedLoad } from './core/plan.ts';
 import type { ProgramAction } from './core/program-action.ts';
-import { loadMsOf, type Scenario } from './core/scenario.ts';
+import { isShrunk, loadMsOf, type Scenario } from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
 import type { StateInvariants } from './core/state-invariant.ts';
@@ -169,7 +169,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
 
 /** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */
 function testedNemeses(nemeses: Parts['nemeses'], { scenario, plan }: RunRequest): Parts['nemeses'] {
-  if (plan === undefined || scenario.file === undefined) return nemeses;
+  if (plan === undefined || !isShrunk(scenario)) return nemeses;
   const used = new Set(plan.ops.map(({ f }) => f));
   return nemeses.filter(
     ({ faults }) => faults.some(({ begin }) => used.has(begin)) || !faults.some(({ end }) => used.has(end)),

@@ -116,3 +116,8 @@ export const SIMULATOR = 'sim';
 export function isSimulated({ on }: Pick<Scenario, 'on'>): boolean {
   return on === SIMULATOR;
 }
+
+/** Whether the run replays a reproduction file, which has only the load and faults that a failure needs. */
+export function isShrunk({ file }: Pick<Scenario, 'file'>): boolean {
+  return file !== undefined;
+}

@@ -1,8 +1,8 @@
 /** The warnings of a run or a suite's cell: from the checkers, about the schedule, and about downtime. */
-import type { Scenario } from '../core/scenario.ts';
+import { isShrunk, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
-import { isShrunk, type RunRecord } from '../run/verdict.ts';
+import type { RunRecord } from '../run/verdict.ts';
 import { outageWarnings, SINGLE_NODE_ADVICE, scheduleAdvice, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
 import type { SeedResult } from '../views/seed.ts';
@@ -17,7 +17,8 @@ export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>):
   const { scenario, history, faults, results } = run;
   const ofCheckers = [...checkerWarnings(valid, results), ...singleRunWarnings(valid, results)];
   // A shrunk run has too little load to show whether the system was up.
-  if (valid === false || faults.length === 0 || history.length === 0 || isShrunk(run)) return ofCheckers;
+  if (valid === false || faults.length === 0 || history.length === 0 || isShrunk(run.scenario))
+    return ofCheckers;
   const durationMs = history.timeNsAt(history.length - 1) / 1e6;
   const coverage = faultCoverageOf({ history, faults, nemeses: [], rate: scenario.rate, durationMs });
   return [

@@ -4,9 +4,10 @@ import { lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-r
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { isShrunk } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { type ScheduleOutcome, scheduleOutcomes, WAS_SKIPPED } from '../run/schedule-outcomes.ts';
-import { isShrunk, type RunRecord } from '../run/verdict.ts';
+import type { RunRecord } from '../run/verdict.ts';
 import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
@@ -32,7 +33,7 @@ export function scheduleWarnings(
   const { history, faults } = run;
   const { schedule } = run.scenario;
   // A shrunk run keeps the schedule, but has removed and moved its faults.
-  if (valid !== true || schedule === undefined || isShrunk(run)) return [];
+  if (valid !== true || schedule === undefined || isShrunk(run.scenario)) return [];
   const outcomes = scheduleOutcomes(schedule, faults);
   const ops = scheduledOps(history, schedule.faults);
   const warnings = [

@@ -4,13 +4,13 @@
  */
 import type { NodeExit, NodeHealth } from '../core/cluster.ts';
 import type { History } from '../core/history/history.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { isShrunk, type Scenario } from '../core/scenario.ts';
 import type { TargetKind } from '../target/kinds.ts';
 
 /** The time from which an exit is a failure. Infinity if nothing has succeeded and no fault was injected. */
 export function testedFromNs(history: History, scenario: Scenario, kind: TargetKind): number {
   // A program on `Env` has no set-up, and shrinking removes the operations that a crash does not need.
-  if (kind === 'env' || scenario.file !== undefined) return -Infinity;
+  if (kind === 'env' || isShrunk(scenario)) return -Infinity;
   for (let i = 0; i < history.length; i++)
     if (!history.isClient(i) || history.typeAt(i) === 'ok') return history.timeNsAt(i);
   return Infinity;

@@ -8,7 +8,7 @@ import { isRejection } from '../core/errors.ts';
 import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
-import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
@@ -76,7 +76,7 @@ function errorCounts(history: History): Map<string, number> {
 
 /** A shrunk run that ends with its faults does not ask whether the system recovers. */
 function relevantResults(run: RunRecord): readonly CheckResult[] {
-  if (!isShrunk(run) || (lastTimes(run.history).invokedNs ?? 0) / 1e6 >= lastHealMs(run.faults))
+  if (!isShrunk(run.scenario) || (lastTimes(run.history).invokedNs ?? 0) / 1e6 >= lastHealMs(run.faults))
     return run.results;
   return run.results.filter(({ checker, valid }) => checker !== 'availability' || valid !== 'unknown');
 }
@@ -177,7 +177,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }
   // An anomaly decides the verdict, and often explains the outage.
-  if (isShrunk(run) || run.results.some(({ valid }) => valid === false)) return [];
+  if (isShrunk(run.scenario) || run.results.some(({ valid }) => valid === false)) return [];
   const healedMs = lastHealMs(run.faults);
   if (last.servedNs! / 1e6 >= healedMs) return [];
   const what =
@@ -196,11 +196,6 @@ function commonErrors({ history, evidence }: RunRecord, isCutShort: boolean): Re
   return [{ code: 'diagnostic', message: `the system's most common errors: ${listed}${advice}` }];
 }
 
-/** Shrinking removes all load and all faults that the failure does not need. */
-export function isShrunk({ scenario }: Pick<RunRecord, 'scenario'>): boolean {
-  return scenario.file !== undefined;
-}
-
 function idle(run: RunRecord): Reason[] {
   const { triggers = [] } = run.scenario;
   const { nemeses = run.scenario.nemeses } = run.evidence;
@@ -210,7 +205,7 @@ function idle(run: RunRecord): Reason[] {
     const message = `the nemesis "${subject}" ${what}, so the system was not tested under it`;
     return [{ code: 'idle-nemesis', subject, message }];
   });
-  const ofTriggers = (isShrunk(run) ? [] : idleTriggers(triggers, run.history)).map(
+  const ofTriggers = (isShrunk(run.scenario) ? [] : idleTriggers(triggers, run.history)).map(
     (subject): Reason => ({
       code: 'idle-trigger',
       subject,
@@ -234,7 +229,7 @@ function missedAims(run: RunRecord): Reason[] {
     }
     if (records.some(({ effectCount }) => effectCount > 0)) return [];
     // Shrinking makes a fault as small as the failure allows.
-    if (record.isNegligible && isShrunk(run)) return [];
+    if (record.isNegligible && isShrunk(run.scenario)) return [];
     const message = `${name} had no effect; ${whyIneffective(record) ?? 'check its nodes and port'}`;
     return [{ code: 'missed-aim', subject: record.nemesis, message }];
   });
@@ -242,7 +237,7 @@ function missedAims(run: RunRecord): Reason[] {
 
 /** Shrinking removes faults, and a run that ends early does not reach the last entries of its schedule. */
 function triedEveryEntry(run: RunRecord): boolean {
-  return !isShrunk(run) && !endedEarly(run.evidence);
+  return !isShrunk(run.scenario) && !endedEarly(run.evidence);
 }
 
 function endedEarly({ interrupted, incomplete }: RunEvidence): boolean {
@@ -254,7 +249,7 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   if (own.length === 0) return 'injected no fault';
   const negligible = own.find(({ isNegligible }) => isNegligible);
   // Shrinking makes a fault as small as the failure allows.
-  if (negligible !== undefined && isShrunk(run)) return undefined;
+  if (negligible !== undefined && isShrunk(run.scenario)) return undefined;
   const effective = own.filter(({ effectCount }) => effectCount > 0);
   if (effective.length === 0 && negligible !== undefined)
     return `had too small an effect (${negligible.evidence.reason})`;
@@ -263,7 +258,7 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
     const why = reasons.includes(undefined) ? '' : ` (${reasons[0]})`;
     return `injected faults, but none is proven to have taken effect${why}`;
   }
-  if (isShrunk(run) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;
+  if (isShrunk(run.scenario) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;
   return 'injected faults only while no client was active';
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { quoted } from '../core/escaping/shell-word.ts';
-import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { anomalyCount, bySeverity, invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { datedText, invariantParts } from '../core/verdict/invariant-message.ts';
 import { isFinding } from '../core/verdict/reason.ts';
@@ -161,7 +161,7 @@ export function activityLines(result: RunResult): string[] {
     ? `${duration(durationMs)} simulated in ${duration(wallMs)} (${speed({ ownMs: durationMs, wallMs })})`
     : `${duration(durationMs)} on ${scenario.on}`;
   const faults = faultSummaries(result.faults);
-  const isUntried = result.valid === true && scenario.nemeses.length === 0 && scenario.file === undefined;
+  const isUntried = result.valid === true && scenario.nemeses.length === 0 && !isShrunk(scenario);
   const noFaults = isUntried ? 'none; to inject some, add --nemesis, or use soak in place of test' : 'none';
   return [
     probes ? labelled('probes', counts) : labelled('operations', `${counts}; ${rate} ops/s`),

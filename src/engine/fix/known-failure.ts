@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Reproduction } from '../../core/reproduction.ts';
-import type { Scenario } from '../../core/scenario.ts';
+import { isShrunk, type Scenario } from '../../core/scenario.ts';
 import { isReproductionFile, readReproduction } from '../../store/reproduction-file.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { authorizeModules } from '../../store/scenario-modules.ts';
@@ -29,7 +29,7 @@ export function readKnownFailure(request: KnownFailureSource): KnownFailure {
   const stored = readRun(source);
   const scenario = authorized(stored.scenario, request);
   // The run of a shrunk file cannot be generated from its seed.
-  const plan = scenario.file === undefined ? undefined : planOfStored(stored);
+  const plan = isShrunk(scenario) ? planOfStored(stored) : undefined;
   const { diskModel } = stored.result ?? {};
   return { scenario, failure: failureOf(stored), ...(plan && { plan }), ...(diskModel && { diskModel }) };
 }
