@@ -92,7 +92,8 @@ export class ReadChecker {
     if (this.#facts.settle(timeNs, (fact) => this.#settle(fact)) > 0) this.settledReads++;
     this.#checkPresent(read);
     const observed = this.#writersOf(read.values);
-    for (const change of observed) this.#checkBeside(read, change, observed);
+    const oldestIndex = [...observed].reduce((oldest, { index }) => Math.min(oldest, index), Infinity);
+    for (const change of observed) this.#checkBeside(read, change, observed, oldestIndex);
     const replaced: Change[] = [];
     for (const [change, by] of this.#alive) {
       if (observed.has(change)) continue;
@@ -118,12 +119,15 @@ export class ReadChecker {
     });
   }
 
-  /** No sibling may be a value that this change superseded. Dead values have already been reported. */
-  #checkBeside(read: Read, change: Change, observed: ReadonlySet<Change>): void {
+  /**
+   * No sibling may be a value that this change superseded. Dead values have already been reported. A change
+   * supersedes only earlier writes, so the search ends at `oldestIndex`, the write of the oldest sibling.
+   */
+  #checkBeside(read: Read, change: Change, observed: ReadonlySet<Change>, oldestIndex: number): void {
     const visited = new Set<Change>();
     const open = [...change.over];
     for (let next = open.pop(); next !== undefined; next = open.pop()) {
-      if (visited.has(next) || this.#dead.has(next)) continue;
+      if (next.index < oldestIndex || visited.has(next) || this.#dead.has(next)) continue;
       visited.add(next);
       const replaced = next;
       if (observed.has(replaced))

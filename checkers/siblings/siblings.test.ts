@@ -1,8 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { BadInputError, type CheckContext } from '../../src/index.ts';
+import { Findings } from '../lib/findings.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, faultOf, historyOf, type OpSpec } from '../testing/history.ts';
+import { changesOf } from './changes.ts';
+import { Explainer } from './explain.ts';
 import plugin, { type SiblingsOptions, siblings } from './index.ts';
+import { ReadChecker } from './read-checker.ts';
 import fuzz from './testing/siblings.fuzz.ts';
 
 /** `w` value over…, `x` over… (removes), `r` values…; one after another, 10 ms apart. */
@@ -90,6 +94,18 @@ describe('siblings', () => {
       { convergenceMs: 1000 },
     );
     expect(anomalies).toMatchObject([{ type: 'false-sibling', ops: [0, 2, 4] }]);
+  });
+
+  it('searches for false siblings back to the oldest value of a read, and no further', () => {
+    const chain = Array.from({ length: 10 }, (_, i) => ['w', i + 1, i]);
+    const history = historyOf(specsOf([...chain, ['r', 10, 5]]));
+    const [changes] = changesOf(history).values();
+    const visitsOfFirstWrite = vi.spyOn(changes.changes.get(0), 'over', 'get');
+    const report = { findings: new Findings(), explainer: new Explainer(history) };
+    const checker = new ReadChecker(changes, { healedNs: 0, convergenceNs: 1e10 }, report);
+    checker.check({ index: 20, completion: 21, values: [10, 5] }, 1e8);
+    expect(report.findings.count).toBe(1);
+    expect(visitsOfFirstWrite).not.toHaveBeenCalled();
   });
 
   it('gives replicas time to converge after changes and faults', () => {
