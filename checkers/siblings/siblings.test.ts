@@ -100,7 +100,7 @@ describe('siblings', () => {
     const chain = Array.from({ length: 10 }, (_, i) => ['w', i + 1, i]);
     const history = historyOf(specsOf([...chain, ['r', 10, 5]]));
     const [changes] = changesOf(history).values();
-    const visitsOfFirstWrite = vi.spyOn(changes.changes.get(0), 'over', 'get');
+    const visitsOfFirstWrite = vi.spyOn(changes.changes.get(0), 'over', 'get').mockReturnValue([]);
     const report = { findings: new Findings(), explainer: new Explainer(history) };
     const checker = new ReadChecker(changes, { healedNs: 0, convergenceNs: 1e10 }, report);
     checker.check({ index: 20, completion: 21, values: [10, 5] }, 1e8);
