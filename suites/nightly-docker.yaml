@@ -1,4 +1,4 @@
-# Every workload of every target in containers, at the default load of "faultline test"; a suite would otherwise
+# Every workload of every target in containers, under a heavy load; a suite would otherwise
 # sample a light one. It needs a Docker engine.
 name: nightly-docker
 shrink: 0
@@ -15,5 +15,19 @@ tests:
     rate: 1000
   - <<: *containers
     targets: all
-    except: [scheduler]
+    except: [scheduler, limiter, log]
+    rate: 10000
+  - <<: *containers
+    targets: limiter
+    workloads: [permits, slots, usage, quota, permits-apart]
+    rate: 10000
+  # This rate overloads the limiter's database. A higher one would also overload a machine with two cores.
+  - <<: *containers
+    targets: limiter
+    workloads: goodput
+    rate: 2000
+  # An abandoned transaction blocks consumers until it times out, which must happen within the recovery period.
+  - <<: *containers
+    targets: log
+    set: { transactionMs: 3000 }
     rate: 10000
