@@ -58,6 +58,15 @@ describe('goodput', () => {
     expect([50, 199, 201].map(admittedAt)).toEqual([true, true, false]);
   });
 
+  it('is unknown if many clients time out, and no later response counts the work for them', () => {
+    const timeouts = (count) => Array(count).fill({ outcome: 'info' });
+    const result = check([{ served: 1 }, ...timeouts(150)]);
+    expect(result.valid).toBe('unknown');
+    expect(result.summary).toContain('150 clients timed out after the last successful query');
+    expect(check([{ served: 1 }, ...timeouts(150), { served: 2 }]).valid).toBe(true);
+    expect(check([{ served: 1 }, ...timeouts(50)]).valid).toBe(true);
+  });
+
   describe('on a real deployment', () => {
     const real = contextOf({ mayBeOverloaded: true });
     const timeouts = (fromMs, toMs) => Array(150).fill({ outcome: 'info', fromMs, toMs });

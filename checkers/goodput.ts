@@ -39,6 +39,7 @@ const SHED_MIN = 100;
 /** Nemeses that delay or drop messages. */
 const HOLDING_UP: readonly string[] = ['pause', 'partition', 'packet'];
 const OPS_SHOWN_MAX = 8;
+const NS_PER_MS = 1e6;
 /** Margin by which the highest priority's rejection rate may exceed the lowest priority's by chance. */
 const CHANCE_RATIO = 0.1;
 
@@ -160,6 +161,11 @@ class Tally {
     return this.done - this.answered - this.heldUp;
   }
 
+  /** The timeouts after the last response. Only a later response could show whether they were served. */
+  get unobserved(): number {
+    return this.timeouts.filter(({ fromMs }) => fromMs * NS_PER_MS > this.#seenNs).length;
+  }
+
   plot(): Plot {
     const { asked, done, answered } = this.#rates;
     return {
@@ -206,9 +212,9 @@ function check(history: History, { faults, mayBeOverloaded }: CheckContext, vain
     ...urgentTurnedAway(tally),
   ];
   const result = resultOf(tally, anomalies);
-  const isInDoubt = anomalies.length === 0 && wastesTooMuch(tally, vainRatio, 0);
+  const doubt = anomalies.length === 0 ? doubtOf(tally, vainRatio, stalled) : undefined;
   return withSkippedResponses(
-    isInDoubt ? { ...result, valid: 'unknown', summary: doubtText(tally, stalled) } : result,
+    doubt === undefined ? result : { ...result, valid: 'unknown', summary: doubt },
     tally.malformedResponse,
   );
 }
@@ -237,11 +243,27 @@ function resultOf(tally: Tally, anomalies: Anomaly[]): CheckResult {
 }
 
 /** `excused` is the number of wasted requests that do not count against the system. */
-function wastesTooMuch({ done, wasted }: Tally, vainRatio: number, excused: number): boolean {
+function wastesTooMuch(
+  { done, wasted }: Pick<Tally, 'done' | 'wasted'>,
+  vainRatio: number,
+  excused: number,
+): boolean {
   return wasted - excused >= WASTED_MIN && wasted - excused > vainRatio * done;
 }
 
-function doubtText(tally: Tally, stalled: number): string {
+/** Why the absence of an anomaly does not prove that the system wasted little work. */
+function doubtOf(tally: Tally, vainRatio: number, stalled: number): string | undefined {
+  if (wastesTooMuch(tally, vainRatio, 0)) return stallText(tally, stalled);
+  const { done, wasted, unobserved } = tally;
+  if (!wastesTooMuch({ done: done + unobserved, wasted: wasted + unobserved }, vainRatio, 0))
+    return undefined;
+  return (
+    `${counted(unobserved, 'client')} timed out after the last successful query, so the wasted work ` +
+    'could not be counted; the system may have queued these queries instead of rejecting them'
+  );
+}
+
+function stallText(tally: Tally, stalled: number): string {
   return (
     `${wastedWork(tally).message}; but ${counted(stalled, 'client')} timed out while even rejections or ` +
     "the clients' own timers were late; if the machine is busy, lower --rate and --concurrency"
