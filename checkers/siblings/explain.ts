@@ -31,7 +31,10 @@ export class Explainer {
   }
 
   beside(read: Read, replaced: Change, by: Change): Evidence {
-    const text = `shows ${formatValue(replaced.value)} beside ${formatValue(by.value)}, whose writer had read it and replaced it`;
+    const how = by.over.includes(replaced)
+      ? 'whose writer had read it and replaced it'
+      : 'which had replaced it through a chain of writes';
+    const text = `shows ${formatValue(replaced.value)} beside ${formatValue(by.value)}, ${how}`;
     return this.#evidence(read, [replaced.index, by.index], text, replaced.value);
   }
 

@@ -157,7 +157,11 @@ function conclusion(findings: Findings, stats: Stats): CheckResult {
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
   const unknown = (why: string) => ({ ...unknownResult(NAME, why), stats });
   if (reads === 0 || changes === 0) return unknown(`${scope}: there is nothing to check`);
-  if (settledReads === 0) return unknown('no read began late enough to require convergence');
+  if (settledReads === 0)
+    return unknown(
+      'no read began late enough to require convergence; add reads that begin at least convergenceMs ' +
+        'after the last write and fault, or pass --checker-option fresh=true if replicas never lag',
+    );
   const summary = `${scope}: no value was lost or resurrected; up to ${counted(siblingsMax, 'sibling')}`;
   return { checker: NAME, valid: true, summary, anomalies: [], stats };
 }
