@@ -85,6 +85,7 @@ async function withKnownFunctions(
   catalog: Catalog,
 ): Promise<LoadedHistory> {
   const fs = clientFs(subject.history);
+  for (const checker of checkers ?? []) if (await knowsFunctions(checker, fs, catalog)) return subject;
   for (const vocabulary of VOCABULARIES) {
     const nameOf = (word: string) =>
       Object.keys(vocabulary).find((name) => name === word || vocabulary[name]!.includes(word));
@@ -115,6 +116,13 @@ async function withKnownFunctions(
     };
   }
   return subject;
+}
+
+/** A checker knows the functions of the workload that has its name, such as `remove` for `siblings`. */
+async function knowsFunctions(checker: string, fs: readonly string[], catalog: Catalog): Promise<boolean> {
+  if (!catalog.names('workload').includes(checker)) return false;
+  const { operations = [] } = (await catalog.find('workload', checker)).plugin;
+  return fs.every((name) => operations.some(({ f }) => f === name));
 }
 
 /** A key-value store returns the empty string for a missing key, as the model `kv` assumes too. */
