@@ -141,6 +141,9 @@ describe('faults that are left open', () => {
     });
     await user.run('suite s.yaml -j 1 --shard 1/2 --out o');
     expect(await user.runJson('merge o')).toMatchObject({ exitCode: 2, troubles: [{ isShard: true }] });
+    expect((await user.run('merge o --out m')).stdout).toMatch(/^ {2}shard 2 of 2: its results are missing/m);
+    expect(user.read('m/index.html')).toContain('1 shard missing or incomplete');
+    expect(user.read('o/index.html').replace(/<[^>]*>/g, '')).toContain('--shard 1/2');
   });
 
   it('are reported only by the shards that run them', async () => {

@@ -65,7 +65,10 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
     ]),
     ...errors
       .slice(0, ERRORS_MAX)
-      .map(({ where, sentence }) => `  could not be run: ${cellName(where)}: ${sentence}`),
+      .map(
+        ({ where, sentence, isShard }) =>
+          `  ${isShard ? '' : 'could not be run: '}${cellName(where)}: ${sentence}`,
+      ),
     ...(errors.length > ERRORS_MAX ? [`  … and ${plural(errors.length - ERRORS_MAX, 'more run')}`] : []),
     ...changes.map((change) => `  metric changed: ${changeText(change)}`),
     ...unknown.slice(0, UNKNOWN_CELLS_MAX).flatMap(cellLines),

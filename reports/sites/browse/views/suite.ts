@@ -120,7 +120,8 @@ function headlineOf({ failures, gone, troubles, cells, valid }: SuiteOutcome): s
     [failures.length - unaccepted.length, 'failure', ' acknowledged'],
     [gone.filter(({ wasTested }) => wasTested).length, 'failure', ' fixed'],
     [gone.filter(({ wasTested }) => !wasTested).length, 'failure', ' not known to be fixed'],
-    [troubles.length, 'run', ' could not be executed'],
+    [troubles.filter(({ isShard }) => !isShard).length, 'run', ' could not be executed'],
+    [troubles.filter(({ isShard }) => isShard).length, 'shard', ' missing or incomplete'],
     [
       failures.length === 0 && gone.length === 0
         ? 0
