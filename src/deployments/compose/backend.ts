@@ -27,6 +27,7 @@ import {
   mayFinish,
   projectStartTimeoutS,
   SETUP_COMPLETE,
+  serviceWording,
   sparedOf,
 } from './service-roles.ts';
 import { composeTarget, type Stack } from './stack.ts';
@@ -258,6 +259,7 @@ export class ComposeBackend implements NodeBackend {
       jobs: this.#jobs,
       up: this.#project.startServices(),
       timeoutS: projectStartTimeoutS(this.#spec),
+      timeoutName: serviceWording(this.#spec).timeoutName,
       isSetUp: () => this.#isSetUp,
       signal: this.#project.signal,
     }).finally(() => this.#serviceFaults.checkClashes());

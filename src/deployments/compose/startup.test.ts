@@ -14,3 +14,11 @@ it('gives up on an unhealthy service at once, and advises the limits of its heal
     /^service "api" is unhealthy; it logged nothing; .*`start_period` or `retries`/,
   );
 });
+
+it('a timeout names the option that is in force', async () => {
+  const { signal } = new AbortController();
+  const startup = { nodes: [], jobs: [], up: Promise.resolve(), isSetUp: () => false, signal };
+  await expect(untilReady({ ...startup, timeoutS: -1, timeoutName: '--start-timeout' })).rejects.toThrow(
+    's (--start-timeout): no service has reported',
+  );
+});

@@ -18,6 +18,8 @@ export interface Startup {
   /** `docker compose up`, which starts the services in the order of their dependencies. */
   readonly up: Promise<unknown>;
   readonly timeoutS: number;
+  /** The option that sets `timeoutS`. */
+  readonly timeoutName: string;
   /** False while the run waits for the system to announce `antithesis_setup`. */
   readonly isSetUp: () => boolean;
   readonly signal: AbortSignal;
@@ -33,7 +35,15 @@ interface Pending {
 }
 
 /** Throws a `FaultlineError` that names the service and quotes its log. */
-export async function untilReady({ nodes, jobs, up, timeoutS, isSetUp, signal }: Startup): Promise<void> {
+export async function untilReady({
+  nodes,
+  jobs,
+  up,
+  timeoutS,
+  timeoutName,
+  isSetUp,
+  signal,
+}: Startup): Promise<void> {
   let outcome: { error?: unknown } | undefined;
   up.then(
     () => {
@@ -58,7 +68,7 @@ export async function untilReady({ nodes, jobs, up, timeoutS, isSetUp, signal }:
       const first = pending.find(({ isBlocked }) => !isBlocked) ?? pending[0];
       const waiting = isSetUp() ? 'Compose is still starting it' : 'no service has reported antithesis_setup';
       const reason = first === undefined ? waiting : await described(first);
-      const message = `the project was not ready within ${timeoutS} s (--set startTimeoutS=N): ${reason}`;
+      const message = `the project was not ready within ${timeoutS} s (${timeoutName}): ${reason}`;
       throw new FaultlineError('start-timeout', message);
     }
     await sleep(POLL_MS);
