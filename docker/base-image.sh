@@ -10,12 +10,12 @@ fail() {
   exit 1
 }
 
-command -v docker >/dev/null || fail 'the command "docker" is not installed'
+command -v docker >/dev/null || fail 'install Docker: the command "docker" is missing'
 if docker image inspect "$image" >/dev/null 2>&1; then exit 0; fi
 if docker pull --quiet "$image" 2>/dev/null; then exit 0; fi
 
 [ "$(id -u)" = 0 ] || fail "$image cannot be pulled, and only root can make it"
-command -v debootstrap >/dev/null || fail "$image cannot be pulled, and to make it debootstrap must be installed"
+command -v debootstrap >/dev/null || fail "install debootstrap: $image cannot be pulled, so it must be made"
 echo "$image cannot be pulled; making it"
 
 dir=$(mktemp -d)

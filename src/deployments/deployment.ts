@@ -97,6 +97,8 @@ export interface Availability {
   readonly available: boolean;
   /** Why not, and what to do about it. */
   readonly reason?: string;
+  /** True if a program is missing. The reason then begins with what to install, and needs no introduction. */
+  readonly lacksProgram?: boolean;
 }
 
 export interface Deployment {
@@ -111,6 +113,8 @@ export interface Deployment {
   readonly hasPrivateRoots?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
+  /** What the user must install, if the reason of `whyNotServer` is a missing program. */
+  toInstallFor?(target: LoadedTarget<ServerKind>): string | undefined;
   /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */
   isOptInFor?(target: LoadedTarget, workload: string): boolean;
   /** The default number of operations per second. */

@@ -6,7 +6,7 @@
 import { messageOf } from '../core/errors.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { remoteEngineHost } from './docker/context.ts';
-import { connectEngine } from './docker/engine.ts';
+import { connectEngine, isEngineMissing } from './docker/engine.ts';
 import { healEngine } from './docker/heal.ts';
 import { DockerMachines } from './docker/machines.ts';
 import {
@@ -24,13 +24,13 @@ import local from './local.ts';
 const PORT = 7000;
 
 async function available(): Promise<Availability> {
-  const { available: isLocalAvailable, reason } = await local.available();
-  if (!isLocalAvailable) return { available: false, reason: reason! };
+  const ofLocal = await local.available();
+  if (!ofLocal.available) return ofLocal;
   try {
     await connectEngine();
     return { available: true };
   } catch (error) {
-    return { available: false, reason: messageOf(error) };
+    return { available: false, lacksProgram: isEngineMissing(error), reason: messageOf(error) };
   }
 }
 

@@ -3,12 +3,12 @@
  * Needs no privileges or setup.
  */
 
+import { missingPrograms } from '../runtimes/host-programs.ts';
 import { isServer } from '../target/kinds.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import { DEPLOY_CAPABILITIES, SERVER_DEPLOY_CAPABILITIES } from './deploys/stops.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt, HOST_PATH, isBuilt } from './linux/paths.ts';
-import { missingPrograms } from './linux/programs.ts';
 import { hasProc } from './linux/ps.ts';
 import { LocalBackend } from './local/backend.ts';
 import { LocalServerBackend } from './local/server-backend.ts';
@@ -25,7 +25,11 @@ function available(): Availability {
       reason: 'it needs POSIX signals, as on Linux and macOS; run faultline in WSL 2',
     };
   if (!hasProc() && missingPrograms(['ps']).length > 0)
-    return { available: false, reason: 'it needs the program "ps", which is not in PATH' };
+    return {
+      available: false,
+      lacksProgram: true,
+      reason: 'install ps: faultline finds the processes of nodes with it',
+    };
   if (!isBuilt()) return { available: false, reason: `there is no ${HOST_PATH}; run "npm run build" first` };
   return { available: true };
 }

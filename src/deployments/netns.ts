@@ -2,6 +2,7 @@
  * Real processes on this machine, each in its own network namespace. Faults are injected by the kernel, as on
  * hosts and in containers. Needs root.
  */
+import { missingPrograms } from '../runtimes/host-programs.ts';
 import type { Availability, Deployment } from './deployment.ts';
 import {
   AGENT_CAPABILITIES,
@@ -11,7 +12,6 @@ import {
 } from './linux/agent-backend.ts';
 import { RealCluster } from './linux/cluster.ts';
 import { checkBuilt } from './linux/paths.ts';
-import { missingPrograms } from './linux/programs.ts';
 import { installHere } from './linux/server/install.ts';
 import local from './local.ts';
 import { NetnsMachines } from './netns/machines.ts';
@@ -22,13 +22,14 @@ const PORT = 7000;
 async function available(): Promise<Availability> {
   if (process.platform !== 'linux')
     return { available: false, reason: 'only Linux has network namespaces; use --on docker' };
-  const { available: isHere, reason } = await local.available();
-  if (!isHere) return { available: false, reason: reason! };
+  const ofLocal = await local.available();
+  if (!ofLocal.available) return ofLocal;
   if (process.getuid?.() !== 0)
     return { available: false, reason: 'it makes network namespaces, which only root may; use --on local' };
   const missing = missingPrograms(['ip', 'iptables', 'iptables-restore']);
   if (missing.length === 0) return { available: true };
-  return { available: false, reason: `${missing.join(' and ')} must be installed (iproute2, iptables)` };
+  const reason = `install iproute2 and iptables: the deployment "netns" needs ${missing.join(' and ')}`;
+  return { available: false, lacksProgram: true, reason };
 }
 
 const netns: Deployment = {

@@ -28,7 +28,7 @@ const DIALECT: Dialect = {
 const PRELUDE = `
 unset MYSQL_HOST MYSQL_PWD MYSQL_TCP_PORT MYSQL_UNIX_PORT
 PATH=$PATH:/usr/sbin
-command -v mariadbd >/dev/null || { echo 'cannot find MariaDB; install mariadb-server first' >&2; exit 1; }
+command -v mariadbd >/dev/null || { echo 'cannot find MariaDB' >&2; exit 1; }
 `;
 
 const START = `${PRELUDE}exec mariadbd --no-defaults --datadir=./db --socket=./socket "$@"`;

@@ -30,7 +30,7 @@ const DIALECT: Dialect = {
 const PRELUDE = `
 case $(export -p) in *' PG'*) unset $(env | sed -n 's/^\\(PG[A-Z_]*\\)=.*/\\1/p') PGDATA ;; esac
 for server in ${DEBIAN_SERVER}; do PATH=\${server%/*}:$PATH; done
-command -v postgres >/dev/null || { echo 'cannot find PostgreSQL; install postgresql first' >&2; exit 1; }
+command -v postgres >/dev/null || { echo 'cannot find PostgreSQL' >&2; exit 1; }
 `;
 
 /**

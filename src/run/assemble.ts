@@ -67,9 +67,11 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     const named = [...scenario.nemesisTargets, ...scheduled.flatMap(({ on }) => on)];
     checkTargetNeeds(nemesis, named, { layout, capabilities });
   }
-  const { available, reason } = await deployment.available(scenario.hosts, scenario.kubernetes);
-  if (!available)
-    throw new BadInputError('unavailable', `the deployment "${deployment.name}" cannot run here: ${reason}`);
+  const { available, reason, lacksProgram } = await deployment.available(scenario.hosts, scenario.kubernetes);
+  if (!available) {
+    const introduction = lacksProgram ? '' : `the deployment "${deployment.name}" cannot run here: `;
+    throw new BadInputError('unavailable', `${introduction}${reason}`);
+  }
   if (target.plugin.kind === 'maelstrom') locateProgram(target.plugin.maelstrom);
   const { omittedFunctions } = describedClientOf(target.plugin, workload.name) ?? {};
   const workloadOptions = { ...workloadOptionsOf(scenario), ...(omittedFunctions && { omittedFunctions }) };

@@ -3,6 +3,7 @@
 import type { Capability } from '../core/cluster.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
+import { withInstallAdvice } from '../core/install-advice.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { DEPLOY_CAPABILITIES } from '../deployments/deploys/stops.ts';
@@ -75,6 +76,11 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
     );
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
+  const toInstall = deployment.toInstallFor?.(target);
+  if (toInstall !== undefined) {
+    const problem = `"${target.name}" cannot run on "${deployment.name}", because ${reason}`;
+    throw new BadInputError('no-capability', withInstallAdvice(toInstall, problem));
+  }
   const why = reason === undefined ? '' : ` (${reason})`;
   const [what, other] =
     target.kind === 'compose'

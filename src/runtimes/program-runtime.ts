@@ -104,6 +104,8 @@ export interface Launcher {
 
 export interface Obstacle {
   readonly reason: string;
+  /** What the user must install to remove the obstacle, if a program is missing. */
+  readonly toInstall?: string | undefined;
   /** It is a limit of this runtime, which the native one does not have. */
   readonly mayRunNatively?: boolean;
 }

@@ -48,6 +48,7 @@ const LAYERS = [
   'runtimes/node',
   'runtimes/native',
   'runtimes/real-disk',
+  'runtimes/host-programs',
   'runtimes/data-directory',
   'roles',
   'clients',

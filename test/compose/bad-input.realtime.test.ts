@@ -80,7 +80,7 @@ const SETUP_MISTAKES: readonly Case[] = [
     254,
     /there is no container engine at .*none\.sock/,
   ],
-  ['no Compose', { env: ({ dir }) => ({ PATH: dir }) }, 254, /Docker Compose 2 or later is not installed/],
+  ['no Compose', { env: ({ dir }) => ({ PATH: dir }) }, 254, /install Docker Compose 2 or later/],
   [
     'another deployment',
     { words: '--on local' },

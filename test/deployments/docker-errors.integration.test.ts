@@ -38,7 +38,9 @@ async function engineThat(answers: RequestListener): Promise<string> {
 test('no engine', async () => {
   process.env.DOCKER_HOST = `unix://${directory}/none.sock`;
   const { exitCode, stderr } = await user.run('test raft --on docker');
-  expect(stderr).toMatch(/there is no container engine at .*none\.sock: install Docker and start it/);
+  expect(stderr).toMatch(
+    /^faultline: install Docker and start it.*there is no container engine at .*none\.sock/m,
+  );
   expect(stderr.trim().split('\n').length).toBe(1);
   expect(exitCode).toBe(254);
 });

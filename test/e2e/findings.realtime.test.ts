@@ -2,14 +2,15 @@
  * The published anomalies of third-party servers are reproduced, and their controls are valid. Each is an
  * option file in `targets/external/NAME/findings` or `controls`.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
-import { missingPrograms } from '../../src/deployments/linux/programs.ts';
 import netns from '../../src/deployments/netns.ts';
 import type { Installation } from '../../src/index.ts';
+import { missingPrograms } from '../../src/runtimes/host-programs.ts';
 import { faultline } from '../contract/faultline.ts';
 import { isInstalled } from '../installed.ts';
 import { EXHAUSTIVE } from '../tiers.ts';

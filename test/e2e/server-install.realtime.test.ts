@@ -58,7 +58,7 @@ describe('on this machine', () => {
       { from: path.join(scratch, 'my-server.ts') },
       /install.from of my-server must name a directory or a tar archive/,
     ],
-    [{ programs: ['no-such-server'] }, /no-such-server must be installed on this machine/],
+    [{ programs: ['no-such-server'] }, /install no-such-server on this machine/],
   ])('installation %#', async (install, outcome) => {
     expect(await outputOf(example(install), '--on local')).toMatch(outcome);
   });

@@ -2,10 +2,11 @@
  * Third-party servers. The example in docs/guides/testing-a-server.md works, also with a client in another
  * language. A server that misbehaves gives `unknown`, with the reason and its last output.
  */
+
 import { cpSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { missingPrograms } from '../../src/deployments/linux/programs.ts';
+import { missingPrograms } from '../../src/runtimes/host-programs.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { type Gate, gates, LONG_BOUND, startGated, succeedsAfter } from '../deployments/gates.ts';
 import { nightly, sample } from '../tiers.ts';

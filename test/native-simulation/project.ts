@@ -1,7 +1,8 @@
 /** A project with Maelstrom nodes, and with the registers over HTTP and their client programs. */
+
 import { cpSync } from 'node:fs';
 import { expect } from 'vitest';
-import { missingPrograms } from '../../src/deployments/linux/programs.ts';
+import { missingPrograms } from '../../src/runtimes/host-programs.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { CAN_RUN_GUESTS, withGuests } from '../conformance/native/guest.ts';
 import { EXAMPLES } from '../maelstrom/examples.ts';

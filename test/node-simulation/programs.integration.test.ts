@@ -209,7 +209,11 @@ describe('a target that', () => {
   });
 
   it.each([
-    ['runs a missing program', "run: ['no-such-server'],", /its command is "no-such-server".*use --on local/],
+    [
+      'runs a missing program',
+      "run: ['no-such-server'],",
+      /faultline: install no-such-server: .*its command is "no-such-server"/,
+    ],
     [
       'passes an option to node',
       `run: ['node', '--inspect', ${SERVER}],`,

@@ -37,7 +37,9 @@ export function compileNative(root, stdio, sourceDigest) {
     const argv = [...FLAGS, ...inputs, '-o', path.join(root, 'dist', DIRECTORY, output)];
     const { status, error } = spawnSync(compiler(), argv, { cwd, stdio });
     if (error?.code === 'ENOENT') {
-      console.warn('No C compiler (cc): this build cannot run native programs in the simulator.');
+      console.warn(
+        'Install a C compiler (cc) to run native programs in the simulator. Everything else works.',
+      );
       return true;
     }
     if (status !== 0) return false;

@@ -32,13 +32,18 @@ export async function connectEngine(): Promise<Engine> {
   }
 }
 
+/** Whether `connectEngine` failed because the engine's socket does not exist. */
+export function isEngineMissing(error: unknown): boolean {
+  return error instanceof FaultlineError && Object(error.cause).code === 'ENOENT';
+}
+
 function connectMessage(error: ConnectError, context: string | undefined): string {
   const { address = process.env.DOCKER_HOST || 'its configured address', port } = error;
   const endpoint = port === undefined ? address : `${address}:${port}`;
   const at = context === undefined ? endpoint : `${endpoint} (Docker context "${context}")`;
   switch (error.code) {
     case 'ENOENT':
-      return `there is no container engine at ${at}: install Docker and start it, or set DOCKER_HOST`;
+      return `install Docker and start it, or set DOCKER_HOST: there is no container engine at ${at}`;
     case 'ECONNREFUSED':
       return `the container engine at ${at} is not running: start it, for example with "systemctl start docker"`;
     case 'EACCES':

@@ -1,16 +1,10 @@
-/** Finds programs as this process would, for the commands that it starts itself on `local`. */
+/** Examines the file of a program, for the commands that this process starts itself on `local`. */
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import path from 'node:path';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
 const ENV_OPTION_WITH_VALUE = /^(-[uCP]|--unset|--chdir)$/;
-
-export function findInPath(program: string): string | undefined {
-  const directories = program.includes('/') ? ['.'] : (process.env.PATH ?? '').split(path.delimiter);
-  return directories.map((dir) => path.resolve(dir, program)).find(isFile);
-}
 
 export function isFile(file: string): boolean {
   try {

@@ -1,9 +1,10 @@
 /** The process table through this machine's `ps`, which is Apple's on a Mac. */
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { missingPrograms } from './programs.ts';
+import { missingPrograms } from '../../runtimes/host-programs.ts';
 import { listedProcess, listedProcesses, parseListing, pidsWithVariable } from './ps.ts';
 
 const hasPs = missingPrograms(['ps']).length === 0;

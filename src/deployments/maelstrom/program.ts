@@ -1,11 +1,12 @@
 /** Finds the program of a Maelstrom node, and the command line that starts it. */
-import { accessSync, constants } from 'node:fs';
+
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
+import { findInPath } from '../../runtimes/host-programs.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { findInPath, isFile, shebangOf } from '../linux/program-lookup.ts';
+import { isFile, shebangOf } from '../linux/program-lookup.ts';
 
 /** The absolute path. A name without a slash is also looked up in `PATH`. Throws `BadInputError`. */
 export function locateProgram(command: MaelstromCommand): string {
@@ -49,7 +50,7 @@ function nodeCommandOf(file: string): readonly [string, ...string[]] {
   const { argv, interpreter } = shebangOf(file);
   const [program = '', rest = ''] = argv;
   const [node = ''] = interpreter;
-  const isInstalled = path.basename(node) === 'node' && isFile(program) && findInPath(node) !== undefined;
+  const isInstalled = path.basename(node) === 'node' && [program, node].every(isExecutable);
   const isSpecific = program === node || rest.startsWith('-');
   return isInstalled && isSpecific ? [program, ...argv.slice(1)] : [process.execPath];
 }
@@ -63,17 +64,9 @@ function runsByShebang(file: string): boolean {
   if (findInPath(interpreter) !== undefined) return true;
   // Node can stand in for a missing TypeScript loader, but it lacks Deno's API.
   if (name !== 'deno') return false;
-  throw new BadInputError(
-    'not-installed',
-    `the first line of ${quoted(file)} names deno, which is not installed`,
-  );
+  throw new BadInputError('not-installed', `install deno: the first line of ${quoted(file)} names it`);
 }
 
 function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return findInPath(file) !== undefined;
 }

@@ -26,7 +26,7 @@ export async function whyNoNativeRuntime(): Promise<string | undefined> {
   if (missing !== undefined) return missing;
   const program = programFile('true', { environment: ENVIRONMENT, cwd: '/' });
   if (program === undefined)
-    return 'it is tried with the program "true", which is missing; install coreutils';
+    return 'install coreutils: the runtime is tried with the program "true", which is missing';
   return (await whyNotRun({ run: [program], runtime: 'native' }))?.replace(REFUSAL_ADVICE, REMEDY);
 }
 

@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
 import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts';
-import { whyNoAddon } from '../../runtimes/native/tracer/addon.ts';
-import { type CheckContext, NATIVE_ADVICE } from '../../runtimes/program-runtime.ts';
+import { tracerObstacle } from '../../runtimes/native/tracer/addon.ts';
+import { type CheckContext, NATIVE_ADVICE, type Obstacle } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget, ServerKind } from '../../target/kinds.ts';
 import { addressAt, layoutOf } from '../../target/server-target.ts';
@@ -19,25 +19,28 @@ type Server = LoadedTarget<ServerKind>;
 type CheckedCommand = readonly [words: string[], context: CheckContext];
 
 /** The reason why it cannot, if any. */
-export function whyNotSimulated(target: Server): string | undefined {
+export function whyNotSimulated(target: Server): Obstacle | undefined {
   if (target.kind === 'compose') return whyNotProject(composeTarget(target).stack);
   const { from, packages = [] } = target.install ?? {};
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
-    return `install.from must be a directory, and ${from} is not`;
+    return { reason: `install.from must be a directory, and ${from} is not` };
   for (const [words, context] of commandLinesOf(target)) {
-    const { reason, mayRunNatively = false } = runtimeFor(words, context).whyNot(words, context) ?? {};
-    if (reason === undefined) continue;
-    const isMissing = programFile(words[0]!, context) === undefined;
-    if (isMissing && packages.length > 0)
-      return `"${words[0]}" is not installed; install ${packages.join(' and ')} first`;
-    return mayRunNatively && !isMissing ? `${reason}; ${NATIVE_ADVICE}` : reason;
+    const obstacle = runtimeFor(words, context).whyNot(words, context);
+    if (obstacle === undefined) continue;
+    const program = words[0]!;
+    if (programFile(program, context) !== undefined)
+      return obstacle.mayRunNatively ? { reason: `${obstacle.reason}; ${NATIVE_ADVICE}` } : obstacle;
+    // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
+    if (packages.length === 0 && (program.includes('/') || mentionsNode(words, context))) return obstacle;
+    const toInstall = packages.join(' and ') || program;
+    return { toInstall, reason: `its command is "${program}", which is not installed` };
   }
   return undefined;
 }
 
-function whyNotProject(stack: Stack): string | undefined {
+function whyNotProject(stack: Stack): Obstacle | undefined {
   const rejected = rejectedFields(stack);
-  return rejected.length > 0 ? rejected.join('; ') : whyNoAddon();
+  return rejected.length > 0 ? { reason: rejected.join('; ') } : tracerObstacle();
 }
 
 export function hasNativeCommand(target: Server): boolean {

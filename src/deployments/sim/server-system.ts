@@ -11,6 +11,7 @@ import type { FileCoverage } from '../../core/code-coverage.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { HostLookup } from '../../core/fingerprint.ts';
 import { HangError } from '../../core/hang-error.ts';
+import { withInstallAdvice } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Time } from '../../core/time.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -28,6 +29,7 @@ import type { NodeStop } from '../deploys/stops.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
 import type { ClientLauncher } from '../linux/server/client-process.ts';
+import { toInstallHere } from '../linux/server/install.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { type LifeCycle, simulatedLimitS } from '../server/definition.ts';
 import { StartError } from '../server/start-error.ts';
@@ -280,6 +282,10 @@ export class ServerSystem implements SimSystem {
       const isLivelock = error instanceof FaultlineError && error.code === 'livelock';
       if (isLivelock) throw new FaultlineError('start-timeout', error.message);
       if (!isNodesFault(error)) throw error;
+      // The check before the run cannot see the programs that a script starts.
+      const toInstall = await toInstallHere(this.#spec.target);
+      if (toInstall !== undefined)
+        throw new FaultlineError(error.code, withInstallAdvice(toInstall, error.message));
       const exited = this.#world.exits.map(({ node }) => node);
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
       throw hint === undefined

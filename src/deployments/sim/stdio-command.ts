@@ -5,11 +5,13 @@
 
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
+import { withInstallAdvice } from '../../core/install-advice.ts';
+import { findInPath } from '../../runtimes/host-programs.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import { isRunner } from '../../runtimes/node/launch/node-command.ts';
 import type { CommandContext, Environment } from '../../runtimes/program-runtime.ts';
 import type { FileTree } from '../../sim/kernel/fs/file-tree.ts';
-import { findInPath, shebangOf } from '../linux/program-lookup.ts';
+import { isFile, shebangOf } from '../linux/program-lookup.ts';
 import { runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -37,12 +39,19 @@ export function stdioCommand(
     ...given,
     runtime: NODE_RUNTIME.whyNot(words, check) === undefined ? runtime : 'native',
   } as const;
-  const reason =
-    programs.length === 0
-      ? `there is no program ${JSON.stringify(words[0])}`
-      : runtimeFor(words, context).whyNot(words, check)?.reason.concat('; use --on local');
-  if (reason !== undefined)
-    throw new BadInputError('not-simulated', `${subject} cannot be simulated: ${reason}`);
+  const reject = (reason: string, toInstall?: string): BadInputError =>
+    new BadInputError(
+      'not-simulated',
+      withInstallAdvice(toInstall, `${subject} cannot be simulated: ${reason}`),
+    );
+  const program = words[0]!;
+  if (programs.length === 0)
+    throw reject(
+      `there is no program ${JSON.stringify(program)}`,
+      program.includes('/') ? undefined : program,
+    );
+  const obstacle = runtimeFor(words, context).whyNot(words, check);
+  if (obstacle !== undefined) throw reject(`${obstacle.reason}; use --on local`, obstacle.toInstall);
   for (const each of [cwd, ...programs, ...words.filter((word) => path.isAbsolute(word))]) files.expose(each);
   return { words, context };
 }
@@ -76,7 +85,8 @@ export function nodeScriptCommand(file: string, args: readonly string[]): StdioC
 
 /** The program's file and, for a script, that of its interpreter. */
 function programsOf([program = '']: readonly string[]): string[] {
-  const file = findInPath(program);
+  // The runtime for Node also runs a script that is not executable.
+  const file = program.includes('/') && isFile(program) ? path.resolve(program) : findInPath(program);
   if (file === undefined) return [];
   const [interpreter = ''] = shebangOf(file).interpreter;
   return [file, findInPath(interpreter) ?? []].flat();

@@ -102,15 +102,15 @@ export class Installer {
   async #uploadNode(host: Host): Promise<string> {
     const { machine } = host.survey;
     const where = host.connection.name.host;
-    const lacks = `${where} has no Node ${NODE_MIN.join('.')} or later, and the local one`;
+    const lacks = `install Node ${NODE_MIN.join('.')} or later on ${where}: the host has none, and the local one`;
     if (process.platform !== 'linux' || MACHINES[process.arch] !== machine) {
-      const message = `${lacks} (${process.platform} ${process.arch}) is not built for ${machine}; install Node there`;
+      const message = `${lacks} (${process.platform} ${process.arch}) is not built for ${machine}`;
       throw new FaultlineError('no-node', message);
     }
     try {
       return join(await this.#upload(host, this.#node), basename(process.execPath));
     } catch (error) {
-      const message = `${lacks} does not run there (${messageOf(error)}); install Node there`;
+      const message = `${lacks} does not run there (${messageOf(error)})`;
       throw new FaultlineError('no-node', message, error);
     }
   }

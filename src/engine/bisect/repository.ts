@@ -34,7 +34,7 @@ export async function git(cwd: string, args: readonly string[], options: GitOpti
     // Ctrl-C must not end git in the middle of a checkout.
     detached: true,
   });
-  if (code === 'ENOENT') throw new BadInputError('no-git', 'bisect needs git, which is not installed');
+  if (code === 'ENOENT') throw new BadInputError('no-git', 'install git: bisect needs it');
   if (failed)
     throw new FaultlineError('git-failed', `git ${args.join(' ')}: ${Buffer.from(stderr).toString()}`);
   return Buffer.from(stdout).toString(options.isRaw === true ? 'latin1' : 'utf8');

@@ -21,7 +21,7 @@ export function checkCommands(commands: NodeCommands | undefined, { target }: Sc
     throw new BadInputError('bad-option', message);
   }
   if (commands.obstacle !== undefined)
-    throw new BadInputError('bad-option', `--exec cannot run a command: ${commands.obstacle}`);
+    throw new BadInputError('bad-option', `${commands.obstacle}, so --exec cannot run a command`);
 }
 
 export async function execAt(moment: Moment, command: NodeCommand, replay: Replayer): Promise<CommandEnd> {

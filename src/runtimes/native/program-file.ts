@@ -1,6 +1,8 @@
 /** Finds the program of a command on the real disk, and tells whether it leads to Node. */
-import { accessSync, constants, readFileSync, statSync } from 'node:fs';
+
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { hostPrograms } from '../host-programs.ts';
 import type { CommandContext } from '../program-runtime.ts';
 
 /** Servers are often installed here, outside a user's PATH. */
@@ -9,15 +11,6 @@ const NODE_TOOL = /(?<![\w.$-])(node(js)?|npm|npx|yarn|pnpm|tsx|ts-node)(?![\w./
 const WRAPPER = /^((ba|da|a)?sh|env|tini|dumb-init)$/;
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return statSync(file).isFile();
-  } catch {
-    return false;
-  }
-}
-
 /** A name is looked up in the command's PATH, and then in that of this process, as on `local`. */
 export function programFile(
   program: string,
@@ -25,10 +18,10 @@ export function programFile(
 ): string | undefined {
   const paths = [environment.PATH, process.env.PATH].flatMap((each) => each?.split(path.delimiter) ?? []);
   const directories = program.includes('/') ? ['/', ...projects] : [...paths, ...SYSTEM_DIRECTORIES];
-  return directories
+  const candidates = directories
     .filter((directory) => path.isAbsolute(directory) && (directory !== '/' || path.isAbsolute(program)))
-    .map((directory) => path.resolve(directory, program))
-    .find(isExecutable);
+    .map((directory) => path.resolve(directory, program));
+  return hostPrograms.firstExecutable(candidates);
 }
 
 /** Such a command stays with the runtime for Node, which says what is in its way. */

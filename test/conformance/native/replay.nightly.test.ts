@@ -2,12 +2,13 @@
  * Two processes run the same scenarios at the same time, in opposite orders. In one, glibc and Go act as on
  * an old CPU. They share one core, so that each keeps preempting the other.
  */
+
 import { mkdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { missingPrograms } from '../../../src/deployments/linux/programs.ts';
 import { workerExecArgv } from '../../../src/engine/pool/v8-flags.ts';
+import { missingPrograms } from '../../../src/runtimes/host-programs.ts';
 import { CAN_RUN_GUESTS, Scratch, withGuests } from './guest.ts';
 
 const here = (name) => fileURLToPath(new URL(name, import.meta.url));

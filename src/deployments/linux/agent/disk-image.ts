@@ -4,12 +4,13 @@
  * real disk would hold after a power failure. The file is unlinked while in use and mounted in the agent's
  * private namespace, so the kernel releases the mount, the loop device and the file however the agent exits.
  */
+
 import { fstatSync, mkdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FaultlineError, messageOf } from '../../../core/errors.ts';
-import { missingPrograms } from '../programs.ts';
+import { missingPrograms } from '../../../runtimes/host-programs.ts';
 import { runCommand } from './run-command.ts';
 
 const PROGRAMS = ['mkfs.ext4', 'mount', 'umount', 'fallocate', 'chattr', 'cp'];
@@ -40,9 +41,11 @@ export class DiskImage {
   static async make(node: string, directory: string): Promise<DiskImage> {
     const image = new DiskImage(directory);
     const missing = missingPrograms(PROGRAMS);
+    if (missing.length > 0) {
+      const advice = `install e2fsprogs, util-linux and coreutils on the machine of ${node}`;
+      throw new FaultlineError('no-disk-image', `${advice}: disk faults need ${missing.join(' and ')}`);
+    }
     try {
-      if (missing.length > 0)
-        throw new Error(`${missing.join(' and ')} must be installed (e2fsprogs, util-linux, coreutils)`);
       mkdirSync(image.mountPoint, { recursive: true });
       await image.#mount(async (path) => {
         await runCommand(['mkfs.ext4', '-q', '-F', ...FORMAT, ...LAZILY, path]);

@@ -22,7 +22,7 @@ export function findFaketime(node: string): string {
   const directories = [...DIRECTORIES, ...architectures.map((name) => join('/usr/lib', name))];
   const found = directories.map((directory) => join(directory, LIBRARY)).find((path) => existsSync(path));
   if (found !== undefined) return found;
-  const message = `clock faults need libfaketime, which is not installed on the machine of ${node}`;
+  const message = `install libfaketime on the machine of ${node}: clock faults need it`;
   throw new FaultlineError('no-faketime', message);
 }
 

@@ -36,7 +36,11 @@ export function runCommand(argv: readonly string[], options: CommandOptions = {}
 function commandError(argv: readonly string[], error: Error, stderr: string): FaultlineError {
   const [program] = argv;
   if ((error as NodeJS.ErrnoException).code === 'ENOENT')
-    return new FaultlineError('no-such-program', `the program ${program} is not installed there`, error);
+    return new FaultlineError(
+      'no-such-program',
+      `install ${program}: the node's machine lacks that program`,
+      error,
+    );
   const diagnostic = stderr.trim().split('\n').at(-1) || error.message;
   return new FaultlineError('command-failed', `"${argv.join(' ')}" failed: ${diagnostic}`, error);
 }

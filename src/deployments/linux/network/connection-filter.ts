@@ -4,8 +4,7 @@
  * ECONNABORTED instead of ECONNRESET.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FaultlineError, messageOf } from '../../../core/errors.ts';
-import { PacketQueue, type QueuedPacket, SKIP_OWN_PACKETS } from './packet-queue.ts';
+import { PacketQueue, packetQueueError, type QueuedPacket, SKIP_OWN_PACKETS } from './packet-queue.ts';
 import { ACK, RST, SYN, tcpPacket } from './packets.ts';
 import { type Connection, type Flow, keyOf, type PeerConnection } from './protocol.ts';
 import { type RuleOwner, RuleSet } from './rule-set.ts';
@@ -42,8 +41,7 @@ export class ConnectionFilter {
       await this.#queue.open();
       await this.#rules.probe({ in: [], out: [SKIP_OWN_PACKETS, this.#queue.action] });
     } catch (error) {
-      const message = `connection faults need perl, iptables and a kernel with NFQUEUE: ${messageOf(error)}`;
-      throw new FaultlineError('no-packet-queue', message, error);
+      throw packetQueueError('connection faults', error);
     }
   }
 

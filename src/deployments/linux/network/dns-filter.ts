@@ -3,8 +3,7 @@
  * resolver they are for, so no configuration changes and no resolver receives them.
  */
 import type { DnsFailure } from '../../../core/cluster.ts';
-import { FaultlineError, messageOf } from '../../../core/errors.ts';
-import { PacketQueue, type QueuedPacket } from './packet-queue.ts';
+import { PacketQueue, packetQueueError, type QueuedPacket } from './packet-queue.ts';
 import { SYN, UDP, udpPacket } from './packets.ts';
 import { NO_RULES, type RuleOwner, RuleSet, type Rules } from './rule-set.ts';
 import { OWN_MARK } from './socket-relay.ts';
@@ -31,8 +30,7 @@ export class DnsFilter {
       await this.#queue.open();
       await this.#rules.probe(this.#interception);
     } catch (error) {
-      const message = `DNS faults need perl, iptables and a kernel with NFQUEUE: ${messageOf(error)}`;
-      throw new FaultlineError('no-packet-queue', message, error);
+      throw packetQueueError('DNS faults', error);
     }
   }
 

@@ -8,7 +8,7 @@ it.each([
   vi.stubEnv('PATH', '/nonexistent');
   const network = new NodeNetwork({ needs: [need], peers: {}, id: 1, clientPorts: [] }, () => {});
   await expect(network.prepare()).rejects.toThrow(
-    `${faults} need perl, iptables and a kernel with NFQUEUE: perl is not installed`,
+    `install perl and iptables: ${faults} need perl, iptables and a kernel with NFQUEUE: perl is not installed`,
   );
   await network.remove();
 });

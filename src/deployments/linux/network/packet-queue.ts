@@ -2,9 +2,12 @@
  * An NFQUEUE: the kernel holds each packet that a rule sends to it until the agent gives its verdict. Packets
  * that match no rule never leave the kernel, and if the agent dies, the rules let every packet pass.
  */
+
 import { endianness } from 'node:os';
 import { getSystemErrorName } from 'node:util';
-import { FaultlineError } from '../../../core/errors.ts';
+import { FaultlineError, messageOf } from '../../../core/errors.ts';
+import { withInstallAdvice } from '../../../core/install-advice.ts';
+import { missingPrograms } from '../../../runtimes/host-programs.ts';
 import { type Packet, parsePacket } from './packets.ts';
 import type { Connection, Direction } from './protocol.ts';
 import { OWN_MARK, SocketRelay } from './socket-relay.ts';
@@ -154,4 +157,11 @@ function aligned(length: number): number {
 
 function viewOf(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
+/** The error for faults whose packet queue could not be set up. */
+export function packetQueueError(faults: string, cause: unknown): FaultlineError {
+  const toInstall = missingPrograms(['perl', 'iptables']).join(' and ') || undefined;
+  const problem = `${faults} need perl, iptables and a kernel with NFQUEUE: ${messageOf(cause)}`;
+  return new FaultlineError('no-packet-queue', withInstallAdvice(toInstall, problem), cause);
 }

@@ -67,7 +67,7 @@ export async function installOn(shell: Shell, where: string, { target, onPhase }
   const missing = await missingOn(shell, programs);
   if (missing === '') return;
   if (packages.length === 0)
-    throw new BadInputError('not-installed', `${missing} must be installed on ${where}`);
+    throw new BadInputError('not-installed', `install ${missing} on ${where}: "${target.name}" needs it`);
   const command = `"apt-get install ${packages.join(' ')}"`;
   onPhase?.(`installing ${packages.join(' and ')} on ${where}`);
   await shell.run(INSTALL, packages, { timeoutMs: INSTALL_MS_MAX }).catch((error) => {
@@ -75,18 +75,27 @@ export async function installOn(shell: Shell, where: string, { target, onPhase }
       .split('\n')
       .at(-1)!
       .replace(/^.*" failed: /, '');
-    const message = `${missing} must be installed on ${where}, and ${command} did not work: ${reason}`;
+    const message = `install ${packages.join(' and ')} on ${where}: "${target.name}" needs ${missing}, and ${command} did not work: ${reason}`;
     throw new FaultlineError('not-installed', message, error);
   });
   const still = await missingOn(shell, programs);
-  if (still !== '') throw new FaultlineError('not-installed', `${command} did not install ${still}`);
+  if (still !== '')
+    throw new FaultlineError('not-installed', `install ${still} on ${where}: ${command} did not install it`);
 }
 
+const HERE: Shell = {
+  run: (script, args, options) => runCommand(['sh', '-c', script, 'sh', ...args], options),
+};
+
 export function installHere(wanted: Wanted): Promise<void> {
-  const here: Shell = {
-    run: (script, args, options) => runCommand(['sh', '-c', script, 'sh', ...args], options),
-  };
-  return installOn(here, 'this machine', wanted);
+  return installOn(HERE, 'this machine', wanted);
+}
+
+/** What the user must install so that this machine has all of a target's programs, if it lacks one. */
+export async function toInstallHere(target: Wanted['target']): Promise<string | undefined> {
+  const { programs = [], packages = [] } = installationOf(target);
+  const missing = await missingOn(HERE, programs);
+  return missing === '' ? undefined : packages.join(' and ') || missing;
 }
 
 async function missingOn(shell: Shell, programs: readonly string[]): Promise<string> {

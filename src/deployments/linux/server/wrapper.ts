@@ -2,9 +2,10 @@
  * The commands that wrap a server's programs. A program that refuses to run as root gets a user namespace in
  * which it has another uid; outside the namespace it is still root, and so are its files.
  */
+
 import { realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { missingPrograms } from '../programs.ts';
+import { missingPrograms } from '../../../runtimes/host-programs.ts';
 import type { ServerSpec } from './spec.ts';
 
 const UNPRIVILEGED_ID = 1000;

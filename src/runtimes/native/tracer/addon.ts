@@ -1,6 +1,9 @@
 /** Loads the compiled part of the tracer. Each function returns a negative errno if it fails. */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { withInstallAdvice } from '../../../core/install-advice.ts';
+import type { Obstacle } from '../../program-runtime.ts';
 
 /** A buffer stands for its address. */
 export type Word = number | bigint | Uint8Array;
@@ -29,11 +32,26 @@ const BUILT = import.meta.url.replace(/src(?=\/runtimes\/native\/tracer\/addon\.
 const built = (name: string): string => fileURLToPath(new URL(name, BUILT));
 const [ADDON, VDSO] = [built('tracer.node'), built('vdso.so')];
 
+/** This is an object, so that a test can decide whether a machine has the tracer. */
+export const tracerHost = {
+  platform: (): string => `${process.platform} ${process.arch}`,
+  isBuilt: (): boolean => existsSync(ADDON) && existsSync(VDSO),
+};
+
+export function tracerObstacle(): Obstacle | undefined {
+  const platform = tracerHost.platform();
+  if (platform !== 'linux x64')
+    return { reason: `native programs are simulated only on Linux x86-64, and this is ${platform}` };
+  if (tracerHost.isBuilt()) return undefined;
+  return {
+    toInstall: 'a C compiler (cc), and build faultline again',
+    reason: 'this build lacks the tracer that native programs need',
+  };
+}
+
 export function whyNoAddon(): string | undefined {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    return `native programs are simulated only on Linux x86-64, and this is ${process.platform} ${process.arch}`;
-  if (existsSync(ADDON) && existsSync(VDSO)) return undefined;
-  return 'this faultline was built without a C compiler, which native programs need; install cc and build again';
+  const obstacle = tracerObstacle();
+  return obstacle && withInstallAdvice(obstacle.toInstall, obstacle.reason);
 }
 
 /** Of faultline's sources, so it is the same for all installations of one version. */

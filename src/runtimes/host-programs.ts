@@ -1,0 +1,30 @@
+/** Finds the programs that are installed on this machine. */
+import { accessSync, constants, statSync } from 'node:fs';
+import path from 'node:path';
+
+/** Every look-up goes through this object, so that a test can decide which programs a machine has. */
+export const hostPrograms = {
+  /** Returns the first of the candidate paths that is an executable file. */
+  firstExecutable(candidates: readonly string[]): string | undefined {
+    return candidates.find(isExecutable);
+  },
+};
+
+/** Finds a program as a shell would: a name in PATH, and a path from the working directory. */
+export function findInPath(program: string): string | undefined {
+  const directories = program.includes('/') ? ['.'] : (process.env.PATH ?? '').split(path.delimiter);
+  return hostPrograms.firstExecutable(directories.map((directory) => path.resolve(directory, program)));
+}
+
+export function missingPrograms(programs: readonly string[]): string[] {
+  return programs.filter((program) => findInPath(program) === undefined);
+}
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
