@@ -3,6 +3,7 @@
  * of each command. If a command needs a process of its own or a socket, its case is the part that works
  * without one.
  */
+
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
@@ -10,6 +11,7 @@ import { Catalog } from '../../src/catalog.ts';
 import { COMMANDS } from '../../src/cli/commands.ts';
 import { closeImages } from '../../src/deployments/images/store.ts';
 import { tinyImage } from '../../src/deployments/images/testing/tiny-image.ts';
+import { tracerHost } from '../../src/runtimes/native/tracer/addon.ts';
 import { EXAMPLES } from '../maelstrom/examples.ts';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
@@ -173,7 +175,7 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
     const { plugin: sim } = await new Catalog().find('deployment', 'sim');
     const spies = [
       vi.spyOn(Catalog.prototype, 'all').mockResolvedValue([sim]),
-      vi.spyOn(process, 'arch', 'get').mockReturnValue('arm64'),
+      vi.spyOn(tracerHost, 'platform').mockReturnValue('linux arm64'),
     ];
     onTestFinished(() => {
       for (const spy of spies) spy.mockRestore();

@@ -1,4 +1,5 @@
 /** Native programs on a host that differs from that of a stored run, or that refuses the tracer. */
+
 import { cpSync } from 'node:fs';
 import { release } from 'node:os';
 import path from 'node:path';
@@ -9,8 +10,9 @@ import { withShrunk } from '../../src/engine/shrink.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { inlineWorkers } from '../inline-workers.ts';
+import { isInstalled } from '../installed.ts';
 import { scaled } from '../tiers.ts';
-import { CAN_TRACE, isInstalled, withTracer } from '../tracer.ts';
+import { CAN_TRACE, withTracer } from '../tracer.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
 

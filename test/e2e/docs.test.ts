@@ -1,4 +1,5 @@
 /** The commands that the docs show are accepted, and name things that exist. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
@@ -7,8 +8,11 @@ import { scenarioInput } from '../../src/cli/options/scenario-options.ts';
 import { parse } from '../../src/cli/parse.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { Project } from '../architecture/project.ts';
+import { pretendInstalled } from '../setup/pretended-host.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+
+pretendInstalled('sh', 'redis-server', 'influxd');
 
 const project = Project.read(ROOT);
 

@@ -71,7 +71,7 @@ describe('a stored Maelstrom run', () => {
   });
 
   it.each([
-    ['maelstrom:/bin/sh', /outside the current project/],
+    [`maelstrom:${process.execPath}`, /outside the current project/],
     ['maelstrom:sh', /there is no such file/],
     ['maelstrom:./node --eval x', /names a program with arguments; if you trust them, add --module/],
   ])('may not run %s', (target, message) => expect(authorize(target)).rejects.toThrow(message));

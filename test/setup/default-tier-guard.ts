@@ -1,20 +1,30 @@
 /**
  * Keeps `npm test` deterministic and short without timing anything. The guard refuses to start a process, to
- * listen on a socket, to sleep, and to simulate more than a fixed number of events in one file.
+ * look for a program on the host, to use the network, to sleep, and to simulate more than a fixed number of
+ * events in one file.
  */
+
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
+import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 import path from 'node:path';
 import { FaultlineError } from '../../src/core/errors.ts';
 import { Trace } from '../../src/sim/trace.ts';
+import { isHostProgram, isOwnFile } from './pretended-host.ts';
 
 /** Trace entries in one file. */
 export const EVENTS_MAX = 1_000_000;
 
 /** The product runs these helpers in ordinary runs: esbuild loads TypeScript, and git names the commit. */
 const ALLOWED_PROGRAMS: readonly string[] = ['esbuild', 'git'];
+
+/** Packages with native code read `ldd` to find out which C library the system has. */
+const ALLOWED_FILES: readonly string[] = [process.execPath, '/usr/bin/ldd'];
+
+/** The functions of `node:fs` that show whether a file exists. */
+const LOOK_UPS: readonly string[] = ['access', 'stat', 'lstat', 'open', 'readdir', 'readFile'];
 
 const TO_INTEGRATION =
   'Move the test to NAME.integration.test.ts, or to NAME.realtime.test.ts if its result depends on real time.';
@@ -34,7 +44,16 @@ class DefaultTierGuard {
     // Every asynchronous way to start a process ends in this method.
     before(childProcess.ChildProcess.prototype, 'spawn', ({ file }: { file: string }) => onSpawn(file));
     for (const name of ['spawnSync', 'execFileSync', 'execSync']) before(childProcess, name, onSpawn);
+    const onFile = (file: unknown) => this.#onFile(file);
+    for (const name of LOOK_UPS) {
+      before(fs, name, onFile);
+      before(fs, `${name}Sync`, onFile);
+      before(fs.promises, name, onFile);
+    }
+    before(fs, 'existsSync', onFile);
     syncBuiltinESMExports();
+    before(process, 'dlopen', (_module: object, file: string) => this.#onFile(file));
+    before(net.Socket.prototype, 'connect', (options: unknown) => this.#onConnect(options));
     before(net.Server.prototype, 'listen', onListen);
     before(dgram.Socket.prototype, 'bind', onListen);
     this.#countEvents();
@@ -57,6 +76,20 @@ class DefaultTierGuard {
     const program = path.basename(file, '.exe');
     if (ALLOWED_PROGRAMS.includes(program)) return;
     this.#refuse(`starts a process (${program}). Run commands with InProcessUser. ${TO_INTEGRATION}`);
+  }
+
+  #onFile(file: unknown): void {
+    if (typeof file !== 'string' || ALLOWED_FILES.includes(file)) return;
+    // Only a machine with a C compiler has built the tracer.
+    if (!isHostProgram(file) && !file.endsWith('/tracer/tracer.node')) return;
+    this.#refuse(`looks for a program on the host (${file}). Use pretendInstalled. ${TO_INTEGRATION}`);
+  }
+
+  /** `net.connect` passes its options in an array. No server can listen on a socket in a test's own files. */
+  #onConnect(options: unknown): void {
+    const { path: socket } = Object([options].flat()[0]);
+    if (typeof socket !== 'string' || !isOwnFile(socket))
+      this.#refuse(`opens a connection. ${TO_INTEGRATION}`);
   }
 
   /** Not with `before`: this is the simulator's hottest method, and an array of arguments would slow it. */
@@ -84,12 +117,12 @@ function explained(what: string): string {
   return `This file belongs to "npm test", but ${what} See docs/reference/tests.md.`;
 }
 
-/** Calls `check` with the first argument of each call of a method. */
-function before<First>(holder: object, name: string, check: (first: First) => void): void {
+/** Calls `check` with the arguments of each call of a method. */
+function before(holder: object, name: string, check: Method): void {
   const methods = holder as Record<string, Method>;
   const original = methods[name]!;
   methods[name] = function (...args) {
-    check(args[0]!);
+    check(...args);
     return original.apply(this, args);
   };
 }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { pretendInstalled } from '../../../test/setup/pretended-host.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import { REAL_DISK } from '../../runtimes/real-disk.ts';
 import { DescriptorCalls } from '../../sim/kernel/fs/descriptor-calls.ts';
@@ -8,6 +9,8 @@ import { SimWorld } from '../../sim/world.ts';
 import { Launchers, loadRuntimes, NATIVE, runtimeFor } from './runtimes.ts';
 import { SimServer } from './server.ts';
 import { SimTime } from './time.ts';
+
+pretendInstalled('npm', 'sh', 'sleep');
 
 /** `serve FILE` sends the file to each client. It is written in system calls, as a native program is. */
 const SERVE = {

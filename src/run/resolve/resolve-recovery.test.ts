@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { pretendInstalled } from '../../../test/setup/pretended-host.ts';
 import { resolveScenario } from '../resolve.ts';
+
+pretendInstalled('redis-server');
 
 it.each([
   [{}, 25],
