@@ -3,12 +3,12 @@
  * difference is listed here with its reason.
  */
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { boundaryOf } from '../../checkers/lib/transactions/consistency-models.ts';
 import { type RwRegisterOptions, rwRegister } from '../../checkers/rw-register/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { CheckResult } from '../../src/index.ts';
-import { corpusDirectory, expectedIn } from './corpora.ts';
+import { corpusDirectory, describeCorpus, expectedIn } from './corpora.ts';
 
 interface Verdict {
   readonly valid: boolean | 'unknown' | 'throws';
@@ -61,11 +61,11 @@ const KEY_DIFFERENCES: Readonly<Record<string, string>> = {
 };
 
 const directory = corpusDirectory('elle');
-const all = expectedIn<Expected>(directory ?? '');
+const all = expectedIn<Expected>(directory);
 const histories = Object.entries(all).filter(([, { kind }]) => kind === 'rw-register');
 
 function check(file: string, options: RwRegisterOptions): CheckResult {
-  const { history } = readHistory(path.join(directory!, file));
+  const { history } = readHistory(path.join(directory, file));
   return rwRegister(options).check(history, { faults: [], stepsMax: 10_000_000 });
 }
 
@@ -79,7 +79,7 @@ function nameOf(model: string): string {
   return model === 'strong-serializable' ? 'strict-serializable' : model;
 }
 
-describe.skipIf(directory === undefined)("Elle's histories of registers", () => {
+describeCorpus(directory, "Elle's histories of registers", () => {
   it('are all present', () => expect(histories.length).toBe(104));
 
   const alike = histories.filter(([file]) => DIFFERENCES[file] === undefined);

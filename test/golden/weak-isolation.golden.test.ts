@@ -4,12 +4,12 @@
  */
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { causal } from '../../checkers/causal/index.ts';
 import { readAtomic } from '../../checkers/read-atomic/index.ts';
 import { readCommitted } from '../../checkers/read-committed/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
-import { corpusDirectory } from './corpora.ts';
+import { corpusDirectory, describeCorpus } from './corpora.ts';
 
 const LEVELS = { 'read-committed': readCommitted(), 'read-atomic': readAtomic(), causal: causal() };
 
@@ -35,19 +35,19 @@ const ISOVISTA: Readonly<Record<string, readonly boolean[]>> = {
 };
 
 const awdit = corpusDirectory('awdit');
-describe.skipIf(awdit === undefined)("AWDIT's histories", () => {
+describeCorpus(awdit, "AWDIT's histories", () => {
   it.each(Object.entries(AWDIT))('satisfy %s and nothing stronger', (directory, expected) => {
-    const all = readdirSync(path.join(awdit!, directory), { recursive: true }).map(String);
+    const all = readdirSync(path.join(awdit, directory), { recursive: true }).map(String);
     const files = all.filter((file) => file.endsWith('.txt')).sort();
     expect(files.length).toBeGreaterThan(0);
-    const found = files.map((file) => [file, verdicts(path.join(awdit!, directory, file))]);
+    const found = files.map((file) => [file, verdicts(path.join(awdit, directory, file))]);
     expect(found).toEqual(files.map((file) => [file, expected]));
   });
 });
 
 const isovista = corpusDirectory('isovista');
-describe.skipIf(isovista === undefined)("IsoVista's histories", () => {
+describeCorpus(isovista, "IsoVista's histories", () => {
   it.each(Object.entries(ISOVISTA))('%s', (file, expected) => {
-    expect(verdicts(path.join(isovista!, file))).toEqual(expected);
+    expect(verdicts(path.join(isovista, file))).toEqual(expected);
   });
 });

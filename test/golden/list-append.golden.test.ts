@@ -3,13 +3,13 @@
  * models ruled out must match or follow. Differences in anomaly names must be listed.
  */
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { impliedBy } from '../../checkers/lib/transactions/anomaly-types.ts';
 import { modelName } from '../../checkers/lib/transactions/consistency-models.ts';
 import { listAppend } from '../../checkers/list-append/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { History } from '../../src/index.ts';
-import { corpusDirectory, expectedIn } from './corpora.ts';
+import { corpusDirectory, describeCorpus, expectedIn } from './corpora.ts';
 import {
   type Difference,
   NOTHING_TESTED,
@@ -40,14 +40,14 @@ const GAVE_UP = /cycle-exists$|timeout$|^empty/;
 const OF_REAL_TIME = /^strict|^strong-(?!session)/;
 
 const directory = corpusDirectory('elle');
-const expected = Object.entries(expectedIn<Expected>(directory ?? ''))
+const expected = Object.entries(expectedIn<Expected>(directory))
   .filter(([, { kind }]) => kind === 'list-append')
   .map(([file, verdict]) => [file.replace(/list-append--|\.jsonl$/g, ''), verdict] as const);
 
 function historyOf(name: string): History {
   const medium = /^medium-/.exec(name)?.[0] ?? '';
   const file = `${medium}list-append--${name.slice(medium.length)}.jsonl`;
-  return readHistory(path.join(directory!, file)).history;
+  return readHistory(path.join(directory, file)).history;
 }
 
 function judge(history: History, model?: string) {
@@ -78,7 +78,7 @@ function differenceIn(ours: ReturnType<typeof judge>, elle: Expected): Differenc
   };
 }
 
-describe.skipIf(directory === undefined)("Elle's verdicts on list-append", () => {
+describeCorpus(directory, "Elle's verdicts on list-append", () => {
   const answered = expected.filter(([, { valid }]) => valid !== 'throws');
 
   it('are all present', () => expect([expected.length, answered.length]).toEqual([171, 163]));

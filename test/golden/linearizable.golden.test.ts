@@ -4,11 +4,11 @@
  * information.
  */
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { type LinearizableOptions, linearizable } from '../../checkers/linearizable/index.ts';
 import { readHistory } from '../../src/formats/read.ts';
 import type { Verdict } from '../../src/index.ts';
-import { corpusDirectory, expectedIn } from './corpora.ts';
+import { corpusDirectory, describeCorpus, expectedIn, IS_FETCHED } from './corpora.ts';
 
 /** Knossos initializes its multi-register with zeros. */
 const ZEROS = { x: 0, y: 0 };
@@ -23,28 +23,28 @@ function verdictOf(file: string, options: LinearizableOptions): Verdict {
 
 const porcupine = corpusDirectory('porcupine');
 
-describe.skipIf(porcupine === undefined)("Porcupine's histories", () => {
-  const expected = expectedIn<boolean>(porcupine ?? '');
+describeCorpus(porcupine, "Porcupine's histories", () => {
+  const expected = expectedIn<boolean>(porcupine);
 
-  it('are all present', () => expect(Object.keys(expected).length).toBe(66));
+  it('are all present', () => expect(Object.keys(expected).length).toBe(IS_FETCHED ? 108 : 66));
 
   it.each(Object.entries(expected))('%s: %s', (file, valid) => {
     const isEtcd = file.startsWith('etcd');
     const options = isEtcd ? { model: 'cas-register', failObserves: true } : { model: 'kv' };
-    expect(verdictOf(path.join(porcupine!, file), options)).toBe(valid);
+    expect(verdictOf(path.join(porcupine, file), options)).toBe(valid);
   });
 });
 
 const knossos = corpusDirectory('knossos');
 
-describe.skipIf(knossos === undefined)("Knossos' histories", () => {
-  const expected = expectedIn<{ model: string; valid: boolean }>(knossos ?? '');
+describeCorpus(knossos, "Knossos' histories", () => {
+  const expected = expectedIn<{ model: string; valid: boolean }>(knossos);
 
-  it('are all present', () => expect(Object.keys(expected).length).toBe(61));
+  it('are all present', () => expect(Object.keys(expected).length).toBe(IS_FETCHED ? 121 : 61));
 
   it.each(Object.entries(expected))('%s: %j', (file, { model, valid }) => {
     const init = model === 'multi-register' ? { init: ZEROS } : {};
     const options = { model, nilReads: 'unknown', ...init } as const;
-    expect(verdictOf(path.join(knossos!, file), options)).toBe(valid);
+    expect(verdictOf(path.join(knossos, file), options)).toBe(valid);
   });
 });
