@@ -1,17 +1,18 @@
 /**
  * The test tiers, one vitest project each. A file's name selects its tier: `NAME.test.ts` is `unit`, and
- * `NAME.TIER.test.ts` is `integration`, `realtime` or `nightly`. See docs/reference/tests.md.
+ * `NAME.TIER.test.ts` is `golden`, `integration`, `realtime` or `nightly`. See docs/reference/tests.md.
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { workerExecArgv } from './src/engine/pool/v8-flags.ts';
 import { compiledProduct } from './test/setup/compiled-product.ts';
-import { ShardSequencer } from './test/setup/shards.ts';
-import SkipReporter from './test/setup/skip-reporter.ts';
-import { EXHAUSTIVE } from './test/tiers.ts';
+import { LongestFirst } from './test/setup/longest-first.ts';
+import { ResultsReporter } from './test/setup/results-reporter.ts';
+import { EXHAUSTIVE, scaled } from './test/tiers.ts';
 
 type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
+const GOLDEN = '**/*.golden.test.ts';
 const INTEGRATION = '**/*.integration.test.ts';
 const REALTIME = '**/*.realtime.test.ts';
 const GUARD_TEST = 'test/setup/default-tier-guard.test.ts';
@@ -20,28 +21,23 @@ const NIGHTLY = '**/*.nightly.test.ts';
 /** Projects do not extend the root options: an inherited `maxWorkers` would override the command line. */
 function tier({ exclude = [], setupFiles = [], ...options }: Options): TestProjectInlineConfiguration {
   return {
+    // Tests import the product from `dist/`, natively.
+    plugins: [compiledProduct(fileURLToPath(new URL('.', import.meta.url)))],
     test: {
+      server: { deps: { external: [/\/dist\//] } },
       exclude: ['**/node_modules/**', 'dist/**', 'runs/**', '.cache/**', ...exclude],
       setupFiles: ['test/setup/each-file.ts', ...setupFiles],
       experimental: { fsModuleCache: true, fsModuleCachePath: '.cache/vitest-modules' },
       // Processes, not threads: real deployments handle signals, and commands have a working directory.
       pool: 'forks',
-      // These catch hangs and do not measure speed: machines differ threefold.
-      testTimeout: 180_000,
-      hookTimeout: 180_000,
+      // These catch hangs and do not measure speed: machines differ threefold, and nightly lanes share cores.
+      testTimeout: scaled(180_000, 900_000),
+      hookTimeout: scaled(180_000, 900_000),
       expect: { poll: { timeout: 60_000 } },
       ...options,
       // Where a message wraps depends on the length of temporary paths. test/cli/console.test.ts wraps.
       env: { FAULTLINE_NO_WRAP: '1', ...options.env },
     },
-  };
-}
-
-/** A tier whose tests import the product from `dist/`, natively. */
-function compiledTier(options: Options): TestProjectInlineConfiguration {
-  return {
-    plugins: [compiledProduct(fileURLToPath(new URL('.', import.meta.url)))],
-    ...tier({ server: { deps: { external: [/\/dist\//] } }, ...options }),
   };
 }
 
@@ -63,21 +59,22 @@ const SHARED_PROCESS: Options = {
 export default defineConfig({
   test: {
     projects: [
-      compiledTier({
+      tier({
         name: 'unit',
         include: ['**/*.test.ts'],
-        // An exhaustive run has no guard: it starts a process for each command, and simulates far more.
-        exclude: [INTEGRATION, REALTIME, NIGHTLY, ...(EXHAUSTIVE ? [GUARD_TEST] : [])],
-        setupFiles: EXHAUSTIVE ? [] : ['test/setup/each-default-file.ts'],
+        // An exhaustive run has no guard.
+        exclude: [GOLDEN, INTEGRATION, REALTIME, NIGHTLY, ...(EXHAUSTIVE ? [GUARD_TEST] : [])],
+        setupFiles: ['test/setup/each-default-file.ts'],
         ...SHARED_PROCESS,
       }),
-      compiledTier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
-      compiledTier({ name: 'realtime', include: [REALTIME] }),
+      tier({ name: 'golden', include: [GOLDEN], ...SHARED_PROCESS }),
+      tier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
+      tier({ name: 'realtime', include: [REALTIME] }),
       tier({ name: 'nightly', include: [NIGHTLY] }),
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],
-    reporters: ['default', new SkipReporter()],
-    sequence: { sequencer: ShardSequencer },
+    reporters: ['minimal', new ResultsReporter()],
+    sequence: { sequencer: LongestFirst },
     maxWorkers: '100%',
   },
 });

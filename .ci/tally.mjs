@@ -1,48 +1,26 @@
 /**
- * Prints the last line of a CI run, `N passed, N failed`, from vitest's JSON reports, one per tier. A failure
- * outside any test (build, lint, a test file that does not load, a tier that never ran) counts as a failed
- * test, so the line never looks better than the run was. The failures come just before it, because a
- * truncated log lacks those of the earlier tiers.
+ * Prints the last line of a CI run, `N passed, N failed`. The line never looks better than the run was: a failed
+ * step, a run without tests and a test that skipped itself for lack of a program all count as failures.
  *
- * Usage: node tally.mjs REPORT EXIT_CODE [REPORT EXIT_CODE ...]
+ * Usage: node tally.mjs RESULTS_DIRECTORY [FAILED_STEP ...]
  */
-import { existsSync, readFileSync } from 'node:fs';
-import path from 'node:path';
+import { NOT_INSTALLABLE } from '../test/programs.mjs';
+import { formatTotals, printFailures, readResults, sumResults } from '../test/setup/results.mjs';
 
-const FAILURES_MAX = 10;
-const MESSAGE_CHARS_MAX = 1500;
+const [directory, ...failedSteps] = process.argv.slice(2);
+const { passed, skipped, failures } = sumResults(readResults(directory));
 
-function failuresOf({ name, status, message, assertionResults }) {
-  if (status !== 'failed') return [];
-  const file = path.relative('.', name);
-  const tests = assertionResults.filter((test) => test.status === 'failed');
-  if (tests.length === 0) return [{ title: file, message }];
-  return tests.map((test) => ({ title: `${file} > ${test.fullName}`, message: test.failureMessages[0] }));
-}
+// A failed test also fails its step, which must not count a second time.
+if (failures.length === 0)
+  failures.push(...failedSteps.map((title) => ({ title, message: 'The step failed outside any test.' })));
+if (failures.length === 0 && passed === 0) failures.push({ title: 'the run', message: 'No test ran.' });
 
-function countTier(file, exitCode) {
-  const report = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-  const files = report.testResults ?? [];
-  const unloaded = files.filter((each) => each.status === 'failed' && each.assertionResults.length === 0);
-  const passed = report.numPassedTests ?? 0;
-  const skipped = (report.numPendingTests ?? 0) + (report.numTodoTests ?? 0);
-  const failed = (report.numFailedTests ?? 0) + unloaded.length;
-  const wentWrong = exitCode !== 0 || passed === 0;
-  const failures = files.flatMap(failuresOf);
-  if (failed === 0 && wentWrong) {
-    failures.push({ title: path.basename(file), message: `outside any test, with exit code ${exitCode}` });
-    return { passed, skipped, failed: 1, failures };
-  }
-  return { passed, skipped, failed, failures };
-}
+const excused = skipped.filter((name) => NOT_INSTALLABLE.some((reason) => reason.test(name)));
+for (const title of skipped.filter((name) => !excused.includes(name)))
+  failures.push({ title, message: 'The test was skipped. Declare what it needs in test/programs.mjs.' });
 
-const args = process.argv.slice(2);
-const tiers = [];
-for (let i = 0; i < args.length; i += 2) tiers.push(countTier(args[i], Number(args[i + 1])));
-const total = (field) => tiers.reduce((sum, tier) => sum + tier[field], 0);
-
-for (const { title, message = '' } of tiers.flatMap((tier) => tier.failures).slice(0, FAILURES_MAX))
-  console.log(`!!! FAILED ${title}\n${message.slice(0, MESSAGE_CHARS_MAX)}`);
-if (total('skipped') > 0) console.log(`${total('skipped')} skipped`);
-console.log(`${total('passed')} passed, ${total('failed')} failed`);
-process.exitCode = total('failed') > 0 ? 1 : 0;
+printFailures(failures);
+if (failedSteps.length > 0) console.log(`failed steps: ${failedSteps.join(', ')}`);
+if (excused.length > 0) console.log(`${excused.length} skipped`);
+console.log(formatTotals({ passed, failures, skipped: [] }));
+process.exitCode = failures.length > 0 ? 1 : 0;

@@ -22,7 +22,8 @@ async function pageFor(options: SampleOptions): Promise<Page> {
 
 async function openPage(run: ReportInput): Promise<Page> {
   const text = await html.render(run);
-  const { document } = new D3Node({ container: text });
+  // jsdom cannot parse modern CSS, and prints each style sheet that it rejects.
+  const { document } = new D3Node({ container: text.replace(/<style>.*?<\/style>/gs, '') });
   const textOf = (selector: string) => document.querySelector(selector)?.textContent.trim() ?? '';
   const all = (selector: string) => [...document.querySelectorAll(selector)];
   return { text, run, data: JSON.parse(textOf('#timeline-data')), all, textOf };

@@ -1,80 +1,82 @@
-/** The last line of a CI run never looks better than the run was. */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** The last line of a CI run never looks better than the run was, and the nightly tier resumes. */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { readResults, writeResult } from '../setup/results.mjs';
+import { scratchDirectory } from '../setup/scratch.ts';
 
-const SCRIPT = fileURLToPath(new URL('../../.ci/tally.mjs', import.meta.url));
-const directory = mkdtempSync(path.join(tmpdir(), 'faultline-tally-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const ROOT = path.resolve(import.meta.dirname, '../..');
+const GREEN = { passed: 12, skipped: [], failures: [] };
 
-type Tier = readonly [report: object | undefined, exitCode: number];
-
-/** The tally's output and exit code, given the report and exit code of each tier. */
-function tallyOf(...tiers: Tier[]) {
-  const args = tiers.flatMap(([report, exitCode], i) => {
-    const file = path.join(directory, report === undefined ? 'none.json' : `report-${i}.json`);
-    if (report !== undefined) writeFileSync(file, JSON.stringify(report));
-    return [file, String(exitCode)];
-  });
-  const { stdout, status } = spawnSync(process.execPath, [SCRIPT, ...args]);
-  return [stdout.toString(), status];
+function runScript(script, args, cwd) {
+  const argv = [path.join(ROOT, script), ...args];
+  const { stdout, status } = spawnSync(process.execPath, argv, { cwd, encoding: 'utf8' });
+  return [stdout, status];
 }
 
-const tally = (...tier: Tier) => tallyOf(tier);
-
-const outside = (file, exitCode) => `!!! FAILED ${file}\noutside any test, with exit code ${exitCode}\n`;
-
-const GREEN = { numPassedTests: 12, numFailedTests: 0, numPendingTests: 0, numTodoTests: 0, testResults: [] };
+function tally(results, ...failedSteps) {
+  const directory = scratchDirectory('faultline-tally-');
+  for (const [i, result] of results.entries()) writeResult(directory, { file: `test/${i}.ts`, ...result });
+  return runScript('.ci/tally.mjs', [directory, ...failedSteps]);
+}
 
 describe('the tally of a CI run', () => {
-  it('counts what passed, failed and was skipped', () => {
-    expect(tally(GREEN, 0)).toEqual(['12 passed, 0 failed\n', 0]);
-    expect(tally({ ...GREEN, numFailedTests: 2 }, 1)).toEqual(['12 passed, 2 failed\n', 1]);
-    expect(tally({ ...GREEN, numPendingTests: 3 }, 0)).toEqual(['3 skipped\n12 passed, 0 failed\n', 0]);
-  });
+  it('sums the files', () => expect(tally([GREEN, GREEN])).toEqual(['24 passed, 0 failed\n', 0]));
 
-  it('adds up the tiers, and counts one that never ran', () => {
-    expect(tallyOf([GREEN, 0], [GREEN, 0])).toEqual(['24 passed, 0 failed\n', 0]);
-    expect(tallyOf([{ ...GREEN, numFailedTests: 2 }, 1], [GREEN, 0])).toEqual(['24 passed, 2 failed\n', 1]);
-    expect(tallyOf([GREEN, 0], [undefined, 1])).toEqual([
-      `${outside('none.json', 1)}12 passed, 1 failed\n`,
+  it('repeats a failed test, and does not count its step too', () => {
+    const red = { ...GREEN, failures: [{ title: 'a > b', message: 'wrong' }] };
+    expect(tally([red, GREEN], 'test')).toEqual([
+      '!!! FAILED a > b\nwrong\nfailed steps: test\n24 passed, 1 failed\n',
       1,
     ]);
   });
 
-  it('counts a test file that does not load', () => {
-    const testResults = [
-      { name: 'a.test.ts', status: 'failed', message: 'no such module', assertionResults: [] },
-      { status: 'passed', assertionResults: [{}] },
-    ];
-    expect(tally({ ...GREEN, testResults }, 1)).toEqual([
-      '!!! FAILED a.test.ts\nno such module\n12 passed, 1 failed\n',
-      1,
-    ]);
+  it.each([
+    ['a failed step', [GREEN], ['lint'], /FAILED lint\n.*12 passed, 1 failed\n$/s],
+    ['a run without tests', [], [], /No test ran.\n0 passed, 1 failed\n$/],
+    ['a file that did not end', [GREEN, { isPending: true }], [], /test\/1\.ts.*12 passed, 1 failed\n$/s],
+    [
+      'a test that lacks a program',
+      [{ ...GREEN, skipped: ['needs ruby'] }],
+      [],
+      /programs\.mjs.\n12 passed, 1 failed/,
+    ],
+  ])('counts %s as a failure', (_, results, failedSteps, output) => {
+    expect(tally(results, ...failedSteps)).toEqual([expect.stringMatching(output), 1]);
   });
 
-  it('repeats the failures of an earlier tier', () => {
-    const assertionResults = [
-      { fullName: 'reads', status: 'passed', failureMessages: [] },
-      { fullName: 'writes', status: 'failed', failureMessages: ['expected 1 to be 2'] },
-    ];
-    const testResults = [{ name: path.resolve('a.test.ts'), status: 'failed', assertionResults }];
-    expect(tallyOf([{ ...GREEN, numFailedTests: 1, testResults }, 1], [GREEN, 0])).toEqual([
-      '!!! FAILED a.test.ts > writes\nexpected 1 to be 2\n24 passed, 1 failed\n',
-      1,
-    ]);
+  it('accepts a skip for what cannot be installed', () => {
+    const skipped = ['NOT TESTED, needs the corpus "elle"'];
+    expect(tally([{ ...GREEN, skipped }])).toEqual(['1 skipped\n12 passed, 0 failed\n', 0]);
   });
+});
 
-  it('counts a failure outside of the tests, and tests that never ran', () => {
-    expect(tally(GREEN, 1)).toEqual([`${outside('report-0.json', 1)}12 passed, 1 failed\n`, 1]);
-    expect(tally(undefined, 254)).toEqual([`${outside('none.json', 254)}0 passed, 1 failed\n`, 1]);
-    expect(tally(undefined, 0)).toEqual([`${outside('none.json', 0)}0 passed, 1 failed\n`, 1]);
-    expect(tally({ ...GREEN, numPassedTests: 0 }, 0)).toEqual([
-      `${outside('report-0.json', 0)}0 passed, 1 failed\n`,
-      1,
-    ]);
-  });
+it('the nightly tier runs only the files without a result for the commit, and keeps its failures', () => {
+  const project = scratchDirectory('faultline-nightly-');
+  const logged = (name, body) => `require('node:fs').appendFileSync('ran', '${name}'); ${body}`;
+  const files = {
+    '.gitignore': '.cache\nnode_modules\nran\n',
+    'vitest.config.mjs': `
+      import { ResultsReporter } from '${ROOT}/test/setup/results-reporter.ts';
+      export default { test: { globals: true, reporters: [new ResultsReporter()] } };`,
+    'a.test.js': logged('a', "it('passes', () => {});"),
+    'b.test.js': logged('b', "it('fails', () => expect(1).toBe(2));"),
+    'c.test.js': logged('c', "throw new Error('does not load');"),
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(project, name), text);
+  const commit = 'git init -q && git add . && git -c user.name=t -c user.email=t@t.invalid commit -qm first';
+  execFileSync('sh', ['-c', commit], { cwd: project });
+  const nightly = (...args) => runScript('test/setup/nightly.mjs', args, project);
+  const directory = () => nightly('--directory')[0].trim();
+  const ending = [expect.stringMatching(/b\.test\.js > fails.*does not load.*\n1 passed, 2 failed\n$/s), 1];
+
+  expect(nightly()).toEqual(ending);
+  // An interruption leaves this record.
+  writeResult(directory(), { file: 'a.test.js', isPending: true });
+  expect(nightly()).toEqual(ending);
+  expect([...readFileSync(path.join(project, 'ran'), 'utf8')].sort().join('')).toBe('aabc');
+
+  appendFileSync(path.join(project, 'b.test.js'), '\n');
+  expect(readResults(directory())).toEqual([]);
 });

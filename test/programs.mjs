@@ -1,0 +1,74 @@
+/**
+ * The programs that the tests need. `.ci/run` installs them from this list, and hides all others from each
+ * tier. A tier has its own programs, those of the tiers before it, Node, npm and Debian's base system.
+ *
+ * `programs` are names or path patterns. `debian` or `conda` (the channel conda-forge) names their packages.
+ */
+const ADDED_BY_TIER = {
+  unit: [{ programs: ['git'], debian: ['git'] }],
+  integration: [
+    { programs: ['cc', '/usr/include/stdio.h'], debian: ['gcc', 'libc6-dev'] },
+    { programs: ['ps'], debian: ['procps'] },
+    { programs: ['openssl'], debian: ['openssl'] },
+    { programs: ['ip', 'iptables'], debian: ['iproute2', 'iptables'] },
+    { programs: ['ssh', 'sshd'], debian: ['openssh-client', 'openssh-server'] },
+    { programs: ['redis-server', 'redis-cli'], debian: ['redis-server'] },
+    { programs: ['etcd'], debian: ['etcd-server'] },
+    { programs: ['/usr/lib/postgresql/*/bin/postgres'], debian: ['postgresql'] },
+    { programs: ['python3'], debian: ['python3'] },
+    { programs: ['chromium'], debian: ['chromium'] },
+    // Debian 12 has only Compose 1.
+    { programs: ['docker-compose'], conda: 'docker-compose>=2' },
+  ],
+  realtime: [
+    { programs: ['mkfs.ext4'], debian: ['e2fsprogs'] },
+    { programs: ['/usr/lib/*/faketime/libfaketimeMT.so.1'], debian: ['libfaketime'] },
+    { programs: ['docker', 'dockerd', 'containerd', 'runc'], debian: ['docker.io'] },
+    { programs: ['debootstrap'], debian: ['debootstrap'] },
+  ],
+  nightly: [
+    { programs: ['c++'], debian: ['g++'] },
+    { programs: ['java', 'javac'], debian: ['default-jdk-headless'] },
+    { programs: ['rustc'], debian: ['rustc'] },
+    { programs: ['go'], conda: 'go-nocgo' },
+    { programs: ['/usr/lib/python3/dist-packages/psycopg2'], debian: ['python3-psycopg2'] },
+    { programs: ['strace'], debian: ['strace'] },
+    { programs: ['beanstalkd'], debian: ['beanstalkd'] },
+    { programs: ['influxd'], debian: ['influxdb'] },
+    { programs: ['mariadbd', 'rsync', 'lsof'], debian: ['mariadb-server', 'galera-4', 'rsync', 'lsof'] },
+    { programs: ['mongod'], conda: 'mongodb' },
+    { programs: ['mosquitto'], debian: ['mosquitto'] },
+    { programs: ['nats-server'], debian: ['nats-server'] },
+    { programs: ['rabbitmq-server'], debian: ['rabbitmq-server'] },
+    { programs: ['redis-sentinel'], debian: ['redis-sentinel'] },
+    // A test puts Prometheus into an empty image, so it needs conda-forge's static build, which lacks promtool.
+    { programs: ['prometheus'], conda: 'prometheus' },
+    { programs: ['promtool'], debian: ['prometheus'] },
+    // This release of Kubernetes works with Debian 12's containerd 1.6.
+    {
+      programs: [
+        'kubectl',
+        'kubelet',
+        'kube-apiserver',
+        'kube-controller-manager',
+        'kube-proxy',
+        'kube-scheduler',
+      ],
+      conda: 'kubernetes=1.34',
+    },
+    { programs: ['coredns'], conda: 'coredns' },
+    { programs: ['catatonit', '/usr/lib/cni/bridge'], debian: ['catatonit', 'containernetworking-plugins'] },
+  ],
+};
+
+/**
+ * What a machine may lack although all programs are installed, as the name of a skipped test gives it. CI
+ * fails any other skipped test, so a test cannot avoid this list by skipping itself.
+ */
+export const NOT_INSTALLABLE = [/needs the corpus/];
+
+export function requirementsOf(tier) {
+  const tiers = Object.keys(ADDED_BY_TIER);
+  if (!tiers.includes(tier)) throw new Error(`the tier must be one of ${tiers.join(', ')}, not "${tier}"`);
+  return tiers.slice(0, tiers.indexOf(tier) + 1).flatMap((each) => ADDED_BY_TIER[each]);
+}
