@@ -26,6 +26,17 @@ export function baseline<T>(commit: string, file: string): T {
   return JSON.parse(readFileSync(new URL(`released/${commit}/${file}`, import.meta.url), 'utf8'));
 }
 
+/** A predicate that is true for the first of equal values, so that a case which releases share runs once. */
+export function firstOccurrence(): (value: unknown) => boolean {
+  const seen = new Set<string>();
+  return (value) => {
+    const key = JSON.stringify(value);
+    const isFirst = !seen.has(key);
+    seen.add(key);
+    return isFirst;
+  };
+}
+
 /** A temporary copy of the project that the release left behind. */
 export function copyProject(commit: string, dir: string = scratchDirectory('faultline-compat-')): string {
   cpSync(new URL(`fixtures/${RELEASES[commit]}`, import.meta.url), dir, {

@@ -2,13 +2,14 @@
 import { createRequire } from 'node:module';
 import { expect, it } from 'vitest';
 import type * as Parser from '../../src/cli/parse.ts';
-import { baseline, COMMITS } from './baseline.ts';
+import { baseline, COMMITS, firstOccurrence } from './baseline.ts';
 
 const { parse }: typeof Parser = createRequire(import.meta.url)('../../dist/src/cli/parse.js');
+const isFirst = firstOccurrence();
 const commands = COMMITS.flatMap((commit) =>
-  Object.entries(
-    baseline<Record<string, { arguments: string[]; flags: string[] }>>(commit, 'flags.json'),
-  ).map((entry) => [commit, ...entry] as const),
+  Object.entries(baseline<Record<string, { arguments: string[]; flags: string[] }>>(commit, 'flags.json'))
+    .filter(isFirst)
+    .map((entry) => [commit, ...entry] as const),
 );
 
 /** `-w --workload VALUE`, `--nemesis LIST` or `--verify`. */

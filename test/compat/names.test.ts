@@ -1,7 +1,7 @@
 /** Names that users put in commands, YAML files and stored runs still resolve. A rename needs an alias. */
 import { describe, expect, it } from 'vitest';
 import { Catalog, resolveScenario } from '../contract/compiled.ts';
-import { baseline, COMMITS } from './baseline.ts';
+import { baseline, COMMITS, firstOccurrence } from './baseline.ts';
 
 interface TargetNames {
   readonly workloads: string[];
@@ -10,6 +10,20 @@ interface TargetNames {
 }
 
 const catalog = new Catalog();
+const isFirst = firstOccurrence();
+
+/** The names of each target that no earlier release has. A target without such names is omitted. */
+function addedNames(targets: Record<string, TargetNames>): [string, TargetNames][] {
+  return Object.entries(targets).flatMap(([target, all]) => {
+    const workloads = all.workloads.filter((workload) => isFirst({ target, workload }));
+    const bugs = all.bugs.filter((bug) => isFirst({ target, bug }));
+    const settings = Object.entries(all.settings)
+      .map(([name, values]) => [name, values.filter((value) => isFirst({ target, name, value }))] as const)
+      .filter(([, values]) => values.length > 0);
+    if (workloads.length + bugs.length + settings.length === 0) return [];
+    return [[target, { workloads, bugs, settings: Object.fromEntries(settings) }]];
+  });
+}
 
 describe.each(COMMITS)('%s', (commit) => {
   const names = baseline<{
@@ -19,7 +33,7 @@ describe.each(COMMITS)('%s', (commit) => {
     deployments: string[];
   }>(commit, 'names.json');
 
-  it.each(Object.entries(names.targets))(
+  it.each(addedNames(names.targets))(
     '%s keeps its workloads, bugs and settings',
     async (target, released) => {
       for (const workload of released.workloads)

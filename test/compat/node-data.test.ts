@@ -8,30 +8,39 @@ import { CounterClient } from '../../targets/stream/clients/counter.ts';
 import { counter } from '../../targets/stream/jobs/counter.ts';
 import { copyOf } from '../../targets/stream/jobs/jobs.ts';
 import { EXHAUSTIVE, sample } from '../tiers.ts';
-import { COMMITS } from './baseline.ts';
+import { COMMITS, firstOccurrence } from './baseline.ts';
 import { casesOf, idOf, nameOf, UNCHANGED } from './node-data.mjs';
 
-/** Of 0.2.0, the sample has only what was new: the first case of each feature. */
+/** From 0.2.0 on, the sample has only what was new: the first case of each feature. */
 function sampledCases(commit) {
   const all = casesOf(commit);
-  if (EXHAUSTIVE || commit !== '3870c82a') return all;
+  if (EXHAUSTIVE || COMMITS.indexOf(commit) < COMMITS.indexOf('3870c82a')) return all;
   return all.filter((each) => each.feature && each === all.find(({ feature }) => feature === each.feature));
 }
 
-/** The releases take turns with the alternatives of `openWith`. A feature's case takes the first. */
-const runsOf = (commit) =>
-  sampledCases(commit).flatMap(({ openWith = [{}], ...each }, index) =>
-    sample(openWith, 1, each.feature ? 0 : index + COMMITS.indexOf(commit)).map((overrides) => {
-      const title = [nameOf(each), ...Object.entries(overrides).flat()].join(' ');
-      return [title, { ...each, settings: { ...each.settings, ...overrides } }];
-    }),
-  );
+const isFirst = firstOccurrence();
 
-describe.each(COMMITS)('the data of %s', (commit) => {
+/**
+ * The releases take turns with the alternatives of `openWith`. A feature's case takes the first. A run is
+ * omitted if an earlier release has it with the same bytes and the same responses.
+ */
+function runsOf(commit) {
   const packed = readFileSync(new URL(`released/${commit}/node-data.json.gz`, import.meta.url));
   const recorded = JSON.parse(gunzipSync(packed).toString());
+  return sampledCases(commit).flatMap(({ openWith = [{}], ...each }, index) =>
+    sample(openWith, 1, each.feature ? 0 : index + COMMITS.indexOf(commit)).flatMap((overrides) => {
+      const title = [nameOf(each), ...Object.entries(overrides).flat()].join(' ');
+      const responses = each.check
+        .filter(Array.isArray)
+        .map((step) => recorded.responses[idOf(each.target, step)]);
+      if (!isFirst([title, recorded[nameOf(each)], responses])) return [];
+      return [[commit, title, { ...each, settings: { ...each.settings, ...overrides } }, recorded]];
+    }),
+  );
+}
 
-  it.each(runsOf(commit))('opens whole in %s', async (_, each) => {
+describe('the data of', () => {
+  it.each(COMMITS.flatMap(runsOf))('%s opens whole in %s', async (_commit, _title, each, recorded) => {
     const { target: name, workload, settings, check } = each;
     const { plugin: target } = await new Catalog().target(name);
     const program = (env) => {

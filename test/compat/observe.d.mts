@@ -7,5 +7,5 @@ export function valuesAt(json: unknown, field: string): unknown[];
 /** Waits until a `faultline serve` process prints its address. */
 export function listeningUrl(child: ChildProcess): Promise<string>;
 export function withLostWrites(server: string): string;
-export function composeFacts(target: object): object;
+export function targetFacts(target: object): object;
 export const RELEASES: Readonly<Record<string, string>>;

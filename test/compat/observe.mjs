@@ -6,6 +6,7 @@ export const RELEASES = {
   '83dc679': 'project',
   '3f510be7': 'project-3f510be7',
   '3870c82a': 'project-3870c82a',
+  '3cd3832b': 'project-3cd3832b',
 };
 
 /** The release that is checked out in this directory. */
@@ -43,8 +44,8 @@ export function withLostWrites(server) {
   return server.replace(/new Map\(entries.*/, 'new Map();');
 }
 
-/** What a loaded Compose target has taken from its files and from `x-faultline`. */
-export function composeFacts(target) {
+/** What a loaded target has taken from its YAML files. */
+export function targetFacts(target) {
   const { layout, clientRole, survivesLostDisks, versions, upgradedNodes, clients, settings } = target;
   const defaults = Object.fromEntries(Object.entries(settings).map(([name, each]) => [name, each.default]));
   const workloads = Object.keys(clients);

@@ -11,7 +11,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { composeFacts, listeningUrl, RELEASES, releaseAt, valuesAt } from './observe.mjs';
+import { listeningUrl, RELEASES, releaseAt, targetFacts, valuesAt } from './observe.mjs';
 
 const release = path.resolve(process.argv[2]);
 const load = createRequire(path.join(release, 'package.json'));
@@ -21,6 +21,8 @@ const recipe = await import(`./releases/${commit}.mjs`);
 const PROJECT = path.join(import.meta.dirname, 'fixtures', RELEASES[commit]);
 const scratch = fs.mkdtempSync(path.join(tmpdir(), 'faultline-record-'));
 const project = path.join(scratch, 'project');
+// The baseline must not depend on what the user's cache holds.
+process.env.XDG_CACHE_HOME = path.join(scratch, 'cache');
 
 function save(name, value) {
   const dir = path.join(import.meta.dirname, 'released', commit);
@@ -104,8 +106,17 @@ async function recordFixtures() {
     stored: (args) => path.relative(project, faultline(args).json.run),
     keepShrunk: (run, file) => copy(path.join(project, run, 'shrunk.json'), path.join(project, file)),
   });
+  cutPages();
   copy(project, PROJECT);
   return runs;
+}
+
+/** faultline reads only the start of a stored page, by which it recognizes a file that it may overwrite. */
+function cutPages() {
+  for (const name of fs.readdirSync(project, { recursive: true }).filter((each) => each.endsWith('.html'))) {
+    const file = path.join(project, name);
+    fs.writeFileSync(file, fs.readFileSync(file, 'utf8').replace(/(?<=<\/title>\n).*/s, ''));
+  }
 }
 
 async function interruptSuite() {
@@ -138,12 +149,12 @@ async function abandonRun(args) {
   return path.join('runs', path.basename(dir));
 }
 
-async function recordComposeTargets(names) {
+async function recordTargets(file, names) {
   const catalog = new (load('./dist/src/catalog.js').Catalog)();
   const facts = {};
   for (const name of names)
-    facts[name] = composeFacts((await catalog.target(path.join(PROJECT, name))).plugin);
-  save('compose.json', facts);
+    facts[name] = targetFacts((await catalog.target(path.join(PROJECT, name))).plugin);
+  save(file, facts);
 }
 
 /**
@@ -215,7 +226,8 @@ async function recordRoutes(runs) {
 }
 
 recordInterfaces();
-if (recipe.composeTargets) await recordComposeTargets(recipe.composeTargets);
+if (recipe.composeTargets) await recordTargets('compose.json', recipe.composeTargets);
+if (recipe.targetFiles) await recordTargets('target-files.json', recipe.targetFiles);
 const runs = await recordFixtures();
 recordCommands(recipe.commands(runs));
 await recordRoutes(runs);

@@ -12,7 +12,7 @@ interface Route extends RecordedJson {
   readonly type: string;
 }
 
-/** 0.2.0 has the same routes as the release before it. */
+/** The later releases have the same routes as 3f510be7. */
 const SAMPLED = scaled(COMMITS.slice(0, 2), COMMITS);
 
 it.each(SAMPLED)('every route of %s keeps its status, content type and JSON fields', async (commit) => {

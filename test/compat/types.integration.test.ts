@@ -29,7 +29,7 @@ const OPEN_UNIONS: Readonly<Record<string, string>> = {
   'readonly pace?:': "import('faultline').Scenario['pace']",
 };
 
-const CONSUMERS = ['fixtures/consumer.ts', 'fixtures/consumer-3870c82a.ts'];
+const CONSUMERS = ['fixtures/consumer.ts', 'fixtures/consumer-3870c82a.ts', 'fixtures/consumer-3cd3832b.ts'];
 
 /** Compiles `files` inside this package, where `faultline` resolves to dist/ through package.json. */
 async function compilerErrors(files: Record<string, string>, options: object = {}): Promise<string> {
