@@ -1,25 +1,25 @@
 /**
- * The lock file must contain every transitive dependency, including those for other platforms. If one is
+ * A lock file must contain every transitive dependency, including those for other platforms. If one is
  * missing, because it was unavailable when the lock was written, `npm ci` fails on every machine.
  */
-import type { Project, Violation } from './project.ts';
+import type { Project, Source, Violation } from './project.ts';
 
 interface Locked {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 
-const FILE = 'package-lock.json';
-
 export function lockFile(project: Project): Violation[] {
-  const source = project.sources.get(FILE);
-  if (source === undefined) return [];
+  return project.all.filter(({ path }) => path.endsWith('package-lock.json')).flatMap(unlockedIn);
+}
+
+function unlockedIn(source: Source): Violation[] {
   const { packages } = JSON.parse(source.text) as { packages: Readonly<Record<string, Locked>> };
   return Object.entries(packages).flatMap(([directory, { dependencies, optionalDependencies }]) =>
     Object.keys({ ...dependencies, ...optionalDependencies })
       .filter((name) => !isLocked(packages, directory, name))
       .map((name) => ({
-        file: FILE,
+        file: source.path,
         line: 0,
         problem: `${directory || 'the project'} depends on ${name}, which is not locked`,
         fix: 'Choose a version of which all parts can be had, and install it anew',

@@ -27,7 +27,7 @@ export function machineTexts(project: Project): Violation[] {
           'has a command that may download a package',
           'Write npx --no-install faultline',
         )),
-    ...(source.path === 'package-lock.json'
+    ...(source.path.endsWith('package-lock.json')
       ? lines(source, /"resolved":/, 'fixes where a package comes from', 'Delete the line; .npmrc omits them')
       : []),
   ]);

@@ -7,6 +7,7 @@ import type { ScenarioInput } from '../../src/run/resolve.ts';
 import { register } from '../cli/faulty-register.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, planOfRun, resolveScenario, run, swarm } from '../contract/compiled.ts';
+import { requireFindingsPackages } from '../findings-packages.ts';
 import { nightly } from '../tiers.ts';
 
 const BASE = {
@@ -95,6 +96,7 @@ describe('a trigger', () => {
   });
 
   it('fires on the file operations and packets of an unmodified Node program', async () => {
+    requireFindingsPackages();
     const target = fileURLToPath(new URL('../../examples/npm/write-file-atomic/target.ts', import.meta.url));
     const triggers = ['file:rename', 'send', 'start'];
     const outcome = await test({ target, on: 'sim', nodes: 1, nemeses: ['kill'], triggers, recoveryS: 1 });

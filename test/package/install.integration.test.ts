@@ -105,6 +105,11 @@ it('has no benchmarks, mutants, tests or test helpers', () => {
   expect([...packed].filter((file) => isForDevelopment.test(file) && !isExample.test(file))).toEqual([]);
 });
 
+it("has the lockfile of the findings' packages, but not the packages", () => {
+  expect(packed).toContain('examples/npm/package-lock.json');
+  expect([...packed].filter((file) => file.includes('node_modules/'))).toEqual([]);
+});
+
 it('resolves every relative link in its docs', () => {
   const hint = 'write the path as `code` instead of a link, or add the file to "files" in package.json';
   expect(dangling(/\.md$/, /\]\((?!https?:|#|mailto:)([^)#\s]+)/g), hint).toEqual([]);
