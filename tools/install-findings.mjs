@@ -5,7 +5,7 @@ import path from 'node:path';
 
 const FINDINGS = path.join(import.meta.dirname, '../examples/npm');
 
-/** Whether the last installation in `dir`, which npm records in a hidden lockfile, has the locked versions. */
+/** Whether the installation in `dir`, which npm records in a hidden lockfile, has the locked versions. */
 export function isInstalled(dir = FINDINGS) {
   const record = path.join(dir, 'node_modules/.package-lock.json');
   if (!existsSync(record)) return false;

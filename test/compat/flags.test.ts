@@ -14,14 +14,21 @@ const commands = COMMITS.flatMap((commit) =>
 
 /** `-w --workload VALUE`, `--nemesis LIST` or `--verify`. */
 const FLAG = /^(?:(-\w) )?--(\S+)(?: (VALUE|LIST))?$/;
+/** A command rejects both names of one option together, so each pass omits one of them. */
+const SYNONYMS = [
+  ['--nemesis LIST', '--nemeses LIST'],
+  ['--quiet VALUE', '--fault-free-period VALUE'],
+];
 
 it.each(commands)('%s: faultline %s', async (_, command, { arguments: positionals, flags }) => {
+  const synonyms = SYNONYMS.filter((pair) => pair.every((flag) => flags.includes(flag)));
   for (const useShort of [false, true]) {
+    const omitted = synonyms.map((pair) => pair[Number(useShort)]);
     const argv = [command];
     const expected: Record<string, string | boolean> = Object.fromEntries(
       positionals.map((name) => [name, 'x']),
     );
-    for (const flag of flags) {
+    for (const flag of flags.filter((each) => !omitted.includes(each))) {
       const [, short, name, takes] = FLAG.exec(flag)!;
       const token = useShort && short !== undefined ? short : `--${name}`;
       argv.push(...(takes === undefined ? [token] : [token, 'a', token, 'b']));

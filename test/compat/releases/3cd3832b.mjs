@@ -1,6 +1,6 @@
 /**
- * What record.mjs runs with the release 3cd3832b, which is 0.3.0: what it adds to 0.2.0, such as target files,
- * step faults and conclusions. Recording needs Linux on x86-64, `redis-server` and Compose.
+ * What record.mjs runs with the release 3cd3832b, which is 0.3.0: what it adds to 0.2.0, such as target
+ * files, step faults and conclusions. Recording needs Linux on x86-64, `redis-server` and Compose.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +23,8 @@ tests:
     op-timeout: 0.5
     rate: 25
     concurrency: 2
-  - { targets: raft, workloads: queue, nemeses: [random], nodes: 3, seeds: 1, time-limit: 2, rate: 10, backlog: 5 }
+  - { targets: raft, workloads: queue, nemeses: [random], nodes: 3, seeds: 1, \
+time-limit: 2, rate: 10, backlog: 5 }
 `;
 
 export const composeTargets = ['compose.yaml'];
