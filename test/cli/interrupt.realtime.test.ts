@@ -1,10 +1,11 @@
 /** Ctrl-C during a run on real processes leaves none of them behind. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect } from 'vitest';
+import { linuxTest } from '../platform.ts';
 import { recorded } from './recorded.ts';
 import { User } from './user.ts';
 
-it.skipIf(process.platform !== 'linux')('Ctrl-C ends real processes too', async () => {
+linuxTest('Ctrl-C ends real processes too', async () => {
   const user = new User();
   // The first kill must not come before the interrupt: it might leave no process to look for.
   const running = user.start('test raft --nemesis kill --nemesis-interval 100 --on local -t 500 --no-report');

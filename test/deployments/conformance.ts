@@ -19,6 +19,8 @@ const BEYOND_MACHINES: Readonly<Record<string, readonly Capability[]>> = {
 interface Started {
   readonly echo: EchoCluster;
   readonly needs: readonly Capability[];
+  /** Why this machine prevents each of the deployment's other faults. */
+  readonly obstacles: Map<Capability, string>;
 }
 
 /** A cluster prepared for every fault that is possible here; the others are reported. */
@@ -27,14 +29,14 @@ async function start(
   needs = deployment.capabilities.filter((each) => each !== 'process.upgrade'),
 ): Promise<Started> {
   try {
-    return { echo: await EchoCluster.start(deployment, needs), needs };
+    return { echo: await EchoCluster.start(deployment, needs), needs, obstacles: new Map() };
   } catch (error) {
     const beyond = error instanceof FaultlineError ? BEYOND_MACHINES[error.code] : undefined;
     const left = needs.filter((need) => !beyond?.includes(need));
     if (left.length === needs.length) throw error;
-    const lost = `${beyond!.join(', ')} of the deployment "${deployment.name}"`;
-    console.log(`${lost}: NOT TESTED (${(error as Error).message})`);
-    return start(deployment, left);
+    const started = await start(deployment, left);
+    for (const need of needs) if (!left.includes(need)) started.obstacles.set(need, (error as Error).message);
+    return started;
   }
 }
 
@@ -46,8 +48,12 @@ export async function conformance(deployment: Deployment): Promise<void> {
     test.skip(`deployment ${deployment.name}: NOT TESTED, ${reason}`, () => {});
     return;
   }
-  const { echo, needs } = await start(deployment);
-  const has = (capability: Capability) => needs.includes(capability);
+  const { echo, needs, obstacles } = await start(deployment);
+  /** Defines no test for a fault that the deployment never has, and skips one that this machine prevents. */
+  const testWith = (capability: Capability) => (name: string, body: () => Promise<void>) => {
+    if (needs.includes(capability)) test(name, body);
+    else if (obstacles.has(capability)) test.skip(`${name}: NOT TESTED, ${obstacles.get(capability)}`, body);
+  };
   // In CI, containers and hosts get fewer cases of each fault family than local processes and namespaces.
   const runsEveryCase = EXHAUSTIVE || ['local', 'netns'].includes(deployment.name);
   afterAll(() => echo.close());
@@ -85,7 +91,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         await echo.hears('n2', 'n1');
       });
 
-    test.runIf(has('net.shape'))('a delayed link is slower, others are not', async () => {
+    testWith('net.shape')('a delayed link is slower, others are not', async () => {
       const net = echo.cluster.faults.net!;
       const delayMs = 300;
       const { evidence } = await net.shape!([{ from: 'n1', to: 'n2' }], { delayMs });
@@ -99,7 +105,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
     });
 
     if (runsEveryCase)
-      test.runIf(has('net.shape'))('a lossy link drops messages, others do not', async () => {
+      testWith('net.shape')('a lossy link drops messages, others do not', async () => {
         const net = echo.cluster.faults.net!;
         await net.shape!([{ from: 'n1', to: 'n2' }], { lossRatio: 1 });
         expect(await echo.isDeaf('n2', 'n1')).toBe(true);
@@ -110,7 +116,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       });
 
     if (runsEveryCase)
-      test.runIf(has('net.shape'))('a duplicating link delivers messages twice, others once', async () => {
+      testWith('net.shape')('a duplicating link delivers messages twice, others once', async () => {
         const net = echo.cluster.faults.net!;
         await net.shape!([{ from: 'n1', to: 'n2' }], { duplicateRatio: 1 });
         const [before, other] = [await echo.told('n2', 'n1'), await echo.told('n3', 'n1')];
@@ -124,7 +130,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         expect((await net.unshape!()).evidence).toMatchObject({ doubled: expect.toSatisfy((n) => n > 0) });
       });
 
-    test.runIf(has('net.reset'))('nodes reconnect after their connections are reset', async () => {
+    testWith('net.reset')('nodes reconnect after their connections are reset', async () => {
       await echo.hears('n2', 'n1');
       const { count } = await echo.cluster.faults.connections!.reset([{ from: 'n1', to: 'n2' }]);
       expect(count).toBeGreaterThan(0);
@@ -132,7 +138,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
     });
 
     if (runsEveryCase)
-      test.runIf(has('net.drop'))('nodes reconnect after their connections were dropped', async () => {
+      testWith('net.drop')('nodes reconnect after their connections were dropped', async () => {
         const connections = echo.cluster.faults.connections!;
         await echo.hears('n2', 'n1');
         expect((await connections.drop([{ from: 'n1', to: 'n2' }])).count).toBeGreaterThan(0);
@@ -141,7 +147,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         await echo.hears('n2', 'n1');
       });
 
-    test.runIf(has('net.clients'))('the clients of one node can be delayed, and cut off', async () => {
+    testWith('net.clients')('the clients of one node can be delayed, and cut off', async () => {
       const net = echo.cluster.faults.net!;
       const delayMs = 200;
       await net.shape!([{ from: 'n1', to: CLIENTS }], { delayMs });
@@ -183,7 +189,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await echo.ask('n2')).count).toBe(count);
     });
 
-    test.runIf(has('process.pause'))('a paused node does not respond until it is resumed', async () => {
+    testWith('process.pause')('a paused node does not respond until it is resumed', async () => {
       const { faults } = echo.cluster;
       expect((await faults.process!.pause!(['n1'])).count).toBe(1);
       let isAnswered = false;
@@ -196,29 +202,26 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await answer;
     });
 
-    test.runIf(has('clock.skew'))(
-      'a clock bump changes the wall clock, but not the monotonic clock',
-      async () => {
-        const clock = echo.cluster.faults.clock!;
-        const hourMs = 3_600_000;
-        const before = await echo.ask('n1');
-        const effect = await clock.bump(['n1'], hourMs);
-        expect(effect).toMatchObject({ count: 1, evidence: { offsetsMs: { n1: hourMs } } });
-        const after = await echo.ask('n1');
-        const passedMs = after.monotonicMs - before.monotonicMs;
-        expect(passedMs).toBeLessThan(hourMs / 2);
-        expect(after.nowMs - before.nowMs - passedMs).toBeCloseTo(hourMs, -2);
-        expect((await echo.ask('n2')).nowMs - Date.now()).toBeLessThan(hourMs / 2);
-        await echo.cluster.faults.process!.kill(['n1']);
-        await echo.cluster.faults.process!.start(['n1']);
-        expect((await echo.ask('n1')).nowMs - Date.now()).toBeGreaterThan(hourMs / 2);
-        await clock.reset();
-        expect(Math.abs((await echo.ask('n1')).nowMs - Date.now())).toBeLessThan(hourMs / 2);
-      },
-    );
+    testWith('clock.skew')('a clock bump changes the wall clock, but not the monotonic clock', async () => {
+      const clock = echo.cluster.faults.clock!;
+      const hourMs = 3_600_000;
+      const before = await echo.ask('n1');
+      const effect = await clock.bump(['n1'], hourMs);
+      expect(effect).toMatchObject({ count: 1, evidence: { offsetsMs: { n1: hourMs } } });
+      const after = await echo.ask('n1');
+      const passedMs = after.monotonicMs - before.monotonicMs;
+      expect(passedMs).toBeLessThan(hourMs / 2);
+      expect(after.nowMs - before.nowMs - passedMs).toBeCloseTo(hourMs, -2);
+      expect((await echo.ask('n2')).nowMs - Date.now()).toBeLessThan(hourMs / 2);
+      await echo.cluster.faults.process!.kill(['n1']);
+      await echo.cluster.faults.process!.start(['n1']);
+      expect((await echo.ask('n1')).nowMs - Date.now()).toBeGreaterThan(hourMs / 2);
+      await clock.reset();
+      expect(Math.abs((await echo.ask('n1')).nowMs - Date.now())).toBeLessThan(hourMs / 2);
+    });
 
     if (runsEveryCase)
-      test.runIf(has('clock.skew'))('a clock drifts, and strobes', async () => {
+      testWith('clock.skew')('a clock drifts, and strobes', async () => {
         const clock = echo.cluster.faults.clock!;
         await clock.drift(['n2'], 9);
         const start = await echo.ask('n2');
@@ -237,7 +240,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
         expect(await isBehind()).toBe(false);
       });
 
-    test.runIf(has('disk.power-failure'))('a power failure loses only unsynced data', async () => {
+    testWith('disk.power-failure')('a power failure loses only unsynced data', async () => {
       const { faults, view } = echo.cluster;
       const synced = await Promise.all(NODES.map((node) => echo.ask(node, 'add')));
       await echo.ask('n1', 'scribble');
@@ -249,7 +252,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       for (const [i, node] of NODES.entries()) expect((await echo.ask(node)).count).toBe(synced[i]!.count);
     });
 
-    test.runIf(has('disk.full'))('a full disk rejects writes until it is healed', async () => {
+    testWith('disk.full')('a full disk rejects writes until it is healed', async () => {
       const disk = echo.cluster.faults.disk!;
       expect((await disk.fill!(['n1'])).count).toBe(1);
       expect((await echo.ask('n1', 'save')).error).toBe('ENOSPC');
@@ -258,7 +261,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await echo.ask('n1', 'save')).error).toBe(null);
     });
 
-    test.runIf(has('disk.slow'))('a slow disk delays syncs until it is healed', async () => {
+    testWith('disk.slow')('a slow disk delays syncs until it is healed', async () => {
       const disk = echo.cluster.faults.disk!;
       const stallMs = 1000;
       const addMs = async () => {
@@ -273,7 +276,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       await until(async () => (await addMs()) < stallMs / 2);
     });
 
-    test.runIf(has('resource.cpu'))('only a node with a CPU quota is throttled', async () => {
+    testWith('resource.cpu')('only a node with a CPU quota is throttled', async () => {
       const resources = echo.cluster.faults.resources!;
       await resources.throttle(['n1'], 0.01);
       for (let i = 0; i < 10; i++) await Promise.all([echo.ask('n1', 'add'), echo.ask('n2', 'add')]);
@@ -281,7 +284,7 @@ export async function conformance(deployment: Deployment): Promise<void> {
       expect((await resources.unthrottle(['n1'])).count).toBeGreaterThan(0);
     });
 
-    test.runIf(has('disk.corrupt'))('corrupted files of a stopped node can be repaired', async () => {
+    testWith('disk.corrupt')('corrupted files of a stopped node can be repaired', async () => {
       const { faults } = echo.cluster;
       await echo.ask('n1', 'save');
       const { count } = await echo.ask('n1');

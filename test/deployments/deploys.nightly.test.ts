@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import docker from '../../src/deployments/docker.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { titled } from '../titled.ts';
 import { installationTest, scheduled, shutdownTests } from './shutdown.ts';
 import { SshHosts, whyNoHosts } from './ssh-hosts.ts';
 
@@ -13,7 +14,6 @@ const ROOT = path.join(import.meta.dirname, '../..');
 const RELEASE = '3f510be7';
 const TIMEOUT_MS = 900_000;
 
-const titled = (name, obstacle) => (obstacle ? `${name}: NOT TESTED, ${obstacle}` : name);
 const noEngine = (await docker.available()).reason;
 const noHosts = await whyNoHosts();
 const noRelease = await execa('git', ['cat-file', '-e', RELEASE], { cwd: ROOT }).then(

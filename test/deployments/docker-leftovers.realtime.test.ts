@@ -11,12 +11,12 @@ import docker from '../../src/deployments/docker.ts';
 import { type Started, User } from '../cli/user.ts';
 import { IS_LINUX } from '../platform.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { until } from './echo-cluster.ts';
 
 const { available, reason } = IS_LINUX
   ? await docker.available()
   : { available: false, reason: 'needs Linux' };
-if (!available) console.log(`leftovers of the deployment "docker": NOT TESTED (${reason})`);
 
 const RUNS = Number(process.env.LEFTOVERS_RUNS ?? 4);
 /** Every fourth: five of twenty. */
@@ -72,7 +72,7 @@ function isCut(): boolean {
   return /"info".*"start-partition"/.test(user.read('runs', run, 'history.jsonl'));
 }
 
-describe.runIf(available)('a run in containers leaves nothing behind', () => {
+describe.runIf(available)(titled('a run in containers leaves nothing behind', reason), () => {
   test('killed by SIGKILL in the middle of a partition', { timeout: RUN_MS_MAX }, async () => {
     const run = starts('--nemesis partition --nemesis-interval 0.5 --rate 20 --time-limit 600');
     await until(isCut);
@@ -106,5 +106,3 @@ describe.runIf(available)('a run in containers leaves nothing behind', () => {
     });
   }
 });
-
-if (!available) test.skip(`leftovers of containers: NOT TESTED, ${reason}`, () => {});

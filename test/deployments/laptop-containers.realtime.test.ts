@@ -6,8 +6,9 @@ import { findMade } from '../../src/deployments/docker/removal.ts';
 import { treeOf } from '../../src/deployments/linux/process-tree.ts';
 import { buildRedisImage, CAN_RUN, historyText, RUN_MS_MAX } from '../compose/compose-user.ts';
 import { EXHAUSTIVE, nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { LONG_BOUND, succeedsAfter } from './gates.ts';
-import { effective, Laptop, NO_LAPTOP, titled } from './laptop.ts';
+import { effective, Laptop, NO_LAPTOP } from './laptop.ts';
 
 const isRemote = /^(tcp|ssh):/.test(process.env.DOCKER_HOST ?? '');
 const noEngine = NO_LAPTOP ?? (CAN_RUN && !isRemote ? undefined : 'needs an engine on a socket, and Compose');
@@ -37,29 +38,29 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
       expect(run.read('data', 'n2.tar.gz')).not.toBe('');
       expect(await leftovers(laptop)).toEqual([]);
     });
-  });
 
-  it.runIf(EXHAUSTIVE).each(['target.ts', 'compose.yaml'])(
-    'the Compose example passes under partitions and kills: %s',
-    async (file) => {
-      await buildRedisImage();
-      const laptop = new Laptop('darwin').with('examples/compose');
-      const faults = laptop.schedule([
-        'at: 1, fault: partition, on: [redis], for: 2',
-        'at: 3, fault: kill, on: [api, worker], for: 1',
-      ]);
-      const hasClients = file === 'target.ts';
-      const load = hasClients
-        ? `--rate 30 --op-timeout 20 ${LONG_BOUND}`
-        : '-w test-commands --concurrency 2';
-      const run = await laptop.pass(`test ${file} -t 5 --recovery 3 ${faults} ${load}`);
-      expect(run.output.includes(TUNNEL)).toBe(hasClients);
-      expect(effective(run)).toEqual(['kill', 'partition']);
-      expect(run.read('logs', 'api.log')).toContain('listening on port 8080');
-      expect(run.read('logs', 'worker.log')).toContain('the worker ships several orders at once');
-      expect(await leftovers(laptop)).toEqual([]);
-    },
-  );
+    it.each(['target.ts', 'compose.yaml'])(
+      'the Compose example passes under partitions and kills: %s',
+      async (file) => {
+        await buildRedisImage();
+        const laptop = new Laptop('darwin').with('examples/compose');
+        const faults = laptop.schedule([
+          'at: 1, fault: partition, on: [redis], for: 2',
+          'at: 3, fault: kill, on: [api, worker], for: 1',
+        ]);
+        const hasClients = file === 'target.ts';
+        const load = hasClients
+          ? `--rate 30 --op-timeout 20 ${LONG_BOUND}`
+          : '-w test-commands --concurrency 2';
+        const run = await laptop.pass(`test ${file} -t 5 --recovery 3 ${faults} ${load}`);
+        expect(run.output.includes(TUNNEL)).toBe(hasClients);
+        expect(effective(run)).toEqual(['kill', 'partition']);
+        expect(run.read('logs', 'api.log')).toContain('listening on port 8080');
+        expect(run.read('logs', 'worker.log')).toContain('the worker ships several orders at once');
+        expect(await leftovers(laptop)).toEqual([]);
+      },
+    );
+  });
 
   it.each([['my-server.ts', 'linux'], ...(EXHAUSTIVE ? [['my-server-python.ts', 'darwin']] : [])])(
     "a user's server gets its files, and refuses connections while it is down: %s from %s",
@@ -89,36 +90,40 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
     },
   );
 
-  it.runIf(EXHAUSTIVE)('clients of Redis Cluster follow the addresses that it advertises', async () => {
-    const run = await new Laptop('linux').pass('test redis-cluster --on docker --rate 50 -t 3 --recovery 0');
-    expect(run.output).toContain(TUNNEL);
-    expect(run.counts).toMatchObject({ info: 0 });
-    // Process 3 starts at n4, a replica, which redirects every request.
-    const served = run.history.filter(({ process, type }) => process === 3 && type === 'ok');
-    expect(served.length).toBeGreaterThan(0);
-    expect(served.map(({ node }) => node)).not.toContain('n4');
-  });
+  nightly(() => {
+    it('clients of Redis Cluster follow the addresses that it advertises', async () => {
+      const run = await new Laptop('linux').pass(
+        'test redis-cluster --on docker --rate 50 -t 3 --recovery 0',
+      );
+      expect(run.output).toContain(TUNNEL);
+      expect(run.counts).toMatchObject({ info: 0 });
+      // Process 3 starts at n4, a replica, which redirects every request.
+      const served = run.history.filter(({ process, type }) => process === 3 && type === 'ok');
+      expect(served.length).toBeGreaterThan(0);
+      expect(served.map(({ node }) => node)).not.toContain('n4');
+    });
 
-  it.runIf(EXHAUSTIVE)('faults between clients and nodes reach the tunnelled connections', async () => {
-    const laptop = new Laptop('linux').with('test/fixtures/http-kv');
-    const faults = laptop.schedule([
-      'at: 1, fault: partition, from: clients, to: n1, for: 1',
-      'at: 4, fault: reset, from: clients, to: n1, for: 1',
-    ]);
-    const run = await laptop.pass(`test my-server.ts --on docker --rate 50 -t 6 --recovery 3 ${faults}`);
-    expect(effective(run)).toEqual(['partition', 'reset']);
-  });
+    it('faults between clients and nodes reach the tunnelled connections', async () => {
+      const laptop = new Laptop('linux').with('test/fixtures/http-kv');
+      const faults = laptop.schedule([
+        'at: 1, fault: partition, from: clients, to: n1, for: 1',
+        'at: 4, fault: reset, from: clients, to: n1, for: 1',
+      ]);
+      const run = await laptop.pass(`test my-server.ts --on docker --rate 50 -t 6 --recovery 3 ${faults}`);
+      expect(effective(run)).toEqual(['partition', 'reset']);
+    });
 
-  it.runIf(EXHAUSTIVE)('a broken tunnel is not blamed on the system', async () => {
-    const laptop = new Laptop('linux').with('test/fixtures/http-kv');
-    const control = laptop.start('test my-server.ts --on docker --rate 10 -t 120');
-    await expect.poll(() => historyText(laptop.user)).toContain('"ok"');
-    const relay = (await leftovers(laptop)).find((name) => name.endsWith('.relay'))!;
-    await (await connectEngine()).getContainer(relay).kill();
-    const { exitCode, all } = await control;
-    expect(all).toContain('the tunnel to the containers is gone');
-    expect(exitCode, all).toBeGreaterThan(1);
-    expect(await leftovers(laptop)).toEqual([]);
+    it('a broken tunnel is not blamed on the system', async () => {
+      const laptop = new Laptop('linux').with('test/fixtures/http-kv');
+      const control = laptop.start('test my-server.ts --on docker --rate 10 -t 120');
+      await expect.poll(() => historyText(laptop.user)).toContain('"ok"');
+      const relay = (await leftovers(laptop)).find((name) => name.endsWith('.relay'))!;
+      await (await connectEngine()).getContainer(relay).kill();
+      const { exitCode, all } = await control;
+      expect(all).toContain('the tunnel to the containers is gone');
+      expect(exitCode, all).toBeGreaterThan(1);
+      expect(await leftovers(laptop)).toEqual([]);
+    });
   });
 
   it.each(EXHAUSTIVE ? ['heal', 'the watchdog'] : ['heal'])(

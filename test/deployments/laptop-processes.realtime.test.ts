@@ -5,8 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { isAlive, refOf, stateOf } from '../../src/deployments/linux/proc.ts';
 import { historyText } from '../compose/compose-user.ts';
 import { nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { LONG_BOUND, succeedsAfter } from './gates.ts';
-import { effective, Laptop, NO_LAPTOP, titled } from './laptop.ts';
+import { effective, Laptop, NO_LAPTOP } from './laptop.ts';
 
 describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), () => {
   // In CI, the next test injects the same faults.

@@ -106,7 +106,3 @@ export function effective({ faults }): string[] {
     .map(({ nemesis }) => nemesis)
     .sort();
 }
-
-export function titled(name: string, obstacle?: string): string {
-  return obstacle ? `${name}: NOT TESTED, ${obstacle}` : name;
-}

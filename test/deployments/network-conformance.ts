@@ -199,8 +199,8 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
         expect(await dropped.echoMs()).toBe('ECONNRESET');
       });
 
-    if (runsEveryCase)
-      test.runIf(needs.includes('net.dns'))('the lookups of one node fail', async () => {
+    if (runsEveryCase && needs.includes('net.dns'))
+      test('the lookups of one node fail', async () => {
         const resolve = (node, timeoutMs = 30_000) => probes.ask(node, 'resolve', probes.hosts.n3, timeoutMs);
         const codes = { servfail: 'ESERVFAIL', nxdomain: 'ENOTFOUND', timeout: 'ETIMEOUT' };
         for (const [failure, code] of Object.entries(codes)) {
@@ -213,31 +213,33 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
         expect((await faults.dns.heal(NODES)).count).toBe(0);
       });
 
-    test.runIf(deployment.runsComposeFiles)("lookups of services in the engine's resolver fail", async () => {
-      const codes = { servfail: 'EAI_AGAIN', nxdomain: 'ENOTFOUND', timeout: 'EAI_AGAIN' };
-      for (const [failure, code] of Object.entries(codes)) {
-        await faults.dns.fail(['n1'], failure);
-        expect(await probes.ask('n1', 'lookup', 'n2')).toBe(code);
-        expect((await faults.dns.heal(['n1'])).count).toBeGreaterThan(0);
-        expect(await probes.ask('n1', 'lookup', 'n2')).toBe(probes.hosts.n2);
-      }
-    });
+    if (deployment.runsComposeFiles)
+      test("lookups of services in the engine's resolver fail", async () => {
+        const codes = { servfail: 'EAI_AGAIN', nxdomain: 'ENOTFOUND', timeout: 'EAI_AGAIN' };
+        for (const [failure, code] of Object.entries(codes)) {
+          await faults.dns.fail(['n1'], failure);
+          expect(await probes.ask('n1', 'lookup', 'n2')).toBe(code);
+          expect((await faults.dns.heal(['n1'])).count).toBeGreaterThan(0);
+          expect(await probes.ask('n1', 'lookup', 'n2')).toBe(probes.hosts.n2);
+        }
+      });
 
-    test.runIf(needs.includes('disk.power-failure'))('a node without power sends nothing', async () => {
-      const waiting = [await probes.open('n1', 'n2'), await probes.openClient('n2')];
-      const [sending, other] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n3')];
-      await faults.disk.cutPower(['n2']);
-      await sending.send('lost');
-      await other.echoMs();
-      for (const { ofOpener } of [...waiting, sending]) expect(await ofOpener()).toEqual([]);
-      await faults.process.start(['n2']);
-      await until(async () => (await probes.open('n1', 'n2')).seenAs === probes.hosts.n1);
-      expect(await eventsOf(sending.ofOpener)).toEqual(['ECONNRESET']);
-      for (const { ofOpener, send } of waiting) {
-        expect(await ofOpener()).toEqual([]);
-        await send('lost');
-        expect(await eventsOf(ofOpener)).toEqual(['ECONNRESET']);
-      }
-    });
+    if (needs.includes('disk.power-failure'))
+      test('a node without power sends nothing', async () => {
+        const waiting = [await probes.open('n1', 'n2'), await probes.openClient('n2')];
+        const [sending, other] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n3')];
+        await faults.disk.cutPower(['n2']);
+        await sending.send('lost');
+        await other.echoMs();
+        for (const { ofOpener } of [...waiting, sending]) expect(await ofOpener()).toEqual([]);
+        await faults.process.start(['n2']);
+        await until(async () => (await probes.open('n1', 'n2')).seenAs === probes.hosts.n1);
+        expect(await eventsOf(sending.ofOpener)).toEqual(['ECONNRESET']);
+        for (const { ofOpener, send } of waiting) {
+          expect(await ofOpener()).toEqual([]);
+          await send('lost');
+          expect(await eventsOf(ofOpener)).toEqual(['ECONNRESET']);
+        }
+      });
   });
 }

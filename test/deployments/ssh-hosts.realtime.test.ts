@@ -4,6 +4,7 @@ import { healHosts } from '../../src/deployments/ssh.ts';
 import type { Hosts } from '../../src/index.ts';
 import { User } from '../cli/user.ts';
 import { nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { EchoCluster, NODES, until } from './echo-cluster.ts';
 import { GUEST, SshHosts, sshOn, whyNoHosts } from './ssh-hosts.ts';
 
@@ -13,12 +14,8 @@ const POLL_MS = 200;
 const reason = await whyNoHosts();
 const here = reason === undefined ? await SshHosts.start(NODES, { bare: 'n3' }) : null;
 afterAll(() => here?.close());
-if (reason !== undefined) {
-  console.log(`hosts over SSH: NOT TESTED (${reason})`);
-  it.skip(`hosts over SSH: NOT TESTED, ${reason}`, () => {});
-}
 
-describe.runIf(here !== null)('hosts over SSH', () => {
+describe.runIf(here !== null)(titled('hosts over SSH', reason), () => {
   let hosts: Hosts;
   let n1: string;
   let n2: string;

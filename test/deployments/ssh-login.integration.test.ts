@@ -18,15 +18,16 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { resolveHost } from '../../src/deployments/ssh/config.ts';
 import { Connection, type ConnectOptions } from '../../src/deployments/ssh/connection.ts';
 import { parseHostName } from '../../src/deployments/ssh/host-name.ts';
+import { titled } from '../titled.ts';
 import { until } from './echo-cluster.ts';
 
 const SSHD = '/usr/sbin/sshd';
 const USER = os.userInfo().username;
 const KEY_TYPES = ['ed25519', 'ecdsa', 'rsa'];
 
-if (!existsSync(SSHD)) it.skip(`SSH login: NOT TESTED, there is no ${SSHD}`, () => {});
+const obstacle = existsSync(SSHD) ? undefined : `there is no ${SSHD}`;
 
-describe.runIf(existsSync(SSHD))('SSH login', () => {
+describe.skipIf(obstacle)(titled('SSH login', obstacle), () => {
   let dir: string;
   let port: number;
   const children: ChildProcess[] = [];

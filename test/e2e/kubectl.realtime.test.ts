@@ -15,6 +15,7 @@ import operator from '../../targets/operator/index.ts';
 import type { Message } from '../../targets/operator/messages.ts';
 import raft from '../../targets/raft/index.ts';
 import { freePorts } from '../../tools/bench/shared/free-ports.ts';
+import { titled } from '../titled.ts';
 import { type LocalNodes, startNodes } from './local-nodes.ts';
 
 const GATEWAY = path.resolve('dist/src/host/gateway.js');
@@ -23,7 +24,6 @@ const GROUP = 'databases.faultline.dev/v1';
 const DATABASES = `/apis/${GROUP}/namespaces/default/databaseclusters`;
 const WAIT = { timeout: 120_000, interval: 200 };
 const hasKubectl = execaSync('kubectl', ['version', '--client'], { reject: false }).exitCode === 0;
-if (!hasKubectl) console.log('the session with kubectl: NOT TESTED (kubectl is not installed)');
 
 let nodes: LocalNodes;
 let gateway: ChildProcess;
@@ -177,7 +177,7 @@ class Load {
   }
 }
 
-describe.runIf(hasKubectl)('kubectl', () => {
+describe.runIf(hasKubectl)(titled('kubectl', hasKubectl ? undefined : 'it is not installed'), () => {
   const kubectl = async (words: string, input?: object) => {
     const all = ['--kubeconfig=/dev/null', '-s', address, ...words.split(' ')];
     const { stdout, stderr } = await execa('kubectl', all, {

@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import netns from '../../src/deployments/netns.ts';
 import { COMMAND } from '../cli/user.ts';
+import { titled } from '../titled.ts';
 
 const OTHER_USER = 23_456;
 
@@ -13,9 +14,8 @@ const dir = mkdtempSync(path.join(tmpdir(), 'faultline-environment-'));
 afterAll(() => rmSync(dir, { recursive: true }));
 
 const { available, reason } = await netns.available();
-if (!available) it.skip(`the environment of servers: NOT TESTED, ${reason}`, () => {});
 
-describe.runIf(available)('as root', () => {
+describe.runIf(available)(titled('as root', reason), () => {
   it("PostgreSQL runs below another user's private home, and ignores PG* variables", async () => {
     const home = path.join(dir, 'home');
     mkdirSync(path.join(home, 'project'), { recursive: true });

@@ -16,6 +16,7 @@ import { faultline } from '../contract/faultline.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
 import { SshHosts, whyNoHosts } from '../deployments/ssh-hosts.ts';
 import { nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../fixtures/http-kv', import.meta.url));
 /** These tests build images. */
@@ -29,8 +30,6 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 
 const noEngine = (await docker.available()).reason;
 const noHosts = await whyNoHosts();
-for (const reason of [noEngine, noHosts])
-  if (reason !== undefined) console.log(`servers elsewhere: NOT TESTED (${reason})`);
 
 /** The guide's example, with a different installation method. */
 function example(install: Installation): string {
@@ -66,7 +65,7 @@ describe('on this machine', () => {
 
 // Each test builds an image. In CI, other tests install a server in containers from a directory.
 nightly(() => {
-  describe.skipIf(noEngine !== undefined)('in containers', () => {
+  describe.skipIf(noEngine !== undefined)(titled('in containers', noEngine), () => {
     it('a server runs from an archive, in the image that it names', TIMEOUT, async () => {
       expect(
         await outputOf(example({ from: archive, image: 'node:20-bookworm-slim' }), '--on docker'),
@@ -90,7 +89,7 @@ async function hostsFor(nodes: readonly string[]): Promise<{ there: SshHosts; on
   };
 }
 
-describe.skipIf(noHosts !== undefined)('on hosts', () => {
+describe.skipIf(noHosts !== undefined)(titled('on hosts', noHosts), () => {
   it('a directory is uploaded once, and nothing is left behind', TIMEOUT, async () => {
     const { there, on } = await hostsFor(['n1']);
     for (let i = 0; i < 2; i++) expect(await outputOf(example({ from: EXAMPLE }), on)).toMatch(/^VALID/);

@@ -8,6 +8,7 @@ import { User } from '../cli/user.ts';
 import { evidenceOf, RUN_MS_MAX, start } from '../compose/compose-user.ts';
 import { type Gate, gates, LONG_BOUND } from '../deployments/gates.ts';
 import { nightly } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { tutorial } from './tutorial.ts';
 
 const CONTENT = 'x'.repeat(100_000);
@@ -82,9 +83,8 @@ function expectOnlyOwnDataLost(user: User): void {
 }
 
 const [noEngine, noNetns] = [(await docker.available()).reason, (await netns.available()).reason];
-const title = (name: string, obstacle?: string) => (obstacle ? `${name}: NOT TESTED, ${obstacle}` : name);
 
-describe.skipIf(noEngine)(title('a server on docker', noEngine), { timeout: RUN_MS_MAX }, () => {
+describe.skipIf(noEngine)(titled('a server on docker', noEngine), { timeout: RUN_MS_MAX }, () => {
   it('loses only its own data and is prepared again, is throttled, and restarts after an OOM kill', async () => {
     const user = await tested('docker', DISK_FAULTS + LIMITS, [...DISK_GATES, ...LIMIT_GATES]);
     expectOnlyOwnDataLost(user);
@@ -96,7 +96,7 @@ describe.skipIf(noEngine)(title('a server on docker', noEngine), { timeout: RUN_
 });
 
 nightly(() => {
-  describe.skipIf(noNetns)(title('a server on netns', noNetns), { timeout: RUN_MS_MAX }, () => {
+  describe.skipIf(noNetns)(titled('a server on netns', noNetns), { timeout: RUN_MS_MAX }, () => {
     it('loses only its own data, and is prepared again', async () => {
       expectOnlyOwnDataLost(await tested('netns', DISK_FAULTS, DISK_GATES));
     });

@@ -10,6 +10,7 @@ import { missingPrograms } from '../../src/runtimes/host-programs.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { type Gate, gates, LONG_BOUND, startGated, succeedsAfter } from '../deployments/gates.ts';
 import { nightly, sample } from '../tiers.ts';
+import { titled } from '../titled.ts';
 import { tutorial } from './tutorial.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../fixtures/http-kv', import.meta.url));
@@ -67,8 +68,8 @@ describe('the example', () => {
     });
   });
 
-  const missing = missingPrograms(['python3']);
-  it.skipIf(missing.length > 0)('can be asked by a client in Python', async () => {
+  const noPython = missingPrograms(['python3']).length > 0 ? 'it needs python3' : undefined;
+  it.skipIf(noPython)(titled('can be asked by a client in Python', noPython), async () => {
     const { exitCode, reasons, counts } = await killed('my-server-python.ts', tutorial.unsynced());
     expect(exitCode, reasons.join('\n')).toBe(0);
     expect(counts.ok).toBeGreaterThan(50);

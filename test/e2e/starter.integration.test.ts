@@ -5,7 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { ROOT } from '../../src/deployments/linux/paths.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { EXHAUSTIVE } from '../tiers.ts';
+import { nightly } from '../tiers.ts';
 
 async function scaffolded() {
   const user = new InProcessUser();
@@ -20,9 +20,8 @@ describe('the starter project', () => {
     expect({ valid, reasons }).toEqual({ valid: true, reasons: [] });
   });
 
-  it.runIf(EXHAUSTIVE)(
-    `passes its vitest tests${EXHAUSTIVE ? '' : ' (NOT TESTED, only in test:all)'}`,
-    async () => {
+  nightly(() => {
+    it('passes its vitest tests', async () => {
       const { user } = await scaffolded();
       mkdirSync(path.join(user.dir, 'node_modules'));
       symlinkSync(ROOT, path.join(user.dir, 'node_modules/faultline'));
@@ -39,6 +38,6 @@ describe('the starter project', () => {
         options,
       );
       expect(stdout, stderr).toMatch(/Tests +2 passed \(2\)/);
-    },
-  );
+    });
+  });
 });

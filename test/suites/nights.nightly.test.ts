@@ -9,6 +9,7 @@ import { execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { hasBrowser, keepPictures, openBrowser, WIDTHS } from '../browser/chromium.ts';
 import { User } from '../cli/user.ts';
+import { titled } from '../titled.ts';
 import { LOAD, serverWith } from './bugs.ts';
 
 const TIMEOUT_MS = 1_200_000;
@@ -176,8 +177,10 @@ it('shows acknowledged failures as skipped tests', () => {
   expect(user.read('n8.xml').match(/<skipped/g).length).toBeGreaterThanOrEqual(2);
 });
 
-it.runIf(hasBrowser())(
-  'has pages for triage, at desktop and phone width',
+const noBrowser = hasBrowser() ? undefined : 'it needs Chromium';
+
+it.skipIf(noBrowser)(
+  titled('has pages for triage, at desktop and phone width', noBrowser),
   { timeout: TIMEOUT_MS },
   async () => {
     const browser = await openBrowser();
