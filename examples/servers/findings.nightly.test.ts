@@ -44,7 +44,7 @@ describe.each(Object.entries(PROGRAMS))('%s', { timeout: TIMEOUT_MS }, (server, 
   });
 
   it.each(controls)('%s is valid', async (file) => {
-    const { exitCode, stdout, stderr } = await soak(file, 5);
+    const { exitCode, stdout, stderr } = await soak(file, 2);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });

@@ -14,7 +14,6 @@ import {
   title,
 } from './compose-user.ts';
 
-const RUNS = 20;
 const STACK = `test ${EXAMPLE}/compose.yaml -w test-commands --concurrency 1 --no-report --recovery 1`;
 const FAULTS = {
   'faults.yaml':
@@ -49,29 +48,29 @@ const MOMENTS: readonly (readonly [string, (user: User) => boolean | Promise<boo
 describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () => {
   beforeAll(buildRedisImage, RUN_MS_MAX);
 
-  const every = RUNS / MOMENTS.length;
-  for (let seed = 1; seed <= RUNS; seed++) {
-    const [moment, hasCome] = seed % every === 0 ? MOMENTS[seed / every - 1]! : [];
-    it(`leaves nothing after run ${seed}${moment ? `, killed ${moment}` : ''}`, async () => {
-      const user = new User(FAULTS);
-      if (hasCome === undefined) {
-        // One per run: a slow kill can use up the whole time limit, and the other would never get its turn.
-        const nemesis = seed % 2 === 0 ? 'pause' : 'kill';
-        const { exitCode, stdout, stderr } = await start(
-          user,
-          `${STACK} -t 2 --nemesis ${nemesis} --nemesis-interval 0.3 --seed ${seed}`,
-        );
-        expect(exitCode, stdout + stderr).toBe(0);
-      } else {
-        const run = start(user, `${STACK} -t 200 --schedule faults.yaml`);
-        await until(() => hasCome(user));
-        run.kill('SIGKILL');
-        expect((await run).signal).toBe('SIGKILL');
-        await until(async () => (await leftovers(user)).length === 0);
-      }
-      expect(await leftovers(user)).toEqual([]);
-    });
-  }
+  // One nemesis per run: a slow kill can use up the whole time limit, and the other would never get its turn.
+  it.each([
+    ['kill', 1],
+    ['pause', 2],
+  ])('leaves nothing after a run with the nemesis %s', async (nemesis, seed) => {
+    const user = new User();
+    const { exitCode, stdout, stderr } = await start(
+      user,
+      `${STACK} -t 2 --nemesis ${nemesis} --nemesis-interval 0.3 --seed ${seed}`,
+    );
+    expect(exitCode, stdout + stderr).toBe(0);
+    expect(await leftovers(user)).toEqual([]);
+  });
+
+  it.each(MOMENTS)('leaves nothing after a run that is killed %s', async (_, hasCome) => {
+    const user = new User(FAULTS);
+    const run = start(user, `${STACK} -t 200 --schedule faults.yaml`);
+    await until(() => hasCome(user));
+    run.kill('SIGKILL');
+    expect((await run).signal).toBe('SIGKILL');
+    await until(async () => (await leftovers(user)).length === 0);
+    expect(await leftovers(user)).toEqual([]);
+  });
 
   it('heals a partition and a pause when the lease expires, and is removed after Ctrl-C', async () => {
     const user = new User(FAULTS);

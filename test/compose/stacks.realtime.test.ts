@@ -30,7 +30,8 @@ async function test(user: User, words: string) {
   return { ...JSON.parse(user.read('runs', run.split('/').at(-1), 'result.json')), log };
 }
 
-// Whether a kill loses an order depends on timing. In CI, the tests of a laptop run the example.
+// Whether a kill loses an order depends on timing. test/deployments/laptop-containers has the controls of the
+// test commands and of target.ts.
 nightly(() => {
   describe.runIf(CAN_RUN)(title('the example stack'), { timeout: RUN_MS_MAX }, () => {
     beforeAll(buildRedisImage, RUN_MS_MAX);
@@ -43,9 +44,7 @@ nightly(() => {
         false,
         /^assertions: always "every acknowledged order is shipped" was false on tester/,
       ],
-      ['compose.yaml -w test-commands', true, /^$/],
       ['lossy.ts', false, /^total-queue: /],
-      ['target.ts', true, /^$/],
     ] as const)('%s is %s when the worker is killed', async (file, valid, reason) => {
       // The lossy worker holds a batch whenever orders are arriving, so a kill under load loses one.
       const kills = [6, 8].map((at) => `- { at: ${at}, fault: kill, on: [worker], for: 0.1 }`);

@@ -1,6 +1,6 @@
 /**
  * Planted bugs that need a fault are caught in containers too, by the checker that catches them in
- * simulation.
+ * simulation. test/kubernetes/systems has the bugs of raft and stream.
  */
 import { describe, expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
@@ -12,11 +12,9 @@ import { User } from '../cli/user.ts';
 
 const { available, reason } = await docker.available();
 
-const PARTITION_LEADER = 'fault: partition, on: leader, for: 3';
 const KILL_ONE = 'fault: kill, on: n2, for: 1';
 /** Each fault is injected twice, in case the first meets a cluster that is still warming up. */
 const CASES = [
-  ['raft', 'ack-before-majority', 'register', PARTITION_LEADER],
   ['kv', 'last-write-wins', 'siblings', 'fault: partition, on: n2, for: 3'],
   ['crdt', 'dot-reuse', 'crdt', KILL_ONE],
   ['scheduler', 'ack-before-completion', 'jobs', KILL_ONE],

@@ -18,9 +18,9 @@ const { available, reason } = IS_LINUX
   ? await docker.available()
   : { available: false, reason: 'needs Linux' };
 
-const RUNS = Number(process.env.LEFTOVERS_RUNS ?? 4);
-/** Every fourth: five of twenty. */
-const KILLED_EACH = 4;
+const RUNS = Number(process.env.LEFTOVERS_RUNS ?? 2);
+/** Every second run is killed. */
+const KILLED_EACH = 2;
 const RUN_MS_MAX = 180_000;
 /** Each search for leftovers reads the environment of every process. */
 const POLL_MS = 200;

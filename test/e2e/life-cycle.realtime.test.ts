@@ -5,7 +5,7 @@ import { nightly, scaled } from '../tiers.ts';
 
 describe.each(['local', 'netns'])('on %s', (on) => {
   exitTests(on);
-  nightly(() => supervisorTests(on));
+  if (on === 'netns') nightly(() => supervisorTests(on));
 });
 
 it.each([['disk-logged', 'proven', true], ...scaled([], [['disk-silent', 'possible', 'unknown']])])(

@@ -1,4 +1,4 @@
-/** The bundled systems in pods: each is valid under faults that are proven, and planted bugs are caught. */
+/** Bundled systems in pods: they are valid under faults that are proven, and planted bugs are caught. */
 import path from 'node:path';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
@@ -9,6 +9,8 @@ const ROOT = path.join(import.meta.dirname, '../..');
 const TIMEOUT_MS = 600_000;
 const catalog = new Catalog();
 
+/** All systems have the same pods. suites/nightly-docker.yaml gives each system these faults. */
+const TARGETS = ['raft', 'log'];
 /** One fault at a time, so that the clients see each. */
 const FAULTS = [
   'at: 3, fault: partition, on: n2, for: 3',
@@ -19,7 +21,6 @@ const FAULTS = [
 const twice = (fault) => [3, 8].map((atS) => `at: ${atS}, ${fault}`);
 const BUGS = [
   ['raft', 'ack-before-majority', 'register', twice('fault: partition, on: leader, for: 3')],
-  ['crdt', 'dot-reuse', 'crdt', twice('fault: kill, on: n2, for: 1')],
   ['stream', 'upgrade-forgets-state', 'counter --set upgradeAfter=5', twice('fault: kill, on: n2, for: 1')],
 ];
 
@@ -35,7 +36,7 @@ describe.runIf(CAN_RUN)(titled('in pods'), { timeout: TIMEOUT_MS }, () => {
     return () => vi.unstubAllEnvs();
   }, SETUP_MS);
 
-  it.each(catalog.names('target'))('%s is valid under a partition, a kill and clock skew', async (target) => {
+  it.each(TARGETS)('%s is valid under a partition, a kill and clock skew', async (target) => {
     const load = '--rate 200 --concurrency 3n -t 16 --no-report';
     const { stdout, stderr, exitCode } = await scheduled(FAULTS).run(
       `test ${target} ${on} --schedule faults.yaml ${load}`,

@@ -7,7 +7,7 @@ import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
 import { gates, startGated, succeedsAfter } from '../deployments/gates.ts';
 import { nightly, sample } from '../tiers.ts';
-import { CORRECT, EXAMPLES, FAULTY } from './examples.ts';
+import { EXAMPLES } from './examples.ts';
 
 const LOAD = '--node-count 3 --time-limit 2 --rate 100 --op-timeout 5 --init-timeout 60 --seed 1 --no-report';
 const FAULTS = '--nemesis partition --nemesis-interval 0.5 --latency 5 --latency-dist uniform';
@@ -27,7 +27,13 @@ async function expectValid(workload: string, program: string): Promise<void> {
 }
 
 describe('real nodes', () => {
-  it.each(sample(CORRECT, 1, 7))('JavaScript passes %s', (workload, file) =>
+  // Each workload runs in at least one language. The simulator runs all JavaScript nodes, and the faulty ones.
+  const javaScript = [
+    ['kafka', 'kafka.mjs'],
+    ['lin-kv', 'lin-kv.mjs'],
+    ['g-counter', 'counter.mjs'],
+  ];
+  it.each(sample(javaScript, 1))('JavaScript passes %s', (workload, file) =>
     expectValid(workload, `${EXAMPLES}/js/${file}`),
   );
 
@@ -40,19 +46,7 @@ describe('real nodes', () => {
     expect(exitCode).toBe(1);
   });
 
-  // These faults show only at the full rate of requests. The simulator finds each of them on any machine.
-  nightly(() => {
-    it.each(FAULTY)('a faulty node fails %s', async (workload, file, options, witness) => {
-      const { exitCode, stdout } = await new User().run(
-        `maelstrom test -w ${workload} --bin ${EXAMPLES}/js/faulty/${file} ${LOAD} --recovery 1 ${options}`,
-      );
-      expect(stdout).toMatch(witness);
-      expect(exitCode).toBe(1);
-    });
-  });
-
   const python = [
-    ['g-counter', 'counter.py'],
     ['pn-counter', 'counter.py'],
     ['echo', 'echo.py'],
     ['broadcast', 'broadcast.py'],

@@ -2,7 +2,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { EXHAUSTIVE } from '../tiers.ts';
 import { needing, Project } from './project.ts';
 
 const FEATURES = ['addon', 'worker', 'child', 'tls', 'http2'];
@@ -49,12 +48,9 @@ describe(title, options, () => {
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('make the client a program')]);
   });
 
-  it.each([FEATURES.join('+'), ...(EXHAUSTIVE ? FEATURES : [])])(
-    'with %s runs natively, and replays',
-    async (features) => {
-      const result = await user.runJson(`${TEST} --set features=${features},runtime=native`);
-      expect(result, JSON.stringify(result)).toMatchObject({ valid: true, counts: { info: 0 } });
-      await user.expectReplay(result);
-    },
-  );
+  it('with all these features runs natively, and replays', async () => {
+    const result = await user.runJson(`${TEST} --set features=${FEATURES.join('+')},runtime=native`);
+    expect(result, JSON.stringify(result)).toMatchObject({ valid: true, counts: { info: 0 } });
+    await user.expectReplay(result);
+  });
 });

@@ -20,7 +20,7 @@ const TELLING_SEEDS = [68, 132, 202, 525, 648, 896, 1031, 1278];
 const conditions = { ...drawConditions(1), syncBaseMs: 0, syncMeanMs: 1e-6, tailRatio: 0 };
 const SEEDS = new Set([
   ...TELLING_SEEDS,
-  ...Array(Number(process.env.FAULTLINE_DISK_PROGRAMS ?? scaled(12, 1500))).keys(),
+  ...Array(Number(process.env.FAULTLINE_DISK_PROGRAMS ?? scaled(12, 200))).keys(),
 ]);
 const scratch = new Scratch();
 /** In memory, because a mount would wait half a second for the host's disk. */

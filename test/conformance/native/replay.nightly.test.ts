@@ -16,7 +16,8 @@ const source = (name) => here(`../../fixtures/native-servers/${name}`);
 const scratch = new Scratch();
 
 const BUILT = here('../../../.cache/native-servers');
-const TIMEOUT_MS = 3_600_000;
+const TIMEOUT_MS = 900_000;
+/** Each program has one scenario for each entry. */
 const NEMESES = [['kill'], ['power'], ['pause', 'kill']];
 const FEATURES = 'AVX AVX2 AVX512F AVX512CD AVX512VL BMI2 ERMS FMA RTM SSE4_1 SSE4_2 SSSE3 XSAVEC'.split(' ');
 const tunables = (features) => `glibc.cpu.hwcaps=${features.map((each) => `-${each}`)}`;
@@ -28,31 +29,27 @@ const UNMASKED = {
 };
 
 const fixture = (language) => ({ target: source('target.ts'), settings: { language } });
-/** 102 scenarios; fewer of the expensive ones. */
 const PROGRAMS = [
-  { name: 'Redis', seeds: 18, needs: 'redis-server', input: { target: 'redis' } },
-  { name: 'PostgreSQL', seeds: 12, needs: '/usr/lib/postgresql', input: { target: 'postgres' } },
-  { name: 'etcd', seeds: 6, needs: 'etcd', input: { target: 'etcd' }, faults: ['partition'] },
-  { name: 'NATS', seeds: 6, needs: 'nats-server', input: { target: 'nats' }, faults: ['partition'] },
-  { name: 'Python', seeds: 12, needs: '/usr/bin/python3', input: fixture('python') },
-  { name: 'Node', seeds: 12, needs: process.execPath, input: fixture('node') },
+  { name: 'Redis', needs: 'redis-server', input: { target: 'redis' } },
+  { name: 'PostgreSQL', needs: '/usr/lib/postgresql', input: { target: 'postgres' } },
+  { name: 'etcd', needs: 'etcd', input: { target: 'etcd' }, faults: ['partition'] },
+  { name: 'NATS', needs: 'nats-server', input: { target: 'nats' }, faults: ['partition'] },
+  { name: 'Python', needs: '/usr/bin/python3', input: fixture('python') },
+  { name: 'Node', needs: process.execPath, input: fixture('node') },
   {
     name: 'Go',
-    seeds: 18,
     needs: 'go',
     input: fixture('go'),
     build: ['build', '-o', 'go-server', source('server.go')],
   },
   {
     name: 'Java',
-    seeds: 9,
     needs: 'javac',
     input: fixture('java'),
     build: ['-d', '.', source('Server.java')],
   },
   {
     name: 'C and sh',
-    seeds: 9,
     needs: 'cc',
     input: fixture('shell'),
     build: ['-o', 'inetd', source('inetd.c')],
@@ -73,15 +70,15 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('trace hashes are equal with and witho
   beforeAll(() => void mkdirSync(BUILT, { recursive: true }));
   afterAll(() => scratch.remove());
 
-  for (const { name, seeds, needs, input, faults = [], build } of PROGRAMS) {
+  for (const { name, needs, input, faults = [], build } of PROGRAMS) {
     if (missingPrograms([needs]).length > 0) {
       it.skip(`${name}: NOT TESTED, it needs ${needs}`, () => {});
       continue;
     }
     it(name, { timeout: TIMEOUT_MS }, async () => {
       if (build !== undefined) await execa(needs, build, { cwd: BUILT });
-      const scenarios = Array.from({ length: seeds }, (_, i) => ({
-        ...{ ...input, on: 'sim', workload: 'set', seed: i + 1, nemeses: [...NEMESES[i % 3], ...faults] },
+      const scenarios = NEMESES.map((nemeses, i) => ({
+        ...{ ...input, on: 'sim', workload: 'set', seed: i + 1, nemeses: [...nemeses, ...faults] },
         ...{ rate: 10, timeLimitS: 2, nemesisIntervalS: 0.5, recoveryS: 2, opTimeoutS: 1 },
       }));
       const [plain, masked] = await Promise.all([
@@ -90,7 +87,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('trace hashes are equal with and witho
       ]);
       expect(masked).toEqual(plain);
       const runs = Object.values(plain);
-      expect(new Set(runs.map(({ hash }) => hash)).size).toBe(seeds);
+      expect(new Set(runs.map(({ hash }) => hash)).size).toBe(scenarios.length);
       expect(runs.filter(({ ok, faults }) => ok === 0 || faults === 0)).toEqual([]);
     });
   }

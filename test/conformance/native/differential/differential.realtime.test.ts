@@ -7,7 +7,8 @@ import { CAN_RUN_GUESTS, Scratch, simulate, withGuests } from '../guest.ts';
 import { ALL_KINDS, generate, type Kind } from './sequences.ts';
 
 const BATCH_SIZE = scaled(40, 250);
-const BATCH_COUNT = scaled(1, 8);
+/** More batches search for new differences, as after a change of the simulated kernel. */
+const BATCH_COUNT = Number(process.env.FAULTLINE_CALL_BATCHES ?? 1);
 const scratch = new Scratch();
 afterAll(() => scratch.remove());
 
