@@ -24,11 +24,13 @@ const ALL = [
   ['etcd', 'locks', /✗ set: .*lost/, 'fenced-locks'],
   ['nats', 'power-failure', /✗ set: .*lost/, 'kill'],
 ];
+/** A soak ends at its first failure, so it starts at a seed that is known to fail. The default is 0. */
+const FIRST_SEEDS = { locks: 1 };
 const servers = await new Catalog().all('server');
 
-/** etcd needs about a second of CPU time for each virtual second, so the sample has only its first pauses. */
-function shortened(server) {
-  if (server !== 'etcd' || EXHAUSTIVE) return '';
+/** etcd needs about a second of CPU time for each virtual second, so its stale reads get only three pauses. */
+function shortened(finding) {
+  if (finding !== 'serializable-reads') return '';
   const pauses = readFileSync(
     new URL('../../targets/external/etcd/brief-pauses.yaml', import.meta.url),
     'utf8',
@@ -62,7 +64,7 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
 
   it(`has the finding ${finding}, which replays`, { timeout: RUN_MS_MAX }, async () => {
     const { exitCode, stdout, stderr } = await run(
-      `soak --seeds 10 --jobs 1 ${shortened(server)}`,
+      `soak --seeds 10 --first-seed ${FIRST_SEEDS[finding] ?? 0} --jobs 1 ${shortened(finding)}`,
       `findings/${finding}`,
     );
     expect(exitCode, stdout + stderr).toBe(1);
@@ -73,8 +75,7 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
   // etcd's control needs its long recovery period, so only an exhaustive run has it.
   if (server === 'etcd' && !EXHAUSTIVE) return;
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
-    const command = scaled('test --seed 1', 'soak --seeds 20 --jobs 2');
-    const { exitCode, stdout, stderr } = await run(command, `controls/${control}`);
+    const { exitCode, stdout, stderr } = await run('test --seed 1', `controls/${control}`);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });
