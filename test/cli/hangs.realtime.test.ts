@@ -27,20 +27,17 @@ describe('the watchdog', () => {
     expect(await user.runJson('check latest')).toMatchObject({ valid: false });
   });
 
-  it.each(
-    sample(
-      [
-        ['an endless chain of microtasks', '(async () => { for (;;) await null; })();'],
-        ['a loop after an await', '(async () => { await null; for (;;); })();'],
-        ['a blocking wait', BLOCK],
-      ],
-      1,
-    ),
-  )('ends %s', async (_, mistake) => {
-    const user = new User({ 't.mjs': register(mistake) });
-    const { stdout, stderr, exitCode } = await faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
-    expect(stdout, stderr).toMatch(/hang: the target hung/);
-    expect(exitCode).toBe(1);
+  nightly(() => {
+    it.each([
+      ['an endless chain of microtasks', '(async () => { for (;;) await null; })();'],
+      ['a loop after an await', '(async () => { await null; for (;;); })();'],
+      ['a blocking wait', BLOCK],
+    ])('ends %s', async (_, mistake) => {
+      const user = new User({ 't.mjs': register(mistake) });
+      const { stdout, stderr, exitCode } = await faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
+      expect(stdout, stderr).toMatch(/hang: the target hung/);
+      expect(exitCode).toBe(1);
+    });
   });
 
   it('stops a run whose virtual time crawls, with an unknown verdict', async () => {

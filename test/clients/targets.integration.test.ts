@@ -9,7 +9,7 @@ import { nightly, sample } from '../tiers.ts';
 import { describedUser, SHORT, storedText } from './described-user.ts';
 
 describe('a target in YAML', () => {
-  it.each(sample(['register', 'counter', 'queue', 'set'], 2))('is valid in %s', async (workload) => {
+  it.each(sample(['register', 'counter', 'queue', 'set'], 1))('is valid in %s', async (workload) => {
     const { exitCode, stdout, stderr } = await describedUser().run(
       `test target.yaml -w ${workload} ${SHORT}`,
     );

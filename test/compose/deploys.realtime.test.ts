@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
-import { nightly } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { CAN_RUN, historyText, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 /** Each start prints what all earlier ones have written to the volume. */
@@ -93,13 +93,18 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     });
   });
 
-  it.each([
-    [undefined, 'x-faultline.upgrade'],
-    ['absent.yaml', 'there is no Compose file'],
-    [{ apu: IDLE.image }, 'service in "upgrade"'],
-    [{ api: IDLE.image }, 'changes no service'],
-    ['ports.yaml', 'changes "ports" of "api"'],
-  ])('with the upgrade %j is rejected', async (upgrade, message) => {
+  it.each(
+    sample(
+      [
+        [undefined, 'x-faultline.upgrade'],
+        ['absent.yaml', 'there is no Compose file'],
+        [{ apu: IDLE.image }, 'service in "upgrade"'],
+        [{ api: IDLE.image }, 'changes no service'],
+        ['ports.yaml', 'changes "ports" of "api"'],
+      ],
+      2,
+    ),
+  )('with the upgrade %j is rejected', async (upgrade, message) => {
     const user = project(upgrade, { 'ports.yaml': 'services: { api: { ports: ["80"] } }' });
     const { exitCode, stderr } = await user.run('test compose.yaml --nemesis upgrade');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);

@@ -5,6 +5,7 @@ import { connectEngine } from '../../src/deployments/docker/engine.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { User } from '../cli/user.ts';
 import { type Gate, gates } from '../deployments/gates.ts';
+import { nightly } from '../tiers.ts';
 import { CAN_RUN, evidenceOf, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 /** Logs each new observation. It has dropped its privileges, as many entry points do. */
@@ -107,12 +108,14 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
     expect(nemeses.filter((name) => /disk|power|clock|cpu|memory/.test(name))).toEqual([]);
   });
 
-  it('that allows no such fault is named before the load', async () => {
-    const sharing = { ...IDLE, volumes: ['data:/data', './files:/files'] };
-    const project = { services: { a: sharing, b: sharing }, volumes: { data: null } };
-    const user = new User({ 'compose.yaml': JSON.stringify(project) });
-    const { exitCode, stderr } = await start(user, `${TEST} --nemesis disk-full`);
-    expect(stderr).toMatch(/no other service mounts, and there is none in a, b/);
-    expect([exitCode, await leftovers(user)]).toEqual([254, []]);
+  nightly(() => {
+    it('that allows no such fault is named before the load', async () => {
+      const sharing = { ...IDLE, volumes: ['data:/data', './files:/files'] };
+      const project = { services: { a: sharing, b: sharing }, volumes: { data: null } };
+      const user = new User({ 'compose.yaml': JSON.stringify(project) });
+      const { exitCode, stderr } = await start(user, `${TEST} --nemesis disk-full`);
+      expect(stderr).toMatch(/no other service mounts, and there is none in a, b/);
+      expect([exitCode, await leftovers(user)]).toEqual([254, []]);
+    });
   });
 });

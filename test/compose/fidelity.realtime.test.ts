@@ -1,6 +1,7 @@
 /** What works under Compose, or under Antithesis, works in a run. */
 import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
+import { nightly } from '../tiers.ts';
 import {
   CAN_RUN,
   DRIVER_TIME_LIMIT,
@@ -78,14 +79,16 @@ describe.runIf(CAN_RUN)(title('a Compose project'), { timeout: RUN_MS_MAX }, () 
     expect(commands.map(({ node }) => node)).toEqual(['tester', 'tester']);
   });
 
-  it('may consist of several files, of which the later ones prevail', async () => {
-    const file = (tester: object) => JSON.stringify({ services: { tester } });
-    const user = new User({
-      'a.yaml': file({ ...IDLE, environment: { A: 'a', B: 'a' } }),
-      'b.yml': file({ environment: { B: 'b' }, volumes: [TEST_VOLUME] }),
+  nightly(() => {
+    it('may consist of several files, of which the later ones prevail', async () => {
+      const file = (tester: object) => JSON.stringify({ services: { tester } });
+      const user = new User({
+        'a.yaml': file({ ...IDLE, environment: { A: 'a', B: 'a' } }),
+        'b.yml': file({ environment: { B: 'b' }, volumes: [TEST_VOLUME] }),
+      });
+      writeCommand(user, 'singleton_driver_check', 'test "$A$B" = ab');
+      const { scenario } = await expectValid(user, `a.yaml:b.yml ${DRIVER_TIME_LIMIT}`);
+      expect(scenario.target).toBe('a.yaml:b.yml');
     });
-    writeCommand(user, 'singleton_driver_check', 'test "$A$B" = ab');
-    const { scenario } = await expectValid(user, `a.yaml:b.yml ${DRIVER_TIME_LIMIT}`);
-    expect(scenario.target).toBe('a.yaml:b.yml');
   });
 });

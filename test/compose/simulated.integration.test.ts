@@ -1,6 +1,6 @@
 /** Compose projects in the simulator, from an archive. Reading the file needs Compose, but no engine. */
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { nightly } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import {
   CAN_SIMULATE,
   IDLE,
@@ -17,24 +17,27 @@ import {
 describe.runIf(CAN_SIMULATE)(withCompose('a simulated project'), () => {
   beforeAll(useTinyImages);
 
-  it('loses what its store does not sync, and replays that with and without the cache', async () => {
-    const store = (fsync) => ({
-      ...REDIS,
-      command: `--appendonly yes --appendfsync ${fsync}`,
-      expose: [6379],
+  // In CI, simulated-failures finds and replays this loss.
+  nightly(() => {
+    it('loses what its store does not sync, and replays that with and without the cache', async () => {
+      const store = (fsync) => ({
+        ...REDIS,
+        command: `--appendonly yes --appendfsync ${fsync}`,
+        expose: [6379],
+      });
+      const run = `test compose.yaml ${SHORT} --nemesis power --nemesis-interval 0.3 --rate 20`;
+      const safe = project({ services: { store: store('always') }, options: { clients: SET } });
+      expect(await safe.runJson(run)).toMatchObject({ valid: true });
+      const lossy = project({ services: { store: store('no') }, options: { clients: SET } });
+      const first = await lossy.runJson(run);
+      expect([first.valid, first.reasons[0]]).toEqual([false, expect.stringMatching(/lacks element/)]);
+      const { fingerprint } = JSON.parse(stored(lossy, first.run, 'result.json'));
+      expect(fingerprint.files).toEqual([
+        { path: 'the command and variables of store', sha256: expect.stringMatching(/^\w{64}$/) },
+        { path: 'the image of store', sha256: expect.stringMatching(/^\w{64}$/) },
+      ]);
+      expect((await lossy.runJson(run)).traceHash).toBe(first.traceHash);
     });
-    const run = `test compose.yaml ${SHORT} --nemesis power --nemesis-interval 0.3 --rate 20`;
-    const safe = project({ services: { store: store('always') }, options: { clients: SET } });
-    expect(await safe.runJson(run)).toMatchObject({ valid: true });
-    const lossy = project({ services: { store: store('no') }, options: { clients: SET } });
-    const first = await lossy.runJson(run);
-    expect([first.valid, first.reasons[0]]).toEqual([false, expect.stringMatching(/lacks element/)]);
-    const { fingerprint } = JSON.parse(stored(lossy, first.run, 'result.json'));
-    expect(fingerprint.files).toEqual([
-      { path: 'the command and variables of store', sha256: expect.stringMatching(/^\w{64}$/) },
-      { path: 'the image of store', sha256: expect.stringMatching(/^\w{64}$/) },
-    ]);
-    expect((await lossy.runJson(run)).traceHash).toBe(first.traceHash);
   });
 
   it('starts in order, with the users, files, names and variables of the file', async () => {
@@ -93,21 +96,29 @@ describe.runIf(CAN_SIMULATE)(withCompose('a simulated project'), () => {
     expect(stdout).toMatch(/took effect; on idle;/);
   });
 
-  it.each([
-    [{ app: shell('echo no config; exit 3') }, /service app exited: exit code 3; last log lines: no config/],
-    [{ app: { image: 'tiny', command: 'missing' } }, /missing.*not found.*127|127.*missing.*not found/],
-    [
-      {
-        job: shell('echo bad SQL; exit 1'),
-        app: { ...IDLE, depends_on: { job: { condition: 'service_completed_successfully' } } },
-      },
-      /the job "job" failed: exit code 1; last log lines: bad SQL/,
-    ],
-    [
-      { app: { ...IDLE, healthcheck: { test: 'echo cold; exit 1' } } },
-      /within 1 s \(--start-timeout\): fails its health check \(exit code 1: cold\)/,
-    ],
-  ])('is unknown if it does not start: %j', async (services, reason) => {
+  it.each(
+    sample(
+      [
+        [
+          { app: shell('echo no config; exit 3') },
+          /service app exited: exit code 3; last log lines: no config/,
+        ],
+        [{ app: { image: 'tiny', command: 'missing' } }, /missing.*not found.*127|127.*missing.*not found/],
+        [
+          {
+            job: shell('echo bad SQL; exit 1'),
+            app: { ...IDLE, depends_on: { job: { condition: 'service_completed_successfully' } } },
+          },
+          /the job "job" failed: exit code 1; last log lines: bad SQL/,
+        ],
+        [
+          { app: { ...IDLE, healthcheck: { test: 'echo cold; exit 1' } } },
+          /within 1 s \(--start-timeout\): fails its health check \(exit code 1: cold\)/,
+        ],
+      ],
+      2,
+    ),
+  )('is unknown if it does not start: %j', async (services, reason) => {
     const { valid, reasons } = await project({ services }).runJson(
       `test compose.yaml ${SHORT} --start-timeout 1`,
     );

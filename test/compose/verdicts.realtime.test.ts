@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { User } from '../cli/user.ts';
 import { type Gate, gates } from '../deployments/gates.ts';
+import { nightly } from '../tiers.ts';
 import { CAN_RUN, IDLE, leftovers, RUN_MS_MAX, start, title } from './compose-user.ts';
 
 const ASSERT = `printf '{"antithesis_assert":{"message":"%s","assert_type":"always","must_hit":true,"hit":true,"condition":%s}}\\n' \\
@@ -75,16 +76,18 @@ describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN
     expect(exitCode, stdout).toBe(0);
   });
 
-  it('is unknown if a service exits with code 0 after a fault, even with restart: "no"', async () => {
-    const { exitCode, stdout } = await tested(
-      { db: LOCK_HOLDER, late: endsWithKill(), worker: endsWithKill({ restart: 'no' }) },
-      'db',
-      [...['late', 'worker'].map(isRunning), ...['late', 'worker'].map(hasEnded)],
-    );
-    expect(stdout).toMatch(/service late exited with code 0 after a fault.*--set\s+jobs=late/s);
-    expect(stdout).toMatch(/service\s+worker\s+exited\s+with\s+code\s+0\s+after\s+a\s+fault/);
-    expect(stdout).toContain('nothing was tested');
-    expect(exitCode, stdout).toBe(2);
+  nightly(() => {
+    it('is unknown if a service exits with code 0 after a fault, even with restart: "no"', async () => {
+      const { exitCode, stdout } = await tested(
+        { db: LOCK_HOLDER, late: endsWithKill(), worker: endsWithKill({ restart: 'no' }) },
+        'db',
+        [...['late', 'worker'].map(isRunning), ...['late', 'worker'].map(hasEnded)],
+      );
+      expect(stdout).toMatch(/service late exited with code 0 after a fault.*--set\s+jobs=late/s);
+      expect(stdout).toMatch(/service\s+worker\s+exited\s+with\s+code\s+0\s+after\s+a\s+fault/);
+      expect(stdout).toContain('nothing was tested');
+      expect(exitCode, stdout).toBe(2);
+    });
   });
 
   it('is invalid for each service that exits, keeps restarting, stays unhealthy or fails an assertion', async () => {

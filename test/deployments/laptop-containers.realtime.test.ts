@@ -124,11 +124,8 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
       expect(exitCode, all).toBeGreaterThan(1);
       expect(await leftovers(laptop)).toEqual([]);
     });
-  });
 
-  it.each(EXHAUSTIVE ? ['heal', 'the watchdog'] : ['heal'])(
-    '%s cleans up after a killed run',
-    async (who) => {
+    it.each(['heal', 'the watchdog'])('%s cleans up after a killed run', async (who) => {
       const laptop = new Laptop('darwin').with('test/fixtures/http-kv');
       const control = laptop.start('test my-server.ts --on docker --rate 10 -t 120');
       await expect.poll(() => historyText(laptop.user)).toContain('"ok"');
@@ -139,8 +136,8 @@ describe.skipIf(noEngine)(titled('containers from a laptop', noEngine), { timeou
       await control;
       if (who === 'heal') expect((await laptop.start('heal')).all).toContain('left behind');
       await expect.poll(() => leftovers(laptop)).toEqual([]);
-    },
-  );
+    });
+  });
 });
 
 const DURABLE = `

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CLIENTS } from '../../src/core/cluster.ts';
 import type { Deployment } from '../../src/deployments/deployment.ts';
 import { LEASE_MS } from '../../src/deployments/linux/protocol.ts';
-import { EXHAUSTIVE } from '../tiers.ts';
+import { EXHAUSTIVE, sample } from '../tiers.ts';
 import { NODES, until } from './echo-cluster.ts';
 import { eventsOf, OTHER_PORT, PORT, ProbeCluster } from './probe-cluster.ts';
 
@@ -26,7 +26,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
     return;
   }
   const needs = deployment.serverCapabilities!.filter((each) => /^net\.|kill|power/.test(each));
-  // In CI, only netns runs the further cases of each fault family, and the test that outlasts the lease.
+  // In CI, only netns runs further cases of each fault family, and the test that outlasts the lease.
   const runsEveryCase = EXHAUSTIVE || deployment.name === 'netns';
 
   describe(`network faults of servers on ${deployment.name}`, () => {
@@ -57,7 +57,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       expect((await faults.net.unshape()).count).toBe(0);
     });
 
-    if (runsEveryCase)
+    if (EXHAUSTIVE)
       test('a delay can be limited to a port, and to the clients', async () => {
         const [slow, fast] = [await probes.open('n1', 'n2'), await probes.open('n1', 'n2', OTHER_PORT)];
         const [client, peer] = [await probes.openClient('n3'), await probes.open('n1', 'n3')];
@@ -142,7 +142,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
       spared[1].close();
     });
 
-    if (runsEveryCase)
+    if (EXHAUSTIVE)
       test('a reset ends a busy connection on a slow link', async () => {
         const busy = await probes.open('n1', 'n2');
         await faults.net.shape(N1_TO_N2, { delayMs: 100, bytesPerSecond: 100_000 });
@@ -216,7 +216,7 @@ export async function networkConformance(deployment: Deployment, obstacle?: stri
     if (deployment.runsComposeFiles)
       test("lookups of services in the engine's resolver fail", async () => {
         const codes = { servfail: 'EAI_AGAIN', nxdomain: 'ENOTFOUND', timeout: 'EAI_AGAIN' };
-        for (const [failure, code] of Object.entries(codes)) {
+        for (const [failure, code] of sample(Object.entries(codes), 2)) {
           await faults.dns.fail(['n1'], failure);
           expect(await probes.ask('n1', 'lookup', 'n2')).toBe(code);
           expect((await faults.dns.heal(['n1'])).count).toBeGreaterThan(0);

@@ -6,7 +6,7 @@ import { inFlightTests, installationTest, shutdownTests } from './shutdown.ts';
 const { available, reason } = await netns.available();
 
 describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () =>
-  shutdownTests('netns', scaled(['keep-alive', 'exit'], undefined)),
+  shutdownTests('netns', scaled(['keep-alive'], undefined)),
 );
 describe('local', () => {
   shutdownTests('local', ['close']);

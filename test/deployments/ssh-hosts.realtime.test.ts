@@ -94,12 +94,14 @@ describe.runIf(here !== null)(titled('hosts over SSH', reason), () => {
     await until(() => here!.leftovers().length === 0, POLL_MS);
   });
 
-  it('are cleaned up later if the agents were killed too', async () => {
-    await killedRun(() => here!.killAll());
-    expect(here!.leftovers()).not.toEqual([]);
-    expect(await healHosts(hosts)).toContainEqual(
-      expect.stringMatching(/: ran "iptables .*-X FAULTLINE-\d+-cut-in"/),
-    );
-    expect(here!.leftovers()).toEqual([]);
+  nightly(() => {
+    it('are cleaned up later if the agents were killed too', async () => {
+      await killedRun(() => here!.killAll());
+      expect(here!.leftovers()).not.toEqual([]);
+      expect(await healHosts(hosts)).toContainEqual(
+        expect.stringMatching(/: ran "iptables .*-X FAULTLINE-\d+-cut-in"/),
+      );
+      expect(here!.leftovers()).toEqual([]);
+    });
   });
 });

@@ -15,6 +15,7 @@ import operator from '../../targets/operator/index.ts';
 import type { Message } from '../../targets/operator/messages.ts';
 import raft from '../../targets/raft/index.ts';
 import { freePorts } from '../../tools/bench/shared/free-ports.ts';
+import { nightly } from '../tiers.ts';
 import { titled } from '../titled.ts';
 import { type LocalNodes, startNodes } from './local-nodes.ts';
 
@@ -23,7 +24,6 @@ const OPERATOR = path.resolve('dist/targets/operator/kubernetes/operator-process
 const GROUP = 'databases.faultline.dev/v1';
 const DATABASES = `/apis/${GROUP}/namespaces/default/databaseclusters`;
 const WAIT = { timeout: 120_000, interval: 200 };
-const hasKubectl = execaSync('kubectl', ['version', '--client'], { reject: false }).exitCode === 0;
 
 let nodes: LocalNodes;
 let gateway: ChildProcess;
@@ -177,43 +177,46 @@ class Load {
   }
 }
 
-describe.runIf(hasKubectl)(titled('kubectl', hasKubectl ? undefined : 'it is not installed'), () => {
-  const kubectl = async (words: string, input?: object) => {
-    const all = ['--kubeconfig=/dev/null', '-s', address, ...words.split(' ')];
-    const { stdout, stderr } = await execa('kubectl', all, {
-      reject: false,
-      ...(input === undefined ? {} : { input: JSON.stringify(input) }),
+nightly(() => {
+  const hasKubectl = execaSync('kubectl', ['version', '--client'], { reject: false }).exitCode === 0;
+  describe.runIf(hasKubectl)(titled('kubectl', hasKubectl ? undefined : 'it is not installed'), () => {
+    const kubectl = async (words: string, input?: object) => {
+      const all = ['--kubeconfig=/dev/null', '-s', address, ...words.split(' ')];
+      const { stdout, stderr } = await execa('kubectl', all, {
+        reject: false,
+        ...(input === undefined ? {} : { input: JSON.stringify(input) }),
+      });
+      return `${stdout}${stderr}`;
+    };
+    const isReady = () => kubectl('wait --for=condition=Ready databasecluster/db --timeout=120s');
+
+    it('creates, upgrades, backs up, destroys and restores a database', { timeout: 600_000 }, async () => {
+      expect(await kubectl('apply -f -', databaseOf('db', { size: 1, version: '1' }))).toContain('created');
+      expect(await kubectl('scale db db --replicas=3')).toContain('scaled');
+      expect(await isReady()).toContain('condition met');
+      const load = new Load();
+      const running = load.run();
+      expect(await kubectl('patch db db --type=merge -p {"spec":{"version":"2"}}')).toContain('patched');
+      expect(await isReady()).toContain('condition met');
+      expect(await kubectl('get db db --no-headers')).toMatch(/^db +3 +3 +2 +AsWanted/);
+      expect(await kubectl('describe db db')).toContain('db-1 is stopped: it is to have version 2');
+      await vi.waitUntil(() => load.ended.length > 10, WAIT);
+      load.isOver = true;
+      await running;
+      expect(load.ended.filter(({ type }) => type !== 'ok')).toEqual([]);
+
+      const backup = { ...databaseOf('monday', { database: 'db' }), kind: 'DatabaseBackup' };
+      expect(await kubectl('apply -f -', backup)).toContain('created');
+      expect(
+        await kubectl('wait --for=jsonpath={.status.phase}=Complete databasebackup/monday --timeout=120s'),
+      ).toContain('met');
+      expect(await kubectl('delete db db')).toContain('deleted');
+      const restored = databaseOf('db', { size: 3, version: '2', restoreFrom: 'monday' });
+      expect(await kubectl('apply -f -', restored)).toContain('created');
+      expect(await isReady()).toContain('condition met');
+      const { value } = await load.ask({ f: 'effects' });
+      expect((value as readonly unknown[]).length).toBe(load.ended.length);
+      await load.stop();
     });
-    return `${stdout}${stderr}`;
-  };
-  const isReady = () => kubectl('wait --for=condition=Ready databasecluster/db --timeout=120s');
-
-  it('creates, upgrades, backs up, destroys and restores a database', { timeout: 600_000 }, async () => {
-    expect(await kubectl('apply -f -', databaseOf('db', { size: 1, version: '1' }))).toContain('created');
-    expect(await kubectl('scale db db --replicas=3')).toContain('scaled');
-    expect(await isReady()).toContain('condition met');
-    const load = new Load();
-    const running = load.run();
-    expect(await kubectl('patch db db --type=merge -p {"spec":{"version":"2"}}')).toContain('patched');
-    expect(await isReady()).toContain('condition met');
-    expect(await kubectl('get db db --no-headers')).toMatch(/^db +3 +3 +2 +AsWanted/);
-    expect(await kubectl('describe db db')).toContain('db-1 is stopped: it is to have version 2');
-    await vi.waitUntil(() => load.ended.length > 10, WAIT);
-    load.isOver = true;
-    await running;
-    expect(load.ended.filter(({ type }) => type !== 'ok')).toEqual([]);
-
-    const backup = { ...databaseOf('monday', { database: 'db' }), kind: 'DatabaseBackup' };
-    expect(await kubectl('apply -f -', backup)).toContain('created');
-    expect(
-      await kubectl('wait --for=jsonpath={.status.phase}=Complete databasebackup/monday --timeout=120s'),
-    ).toContain('met');
-    expect(await kubectl('delete db db')).toContain('deleted');
-    const restored = databaseOf('db', { size: 3, version: '2', restoreFrom: 'monday' });
-    expect(await kubectl('apply -f -', restored)).toContain('created');
-    expect(await isReady()).toContain('condition met');
-    const { value } = await load.ask({ f: 'effects' });
-    expect((value as readonly unknown[]).length).toBe(load.ended.length);
-    await load.stop();
   });
 });

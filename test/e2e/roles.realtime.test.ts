@@ -87,13 +87,13 @@ describe('a target with roles', () => {
     expect(JSON.stringify(faults)).toMatch(/"offsetsMs":\{"db-1":(5[7-9]|6[0-2])\d{3}\}/);
   });
 
-  it('is unknown if the server does not see the clock fault', async () => {
-    const { valid, reasons } = await tested('--schedule clock.yaml -t 2', './true-clock.mjs');
-    expect(reasons.join('\n')).toMatch(/nemesis "clock"/);
-    expect(valid).toBe('unknown');
-  });
-
   nightly(() => {
+    it('is unknown if the server does not see the clock fault', async () => {
+      const { valid, reasons } = await tested('--schedule clock.yaml -t 2', './true-clock.mjs');
+      expect(reasons.join('\n')).toMatch(/nemesis "clock"/);
+      expect(valid).toBe('unknown');
+    });
+
     it.skipIf(noNetns !== undefined)(
       'partitions a node that only sends UDP to an undeclared port' +
         (noNetns ? ` (NOT TESTED, ${noNetns})` : ''),

@@ -77,13 +77,18 @@ describe('the example', () => {
 });
 
 describe('a server that', () => {
-  it.each([
-    ['does-not-start', /exit code 3.*cannot read my configuration/],
-    ['answers-garbage', /client error on n1: .*fetch failed/],
-    ['hangs', /last log lines of n1: about to have trouble: hangs/],
-    ['hangs-later', /nothing has succeeded since/],
-    ['wrong-port', /did not start within 6 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
-  ])('%s gives an unknown verdict, with the reason', async (trouble, reason) => {
+  it.each(
+    sample(
+      [
+        ['does-not-start', /exit code 3.*cannot read my configuration/],
+        ['answers-garbage', /client error on n1: .*fetch failed/],
+        ['hangs', /last log lines of n1: about to have trouble: hangs/],
+        ['hangs-later', /nothing has succeeded since/],
+        ['wrong-port', /did not start within 6 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
+      ],
+      2,
+    ),
+  )('%s gives an unknown verdict, with the reason', async (trouble, reason) => {
     // The run is shorter than the liveness bound, so it cannot prove an outage.
     const timeLimitS = trouble === 'hangs-later' ? 9 : 1;
     const words = `troubled-server.ts --set trouble=${trouble} --time-limit ${timeLimitS} --recovery 20 --op-timeout 2`;

@@ -28,7 +28,7 @@ const ALL = [
 const FIRST_SEEDS = { locks: 1 };
 const servers = await new Catalog().all('server');
 
-/** etcd needs about a second of CPU time for each virtual second, so its stale reads get only three pauses. */
+/** etcd needs about a second of CPU time per virtual second, so its stale reads get only three pauses. */
 function shortened(finding) {
   if (finding !== 'serializable-reads') return '';
   const pauses = readFileSync(

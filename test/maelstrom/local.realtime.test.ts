@@ -27,7 +27,7 @@ async function expectValid(workload: string, program: string): Promise<void> {
 }
 
 describe('real nodes', () => {
-  // Each workload runs in at least one language. The simulator runs all JavaScript nodes, and the faulty ones.
+  // Each workload runs in at least one language. The simulator runs every JavaScript node.
   const javaScript = [
     ['kafka', 'kafka.mjs'],
     ['lin-kv', 'lin-kv.mjs'],

@@ -8,6 +8,7 @@ import { Catalog } from '../../src/catalog.ts';
 import { cellsOf } from '../../src/cli/suite/cells.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { COMMAND } from '../cli/user.ts';
+import { sample } from '../tiers.ts';
 import { MAELSTROM, needing, Project } from './project.ts';
 
 const { title, ...options } = needing('programs on standard streams', ['/usr/bin/python3']);
@@ -46,20 +47,30 @@ describe(title, options, () => {
     expect(exitCode).toBe(2);
   });
 
-  it.each([
-    [['/usr/bin/python3', 'client.py']],
-    [['node', 'client.mjs']],
-    [['sh', '-c', 'echo starting >&2; node client.mjs']],
-  ])('the client %j is replaced after a timeout, and replays', (command) =>
+  it.each(
+    sample(
+      [
+        [['/usr/bin/python3', 'client.py']],
+        [['node', 'client.mjs']],
+        [['sh', '-c', 'echo starting >&2; node client.mjs']],
+      ],
+      2,
+    ),
+  )('the client %j is replaced after a timeout, and replays', (command) =>
     user.expectClientToWork({ command }),
   );
 
-  it.each([
-    [['no-such-client'], 'there is no program "no-such-client"'],
-    [['false'], 'the client "false" has ended (exit code 1)'],
-    [['/usr/bin/python3', '-c', 'import absent'], "ModuleNotFoundError: No module named 'absent'"],
-    [['sh', '-c', `read node; echo '{"type":"ok"}'; cat >/dev/null`], 'does it flush its output'],
-  ])('the client %j gives its reason, and no verdict', async (command, message) => {
+  it.each(
+    sample(
+      [
+        [['no-such-client'], 'there is no program "no-such-client"'],
+        [['false'], 'the client "false" has ended (exit code 1)'],
+        [['/usr/bin/python3', '-c', 'import absent'], "ModuleNotFoundError: No module named 'absent'"],
+        [['sh', '-c', `read node; echo '{"type":"ok"}'; cat >/dev/null`], 'does it flush its output'],
+      ],
+      2,
+    ),
+  )('the client %j gives its reason, and no verdict', async (command, message) => {
     const { error, valid, reasons } = await user.testClient({ command });
     expect(error?.message ?? reasons.join()).toContain(message);
     expect(valid ?? 'unknown').toBe('unknown');
