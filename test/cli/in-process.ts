@@ -1,7 +1,7 @@
 /**
  * A `User` whose commands run inside the test's process, one at a time. Starting a process costs about a
  * second, and a call into loaded modules milliseconds. Use it for tests of output and exit codes; tests of
- * signals, crashes and separate processes need `User`. Under `npm run test:all` each command gets a process.
+ * signals, crashes and separate processes need `User`.
  *
  * The workers that run seeds, trials and variants are in this process too, one to a pool, whatever `--jobs`
  * says. Budgets are spent on a clock that stands still, unless `runHere` is given `jobMs`. The workers of
@@ -14,7 +14,6 @@ import type * as invocation from '../../src/cli/invocation.ts';
 import { ownArguments } from '../../src/cli/own-arguments.ts';
 import type * as terminal from '../../src/cli/terminal.ts';
 import { inlineWorkers } from '../inline-workers.ts';
-import { EXHAUSTIVE } from '../tiers.ts';
 import { type CliResult, COMMAND, User } from './user.ts';
 
 const load = createRequire(COMMAND);
@@ -29,11 +28,11 @@ let queue: Promise<unknown> = Promise.resolve();
 
 export class InProcessUser extends User {
   override run(words: string): Promise<CliResult> {
-    return EXHAUSTIVE ? super.run(words) : this.runHere(words);
+    return this.runHere(words);
   }
 
   /**
-   * In this process in every tier. Each seed or trial takes `jobMs` of the command's budget. The user
+   * Like `run`, with options. Each seed or trial takes `jobMs` of the command's budget. The user
    * interrupts the command when that clock reaches `interruptMs`. The process has taken `startupMs` to start.
    * `input` is its standard input.
    */

@@ -82,7 +82,7 @@ describe('a target in YAML', () => {
     it('can be shrunk, explained and kept, and run by a soak and a suite', { timeout: 600_000 }, async () => {
       const user = await failingUser();
       expect((await user.run('shrink latest -j 1')).stdout).toMatch(/3 operations/);
-      expect((await user.run('explain latest -j 1 --budget 4m')).stdout).toContain('service.mjs');
+      expect((await user.start('explain latest -j 1 --budget 4m')).stdout).toContain('service.mjs');
       const kept = await user.run('keep latest -j 1 --out race.json');
       expect(kept.exitCode, kept.stderr).toBe(0);
       user.write('suite.yaml', 'regressions: [race.json]\n');

@@ -95,13 +95,14 @@ describe.runIf(CAN_SIMULATE)(withCompose('a failure of a simulated project'), ()
     it('is explained, and kept as a regression that passes after the fix', async () => {
       // On a slow machine, the budget of `explain` ends before there is a shrunk run.
       await user.run(`shrink ${failed.run} --budget 1h -j 1 --no-report`);
-      const { conclusion } = await user.runJson(`explain ${failed.run} --budget 20 -j 1`);
+      const explained = await inOwnProcess(user, `explain ${failed.run} --budget 20 -j 1 --json`);
+      const { conclusion } = JSON.parse(explained.stdout);
       expect(conclusion.join(' ')).toMatch(/store lost power/);
       expect(await user.runJson(`test ${failed.run}/shrunk.json`)).toMatchObject({ valid: false });
       expect((await user.run(`keep ${failed.run}/shrunk.json --out kept/lost.json`)).exitCode).toBe(0);
       expect((await user.run('test kept/lost.json')).exitCode).toBe(1);
       user.write('compose.yaml', user.read('compose.yaml').replace('appendfsync no', 'appendfsync always'));
-      expect((await user.run('test kept/lost.json')).exitCode).toBe(0);
+      expect((await inOwnProcess(user, 'test kept/lost.json')).exitCode).toBe(0);
     }, 900_000);
 
     it('is found by a soak with two workers', async () => {

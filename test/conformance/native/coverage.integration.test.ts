@@ -141,7 +141,9 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('function coverage'), () => {
     it('does not depend on --jobs', async () => {
       const user = userOf('plain');
       const [one, three] = await Promise.all(
-        [1, 3].map((jobs) => user.runJson(`${SOAK} --seeds 8 -j ${jobs}`)),
+        [1, 3].map(async (jobs) =>
+          JSON.parse((await user.start(`${SOAK} --seeds 8 -j ${jobs} --json`)).stdout),
+        ),
       );
       expect(one.coverage.programs).toHaveLength(1);
       expect([three.coverage, verdicts(three)]).toEqual([one.coverage, verdicts(one)]);
