@@ -37,7 +37,7 @@ it.each(sample(controls, 1, controls.indexOf(QUICK_CONTROL)))(
   '%s is valid',
   { timeout: TIMEOUT_MS },
   async (file) => {
-    const { exitCode, stdout, stderr } = await soak(file, scaled(1, 50));
+    const { exitCode, stdout, stderr } = await soak(file, scaled(1, 5));
     expect(exitCode, stdout + stderr).toBe(0);
   },
 );

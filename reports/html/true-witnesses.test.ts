@@ -1,7 +1,7 @@
 /**
  * Every statement of a witness view follows from the history, for every type of anomaly that a checker
  * declares. The histories are generated, with serving nodes and faults added;
- * `test/e2e/true-witnesses.nightly.test.ts` does the same for the planted bugs.
+ * `test/contract/bugs.nightly.test.ts` does the same for the planted bugs.
  */
 import { expect, it } from 'vitest';
 import { contextOf } from '../../checkers/testing/history.ts';

@@ -1,10 +1,9 @@
 /**
  * A planted bug is caught by the checker that it names, with a failure that replays and disappears without
- * the bug. `npm test` replays the stored plans of some bugs. `npm run test:all` also catches every bug as a
- * user would: by a random soak within the bug's seed budget, starting with the seed in `planted-seeds.json`.
+ * the bug. This file replays the stored plans of some bugs, and bugs.nightly.test.ts catches every bug.
  */
 import { existsSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
@@ -12,29 +11,16 @@ import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
 import { verify } from '../../src/run/verify.ts';
 import { run } from '../../src/run.ts';
 import { readReproduction } from '../../src/store/reproduction-file.ts';
-import { failureWithoutBug, soakedBug } from '../../tools/mutation/planted.ts';
-import { readPlantedSeeds } from '../../tools/mutation/planted-seeds.ts';
 import { KNOWN_FAILURES, planFileOf, planNameOf } from '../../tools/plans/known-failures.ts';
 import { checkerOf } from '../../tools/plans/stored-plan.ts';
-import { EXHAUSTIVE, nightly, scaled } from '../tiers.ts';
+import { EXHAUSTIVE, scaled } from '../tiers.ts';
 
-/** A soak may take two minutes by itself, and longer beside other tests. */
-const SOAK_TIMEOUT_MS = 900_000;
 const STALE = 'the stored plan is missing or stale; if behaviour changed on purpose, run "npm run plans"';
 
 /** Raw JSON, a bare version vector, or a value that a message failed to format. */
 const UNREADABLE = /\{"|\[\d+(,\d+)+\]|\[object|undefined|NaN/;
 
 const catalog = new Catalog();
-const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
-const bugs = await Promise.all(
-  targets.flatMap((target) =>
-    catalog.bugNames(target).map(async (name) => {
-      const { plugin } = await catalog.findBug(target, name);
-      return { target: target.plugin.name, name, caughtBy: plugin.caughtBy, seeds: plugin.seeds };
-    }),
-  ),
-);
 
 it('every target has a stored plan for one of its bugs', () => {
   const covered = KNOWN_FAILURES.filter(({ invariant }) => invariant === undefined).map(
@@ -76,21 +62,3 @@ it.each(replayed.map((known) => [planNameOf(known), known] as const))(
     expect(valid, `${reasons.join('; ')}: the target is wrong without the bug, or ${STALE}`).not.toBe(false);
   },
 );
-
-nightly(() => {
-  const planted = readPlantedSeeds();
-
-  describe.each(bugs)('the bug $name of $target', ({ target, name, caughtBy, seeds }) => {
-    it(`is caught by ${caughtBy} within ${seeds} seeds`, { timeout: SOAK_TIMEOUT_MS }, async () => {
-      const needed = planted.find((each) => each.target === target && each.bug === name)?.seeds ?? 1;
-      const caught = (await soakedBug({ target, bug: name }, needed - 1)).at(-1)!;
-      const { anomalies, verified, seed } = caught;
-      if (seed !== needed - 1)
-        console.info(`planted-seeds.json is outdated: ${target} ${name} needs ${seed + 1} seeds`);
-      expect(anomalies.map(({ checker }) => checker)).toContain(caughtBy);
-      for (const { message } of anomalies) expect(message).toMatch(/\w+ \w+ \w+/);
-      expect(verified).toBe(true);
-      expect(await failureWithoutBug(caught)).toEqual([]);
-    });
-  });
-});

@@ -31,12 +31,17 @@ describe.each(table)('target %s', (name, target, nemeses) => {
       ...(nemesis === 'all' ? {} : { rate: 50 }),
       seed: 1,
     };
-    const { causes, counts } = await run({ scenario: await resolveScenario(input, catalog), catalog });
+    const { causes, counts, results } = await run({
+      scenario: await resolveScenario(input, catalog),
+      catalog,
+    });
     // With all other faults a program may never reach a failpoint, so each gets a separate run.
     const excused = nemesis === 'all' ? (target.failpoints?.names ?? []) : [];
     expect(causes.filter((each) => each.code !== 'idle-nemesis' || !excused.includes(each.subject!))).toEqual(
       [],
     );
     expect(counts.ok).toBeGreaterThan(50);
+    if (nemesis === 'none')
+      expect(results.find(({ checker }) => checker === 'availability')).toMatchObject({ valid: true });
   });
 });

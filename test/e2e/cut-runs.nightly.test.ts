@@ -1,9 +1,11 @@
-/** Every target passes every cut of a run, under each of its workloads. */
+/** Every target passes a thinned run and a run without its start, under each of its workloads. */
 import { describe, expect, it } from 'vitest';
 import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
 import { CUTS, cutPlan } from '../contract/cuts.ts';
 
 const SEEDS = [1];
+/** The workloads take the cuts of each kind in rotation. */
+const KINDS = [CUTS.filter(({ keptRatio }) => keptRatio < 1), CUTS.filter(({ fromRatio }) => fromRatio > 0)];
 
 const catalog = new Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
@@ -11,7 +13,7 @@ const table = targets.flatMap(({ plugin }) => {
   return Object.keys(plugin.clients).map((workload) => [plugin.name, workload] as const);
 });
 
-describe.each(table)('%s, workload %s', (target, workload) => {
+describe.each(table.map((row, i) => [...row, i] as const))('%s, workload %s', (target, workload, turn) => {
   it.each(SEEDS)('passes with operations cut out, seed %i', async (seed) => {
     // A stream processor whose manager has died needs four seconds.
     const lengths = { nemesisIntervalS: 1, timeLimitS: 5, recoveryS: 6, rate: 80 };
@@ -20,7 +22,7 @@ describe.each(table)('%s, workload %s', (target, workload) => {
     const whole = await run({ scenario, catalog });
     expect(whole.valid).not.toBe(false);
     const plan = planOfRun(whole, scenario);
-    for (const cut of CUTS) {
+    for (const cut of KINDS.map((cuts) => cuts[turn % cuts.length]!)) {
       const { ops } = cutPlan(plan, scenario, cut);
       const { results } = await run({ scenario, catalog, plan: { ...plan, ops } });
       const anomalies = results.flatMap((result) => result.anomalies.map(({ message }) => message));

@@ -10,7 +10,7 @@ import { SEEDS, shortScenario } from './short-scenario.ts';
 const targets = new Catalog().names('target');
 
 describe.each(sample(targets, 2, 2))('runs of %s', (target) => {
-  it.each(sample(SEEDS, 1, targets.indexOf(target)))(
+  it.each([SEEDS[targets.indexOf(target) % SEEDS.length]!])(
     'are the same in another process, through the printed reproduce command: seed %i',
     async (seed) => {
       const scenario = await shortScenario(target, 'all', seed);

@@ -20,38 +20,35 @@ function hashOf(outcome: RunOutcome): string {
 
 it('there are targets to run', () => expect(targets.length).toBeGreaterThan(0));
 
-const table = await Promise.all(
-  targets.map(
-    async (target) => [target, [...(await possibleNemeses(target, catalog)), 'all', 'none']] as const,
-  ),
+/** Each target runs under all of its faults, and each nemesis runs alone on one target that supports it. */
+const runs = targets.map((target) => ({ target, nemesis: 'all' }));
+const supported = await Promise.all(targets.map((target) => possibleNemeses(target, catalog)));
+for (const [i, nemesis] of scaled([], ['none', ...new Set(supported.flat())]).entries()) {
+  const candidates = targets.filter((_, at) => nemesis === 'none' || supported[at]!.includes(nemesis));
+  runs.push({ target: candidates[i % candidates.length]!, nemesis });
+}
+
+it.each(runs.map((each, i) => ({ ...each, seed: SEEDS[(i + 2) % SEEDS.length]! })))(
+  'runs of $target with the nemesis $nemesis are the same again, by seed and by plan: seed $seed',
+  async ({ target, nemesis, seed }) => {
+    const scenario = await shortScenario(target, nemesis, seed);
+    const request: RunRequest = { scenario, catalog, recordTrace: true };
+    const first = await run(request);
+    expect(await verify(first, request)).toEqual({ same: true, traceHash: hashOf(first) });
+    const replayed = await run({ scenario, catalog, plan: planOfRun(first, scenario) });
+    expect([...replayed.history]).toEqual([...first.history]);
+    expect(hashOf(replayed)).toBe(hashOf(first));
+  },
 );
 
-describe.each(table)('runs of %s', (target, mixes) => {
-  describe.each(scaled<readonly string[]>(['all'], mixes))('with the nemesis %s', (nemesis) => {
-    // All faults combined with every seed, and each fault alone with one seed in rotation.
-    const seeds = nemesis === 'all' ? sample(SEEDS, 1, 2) : [SEEDS[mixes.indexOf(nemesis) % SEEDS.length]!];
-    it.each(seeds)('are the same again, by seed and by plan: seed %i', async (seed) => {
-      const scenario = await shortScenario(target, nemesis, seed);
-      const request: RunRequest = { scenario, catalog, recordTrace: true };
-      const first = await run(request);
-      expect(await verify(first, request)).toEqual({ same: true, traceHash: hashOf(first) });
-      const replayed = await run({ scenario, catalog, plan: planOfRun(first, scenario) });
-      expect([...replayed.history]).toEqual([...first.history]);
-      expect(hashOf(replayed)).toBe(hashOf(first));
-    });
-  });
-
-  describe.each(scaled(['none'], ['all', 'none']))('with the nemesis %s', (nemesis) => {
-    it('differ from seed to seed', async () => {
-      const seeds = sample(SEEDS, 2);
-      const hashes = await Promise.all(
-        seeds.map(async (seed) =>
-          hashOf(await run({ scenario: await shortScenario(target, nemesis, seed), catalog })),
-        ),
-      );
-      expect(new Set(hashes).size).toBe(seeds.length);
-    });
-  });
+it.each(targets)('runs of %s differ from seed to seed, even without faults', async (target) => {
+  const seeds = sample(SEEDS, 2);
+  const hashes = await Promise.all(
+    seeds.map(async (seed) =>
+      hashOf(await run({ scenario: await shortScenario(target, 'none', seed), catalog })),
+    ),
+  );
+  expect(new Set(hashes).size).toBe(seeds.length);
 });
 
 describe('verification', () => {

@@ -1,8 +1,7 @@
 /** Liveness is checked in runs without faults, and raises no false alarm for the bundled systems. */
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
-import { scaled } from '../tiers.ts';
+import { resolveScenario, run } from '../contract/compiled.ts';
 import { stallingRegister } from './stalling-register.ts';
 
 describe('without any fault', { timeout: 120_000 }, () => {
@@ -22,21 +21,9 @@ describe('without any fault', { timeout: 120_000 }, () => {
   });
 });
 
-const catalog = new Catalog();
-const TARGETS = ['cache', 'crdt', 'kv', 'lab', 'limiter', 'log', 'operator', 'raft', 'scheduler', 'stream'];
-const pairs = await Promise.all(
-  TARGETS.map(async (target) =>
-    Object.keys((await catalog.target(target)).plugin.clients).map((workload) => ({ target, workload })),
-  ),
-);
-const OVERLOAD = [{ target: 'limiter', workload: 'goodput' }];
-
-it.each(scaled(OVERLOAD, pairs.flat()))(
-  '$target is live under the workload $workload',
-  { timeout: 120_000 },
-  async ({ target, workload }) => {
-    const scenario = await resolveScenario({ target, workload, seed: 1, timeLimitS: 15 }, catalog);
-    const { results } = await run({ scenario, catalog });
-    expect(results.find(({ checker }) => checker === 'availability')).toMatchObject({ valid: true });
-  },
-);
+// test/contract/target-matrix.nightly.test.ts checks the same for every workload of every target.
+it('the limiter is live under overload', { timeout: 120_000 }, async () => {
+  const scenario = await resolveScenario({ target: 'limiter', workload: 'goodput', seed: 1, timeLimitS: 15 });
+  const { results } = await run({ scenario });
+  expect(results.find(({ checker }) => checker === 'availability')).toMatchObject({ valid: true });
+});

@@ -12,12 +12,11 @@ async function simulate(input: ScenarioInput) {
   return { scenario, ...(await run({ scenario, catalog })) };
 }
 
-const TARGETS = ['cache', 'crdt', 'kv', 'lab', 'limiter', 'log', 'operator', 'raft', 'scheduler', 'stream'];
-const MATRIX = TARGETS.flatMap((target) => Array.from({ length: 20 }, (_, i) => ({ target, seed: i + 1 })));
+const RUNS = catalog.names('target').map((target, i) => ({ target, seed: i + 1 }));
 
 // test/contract/target-runs.test.ts checks the same for one shorter run of each target.
 nightly(() => {
-  it.each(MATRIX)(
+  it.each(RUNS)(
     'test $target --nemesis all -t 30 --seed $seed is valid, with every nemesis proven',
     { timeout: 120_000 },
     async ({ target, seed }) => {

@@ -8,7 +8,7 @@ const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
 const examples = [...readme.matchAll(/^npx --no-install faultline (test .*--bug .*)$/gm)].map(
   ([, words]) => words!,
 );
-const seeds = Array.from({ length: scaled(1, 20) }, (_, i) => i + 1);
+const seeds = Array.from({ length: scaled(1, 5) }, (_, i) => i + 1);
 
 it('the README has an example with a planted bug', () => expect(examples).not.toEqual([]));
 

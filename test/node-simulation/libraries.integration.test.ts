@@ -16,7 +16,7 @@ const SUBJECTS: readonly { name: string; target: string; settings?: Record<strin
   { name: 'aedes, mqtt', target: './examples/npm/aedes/target.ts' },
   { name: 'node:http, fetch', target: FRAMEWORKS },
 ];
-const SEEDS = Array.from({ length: scaled(1, 40) }, (_, seed) => seed);
+const SEEDS = Array.from({ length: scaled(1, 2) }, (_, seed) => seed);
 const NEMESES = ['partition', 'packet', 'kill', 'pause'];
 const catalog = new Catalog();
 

@@ -1,37 +1,7 @@
-/** A default soak of ordinary Node services, each with and without one classic mistake. */
-import { fileURLToPath } from 'node:url';
+/** Settings and clients of the kind that the services of mistakes.nightly.test.ts have. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
-import { nightly } from '../tiers.ts';
-
-const DIRECTORY = fileURLToPath(new URL('../fixtures/node-mistakes', import.meta.url));
-const ALL = [
-  'cache-fill.ts',
-  'connection-pool.ts',
-  'failover.ts',
-  'group-commit.ts',
-  'id-blocks.ts',
-  'outbox.ts',
-  'read-lease.ts',
-  'read-repair.ts',
-  'timestamps.ts',
-  'two-phase-commit.ts',
-  'checkpoint.ts',
-  'idempotent-retry.ts',
-];
-
-nightly(() => {
-  it.each(ALL)('finds the mistake in %s', { timeout: 600_000 }, async (name) => {
-    const user = new InProcessUser({});
-    const found = await user.run(`soak ${DIRECTORY}/${name} --on sim --set bug=true --jobs 1 --no-report`);
-    expect(found.exitCode, found.stdout + found.stderr).toBe(1);
-    const [, reproduce] = /^reproduce +npx --no-install faultline (.*)$/m.exec(found.stdout);
-    const fixed = await user.run(`${reproduce.replace('bug=true', 'bug=false')} --no-report`);
-    expect(fixed.stdout, fixed.stderr).toContain('✓');
-    expect(fixed.stdout).not.toContain('✗');
-  });
-});
 
 it('a setting with a boolean default stays boolean, and its run replays', async () => {
   const user = new InProcessUser({

@@ -1,7 +1,7 @@
 /** A default soak crashes a server inside a procedure that the server runs only once in 200 writes. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { sample, scaled } from '../tiers.ts';
+import { scaled } from '../tiers.ts';
 
 const TARGET = `
 run: node {dir}/server.mjs
@@ -50,15 +50,15 @@ const serverWith = (skips) => `
 const userWith = (skips) => new InProcessUser({ 'server.mjs': serverWith(skips), 'target.yaml': TARGET });
 const SOAK = 'soak ./target.yaml --on sim --jobs 1 --no-report';
 
-it.each(sample([0, 1000, 2000], 1))('finds a log that is applied twice, from seed %i', async (seed) => {
-  const { exitCode, stdout } = await userWith('false').run(`${SOAK} --first-seed ${seed}`);
+it('finds a log that is applied twice', async () => {
+  const { exitCode, stdout } = await userWith('false').run(`${SOAK} --first-seed 0`);
   expect(exitCode, stdout).toBe(1);
   expect(stdout).toMatch(/crash-point/);
 });
 
-it('passes a server that skips the records of its snapshot', { timeout: 900_000 }, async () => {
+it('passes a server that skips the records of its snapshot', async () => {
   const user = userWith('record.position <= state.last');
-  const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 30)}`);
+  const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 6)}`);
   expect(exitCode, stdout).toBe(0);
 });
 

@@ -2,15 +2,19 @@
 import { describe, expect, it } from 'vitest';
 import { FIX, HARMLESS_EDITS, MISTAKES, writeProject } from '../../tools/bench/shared/regression-project.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { nightly, sample, scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 
 async function checked(mistake, edit) {
   const user = new InProcessUser();
   return user.runJson(`test ${writeProject(user.dir, mistake, edit)} --no-report`);
 }
 
+/** The mistakes take the edits in rotation. */
+const EDITS = Object.keys(HARMLESS_EDITS);
+const editOf = (mistake) => EDITS.at((MISTAKES.indexOf(mistake) - 1) % EDITS.length);
+
 describe.each(scaled(['consensus-no-fsync'], MISTAKES))('%s', { timeout: 600_000 }, (mistake) => {
-  it.each(sample(Object.keys(HARMLESS_EDITS), 1, 1))('still fails after %s', async (name) => {
+  it.each([editOf(mistake)])('still fails after %s', async (name) => {
     expect(await checked(mistake, HARMLESS_EDITS[name])).toMatchObject({
       exitCode: 1,
       replayed: { same: true },

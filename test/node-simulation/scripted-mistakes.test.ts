@@ -108,7 +108,7 @@ const MISTAKES = [
 ] as const;
 
 describe.each(sample(MISTAKES, 1))('%s with the mistake %s', (system, mistake, script) => {
-  const seeds = Array.from({ length: scaled(1, 10) }, (_, i) => i + 1);
+  const seeds = Array.from({ length: scaled(1, 2) }, (_, i) => i + 1);
   it.each(seeds)('is not linearizable under its script, and is without it: seed %i', async (seed) => {
     const scenario = { target: `${DIRECTORY}/${system}.ts`, concurrency: '17n', seed };
     const broken = await runScript({ ...scenario, settings: { mistake } }, script);

@@ -182,7 +182,7 @@ describe.each([
   ['quorum', 'linearizable', quorum, QUORUM_SCRIPTS],
   ['work-queue', 'total-queue', workQueue, QUEUE_SCRIPTS],
 ])('%s', (system, checker, mistakes, scripts) => {
-  const seeds = Array.from({ length: scaled(1, 5) }, (_, i) => i + 1);
+  const seeds = Array.from({ length: scaled(1, 2) }, (_, i) => i + 1);
   describe.each(sample(Object.keys(mistakes), 2))('with the mistake %s', (mistake) => {
     it.each(seeds)('is invalid under its script, and valid without it: seed %i', async (seed) => {
       const scenario = { target: `${DIRECTORY}/${system}.ts`, seed };

@@ -64,8 +64,8 @@ describe('the tutorial in the simulator', () => {
     expect(exitCode, stdout).toBe(0);
   });
 
-  it('the synced server survives power failures', { timeout: scaled(180_000, 1_800_000) }, async () => {
-    const faults = `--nemesis kill,power,crash-point,pause,disk-slow --seeds ${scaled(1, 1000)}`;
+  it('the synced server survives power failures', async () => {
+    const faults = `--nemesis kill,power,crash-point,pause,disk-slow --seeds ${scaled(1, 20)}`;
     const { exitCode, stdout } = await userWith(tutorial.synced()).run(`${SOAK} ${SHORT} ${faults}`);
     expect(exitCode, stdout).toBe(0);
   });

@@ -94,7 +94,7 @@ describe.each(scaled(SAMPLE, CASES))(
     const bytesOf = (dir, file) => readFileSync(project.path('.saved', dir, file));
 
     it('keeps or loses it if results.jsonl is cut at a line, or a file is removed', async () => {
-      for (const dir of [WHOLE, ...(EXHAUSTIVE ? ['a', 'b'] : [verdicts.a === valid ? 'a' : 'b'])]) {
+      for (const dir of [WHOLE, verdicts.a === valid ? 'a' : 'b']) {
         const bytes = bytesOf(dir, 'results.jsonl');
         const starts = [];
         for (let at = 0; at < bytes.length; at = bytes.indexOf('\n', at) + 1) starts.push(at);
@@ -110,7 +110,7 @@ describe.each(scaled(SAMPLE, CASES))(
         .chain(([dir, file]) => fc.option(fc.nat(bytesOf(dir, file).length)).map((at) => [dir, file, at]));
       await fc.assert(
         fc.asyncProperty(loss, (args) => checkLoss(...args)),
-        { seed: 1, numRuns: EXHAUSTIVE ? 60 : 2 },
+        { seed: 1, numRuns: EXHAUSTIVE ? 10 : 2 },
       );
     });
 

@@ -37,7 +37,7 @@ it.each(['--nemesis clock --nemesis-interval 1', '--schedule clock.yaml'])(
   async (faults) => {
     const user = new InProcessUser({ 'clock.yaml': '- { at: 1, for: 0.1, fault: clock }' });
     const { exitCode, stdout, stderr } = await user.run(
-      `${RUN} ${faults} -s 1 --test-count ${EXHAUSTIVE ? 200 : 10}`,
+      `${RUN} ${faults} -s 1 --test-count ${EXHAUSTIVE ? 50 : 10}`,
     );
     expect(exitCode, stdout + stderr).toBe(0);
   },

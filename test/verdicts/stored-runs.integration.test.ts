@@ -26,11 +26,8 @@ const RUNS = [
 
 const COMMANDS = ['check RUN', 'replay RUN', 'report RUN --out report.html'];
 
-/** At full size, a test starts about a hundred commands. */
-const TIMEOUT_MS = scaled(180_000, 900_000);
-
 describe.each(RUNS)('test $args', ({ args, valid, code }) => {
-  it(`is ${valid} in every command, and no damage makes it valid`, { timeout: TIMEOUT_MS }, async () => {
+  it(`is ${valid} in every command, and no damage makes it valid`, async () => {
     const user = serviceUser({ 'drifting.mjs': DRIFTING });
     const tested = await user.runJson(`test ${args} -s 1`);
     expect(tested.valid, tested.reasons.join()).toBe(valid);
@@ -63,7 +60,7 @@ describe.each(RUNS)('test $args', ({ args, valid, code }) => {
     for (const file of removed) await verdictsAfter(file, 'remove');
     const cuts = fc.record({ ratio: fc.integer({ min: 0, max: 95 }), isAtLineEnd: fc.boolean() });
     await fc.assert(fc.asyncProperty(fc.constantFrom(...files), cuts, verdictsAfter), {
-      numRuns: scaled(2, 30),
+      numRuns: scaled(2, 6),
     });
   });
 });

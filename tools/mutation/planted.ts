@@ -11,14 +11,13 @@ import { readPlantedSeeds, writePlantedSeeds } from './planted-seeds.ts';
 /**
  * The seeds of `faultline soak TARGET --bug NAME --search random`, up to the first that the bug's checker
  * fails. All in this process: a fresh one would spend more on compiling the simulator than on most bugs.
- * `likely`: a seed that is tried before the others.
  */
-export async function soakedBug(subject: { target: string; bug: string }, likely = 0): Promise<SeedResult[]> {
+async function soakedBug(subject: { target: string; bug: string }): Promise<SeedResult[]> {
   const catalog = new Catalog();
   const { caughtBy } = (await catalog.findBug(await catalog.target(subject.target), subject.bug)).plugin;
   const results: SeedResult[] = [];
-  for await (const scenario of scenariosOf(subject, likely)) {
-    results.push(await checkedRun({ scenario, catalog, recordTrace: scenario.seed === likely }));
+  for await (const scenario of scenariosOf(subject, 0)) {
+    results.push(await checkedRun({ scenario, catalog, recordTrace: scenario.seed === 0 }));
     if (results.at(-1)!.anomalies.some(({ checker }) => checker === caughtBy)) break;
   }
   return results;
@@ -40,7 +39,7 @@ export async function* scenariosOf(
 }
 
 /** The reasons if the same run also fails without the bug, and so caught something else. */
-export async function failureWithoutBug({ scenario }: SeedResult): Promise<readonly string[]> {
+export async function failureWithoutBug({ scenario }: { scenario: Scenario }): Promise<readonly string[]> {
   const { valid, reasons } = await checkedRun({
     scenario: { ...scenario, bug: null },
     catalog: new Catalog(),

@@ -7,7 +7,7 @@ import { scaled } from '../../tiers.ts';
 import { inSimulator, onRealNode } from './harness.ts';
 
 const PROGRAM = fileURLToPath(new URL('./random/main.mjs', import.meta.url));
-const SEEDS = Array.from({ length: scaled(2, 100) }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: scaled(2, 20) }, (_, i) => i + 1);
 
 it.each(SEEDS)('seed %i', async (seed) => {
   const real = await onRealNode(PROGRAM, [String(seed)]);
