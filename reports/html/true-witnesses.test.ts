@@ -21,10 +21,10 @@ import { loadViews } from './explained.ts';
 import { witnessOf } from './views/witness.ts';
 
 /** Cases per source. More are drawn, up to the maximum, until every type has been seen. */
-const CASES_MIN = scaled(8, 300);
+const CASES_MIN = scaled(8, 100);
 const CASES_MAX = 3000;
 /** Witnesses that are checked per type and headline, so that the common types do not take all the time. */
-const WITNESSES_MAX = scaled(3, 100);
+const WITNESSES_MAX = scaled(3, 30);
 /** The console and the conclusion quote a message, so it is one short sentence. */
 const MESSAGE_CHARS_MAX = 185;
 

@@ -1,5 +1,6 @@
 /** What `check` chooses by itself never weakens a verdict, and the options that it recommends work. */
 import { describe, expect, it } from 'vitest';
+import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const check = (text, options = '') =>
@@ -129,12 +130,14 @@ describe('without options', () => {
     expect(anomalies.map((each) => each.type)).toContain(type);
   });
 
-  it('a stricter search that cannot decide gives a warning', async () => {
-    // No subset of these even amounts has an odd sum, but a search must try them all.
-    const adds = Array.from({ length: 40 }, (_, i) => ['add', 2 * (1000 + i ** 4), undefined, 'info']);
-    const { valid, warnings } = await check(serial(['add', 2], read(2), ...adds, read(20_000_001)));
-    expect(valid).toBe(true);
-    expect(warnings).toContainEqual(expect.stringContaining('whether the counter is linearizable'));
+  nightly(() => {
+    it('a stricter search that cannot decide gives a warning', async () => {
+      // No subset of these even amounts has an odd sum, but a search must try them all.
+      const adds = Array.from({ length: 40 }, (_, i) => ['add', 2 * (1000 + i ** 4), undefined, 'info']);
+      const { valid, warnings } = await check(serial(['add', 2], read(2), ...adds, read(20_000_001)));
+      expect(valid).toBe(true);
+      expect(warnings).toContainEqual(expect.stringContaining('whether the counter is linearizable'));
+    });
   });
 
   const elements = Array.from({ length: 510 }, (_, i) => i);

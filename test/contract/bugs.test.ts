@@ -29,8 +29,8 @@ it('every target has a stored plan for one of its bugs', () => {
   expect(new Set(covered)).toEqual(new Set(catalog.names('target')));
 });
 
-/** This plan costs as much as ten others, and the plan for `single-operator` shows the same bug. */
-const LEFT_TO_NIGHTLY = scaled(['operator.lease-by-wall-clock.json'], []);
+/** These plans are the longest, and their targets have others. */
+const LEFT_TO_NIGHTLY = scaled(['operator.lease-by-wall-clock.json', 'kv.dot-reuse.unique-dots.json'], []);
 const replayed = KNOWN_FAILURES.filter((known) => !LEFT_TO_NIGHTLY.includes(planNameOf(known)));
 
 it.each(replayed.map((known) => [planNameOf(known), known] as const))(

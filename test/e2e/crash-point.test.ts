@@ -16,7 +16,13 @@ afterAll(() => rmSync(directory, { recursive: true }));
 async function soaked(target: string, nemesisTargets: readonly string[]) {
   const input = { target, nemeses: ['crash-point'], nemesisTargets, timeLimitS: 5, nemesisIntervalS: 0.3 };
   const recording = { runsDir: directory, report: false };
-  const seeds = { open: 'sampled', firstSeed: 0, seeds: scaled(4, 10), workers: 0, keepGoing: true } as const;
+  const seeds = {
+    open: 'sampled',
+    firstSeed: 0,
+    seeds: scaled(4, 10),
+    workers: 0,
+    keepGoing: false,
+  } as const;
   return (await soak({ input, ...seeds, recording }, quietContext())).results;
 }
 

@@ -9,7 +9,7 @@ import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { resolveScenario, type ScenarioInput } from '../../src/run/resolve.ts';
 import { verify } from '../../src/run/verify.ts';
 import { type RunOutcome, run } from '../../src/run.ts';
-import { sample, scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 
 const ROSTER = fileURLToPath(new URL('../fixtures/roster.ts', import.meta.url));
 const FIXED = fileURLToPath(new URL('../fixtures/my-target.ts', import.meta.url));
@@ -66,9 +66,8 @@ it('keeps the disks on request', async () => {
   expect(starts).toHaveLength(5);
 });
 
-it.each(sample([1, 2, 3], 1))(
-  'replays by seed and by plan, among all other faults: seed %i',
-  async (seed) => {
+nightly(() => {
+  it.each([1])('replays by seed and by plan, among all other faults: seed %i', async (seed) => {
     const scenario = await scenarioOf({ nemeses: ['all'], seed });
     expect(scenario.nemeses).toContain('membership');
     const request = { scenario, catalog, recordTrace: true };
@@ -77,8 +76,8 @@ it.each(sample([1, 2, 3], 1))(
     expect(await verify(first, request)).toMatchObject({ same: true });
     const replayed = await run({ scenario, catalog, plan: planOfRun(first, scenario) });
     expect(replayed.trace?.hash).toBe(first.trace?.hash);
-  },
-);
+  });
+});
 
 it('is rejected for a target with fixed membership, and omitted from "all"', async () => {
   await expect(assemble(await scenarioOf({ target: FIXED }), catalog)).rejects.toThrow(

@@ -1,6 +1,7 @@
 /** The scheduler's reference model and assertions: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { scaled } from '../tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -18,7 +19,7 @@ const FAILOVERS = { nemeses: ['partition'], nemesisTargets: ['leader'], nemesisI
 
 it.each([
   ['rules/jobs Jobs charge', 'scheduling-rules', { workload: 'effects' }],
-  ['rules/jobs Jobs retry', 'scheduling-rules', ADMINISTERED],
+  ...scaled([], [['rules/jobs Jobs retry', 'scheduling-rules', ADMINISTERED]]),
   ['coordinator/coordinator Coordinator onLeadershipLost', 'node-exit', FAILOVERS],
 ])('without %s, a run has the anomaly %s', async (method, anomaly, options) => {
   expect(await anomalies(options)).toEqual([]);

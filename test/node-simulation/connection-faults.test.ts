@@ -19,8 +19,13 @@ function latencyMs(ops) {
 describe('a correct service is valid, and its run replays', () => {
   it.each([
     [SINGLE, 'net,disconnect'],
-    [SINGLE, 'partition,packet --nemesis-targets clients'],
-    [SINGLE, 'reset,drop --trigger send'],
+    ...scaled(
+      [],
+      [
+        [SINGLE, 'partition,packet --nemesis-targets clients'],
+        [SINGLE, 'reset,drop --trigger send'],
+      ],
+    ),
     [TIERS, 'dns,reset --nemesis-targets front,servfail'],
   ])('%s --nemesis %s', async (target, nemesis) => {
     const { user, result } = await run(`${target} --on sim ${SHORT} --nemesis ${nemesis}`);

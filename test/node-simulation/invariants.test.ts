@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { tutorial } from '../e2e/tutorial.ts';
+import { nightly } from '../tiers.ts';
 import { EXPORTING, TEST, userWith } from './monitored-server.ts';
 
 const KILLS = '--nemesis kill --nemesis-interval 0.4';
@@ -42,13 +43,15 @@ it.each([
   ]);
 });
 
-it('monitors see the exports of the server among the programs of a start script', async () => {
-  const user = userWith(NEVER_SHRINKS);
-  user.write('start.sh', 'node migrate.cjs && node "$@"; echo ended');
-  user.write('migrate.cjs', 'exports.up = setTimeout(() => {}, 5);');
-  user.write('my-server.ts', user.read('my-server.ts').replace(/run: \[[^,]*,/, "run: ['sh', 'start.sh',"));
-  expect((await resultOf(user)).valid).toBe(true);
-  expect((await resultOf(user, KILLS)).anomalies).toMatchObject([{ type: 'kept' }]);
+nightly(() => {
+  it('monitors see the exports of the server among the programs of a start script', async () => {
+    const user = userWith(NEVER_SHRINKS);
+    user.write('start.sh', 'node migrate.cjs && node "$@"; echo ended');
+    user.write('migrate.cjs', 'exports.up = setTimeout(() => {}, 5);');
+    user.write('my-server.ts', user.read('my-server.ts').replace(/run: \[[^,]*,/, "run: ['sh', 'start.sh',"));
+    expect((await resultOf(user)).valid).toBe(true);
+    expect((await resultOf(user, KILLS)).anomalies).toMatchObject([{ type: 'kept' }]);
+  });
 });
 
 it('a monitor does not change the run, even if it reads clocks', async () => {

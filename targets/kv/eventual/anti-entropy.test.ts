@@ -1,26 +1,29 @@
 import { expect, it } from 'vitest';
 import { Reader } from '../../../src/index.ts';
+import { nightly } from '../../../test/tiers.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
 import kv from '../index.ts';
 import { eachRecord } from './records.ts';
 
-it('hands off more hints than fit in one anti-entropy round, to an owner that has even more keys', async () => {
-  const settings = { quorums: 'sloppy', replicas: 2, antiEntropyKeys: 8 };
-  const sim = new TestCluster(kv, { workload: 'siblings', settings });
-  await sim.advance(1000);
-  const invoke = sim.client('n1');
-  const write = async (from: number, to: number) => {
-    for (let i = from; i < to; i++) expect((await invoke('write', `k${i}`, { value: i })).type).toBe('ok');
-  };
-  await write(0, 1000);
-  sim.cluster.faults.process.pause(['n3']);
-  await sim.advance(1000);
-  await write(1000, 1500);
-  sim.cluster.faults.process.resume(['n3']);
-  await sim.advance(3000);
-  const total = ['n1', 'n2', 'n3'].reduce((sum, node) => sum + Number(sim.status(node).keys), 0);
-  expect(total).toBe(2 * 1500);
-}, 120_000);
+nightly(() => {
+  it('hands off more hints than fit in one anti-entropy round, to an owner that has even more keys', async () => {
+    const settings = { quorums: 'sloppy', replicas: 2, antiEntropyKeys: 8 };
+    const sim = new TestCluster(kv, { workload: 'siblings', settings });
+    await sim.advance(1000);
+    const invoke = sim.client('n1');
+    const write = async (from: number, to: number) => {
+      for (let i = from; i < to; i++) expect((await invoke('write', `k${i}`, { value: i })).type).toBe('ok');
+    };
+    await write(0, 1000);
+    sim.cluster.faults.process.pause(['n3']);
+    await sim.advance(1000);
+    await write(1000, 1500);
+    sim.cluster.faults.process.resume(['n3']);
+    await sim.advance(3000);
+    const total = ['n1', 'n2', 'n3'].reduce((sum, node) => sum + Number(sim.status(node).keys), 0);
+    expect(total).toBe(2 * 1500);
+  }, 120_000);
+});
 
 it('does not report unsynced data during anti-entropy', async () => {
   const sim = new TestCluster(kv, { workload: 'siblings', settings: { backlogBytes: 1 } });

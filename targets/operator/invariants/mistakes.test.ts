@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { load, resolveScenario, run } from '../../../test/contract/compiled.ts';
+import { nightly } from '../../../test/tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -44,16 +45,18 @@ it('a sweep that takes its cache to be current violates backup-retention', async
   expect(await violations()).toEqual(['backup-retention']);
 });
 
-it('a vault that does not report a missing file violates backup-retention', async () => {
-  patch('vault/vault DiskVault get', (get, file, done) =>
-    get(file, (fetched) => done(fetched === 'missing' ? 'silent' : fetched)),
-  );
-  expect(await violations()).toEqual(['backup-retention']);
-});
+nightly(() => {
+  it('a vault that does not report a missing file violates backup-retention', async () => {
+    patch('vault/vault DiskVault get', (get, file, done) =>
+      get(file, (fetched) => done(fetched === 'missing' ? 'silent' : fetched)),
+    );
+    expect(await violations()).toEqual(['backup-retention']);
+  });
 
-it('a gateway that ignores the grace period is a client-error', async () => {
-  patch('gateway/gateway KubeGateway onRequest', (handle, request, response) =>
-    handle({ ...request, body: request.body.replace('gracePeriodSeconds', 'ignored') }, response),
-  );
-  expect(await violations()).toContain('client-error');
+  it('a gateway that ignores the grace period is a client-error', async () => {
+    patch('gateway/gateway KubeGateway onRequest', (handle, request, response) =>
+      handle({ ...request, body: request.body.replace('gracePeriodSeconds', 'ignored') }, response),
+    );
+    expect(await violations()).toContain('client-error');
+  });
 });

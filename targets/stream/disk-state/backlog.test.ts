@@ -56,33 +56,39 @@ function writer(env, node, job) {
   };
 }
 
-it.each([...scaled([], [[1, [count]]]), [3, [count]], [1, [pass, count]]])(
-  'is spread over many checkpoints, and survives a restart: %i nodes, case %#',
-  async (nodes, stages) => {
-    const job = { name: 'backlog', sources, stages };
-    const clients = [writer, (...args) => new Reader(...args)];
-    const target = {
-      ...stream,
-      program: (env) => new StreamNode(env, {}, [job]),
-      clients: { test: (env, node) => clients.shift()(env, node, job) },
-    };
-    const settings = { keyGroups: KEY_GROUPS, stateBackend: 'disk', stateMemoryBytes: 16_000 };
-    const test = new TestCluster(target, { nodes, workload: 'test', settings });
-    const [write, read] = [test.client('n1'), test.client('n1')];
-    const events = (await read('read')).value;
-    await test.advance(3000);
-    await write('write');
-    while (events.length === 0) events.push(...(await read('read')).value);
-    expect(events.length).toBeLessThan(RECORDS);
-    await test.cluster.faults.process.kill(['n1']);
-    await test.cluster.faults.process.start(['n1']);
-    await test.advance(10_000);
-    events.push(...(await read('read')).value);
+it.each([
+  ...scaled(
+    [],
+    [
+      [1, [count]],
+      [3, [count]],
+    ],
+  ),
+  [1, [pass, count]],
+])('is spread over many checkpoints, and survives a restart: %i nodes, case %#', async (nodes, stages) => {
+  const job = { name: 'backlog', sources, stages };
+  const clients = [writer, (...args) => new Reader(...args)];
+  const target = {
+    ...stream,
+    program: (env) => new StreamNode(env, {}, [job]),
+    clients: { test: (env, node) => clients.shift()(env, node, job) },
+  };
+  const settings = { keyGroups: KEY_GROUPS, stateBackend: 'disk', stateMemoryBytes: 16_000 };
+  const test = new TestCluster(target, { nodes, workload: 'test', settings });
+  const [write, read] = [test.client('n1'), test.client('n1')];
+  const events = (await read('read')).value;
+  await test.advance(3000);
+  await write('write');
+  while (events.length === 0) events.push(...(await read('read')).value);
+  expect(events.length).toBeLessThan(RECORDS);
+  await test.cluster.faults.process.kill(['n1']);
+  await test.cluster.faults.process.start(['n1']);
+  await test.advance(10_000);
+  events.push(...(await read('read')).value);
 
-    const expected = Array.from({ length: RECORDS }, (_, i) => `${i % KEYS}: ${Math.floor(i / KEYS) + 1}`);
-    expect(events.map(({ key, value }) => `${key}: ${value}`).sort()).toEqual(expected.sort());
-    const sizes = new Map();
-    for (const { checkpoint } of events) sizes.set(checkpoint, (sizes.get(checkpoint) ?? 0) + 1);
-    expect(Math.max(...sizes.values())).toBeLessThan(RECORDS / 4);
-  },
-);
+  const expected = Array.from({ length: RECORDS }, (_, i) => `${i % KEYS}: ${Math.floor(i / KEYS) + 1}`);
+  expect(events.map(({ key, value }) => `${key}: ${value}`).sort()).toEqual(expected.sort());
+  const sizes = new Map();
+  for (const { checkpoint } of events) sizes.set(checkpoint, (sizes.get(checkpoint) ?? 0) + 1);
+  expect(Math.max(...sizes.values())).toBeLessThan(RECORDS / 4);
+});

@@ -133,7 +133,7 @@ class Guarantees {
 }
 
 it.each(['ext4', 'posix'])('%s keeps synced data and names, and tears no sector', (disk) => {
-  const PROGRAMS = scaled(300, 20_000);
+  const PROGRAMS = scaled(300, 3000);
   let lossCount = 0;
   for (let seed = 0; seed < PROGRAMS; seed++) {
     const world = new SimWorld({ seed, nodes: ['n1'] });

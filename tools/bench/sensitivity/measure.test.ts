@@ -12,13 +12,19 @@ it.each(sample(Object.keys(SYSTEMS), 4))('%s passes a correct system', async (na
   expect(indeterminateRatio).toBeGreaterThan(0.3);
 });
 
-it.each([
-  ['append', ['lost', 'repeated']],
-  ['bank/credit', ['lost']],
-  ['crdt/counters', ['lost', 'repeated']],
-  ['effects/once', ['lost', 'repeated']],
-  ['log', ['lost', 'repeated']],
-] as const)('%s finds nine in ten updates that are %j', async (name, kinds) => {
+it.each(
+  sample(
+    [
+      ['append', ['lost', 'repeated']],
+      ['bank/credit', ['lost']],
+      ['crdt/counters', ['lost', 'repeated']],
+      ['effects/once', ['lost', 'repeated']],
+      ['log', ['lost', 'repeated']],
+    ] as const,
+    2,
+    1,
+  ),
+)('%s finds nine in ten updates that are %j', async (name, kinds) => {
   const { defects } = await sensitivityOf(name, SEEDS, kinds, LOAD);
   for (const kind of kinds) expect(defects[kind]!.invalid).toBeGreaterThanOrEqual(0.9 * SEEDS);
 });
