@@ -2,9 +2,11 @@
  * Every option file in `NAME/findings` fails in the simulator, and every one in `NAME/controls` passes. A
  * finding states how it fails in a line `# Reported as: PATTERN`, which the output must match.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { runInCheckout } from '../../test/cli/in-checkout.ts';
+import { requireFindingsPackages } from '../../test/findings-packages.ts';
 import { sample, scaled } from '../../test/tiers.ts';
 
 const TIMEOUT_MS = 900_000;
@@ -12,7 +14,9 @@ const TIMEOUT_MS = 900_000;
 const QUICK_FINDING = 'lowdb/findings/power-failure.yaml';
 const QUICK_CONTROL = 'lowdb/controls/durable-adapter.yaml';
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-const files = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' }).sort();
+const files = readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((file) => !file.startsWith('node_modules'))
+  .sort();
 const [findings, controls] = [/\/findings\/.*\.yaml$/, /\/controls\/.*\.yaml$/].map((pattern) =>
   files.filter((file) => pattern.test(file)),
 ) as [string[], string[]];
@@ -20,6 +24,8 @@ const [findings, controls] = [/\/findings\/.*\.yaml$/, /\/controls\/.*\.yaml$/].
 function soak(file: string, seeds: number) {
   return runInCheckout(`soak --config examples/npm/${file} --seeds ${seeds} -j 1 --no-report`);
 }
+
+beforeAll(requireFindingsPackages);
 
 it.each(sample(findings, 1, findings.indexOf(QUICK_FINDING)))(
   '%s is found',

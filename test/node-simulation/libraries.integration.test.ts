@@ -2,10 +2,12 @@
  * Network libraries run unmodified under faults, and a scenario has the same trace in a process that has run
  * others before as in a fresh one.
  */
-import { expect, it } from 'vitest';
+
+import { beforeAll, expect, it } from 'vitest';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { faultline } from '../contract/faultline.ts';
+import { requireFindingsPackages } from '../findings-packages.ts';
 import { sample, scaled } from '../tiers.ts';
 
 const FRAMEWORKS = './test/fixtures/node-frameworks/target.ts';
@@ -19,6 +21,8 @@ const SUBJECTS: readonly { name: string; target: string; settings?: Record<strin
 const SEEDS = Array.from({ length: scaled(1, 2) }, (_, seed) => seed);
 const NEMESES = ['partition', 'packet', 'kill', 'pause'];
 const catalog = new Catalog();
+
+beforeAll(requireFindingsPackages);
 
 it.each(sample(SUBJECTS, 1, 2).flatMap((subject) => SEEDS.map((seed) => ({ ...subject, seed }))))(
   '$name, seed $seed',

@@ -17,6 +17,8 @@ const VITEST = path.resolve(import.meta.dirname, '../../node_modules/vitest/vite
  * wait, so the tests that compute use the cores meanwhile, at a lower priority.
  */
 const LANES = [
+  // This lane runs alone, before the others, because its test writes into dist/.
+  { files: /^test\/package\/benchmarks\./, workers: '1', niceness: '0' },
   // Each of these files runs so many servers that two of them would starve each other.
   {
     files:
@@ -26,7 +28,7 @@ const LANES = [
   },
   {
     files:
-      /\.realtime\.|^test\/(deployments\/|compose\/(?!simulated)|clients\/definite|cli\/explain-real).*\.nightly\./,
+      /\.realtime\.|^test\/(deployments|compose\/(?!simulated)|clients\/definite|cli\/explain-real).*nightly\./,
     workers: '1',
     niceness: '0',
   },
@@ -75,7 +77,8 @@ async function runRemaining(directory) {
   for (const file of remaining) writeResult(directory, { file, isPending: true });
 
   const filesOf = (lane) => remaining.filter((file) => LANES.find(({ files }) => files.test(file)) === lane);
-  const successes = await Promise.all(LANES.map((lane) => runLane(lane, filesOf(lane))));
+  const [first, ...others] = LANES.map((lane) => () => runLane(lane, filesOf(lane)));
+  const successes = [await first(), ...(await Promise.all(others.map((start) => start())))];
   const sum = sumResults(readResults(directory));
   printFailures(sum.failures);
   console.log(formatTotals(sum));
