@@ -21,17 +21,18 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
-          cache: npm
-      # No workflow sets FAULTLINE_CORPORA: its third-party histories are not in the repository, so the
-      # comparisons with them in test/golden are skipped.
-      - run: bash .ci/run
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      # The comparisons with other checkers are skipped here. The nightly workflow fetches their corpora.
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: runs-node-${{ matrix.node }}
           path: |
             runs/
-            .cache/vitest-*.json
+            .cache/results/
           if-no-files-found: ignore
           include-hidden-files: true
       - uses: actions/upload-artifact@v7

@@ -1,5 +1,5 @@
-# Every night: the exhaustive test tier; the simulated suite in four shards with new seeds, compared with the
-# previous run; the bundled targets in containers; and the findings and controls of the external servers.
+# Every night: the nightly test tier, with the findings and the comparisons with other checkers; the simulated suite
+# in four shards with new seeds, compared with the previous run; and the bundled targets in containers.
 name: nightly
 
 on:
@@ -13,32 +13,31 @@ permissions:
 jobs:
   test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v7
+        with:
+          # A test upgrades a cluster from an earlier release.
+          fetch-depth: 0
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-          cache: npm
-      # .ci/run installs MongoDB and Kubernetes and CoreDNS with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # The tests pull no images.
       - run: SYSTEM=raft docker compose --file docker/cluster/compose.yaml pull prometheus grafana
-      # Runs `npm run test:all`. Without root, the tests of namespaces and third-party servers would be skipped.
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all ${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: node test/golden/fetch.mjs .cache/corpora
+      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run all
+        env:
+          FAULTLINE_CORPORA: .cache/corpora
       - uses: actions/upload-artifact@v7
-        if: failure()
+        if: always()
         with:
-          name: test-all-${{ matrix.shard }}
+          name: test-all
           path: |
             runs/
-            .cache/vitest-*.json
+            .cache/results/
           if-no-files-found: ignore
           include-hidden-files: true
 
@@ -101,24 +100,3 @@ jobs:
           suite: suites/nightly-docker.yaml
           history: nightly-docker
           artifact: night-docker
-
-  external:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 24
-          cache: npm
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
-      # Every finding must be invalid and every control valid. The servers and namespaces need root.
-      - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run findings
-      - uses: actions/upload-artifact@v7
-        if: failure()
-        with:
-          name: external
-          path: .cache/vitest-*.json
-          include-hidden-files: true

@@ -28,7 +28,7 @@ const LANES = [
   },
   {
     files:
-      /\.realtime\.|^test\/(deployments|compose\/(?!simulated)|clients\/definite|cli\/explain-real).*nightly\./,
+      /\.realtime\.|^test\/(deployments|compose\/(?!simulated)|clients\/definite|cli\/explain-real|e2e\/real-).*nightly\./,
     workers: '1',
     niceness: '0',
   },
