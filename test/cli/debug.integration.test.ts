@@ -7,7 +7,7 @@ import { transformSync } from 'esbuild';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Op } from '../../src/core/history/op.ts';
-import { sample } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { DebuggerClient } from './debugger-client.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
@@ -128,36 +128,38 @@ describe('with a debugger', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('stops at the request that crashes the node, and notices a change of the run', async () => {
-    await user.run(`test ./crashing.mjs ${LOAD}`);
-    const { ended, client } = await attach('debug latest --port 0');
-    const stop = await client.until('Runtime.runIfWaitingForDebugger');
-    await client.breakAt('server.ts', 20);
-    const url = await stop.read('request.url');
-    const throwing = await client.until('Debugger.resume');
-    expect(await throwing.read('[request.url, values.size]')).toEqual([url, 1]);
-    await throwing.read('values.clear()');
-    client.detach();
-    expect((await ended()).stdout).toMatch(/node-exit at .*\n.*server\.ts:15.*\n.*has changed the run/);
-  });
+  nightly(() => {
+    it('stops at the request that crashes the node, and notices a change of the run', async () => {
+      await user.run(`test ./crashing.mjs ${LOAD}`);
+      const { ended, client } = await attach('debug latest --port 0');
+      const stop = await client.until('Runtime.runIfWaitingForDebugger');
+      await client.breakAt('server.ts', 20);
+      const url = await stop.read('request.url');
+      const throwing = await client.until('Debugger.resume');
+      expect(await throwing.read('[request.url, values.size]')).toEqual([url, 1]);
+      await throwing.read('values.clear()');
+      client.detach();
+      expect((await ended()).stdout).toMatch(/node-exit at .*\n.*server\.ts:15.*\n.*has changed the run/);
+    });
 
-  it('stops in faultline if no code of the user is left to run', async () => {
-    const { ended, client } = await attach(`debug ${run} --op ${history.length - 1} --port 0`);
-    expect((await client.until('Runtime.runIfWaitingForDebugger')).functionName).toBe('pauseAt');
-    client.detach();
-    expect((await ended()).stdout).toContain('faultline itself');
-  });
+    it('stops in faultline if no code of the user is left to run', async () => {
+      const { ended, client } = await attach(`debug ${run} --op ${history.length - 1} --port 0`);
+      expect((await client.until('Runtime.runIfWaitingForDebugger')).functionName).toBe('pauseAt');
+      client.detach();
+      expect((await ended()).stdout).toContain('faultline itself');
+    });
 
-  it('stops in a program on Env at a violated invariant', async () => {
-    await user.run(
-      'test raft --bug reply-before-sync --nodes 3 -t 1 --recovery 0 --rate 20 --seed 1 --no-report',
-    );
-    const { ended, client } = await attach('debug latest --port 0 --json');
-    await client.until('Runtime.runIfWaitingForDebugger');
-    client.detach();
-    const { moment, stop, sameTrace } = JSON.parse((await ended()).stdout);
-    expect(stop).toMatchObject({ timeNs: moment.timeNs, file: expect.stringContaining('/targets/raft/') });
-    expect(sameTrace).toBe(true);
+    it('stops in a program on Env at a violated invariant', async () => {
+      await user.run(
+        'test raft --bug reply-before-sync --nodes 3 -t 1 --recovery 0 --rate 20 --seed 1 --no-report',
+      );
+      const { ended, client } = await attach('debug latest --port 0 --json');
+      await client.until('Runtime.runIfWaitingForDebugger');
+      client.detach();
+      const { moment, stop, sameTrace } = JSON.parse((await ended()).stdout);
+      expect(stop).toMatchObject({ timeNs: moment.timeNs, file: expect.stringContaining('/targets/raft/') });
+      expect(sameTrace).toBe(true);
+    });
   });
 });
 

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { SuiteOutcome } from '../../src/views/suite.ts';
+import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 import { DEADLY, FORGETFUL } from './modules.ts';
 import { type Started, User } from './user.ts';
@@ -92,41 +93,43 @@ describe('a suite', () => {
     expect(fixed).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
   });
 
-  it('has the same outcome when resumed or sharded', async () => {
-    const matrix = `shrink: 0${MATRIX}  - { targets: ./held.ts, nemeses: none, seeds: 1, ${LOAD} }`;
-    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'held.ts': HELD, 'matrix.yaml': matrix });
-    const words = 'suite matrix.yaml --night one --jobs 2 --out';
-    const whole = await outcomeOf(user, `${words} whole`);
+  nightly(() => {
+    it('has the same outcome when resumed or sharded', async () => {
+      const matrix = `shrink: 0${MATRIX}  - { targets: ./held.ts, nemeses: none, seeds: 1, ${LOAD} }`;
+      const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'held.ts': HELD, 'matrix.yaml': matrix });
+      const words = 'suite matrix.yaml --night one --jobs 2 --out';
+      const whole = await outcomeOf(user, `${words} whole`);
 
-    // One seed is held until the command has received the signal, so the suite cannot finish first.
-    user.write('hold', '');
-    const running = user.start(`${words} cut`);
-    const isStopping = printed(running, /repeat to exit at once/);
-    await hasResults(user, 'cut');
-    running.kill('SIGINT');
-    await isStopping;
-    rmSync(path.join(user.dir, 'hold'));
-    expect(await running).toMatchObject({
-      stderr: expect.stringMatching(/finished seeds are saved, and --resume/),
+      // One seed is held until the command has received the signal, so the suite cannot finish first.
+      user.write('hold', '');
+      const running = user.start(`${words} cut`);
+      const isStopping = printed(running, /repeat to exit at once/);
+      await hasResults(user, 'cut');
+      running.kill('SIGINT');
+      await isStopping;
+      rmSync(path.join(user.dir, 'hold'));
+      expect(await running).toMatchObject({
+        stderr: expect.stringMatching(/finished seeds are saved, and --resume/),
+      });
+      expect(existsSync(path.join(user.dir, 'cut', 'outcome.json'))).toBe(false);
+      // Truncated, as by a full disk.
+      appendFileSync(path.join(user.dir, 'cut', 'results.jsonl'), '{"cell":');
+      expect(essence(await outcomeOf(user, `${words} cut --resume`))).toEqual(essence(whole));
+      const lines = user.read('cut', 'results.jsonl').trim().split('\n');
+      const places = lines.map((line) => JSON.parse(line)).map(({ cell, place }) => `${place} ${cell}`);
+      expect(new Set(places).size).toBe(places.length);
+
+      for (const i of [1, 2, 3]) await user.run(`${words} part${i} --shard ${i}/3`);
+      const merged = await outcomeOf(user, 'merge part3 part1 part2 --out merged');
+      expect(essence(merged)).toEqual(essence(whole));
+      expect(existsSync(path.join(merged.dir, merged.failures[0]!.report!))).toBe(true);
+
+      const partly = await outcomeOf(user, 'merge part1 part3 --out partly');
+      expect(partly.troubles).toMatchObject([{ where: 'shard 2 of 3', sentence: 'its results are missing' }]);
+      const twice = await user.run('merge part1 part1 --out twice');
+      expect(twice.stderr).toMatch(/part1 is shard 1 of 3, and so is .*part1; leave one out/);
+      expect(await user.run('merge whole part1')).toMatchObject({ exitCode: 254 });
     });
-    expect(existsSync(path.join(user.dir, 'cut', 'outcome.json'))).toBe(false);
-    // Truncated, as by a full disk.
-    appendFileSync(path.join(user.dir, 'cut', 'results.jsonl'), '{"cell":');
-    expect(essence(await outcomeOf(user, `${words} cut --resume`))).toEqual(essence(whole));
-    const lines = user.read('cut', 'results.jsonl').trim().split('\n');
-    const places = lines.map((line) => JSON.parse(line)).map(({ cell, place }) => `${place} ${cell}`);
-    expect(new Set(places).size).toBe(places.length);
-
-    for (const i of [1, 2, 3]) await user.run(`${words} part${i} --shard ${i}/3`);
-    const merged = await outcomeOf(user, 'merge part3 part1 part2 --out merged');
-    expect(essence(merged)).toEqual(essence(whole));
-    expect(existsSync(path.join(merged.dir, merged.failures[0]!.report!))).toBe(true);
-
-    const partly = await outcomeOf(user, 'merge part1 part3 --out partly');
-    expect(partly.troubles).toMatchObject([{ where: 'shard 2 of 3', sentence: 'its results are missing' }]);
-    const twice = await user.run('merge part1 part1 --out twice');
-    expect(twice.stderr).toMatch(/part1 is shard 1 of 3, and so is .*part1; leave one out/);
-    expect(await user.run('merge whole part1')).toMatchObject({ exitCode: 254 });
   });
 
   it('distinguishes errors from failures, and continues', async () => {

@@ -1,7 +1,7 @@
 /** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
-import { sample } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -91,24 +91,28 @@ it('a coordinator that outlives its term fails an assertion', async () => {
   expect(JSON.stringify(results)).toContain('a coordinator must end with its term');
 });
 
-it('a retried backup leaves no timer behind', async () => {
-  const options = {
-    ...{ target: 'raft', workload: 'backup', settings: { sweepChanges: 2, requests: 'varied' }, seed: 8 },
-    ...{ nemeses: ['clock', 'partition'], nemesisTargets: ['leader', 'one'], nemesisIntervalS: 3 },
-    ...{ nodes: 5, concurrency: '5', rate: 10, timeLimitS: 30, recoveryS: 10, opTimeoutS: 3 },
-  };
-  expect(await violations(options)).toEqual([]);
+nightly(() => {
+  it('a retried backup leaves no timer behind', async () => {
+    const options = {
+      ...{ target: 'raft', workload: 'backup', settings: { sweepChanges: 2, requests: 'varied' }, seed: 8 },
+      ...{ nemeses: ['clock', 'partition'], nemesisTargets: ['leader', 'one'], nemesisIntervalS: 3 },
+      ...{ nodes: 5, concurrency: '5', rate: 10, timeLimitS: 30, recoveryS: 10, opTimeoutS: 3 },
+    };
+    expect(await violations(options)).toEqual([]);
+  });
 });
 
 const KV = { target: 'kv', nodes: 5, recoveryS: 10 };
 const KV_SETTINGS = { blockBytes: 128, prefetchKeys: 0, keyNames: 'colliding' };
 
-it('a kv node that learns of its rejoin right after a restart may start empty', async () => {
-  const options = {
-    ...{ ...KV, workload: 'set', settings: { ...KV_SETTINGS, partBytes: 64, loadFactor: 0.002 } },
-    nemeses: ['disk-corrupt', 'disk-slow', 'membership', 'packet'],
-    ...{ nemesisTargets: ['all', 'majority', 'one'], nemesisIntervalS: 0.3, concurrency: '15', rate: 10 },
-    ...{ timeLimitS: 30, opTimeoutS: 1, seed: 208, forks: [{ atNs: 12.926e9, seed: 394 }] },
-  };
-  expect(await violations(options)).toEqual([]);
+nightly(() => {
+  it('a kv node that learns of its rejoin right after a restart may start empty', async () => {
+    const options = {
+      ...{ ...KV, workload: 'set', settings: { ...KV_SETTINGS, partBytes: 64, loadFactor: 0.002 } },
+      nemeses: ['disk-corrupt', 'disk-slow', 'membership', 'packet'],
+      ...{ nemesisTargets: ['all', 'majority', 'one'], nemesisIntervalS: 0.3, concurrency: '15', rate: 10 },
+      ...{ timeLimitS: 30, opTimeoutS: 1, seed: 208, forks: [{ atNs: 12.926e9, seed: 394 }] },
+    };
+    expect(await violations(options)).toEqual([]);
+  });
 });

@@ -5,6 +5,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
+import { nightly } from '../tiers.ts';
 import { run } from './connections.ts';
 
 const SERVICE = fileURLToPath(new URL('../fixtures/retrying-service/target.mjs', import.meta.url));
@@ -177,13 +178,15 @@ it('the brief pace keeps a service without replicas up for two thirds of the run
   expect(pausesMs.slice(0, -1).reduce((sum, each) => sum + each)).toBeLessThan(8000 / 3);
 });
 
-it('a default soak learns the links of a service, and finds its mistake with step faults', async () => {
-  const { stdout, exitCode } = await new InProcessUser().run(
-    `soak ${SERVICE} --on sim --set retries=true --jobs 1 --no-report`,
-  );
-  expect(exitCode).toBe(1);
-  expect(stdout).toMatch(
-    /\nlinks +store-1 ↔ front-1, store-1 ↔ front-2; every node with clients uses store-1\n/,
-  );
-  expect(stdout).toMatch(/\nreproduce .* --nemesis step /);
+nightly(() => {
+  it('a default soak learns the links of a service, and finds its mistake with step faults', async () => {
+    const { stdout, exitCode } = await new InProcessUser().run(
+      `soak ${SERVICE} --on sim --set retries=true --jobs 1 --no-report`,
+    );
+    expect(exitCode).toBe(1);
+    expect(stdout).toMatch(
+      /\nlinks +store-1 ↔ front-1, store-1 ↔ front-2; every node with clients uses store-1\n/,
+    );
+    expect(stdout).toMatch(/\nreproduce .* --nemesis step /);
+  });
 });

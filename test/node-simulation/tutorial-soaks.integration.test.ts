@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
-import { EXHAUSTIVE, scaled } from '../tiers.ts';
+import { EXHAUSTIVE, nightly, scaled } from '../tiers.ts';
 import { withoutBaseline } from './without-baseline.ts';
 
 const userWith = (server: string, files = {}) =>
@@ -39,22 +39,24 @@ describe('the tutorial in the simulator', () => {
     if (EXHAUSTIVE) await expectToShrink(user);
   });
 
-  it('a server that syncs a new file but not its directory needs the strict disk model', async () => {
-    const server = tutorial.inMemory().replace(
-      'const registers = new Map();',
-      `import fs from 'node:fs';
+  nightly(() => {
+    it('a server that syncs a new file but not its directory needs the strict disk model', async () => {
+      const server = tutorial.inMemory().replace(
+        'const registers = new Map();',
+        `import fs from 'node:fs';
       const lines = fs.existsSync('log') ? fs.readFileSync('log', 'utf8').split('\\n').slice(0, -1) : [];
       const registers = new Map(lines.map((line) => JSON.parse(line)));
       registers.set = (key, value) => {
         fs.appendFileSync('log', JSON.stringify([key, value]) + '\\n', { flush: true });
         Map.prototype.set.call(registers, key, value);
       };`,
-    );
-    const user = userWith(server);
-    expect((await user.run(`${SOAK} ${SHORT} --nemesis power --seeds 20`)).exitCode).toBe(1);
-    withoutBaseline();
-    const { stdout } = await user.run('shrink latest --jobs 1 --no-report');
-    expect(stdout).toMatch(/needs? the strict disk model.* 0\/20 reruns fail/);
+      );
+      const user = userWith(server);
+      expect((await user.run(`${SOAK} ${SHORT} --nemesis power --seeds 20`)).exitCode).toBe(1);
+      withoutBaseline();
+      const { stdout } = await user.run('shrink latest --jobs 1 --no-report');
+      expect(stdout).toMatch(/needs? the strict disk model.* 0\/20 reruns fail/);
+    });
   });
 
   it('the unsynced server survives kills', async () => {

@@ -25,7 +25,7 @@ import { CAN_TRACE, withTracer } from '../tracer.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const INSTALLED_BYTES_MAX = 70e6;
-/** Otherwise the README's main command is shortened, because `npm test` runs it at full length. */
+/** A full run also tests the action, and does not shorten the README's main command. */
 const IS_FULL = EXHAUSTIVE || process.env.FAULTLINE_TARBALL !== undefined;
 
 const project = mkdtempSync(path.join(tmpdir(), 'faultline-install-'));
@@ -159,44 +159,52 @@ it("runs the README's main command, and writes its report", async () => {
   expect(readFileSync(report, 'utf8')).toContain('<svg');
 });
 
-it('runs the workflow of init with the installed action, and keeps the history of a red night', async () => {
-  const own = (file: string) => path.join(project, file);
-  await inProject('npx', ['--no-install', 'faultline', 'init']);
-  const workflow = parse(readFileSync(own('.github/workflows/faultline.yml'), 'utf8'));
-  const { uses, with: given } = workflow.jobs.chaos.steps.at(-1);
-  const { inputs } = parse(readFileSync(own(`${uses}/action.yml`), 'utf8'));
-  expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given)));
-  const suite = readFileSync(own(given.suite), 'utf8')
-    .replace('budget: 120', 'shrink: 0')
-    .replace(/nemeses: .*/, 'nemeses: kill\n    seeds: 2\n    time-limit: 1\n    nemesis-interval: 0.2');
-  writeFileSync(own(given.suite), `${suite}    rate: 30\n    recovery: 0.5\n    set: { storage: memory }\n`);
-  const step = async (settings: object) => {
-    rmSync(own('faultline-night'), { recursive: true, force: true });
-    const env = {
-      // One worker process costs less than one for each core. `merge` has none.
-      COMMAND: `${inputs.command.default}${'SUITE' in settings ? ' --jobs 1' : ''}`,
-      GITHUB_OUTPUT: 'output',
-      GITHUB_STEP_SUMMARY: 'summary.md',
+if (IS_FULL) {
+  it('runs the workflow of init with the installed action, and keeps the history of a red night', async () => {
+    const own = (file: string) => path.join(project, file);
+    await inProject('npx', ['--no-install', 'faultline', 'init']);
+    const workflow = parse(readFileSync(own('.github/workflows/faultline.yml'), 'utf8'));
+    const { uses, with: given } = workflow.jobs.chaos.steps.at(-1);
+    const { inputs } = parse(readFileSync(own(`${uses}/action.yml`), 'utf8'));
+    expect(Object.keys(inputs)).toEqual(expect.arrayContaining(Object.keys(given)));
+    const suite = readFileSync(own(given.suite), 'utf8')
+      .replace('budget: 120', 'shrink: 0')
+      .replace(/nemeses: .*/, 'nemeses: kill\n    seeds: 2\n    time-limit: 1\n    nemesis-interval: 0.2');
+    writeFileSync(
+      own(given.suite),
+      `${suite}    rate: 30\n    recovery: 0.5\n    set: { storage: memory }\n`,
+    );
+    const step = async (settings: object) => {
+      rmSync(own('faultline-night'), { recursive: true, force: true });
+      const env = {
+        // One worker process costs less than one for each core. `merge` has none.
+        COMMAND: `${inputs.command.default}${'SUITE' in settings ? ' --jobs 1' : ''}`,
+        GITHUB_OUTPUT: 'output',
+        GITHUB_STEP_SUMMARY: 'summary.md',
+      };
+      const { all } = await inProject('bash', [`${uses}/run.sh`], {
+        env: { ...env, ...settings },
+        all: true,
+      });
+      return { all, output: readFileSync(own('output'), 'utf8').trim().split('\n').slice(-2).join(' ') };
     };
-    const { all } = await inProject('bash', [`${uses}/run.sh`], { env: { ...env, ...settings }, all: true });
-    return { all, output: readFileSync(own('output'), 'utf8').trim().split('\n').slice(-2).join(' ') };
-  };
-  const first = await step({ SUITE: given.suite, NIGHT: 'monday' });
-  expect(first.output, first.all).toBe('code=1 verdict=invalid');
+    const first = await step({ SUITE: given.suite, NIGHT: 'monday' });
+    expect(first.output, first.all).toBe('code=1 verdict=invalid');
 
-  const shard = await step({ SUITE: given.suite, NIGHT: 'tuesday', SHARD: '1/2' });
-  expect(shard.output, shard.all).toMatch(/^code=0 /);
-  renameSync(own('faultline-night'), own('shards'));
-  const merged = await step({ SHARDS: 'shards' });
-  expect(merged.output, merged.all).toBe('code=1 verdict=invalid');
-  expect(merged.all).toMatch(/\(since \d{4}-\d\d-\d\d/);
+    const shard = await step({ SUITE: given.suite, NIGHT: 'tuesday', SHARD: '1/2' });
+    expect(shard.output, shard.all).toMatch(/^code=0 /);
+    renameSync(own('faultline-night'), own('shards'));
+    const merged = await step({ SHARDS: 'shards' });
+    expect(merged.output, merged.all).toBe('code=1 verdict=invalid');
+    expect(merged.all).toMatch(/\(since \d{4}-\d\d-\d\d/);
 
-  rmSync(own('node_modules/faultline/dist/src/cli/main.js'));
-  onTestFinished(() =>
-    cpSync(path.join(ROOT, 'dist/src/cli/main.js'), path.join(installed, 'dist/src/cli/main.js')),
-  );
-  expect((await step({ SUITE: given.suite, NIGHT: 'wednesday' })).output).toBe('code=255 verdict=failed');
-}, 600_000);
+    rmSync(own('node_modules/faultline/dist/src/cli/main.js'));
+    onTestFinished(() =>
+      cpSync(path.join(ROOT, 'dist/src/cli/main.js'), path.join(installed, 'dist/src/cli/main.js')),
+    );
+    expect((await step({ SUITE: given.suite, NIGHT: 'wednesday' })).output).toBe('code=255 verdict=failed');
+  }, 600_000);
+}
 
 it('finds the bug of a shipped example through faultline/testing', async () => {
   const script = `

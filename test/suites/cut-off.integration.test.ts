@@ -12,7 +12,7 @@ import { baselineIn } from '../../src/engine/suite/previous-night.ts';
 import { latestSuites } from '../../src/serve/suites.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { inlineWorkers } from '../inline-workers.ts';
-import { cases } from '../tiers.ts';
+import { cases, nightly } from '../tiers.ts';
 import { Project } from './project.ts';
 import { withoutGit } from './without-git.ts';
 
@@ -277,23 +277,25 @@ describe('an interrupted suite', () => {
     });
   });
 
-  it('passes its failures on through the files that the action caches', async () => {
-    const project = redNight(0);
-    const [out, previous] = ['faultline-night', project.path('faultline-previous')];
-    const remember = () => {
-      execaSync('bash', [REMEMBER], { cwd: project.dir });
-      rmSync(project.path(out), { recursive: true });
-    };
-    await nightUntil(project, 'trackRun', { out });
-    remember();
-    await project.suite({ out, previous, night: 'tue', signal: AbortSignal.abort() });
-    remember();
-    // This night is killed before it has stored the history that it starts with.
-    await project.suite({ out, previous, night: 'wed', signal: AbortSignal.abort() });
-    rmSync(project.path(out, 'previous.json'));
-    remember();
-    const { outcome } = await nightUntil(project, 'trackRun', { out, previous, night: 'thu' });
-    expect(outcome).toMatchObject(REMEMBERED);
+  nightly(() => {
+    it('passes its failures on through the files that the action caches', async () => {
+      const project = redNight(0);
+      const [out, previous] = ['faultline-night', project.path('faultline-previous')];
+      const remember = () => {
+        execaSync('bash', [REMEMBER], { cwd: project.dir });
+        rmSync(project.path(out), { recursive: true });
+      };
+      await nightUntil(project, 'trackRun', { out });
+      remember();
+      await project.suite({ out, previous, night: 'tue', signal: AbortSignal.abort() });
+      remember();
+      // This night is killed before it has stored the history that it starts with.
+      await project.suite({ out, previous, night: 'wed', signal: AbortSignal.abort() });
+      rmSync(project.path(out, 'previous.json'));
+      remember();
+      const { outcome } = await nightUntil(project, 'trackRun', { out, previous, night: 'thu' });
+      expect(outcome).toMatchObject(REMEMBERED);
+    });
   });
 
   it('has no history if --previous is an empty directory, but rejects any other without a suite', () => {

@@ -7,6 +7,7 @@ import { afterAbsence, bounded, NIGHTS_MAX } from '../../src/engine/suite/failur
 import { signatureOf } from '../../src/engine/suite/failure-kind.ts';
 import { hasBrowser, openBrowser, WIDTHS } from '../browser/chromium.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { nightly } from '../tiers.ts';
 import { LOAD, serverWith } from './bugs.ts';
 
 const KILL = { ...LOAD, nemeses: 'kill', seeds: 3 };
@@ -38,20 +39,22 @@ describe('with a known failure', () => {
     });
   });
 
-  it('a bug of the same anomaly type in the same seeds still fails the suite', async () => {
-    const tests = [{ ...KILL, seeds: 20, rate: 1000, concurrency: 6 }];
-    const { user, night } = project(['amnesia', 'race'], { acknowledged, tests });
-    const outcome = await night();
-    expect([outcome.exitCode, needsOf(outcome)[0]]).toEqual([1, [{ faults: [], concurrency: true }, null]]);
-    expect(outcome.cells).toMatchObject([{ isAcknowledged: false, failure: outcome.failures[0].id }]);
-    // The command in its report makes that run again, not the seed with the acknowledged failure.
-    const run = path.join('o', path.dirname(outcome.failures[0].report));
-    const { reproduce, traceHash } = JSON.parse(user.read(`${run}/result.json`));
-    expect(await user.runJson(reproduce.replace(/^.*?faultline /, ''))).toMatchObject({ traceHash });
-    expect(user.read(`${run}/report.html`)).not.toContain('injected no fault');
+  nightly(() => {
+    it('a bug of the same anomaly type in the same seeds still fails the suite', async () => {
+      const tests = [{ ...KILL, seeds: 20, rate: 1000, concurrency: 6 }];
+      const { user, night } = project(['amnesia', 'race'], { acknowledged, tests });
+      const outcome = await night();
+      expect([outcome.exitCode, needsOf(outcome)[0]]).toEqual([1, [{ faults: [], concurrency: true }, null]]);
+      expect(outcome.cells).toMatchObject([{ isAcknowledged: false, failure: outcome.failures[0].id }]);
+      // The command in its report makes that run again, not the seed with the acknowledged failure.
+      const run = path.join('o', path.dirname(outcome.failures[0].report));
+      const { reproduce, traceHash } = JSON.parse(user.read(`${run}/result.json`));
+      expect(await user.runJson(reproduce.replace(/^.*?faultline /, ''))).toMatchObject({ traceHash });
+      expect(user.read(`${run}/report.html`)).not.toContain('injected no fault');
+    });
   });
 
-  it('so does a less severe anomaly', async () => {
+  it('a less severe anomaly still fails the suite', async () => {
     const outcome = await project(['amnesia', 'assertion'], { acknowledged, tests: [KILL] }).night();
     expect(outcome).toMatchObject({
       exitCode: 1,
@@ -107,28 +110,30 @@ describe('with a known failure', () => {
     }
   });
 
-  it('it is not called fixed while one of its variants fails under another signature', async () => {
-    const { user, night } = project(['race'], { tests: [{ ...KILL, seeds: 1 }] }, first.dir);
-    // Only the variants with a generated load meet the race.
-    const outcome = JSON.parse(user.read('previous/outcome.json'));
-    const { run } = outcome.history.failures[0];
-    Object.assign(run.scenario, { rate: 1000, concurrency: 6 });
-    run.baseline.variants.reseeded = { failing: 10, runs: 20 };
-    user.write('previous/outcome.json', JSON.stringify(outcome));
-    const { gone, failures } = await night();
-    expect(gone).toMatchObject([
-      { wasTested: false, evidence: `its retry ran into ${failures[0].signature}` },
-    ]);
-  });
+  nightly(() => {
+    it('it is not called fixed while one of its variants fails under another signature', async () => {
+      const { user, night } = project(['race'], { tests: [{ ...KILL, seeds: 1 }] }, first.dir);
+      // Only the variants with a generated load meet the race.
+      const outcome = JSON.parse(user.read('previous/outcome.json'));
+      const { run } = outcome.history.failures[0];
+      Object.assign(run.scenario, { rate: 1000, concurrency: 6 });
+      run.baseline.variants.reseeded = { failing: 10, runs: 20 };
+      user.write('previous/outcome.json', JSON.stringify(outcome));
+      const { gone, failures } = await night();
+      expect(gone).toMatchObject([
+        { wasTested: false, evidence: `its retry ran into ${failures[0].signature}` },
+      ]);
+    });
 
-  it('after its fix, it has relapsed only if the variants of its own run fail again', async () => {
-    const fixed = await project([], { tests: [KILL] }, first.dir).night();
-    const failuresWith = async (edit) =>
-      (await project([edit], { tests: [KILL] }, fixed.dir).night('c')).failures;
-    const { signature } = first.failures[0];
-    expect(await failuresWith('lateAmnesia')).toMatchObject([{ signature, mayBeAnotherBug: true }]);
-    const [relapse] = await failuresWith('amnesia');
-    expect([relapse.isRelapse, relapse.mayBeAnotherBug]).toEqual([true, undefined]);
+    it('after its fix, it has relapsed only if the variants of its own run fail again', async () => {
+      const fixed = await project([], { tests: [KILL] }, first.dir).night();
+      const failuresWith = async (edit) =>
+        (await project([edit], { tests: [KILL] }, fixed.dir).night('c')).failures;
+      const { signature } = first.failures[0];
+      expect(await failuresWith('lateAmnesia')).toMatchObject([{ signature, mayBeAnotherBug: true }]);
+      const [relapse] = await failuresWith('amnesia');
+      expect([relapse.isRelapse, relapse.mayBeAnotherBug]).toEqual([true, undefined]);
+    });
   });
 
   it('a resumed suite keeps the history and the retries that it started with', async () => {
@@ -188,14 +193,16 @@ describe('with a known failure', () => {
   });
 });
 
-it('without shrinking, the failure of another cell is another failure', async () => {
-  const tests = [KILL, { ...LOAD, nemeses: 'none', seeds: 40, rate: 1000, concurrency: 6 }];
-  const { dir } = await project(['amnesia'], { shrink: 0, tests }).night('a');
-  const { failures } = await project(['amnesia', 'race'], { shrink: 0, tests }, dir).night();
-  expect(failures).toMatchObject([
-    { isNew: true, cells: ['./server.ts register / no faults'] },
-    { isNew: false, cells: ['./server.ts register / kill'] },
-  ]);
+nightly(() => {
+  it('without shrinking, the failure of another cell is another failure', async () => {
+    const tests = [KILL, { ...LOAD, nemeses: 'none', seeds: 40, rate: 1000, concurrency: 6 }];
+    const { dir } = await project(['amnesia'], { shrink: 0, tests }).night('a');
+    const { failures } = await project(['amnesia', 'race'], { shrink: 0, tests }, dir).night();
+    expect(failures).toMatchObject([
+      { isNew: true, cells: ['./server.ts register / no faults'] },
+      { isNew: false, cells: ['./server.ts register / kill'] },
+    ]);
+  });
 });
 
 it('crashes have one signature if only their node, time, position and values differ', () => {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { nightly } from '../tiers.ts';
 import { codesOf, SERVICE, serviceUser } from './service.ts';
 
 describe('a crash that no fault caused', () => {
@@ -79,17 +80,19 @@ it('a retired key that stays unreadable after a restart is invalid', async () =>
   ]);
 });
 
-it('a shrunk run that ends with a heal is valid once its bug is fixed', async () => {
-  const user = serviceUser();
-  const faults = '--nemesis kill --nemesis-interval 0.5';
-  const { run } = await user.runJson(`test ${SERVICE} ${faults} --set defect=forgets -s 1`);
-  await user.run(`shrink ${run} -j 1 --no-report`);
-  const shrunk = JSON.parse(readFileSync(`${run}/shrunk.json`, 'utf8'));
-  shrunk.scenario.settings.defect.value = 'none';
-  shrunk.plan.ops.pop();
-  expect(shrunk.plan.ops.at(-1).f).toBe('start');
-  user.write('fixed.json', JSON.stringify(shrunk));
-  expect(await user.runJson('test fixed.json --no-report')).toMatchObject({ valid: true });
+nightly(() => {
+  it('a shrunk run that ends with a heal is valid once its bug is fixed', async () => {
+    const user = serviceUser();
+    const faults = '--nemesis kill --nemesis-interval 0.5';
+    const { run } = await user.runJson(`test ${SERVICE} ${faults} --set defect=forgets -s 1`);
+    await user.run(`shrink ${run} -j 1 --no-report`);
+    const shrunk = JSON.parse(readFileSync(`${run}/shrunk.json`, 'utf8'));
+    shrunk.scenario.settings.defect.value = 'none';
+    shrunk.plan.ops.pop();
+    expect(shrunk.plan.ops.at(-1).f).toBe('start');
+    user.write('fixed.json', JSON.stringify(shrunk));
+    expect(await user.runJson('test fixed.json --no-report')).toMatchObject({ valid: true });
+  });
 });
 
 it('a run without a recovery period is valid', async () => {
