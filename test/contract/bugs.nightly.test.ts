@@ -1,7 +1,7 @@
 /**
- * Every planted bug is caught by the checker that it names, with a failure that replays and disappears without
- * the bug. Every statement in its witnesses follows from the history. The seed in `planted-seeds.json` is tried
- * first, so a bug takes three runs unless that entry is outdated.
+ * Every planted bug is caught by the checker that it names, with a failure that replays and disappears
+ * without the bug. Every statement in its witnesses follows from the history. The seed in
+ * `planted-seeds.json` is tried first, so a bug takes three runs unless that entry is outdated.
  */
 import { expect, it } from 'vitest';
 import { loadViews } from '../../reports/html/explained.ts';

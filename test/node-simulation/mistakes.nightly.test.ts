@@ -11,21 +11,48 @@ import { mistakes as primaryBackup } from '../fixtures/node-systems/primary-back
 
 /** Scenarios that a default soak has found. If one no longer fails, the test soaks its target again. */
 const SCENARIOS = [
-  'node-mistakes/cache-fill.ts --nemesis reset --nemesis-option reset.from=db-1,reset.to=api-1 --nemesis-interval 0.5 --set bug=true --nodes 2 --concurrency 24 --rate 150 --time-limit 5 --recovery-rate 10 --short-recovery --seed 12',
-  'node-mistakes/checkpoint.ts --nemesis crash-point --nemesis-targets rename --nemesis-option crash-point.occurrence=1 --nemesis-interval 30 --pace brief --set bug=true --nodes 1 --concurrency 24 --rate 1 --time-limit 120 --recovery-rate 1 --short-recovery --seed 6',
-  'node-mistakes/connection-pool.ts --nemesis step --nemesis-targets hold-step,pause-step --nemesis-option step.perRound=8 --set bug=true --nodes 2 --concurrency 24 --rate 7 --time-limit 45 --recovery-rate 5 --short-recovery --op-timeout 15 --seed 2',
-  'node-mistakes/failover.ts --nemesis step --nemesis-targets kill-step,reset-step --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 3 --concurrency 24 --rate 28 --time-limit 9 --recovery-rate 5 --short-recovery --seed 1',
-  'node-mistakes/group-commit.ts --nemesis power --nemesis-interval 0.5 --pace brief --set bug=true --nodes 1 --concurrency 24 --rate 150 --time-limit 5 --recovery-rate 5 --seed 1',
-  'node-mistakes/id-blocks.ts --nemesis crash-point,disk-full --nemesis-interval 4 --pace brief --set bug=true --nodes 2 --concurrency 24 --rate 5 --time-limit 80 --recovery-rate 5 --short-recovery --seed 50',
-  'node-mistakes/idempotent-retry.ts --nemesis crash-point --nemesis-targets rename,ledger-1 --nemesis-option crash-point.occurrence=1,crash-point.callsLater=1,crash-point.crash=kill --nemesis-interval 4.6 --pace brief --set bug=true --nodes 2 --concurrency 24 --rate 11 --time-limit 19 --recovery-rate 5 --short-recovery --seed 12',
-  'node-mistakes/outbox.ts --nemesis step --nemesis-targets kill-step,reset-step --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 2 --concurrency 24 --rate 28 --time-limit 9 --recovery-rate 5 --seed 1',
-  'node-mistakes/read-lease.ts --nemesis step --nemesis-targets kill-step,reset-step --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 3 --concurrency 24 --rate 28 --time-limit 9 --recovery-rate 5 --short-recovery --seed 1',
-  'node-mistakes/read-repair.ts --nemesis crash-point,disk-full,partition,power --nemesis-interval 2 --pace adaptive --trigger any --set bug=true --nodes 3 --concurrency 18 --rate 20 --time-limit 40 --recovery-rate 5 --short-recovery --op-timeout 1 --seed 9 --branch 5.208:20',
-  'node-mistakes/timestamps.ts --nemesis-interval 2 --set bug=true --nodes 3 --concurrency 64 --rate 2000 --time-limit 0.1 --op-timeout 10 --seed 0',
-  'node-mistakes/two-phase-commit.ts --nemesis partition --nemesis-interval 6 --pace brief --trigger any --set bug=true --nodes 3 --concurrency 1 --rate 5 --time-limit 24 --short-recovery --op-timeout 3 --seed 27',
-  'node-systems/consensus.ts --nemesis clock,disconnect,kill,partition --nemesis-interval 1 --pace adaptive --trigger any --set mistake=votes-by-length --nodes 3 --concurrency 18 --rate 20 --time-limit 40 --recovery-rate 5 --short-recovery --op-timeout 1 --seed 3',
-  'node-systems/consensus.ts --nemesis crash-point,packet,partition,pause,power --nemesis-interval 1 --pace adaptive --set mistake=skips-term-check --nodes 3 --concurrency 18 --rate 30 --time-limit 5 --recovery-rate 5 --short-recovery --op-timeout 3 --seed 2',
-];
+  `node-mistakes/cache-fill.ts --nemesis reset --nemesis-option reset.from=db-1,reset.to=api-1
+    --nemesis-interval 0.5 --set bug=true --nodes 2 --concurrency 24 --rate 150 --time-limit 5
+    --recovery-rate 10 --short-recovery --seed 12`,
+  `node-mistakes/checkpoint.ts --nemesis crash-point --nemesis-targets rename
+    --nemesis-option crash-point.occurrence=1 --nemesis-interval 30 --pace brief --set bug=true --nodes 1
+    --concurrency 24 --rate 1 --time-limit 120 --recovery-rate 1 --short-recovery --seed 6`,
+  `node-mistakes/connection-pool.ts --nemesis step --nemesis-targets hold-step,pause-step
+    --nemesis-option step.perRound=8 --set bug=true --nodes 2 --concurrency 24 --rate 7 --time-limit 45
+    --recovery-rate 5 --short-recovery --op-timeout 15 --seed 2`,
+  `node-mistakes/failover.ts --nemesis step --nemesis-targets kill-step,reset-step
+    --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 3 --concurrency 24
+    --rate 28 --time-limit 9 --recovery-rate 5 --short-recovery --seed 1`,
+  `node-mistakes/group-commit.ts --nemesis power --nemesis-interval 0.5 --pace brief --set bug=true
+    --nodes 1 --concurrency 24 --rate 150 --time-limit 5 --recovery-rate 5 --seed 1`,
+  `node-mistakes/id-blocks.ts --nemesis crash-point,disk-full --nemesis-interval 4 --pace brief
+    --set bug=true --nodes 2 --concurrency 24 --rate 5 --time-limit 80 --recovery-rate 5 --short-recovery
+    --seed 50`,
+  `node-mistakes/idempotent-retry.ts --nemesis crash-point --nemesis-targets rename,ledger-1
+    --nemesis-option crash-point.occurrence=1,crash-point.callsLater=1,crash-point.crash=kill
+    --nemesis-interval 4.6 --pace brief --set bug=true --nodes 2 --concurrency 24 --rate 11 --time-limit 19
+    --recovery-rate 5 --short-recovery --seed 12`,
+  `node-mistakes/outbox.ts --nemesis step --nemesis-targets kill-step,reset-step
+    --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 2 --concurrency 24
+    --rate 28 --time-limit 9 --recovery-rate 5 --seed 1`,
+  `node-mistakes/read-lease.ts --nemesis step --nemesis-targets kill-step,reset-step
+    --nemesis-option step.perRound=14 --nemesis-interval 1 --set bug=true --nodes 3 --concurrency 24
+    --rate 28 --time-limit 9 --recovery-rate 5 --short-recovery --seed 1`,
+  `node-mistakes/read-repair.ts --nemesis crash-point,disk-full,partition,power --nemesis-interval 2
+    --pace adaptive --trigger any --set bug=true --nodes 3 --concurrency 18 --rate 20 --time-limit 40
+    --recovery-rate 5 --short-recovery --op-timeout 1 --seed 9 --branch 5.208:20`,
+  `node-mistakes/timestamps.ts --nemesis-interval 2 --set bug=true --nodes 3 --concurrency 64 --rate 2000
+    --time-limit 0.1 --op-timeout 10 --seed 0`,
+  `node-mistakes/two-phase-commit.ts --nemesis partition --nemesis-interval 6 --pace brief --trigger any
+    --set bug=true --nodes 3 --concurrency 1 --rate 5 --time-limit 24 --short-recovery --op-timeout 3
+    --seed 27`,
+  `node-systems/consensus.ts --nemesis clock,disconnect,kill,partition --nemesis-interval 1 --pace adaptive
+    --trigger any --set mistake=votes-by-length --nodes 3 --concurrency 18 --rate 20 --time-limit 40
+    --recovery-rate 5 --short-recovery --op-timeout 1 --seed 3`,
+  `node-systems/consensus.ts --nemesis crash-point,packet,partition,pause,power --nemesis-interval 1
+    --pace adaptive --set mistake=skips-term-check --nodes 3 --concurrency 18 --rate 30 --time-limit 5
+    --recovery-rate 5 --short-recovery --op-timeout 3 --seed 2`,
+].map((words) => words.replace(/\s+/g, ' '));
 /** scripted-mistakes.test.ts shows these, which no soak is known to find. */
 const SCRIPTED = [
   'consensus-forgets-vote',
