@@ -1,7 +1,9 @@
 /** Scenario tests on a simulated cluster of one store and three caches. */
+
 import { expect, it } from 'vitest';
 import { type Settings, scopedEnv } from '../../src/index.ts';
-import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import cache from './index.ts';
 import { VALUE_BYTES_MAX } from './requests.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import kv from './index.ts';
 

@@ -1,6 +1,8 @@
 /** Properties that the workloads do not check: accuracy, fairness, input validation and memory use. */
+
 import { expect, it } from 'vitest';
-import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { scaled } from '../../test/tiers.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { Budgets } from './budget/budgets.ts';

@@ -1,7 +1,9 @@
 /** Slow brokers and long lines reduce throughput, but must not stop progress. */
+
 import { expect, it, vi } from 'vitest';
 import { type Completion, type Env, PlayTime, type Settings, settingsInForce } from '../../src/index.ts';
-import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { TestCluster } from '../shared/testing/test-cluster.ts';
 import { Topics } from './broker/topics.ts';
 import { BrokerClient } from './client/broker-client.ts';

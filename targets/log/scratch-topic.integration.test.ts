@@ -1,5 +1,8 @@
 /** Retention, background flushing and the client library, as a soak runs and checks them. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../../test/contract/compiled.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -15,8 +18,8 @@ function patch(method, wrapper) {
 }
 
 async function anomalies(options) {
-  const scenario = await compiled.resolveScenario({ target: 'log', nodes: 3, ...options });
-  const { results } = await compiled.run({ scenario });
+  const scenario = await resolveScenario({ target: 'log', nodes: 3, ...options });
+  const { results } = await run({ scenario });
   return results.flatMap(({ valid, anomalies }) =>
     valid === false ? anomalies.map(({ type }) => type) : [],
   );

@@ -1,5 +1,8 @@
 /** The paths that only a soak reaches: each passes when intact, and reports a broken method. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../../test/contract/compiled.ts';
 import { scaled } from '../../test/tiers.ts';
 
@@ -16,7 +19,7 @@ function patch(method, wrapper) {
 }
 
 async function violations(settings, faults = {}) {
-  const scenario = await compiled.resolveScenario({
+  const scenario = await resolveScenario({
     ...{
       target: 'stream',
       workload: settings.exportedJob === 'coincidences' ? 'counter' : 'effects',
@@ -30,7 +33,7 @@ async function violations(settings, faults = {}) {
     ...faults,
     settings: { keyGroups: 2, upgradeAfter: 1, effects: 'single', ...settings },
   });
-  const { results } = await compiled.run({ scenario });
+  const { results } = await run({ scenario });
   return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
 }
 

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { resolveScenario, run } from '../../test/contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 
 async function deployedWorkers(rebalanceMs: number) {
   const faults = [{ fault: 'kill', on: ['n5'], atS: 2, forS: 5, settings: {}, line: 1 }];

@@ -1,6 +1,8 @@
 /** Names that users put in commands, YAML files and stored runs still resolve. A rename needs an alias. */
+
 import { describe, expect, it } from 'vitest';
-import { Catalog, resolveScenario } from '../contract/compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { baseline, COMMITS, firstOccurrence } from './baseline.ts';
 
 interface TargetNames {

@@ -1,9 +1,10 @@
 /** Version 0.1.0 documented option files under `targets/foreign`, and shipped their targets there. */
+
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog } from '../contract/compiled.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const ETCD = path.join(ROOT, 'targets/foreign/etcd');

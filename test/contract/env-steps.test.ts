@@ -1,11 +1,12 @@
 /** The steps that `explain` shows of programs on `Env`. */
+
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { Catalog, load } from './compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
+import { nodesOfScenario } from '../../src/rca/fewer-nodes.ts';
+import { runStepLines } from '../../src/text/explain/steps.ts';
 
-const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
-const { nodesOfScenario } = load('./rca/fewer-nodes.js');
-const { runStepLines } = load('./text/explain/steps.js');
 const catalog = new Catalog();
 
 async function explained(name) {

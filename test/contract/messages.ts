@@ -1,8 +1,12 @@
 /** Collects the encoded messages of a target's nodes and clients from a simulated run. */
+
 import type { Catalog as AnyCatalog, Found } from '../../src/catalog.ts';
+import { Catalog } from '../../src/catalog.ts';
 import type { Codec, Target } from '../../src/index.ts';
+import { Reader, Writer } from '../../src/index.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
-import { Catalog, Reader, resolveScenario, run, Writer } from './compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 
 const SAMPLES_MAX = 5000;
 

@@ -2,10 +2,13 @@
  * target-runs.test.ts runs each target under its default workload and `--nemesis all`. This file gives one
  * short run to every other workload and nemesis that a bundled target supports.
  */
+
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { scaled } from '../tiers.ts';
-import { Catalog, resolveScenario, run } from './compiled.ts';
 import { possibleNemeses } from './possible-nemeses.ts';
 
 const catalog = new Catalog();

@@ -1,11 +1,13 @@
 /** The catalog gives every target its kind, whatever the form of the user's definition. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { isSimulated } from '../../src/core/scenario.ts';
-import { Catalog, resolveScenario } from './compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 
 const sdk = createRequire(import.meta.url)('faultline');
 const catalog = new Catalog();

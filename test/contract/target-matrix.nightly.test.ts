@@ -2,8 +2,11 @@
  * Every target is correct under each of its workloads, without faults and under all of them, and under each
  * nemesis alone with one workload in turn. Soaks cover the rest of the matrix.
  */
+
 import { describe, expect, it } from 'vitest';
-import { Catalog, resolveScenario, run } from './compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { possibleNemeses } from './possible-nemeses.ts';
 
 const catalog = new Catalog();

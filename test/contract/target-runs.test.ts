@@ -3,17 +3,21 @@
  * the codec and the trace hash. The plans of some runs are also replayed, whole or cut. `npm run test:all`
  * has the other replays, and further combinations in target-matrix.nightly.test.ts and in test/e2e.
  */
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { Target } from '../../src/index.ts';
+import { MalformedError } from '../../src/index.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { run } from '../../src/run.ts';
 import { cases, scaled } from '../tiers.ts';
-import * as compiled from './compiled.ts';
 import { CUTS, cutPlan } from './cuts.ts';
 import { decoded, encoded, recordedRun } from './messages.ts';
 
 const ALL_FAULTS = { nemeses: ['all'], nemesisIntervalS: 1, timeLimitS: 8, recoveryS: 6, rate: 30, seed: 1 };
 
-const catalog = new compiled.Catalog();
+const catalog = new Catalog();
 const names = catalog.names('target');
 const table = await Promise.all(
   names.map(async (name) => [name, (await catalog.find('target', name)).plugin] as const),
@@ -43,7 +47,7 @@ describe.each(table)('target %s', (name, target) => {
   const replays = REPLAYED.filter((each) => each === name);
   it.each(replays)('replays from its plan with the same history and trace', async () => {
     const { scenario, outcome } = await runOf(name);
-    const replayed = await compiled.run({ scenario, catalog, plan: compiled.planOfRun(outcome, scenario) });
+    const replayed = await run({ scenario, catalog, plan: planOfRun(outcome, scenario) });
     expect([...replayed.history]).toEqual([...outcome.history]);
     expect(replayed.trace!.hash).toBe(outcome.trace!.hash);
   });
@@ -52,8 +56,8 @@ describe.each(table)('target %s', (name, target) => {
   const cuts = CUTS.filter((_, i) => names[i] === name && CUT.includes(name));
   it.each(cuts)('passes with $keptRatio of the operations after $fromRatio of the run', async (cut) => {
     const { scenario, outcome } = await runOf(name);
-    const plan = cutPlan(compiled.planOfRun(outcome, scenario), scenario, cut);
-    const { results } = await compiled.run({ scenario, catalog, plan });
+    const plan = cutPlan(planOfRun(outcome, scenario), scenario, cut);
+    const { results } = await run({ scenario, catalog, plan });
     expect(results.flatMap(({ anomalies }) => anomalies.map(({ message }) => message))).toEqual([]);
   });
 
@@ -110,7 +114,7 @@ function checkBytes({ protocol }: Target, bytes: Uint8Array): void {
   try {
     message = decoded(protocol, bytes);
   } catch (error) {
-    expect(error).toBeInstanceOf(compiled.MalformedError);
+    expect(error).toBeInstanceOf(MalformedError);
     return;
   }
   expect(decoded(protocol, encoded(protocol, message))).toEqual(message);

@@ -2,21 +2,22 @@
  * What every target in the catalog must declare. target-runs.test.ts runs the targets, and bugs.test.ts their
  * planted bugs.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import type { Found } from '../../src/catalog.ts';
+import { Catalog } from '../../src/catalog.ts';
 import { describeSettings } from '../../src/core/setting.ts';
 import { STATE_INVARIANTS } from '../../src/core/state-invariant.ts';
 import type { Bug, Target } from '../../src/index.ts';
-import * as compiled from './compiled.ts';
 
 const BUGS_MIN = 6;
 const SEEDS_MAX = 5000;
 /** An incident must be a reference that can be looked up: a URL, an issue, a paper or a report. */
 const REFERENCE = /https?:\/\/|#\d+|§|[Ss]ection|[Ff]igure|Jepsen|CVE-|[A-Z]+-\d+|\d{4}/;
 
-const catalog = new compiled.Catalog();
+const catalog = new Catalog();
 const targets = await Promise.all(catalog.names('target').map((name) => catalog.find('target', name)));
 const workloads = new Set(catalog.names('workload'));
 /** The run itself detects a node that exits and a violated state invariant, without a checker. */

@@ -1,11 +1,14 @@
 /** Deploys in containers and over SSH, and a rolling upgrade of the bundled systems from a release. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import docker from '../../src/deployments/docker.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { titled } from '../titled.ts';
 import { installationTest, scheduled, shutdownTests } from './shutdown.ts';
 import { SshHosts, whyNoHosts } from './ssh-hosts.ts';

@@ -1,9 +1,12 @@
 /** An interrupt ends a real run whose server hangs, although the start timeout is a day. */
+
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { scratchDirectory } from '../setup/scratch.ts';
 import { scaled } from '../tiers.ts';
 import { fault } from './life-cycle.ts';

@@ -1,9 +1,12 @@
 /** The life cycle of servers, the same on every deployment: order, readiness, restarts and health. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 
 const FIXTURE = path.join(import.meta.dirname, '../fixtures/life-cycle/target.mjs');

@@ -1,9 +1,12 @@
 /** What a Node program and its peer observe in a graceful stop: the same on every deployment. */
+
 import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { EXHAUSTIVE } from '../tiers.ts';
 
 const target = path.join(import.meta.dirname, '../fixtures/shutdown/target.mjs');

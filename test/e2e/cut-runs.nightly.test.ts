@@ -1,6 +1,10 @@
 /** Every target passes a thinned run and a run without its start, under each of its workloads. */
+
 import { describe, expect, it } from 'vitest';
-import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { CUTS, cutPlan } from '../contract/cuts.ts';
 
 const SEEDS = [1];

@@ -1,8 +1,10 @@
 /** The printed reproduce command gives the same run in another process. */
+
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { Scenario } from '../../src/index.ts';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
-import { Catalog, run } from '../contract/compiled.ts';
+import { run } from '../../src/run.ts';
 import { faultline } from '../contract/faultline.ts';
 import { sample } from '../tiers.ts';
 import { SEEDS, shortScenario } from './short-scenario.ts';

@@ -3,9 +3,13 @@
  * seed gives a different run. `npm test` checks one target here, and test/contract/target-runs.test.ts
  * replays every target.
  */
+
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { verify } from '../../src/run/verify.ts';
 import type { RunOutcome, RunRequest } from '../../src/run.ts';
-import { Catalog, planOfRun, run, verify } from '../contract/compiled.ts';
+import { run } from '../../src/run.ts';
 import { possibleNemeses } from '../contract/possible-nemeses.ts';
 import { sample, scaled } from '../tiers.ts';
 import { SEEDS, shortScenario } from './short-scenario.ts';

@@ -1,10 +1,11 @@
 /** The option files in `targets/external/NAME/findings` and `controls`, and their runs on real servers. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import netns from '../../src/deployments/netns.ts';
-import { Catalog } from '../contract/compiled.ts';
 import { faultline } from '../contract/faultline.ts';
 import { isInstalled } from '../installed.ts';
 import { titled } from '../titled.ts';

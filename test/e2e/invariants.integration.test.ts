@@ -2,15 +2,16 @@
  * State invariants, from a target's monitor to the verdict. test/contract/bugs.test.ts replays the violations
  * that need a search.
  */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { Settings } from '../../src/index.ts';
 import { planOfRun } from '../../src/run/plan-of-run.ts';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { tryOut } from '../../src/run/trial.ts';
 import { run } from '../../src/run.ts';
-import * as compiled from '../contract/compiled.ts';
 
 const fixture = (name: string) => fileURLToPath(new URL(`../fixtures/${name}`, import.meta.url));
 
@@ -123,7 +124,7 @@ describe('the invariants of a target', () => {
     const trial = (count: number) =>
       tryOut(
         { version: 1, scenario, failure, plan: { version: 1, ops: ops.slice(0, count) } },
-        new compiled.Catalog(),
+        new Catalog(),
       );
     expect(await trial(4)).toMatchObject({ fails: true, provenNs: outcome.result!.anomalies[0]!.atNs });
     expect(await trial(3)).toMatchObject({ fails: false });
@@ -153,14 +154,14 @@ describe('the invariants of raft', () => {
     ['snapshot-loses-last', 'replica-agreement', 'kill', ['one']],
   ])('catch %s as %s, and pass without it', async (bug, invariant, fault, on) => {
     const violations = async (planted: string | null) => {
-      const scenario = await compiled.resolveScenario({
+      const scenario = await resolveScenario({
         target: 'raft',
         bug: planted,
         settings: { reads: 'lease', snapshotEntries: 16 },
         schedule: { file: 'faults.yaml', faults: faults(fault, on) },
         ...{ nodes: 3, rate: 20, timeLimitS: 5, recoveryS: 1, seed: 1 },
       });
-      const { results } = await compiled.run({ scenario });
+      const { results } = await run({ scenario });
       return results.find(({ checker }) => checker === 'invariants')!.anomalies.map(({ type }) => type);
     };
     expect(await violations(bug)).toContain(invariant);
@@ -189,12 +190,12 @@ describe('the invariants of leases and acknowledgements', () => {
     ],
   ])('in %s catch %s as %s, and pass without it', async (target, bug, invariant, settings, faults) => {
     const violations = async (planted: string | null) => {
-      const scenario = await compiled.resolveScenario({
+      const scenario = await resolveScenario({
         ...{ target, bug: planted, settings, schedule: { file: 'faults.yaml', faults } },
         ...(target === 'kv' && { workload: 'set' }),
         ...{ nodes: 3, rate: 50, timeLimitS: faults.at(-1)!.atS + 2, recoveryS: 1, seed: 1 },
       });
-      const { results } = await compiled.run({ scenario });
+      const { results } = await run({ scenario });
       return results.find(({ checker }) => checker === 'invariants')!.anomalies.map(({ type }) => type);
     };
     expect(await violations(bug)).toContain(invariant);

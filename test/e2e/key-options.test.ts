@@ -1,7 +1,9 @@
 /** `--key-dist`, `--max-writes-per-key`, `--backlog` and the final reads of transactions, as commands. */
+
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, resolveScenario } from '../contract/compiled.ts';
 
 type MicroOp = readonly [f: string, key: number, value: unknown];
 

@@ -1,7 +1,9 @@
 /** Liveness is checked in runs without faults, and raises no false alarm for the bundled systems. */
+
 import { describe, expect, it } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { resolveScenario, run } from '../contract/compiled.ts';
 import { stallingRegister } from './stalling-register.ts';
 
 describe('without any fault', { timeout: 120_000 }, () => {

@@ -1,6 +1,10 @@
 /** Disk loss: where the nemesis applies, and the evidence that it gives. */
+
 import { expect, it } from 'vitest';
-import { assemble, Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { assemble } from '../../src/run/assemble.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { sample } from '../tiers.ts';
 
 const catalog = new Catalog();

@@ -1,8 +1,12 @@
 /** Every requested nemesis takes effect, if necessary through make-up faults after the time limit. */
+
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { MAKE_UP_ATTEMPTS_MAX } from '../../src/run/main-phase.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
-import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { nightly } from '../tiers.ts';
 
 const catalog = new Catalog();

@@ -1,15 +1,16 @@
 /** The example of docs/guides/a-service-with-its-database.md, on a real PostgreSQL in the simulator. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { runStepLines } from '../../src/text/explain/steps.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
-
-const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
-const { conclusionOf } = load('./rca/conclusion/conclusion.js');
-const { runStepLines } = load('./text/explain/steps.js');
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const VERSIONS = '/usr/lib/postgresql';

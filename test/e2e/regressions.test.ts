@@ -1,8 +1,9 @@
 /** Regression tests: the shrunk run of each fixed bug still passes, without waiting for the nightly suite. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Reproduction } from '../../src/core/reproduction.ts';
-import { run } from '../contract/compiled.ts';
+import { run } from '../../src/run.ts';
 
 const DIRECTORY = new URL('../../suites/regressions/', import.meta.url);
 

@@ -1,7 +1,10 @@
 /** Misdirected and lost writes in simulated runs. */
+
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { swarm } from '../../src/engine/seeds/swarm.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 
 const catalog = new Catalog();
 const KINDS = ['misdirected-write', 'lost-write'];

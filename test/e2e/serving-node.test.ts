@@ -1,10 +1,13 @@
 /** Each operation records the node that served it, which may not be its client's first node. */
+
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { LogLine } from '../../src/core/cluster.ts';
 import { History } from '../../src/core/history/history.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { OpEncoder } from '../../src/store/op-line.ts';
 import { parseOpLine } from '../../src/store/op-parser.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 
 it('attributes Raft writes to the leader, and survives history.jsonl', async () => {
   const catalog = new Catalog();

@@ -1,6 +1,7 @@
 /** The scenarios of the determinism tests. */
+
 import type { Scenario } from '../../src/index.ts';
-import { resolveScenario } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { scaled } from '../tiers.ts';
 
 export const SEEDS = [0, 7, 2 ** 40 + 1];

@@ -1,8 +1,12 @@
 /** A workload's simplifiers terminate, and never make a correct system fail. */
+
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { Reproduction } from '../../src/core/reproduction.ts';
+import { swarm } from '../../src/engine/seeds/swarm.ts';
 import { firstThreads, simplified } from '../../src/rca/simplify-clients.ts';
-import { Catalog, planOfRun, run, swarm } from '../contract/compiled.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { run } from '../../src/run.ts';
 import { sample } from '../tiers.ts';
 
 /** The last operations, whose keys and values have grown large. */

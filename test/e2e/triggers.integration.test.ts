@@ -1,12 +1,17 @@
 /** Triggers, branches and the guided soak. */
+
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import type { SentMessage } from '../../src/core/sent-message.ts';
+import { swarm } from '../../src/engine/seeds/swarm.ts';
 import type { Op } from '../../src/index.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { register } from '../cli/faulty-register.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, planOfRun, resolveScenario, run, swarm } from '../contract/compiled.ts';
 import { requireFindingsPackages } from '../findings-packages.ts';
 import { nightly } from '../tiers.ts';
 

@@ -3,12 +3,15 @@
  * faults and from role changes; the ground truth is the simulator's own record of starts and crashes, and the
  * heartbeats of the nodes.
  */
+
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { nodeStatesOf } from '../../reports/html/views/node-states.ts';
+import { Catalog } from '../../src/catalog.ts';
 import type { LogLine } from '../../src/index.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { nodeSpansOf } from '../../src/views/node-spans.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
 import { scaled } from '../tiers.ts';
 
 const target = fileURLToPath(new URL('../fixtures/heartbeat-target.ts', import.meta.url));

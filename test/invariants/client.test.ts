@@ -1,5 +1,8 @@
 /** The rules for the clients of the bundled targets: each reports a client that breaks it. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../contract/compiled.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -7,11 +10,11 @@ afterEach(() => vi.restoreAllMocks());
 const KILL = { fault: 'kill', on: ['all'], atS: 1, forS: 1.5, settings: {}, line: 1 };
 
 async function test(target: string, workload: string, options = {}) {
-  const scenario = await compiled.resolveScenario({
+  const scenario = await resolveScenario({
     ...{ target, workload, schedule: { file: 'faults.yaml', faults: [KILL] } },
     ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, opTimeoutS: 1, seed: 1, ...options },
   });
-  const { results, history } = await compiled.run({ scenario });
+  const { results, history } = await run({ scenario });
   const violations = results
     .find(({ checker }) => checker === 'invariants')
     .anomalies.map(({ type }) => type);

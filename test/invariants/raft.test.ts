@@ -1,5 +1,8 @@
 /** The invariants and inline assertions of `raft`: each reports a method that has been broken. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../contract/compiled.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -25,12 +28,12 @@ const RUNS = {
   lock: { workload: 'lock', ...during(fault('kill', ['leader'])) },
 };
 
-async function anomalies(run: keyof typeof RUNS) {
-  const scenario = await compiled.resolveScenario({
+async function anomalies(name: keyof typeof RUNS) {
+  const scenario = await resolveScenario({
     ...{ target: 'raft', workload: 'register', nodes: 3, rate: 100, timeLimitS: 2, recoveryS: 1, seed: 1 },
-    ...RUNS[run],
+    ...RUNS[name],
   });
-  const { results } = await compiled.run({ scenario });
+  const { results } = await run({ scenario });
   return results.flatMap((result) => result.anomalies);
 }
 

@@ -1,5 +1,8 @@
 /** Invariants of the bundled targets: each reports a classic mistake that clients would seldom notice. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../contract/compiled.ts';
 import { nightly, sample } from '../tiers.ts';
 import { violationsOf, violationsUntil } from './violations.ts';
@@ -82,12 +85,12 @@ it('a command that gets a new session after a timeout violates session-renewal',
 });
 
 it('a coordinator that outlives its term fails an assertion', async () => {
-  const scenario = await compiled.resolveScenario({
+  const scenario = await resolveScenario({
     ...{ target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'], nemesisIntervalS: 0.7 },
     ...{ nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, seed: 1 },
   });
   patch('limiter/coordinator-host CoordinatorHost close', () => {});
-  const { results } = await compiled.run({ scenario });
+  const { results } = await run({ scenario });
   expect(JSON.stringify(results)).toContain('a coordinator must end with its term');
 });
 

@@ -1,16 +1,19 @@
 /** The scheduler's reference model and assertions: each reports a method that has stopped working. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../contract/compiled.ts';
 import { scaled } from '../tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 async function anomalies(options: object): Promise<string[]> {
-  const scenario = await compiled.resolveScenario({
+  const scenario = await resolveScenario({
     ...{ target: 'scheduler', nodes: 3, rate: 30, timeLimitS: 3, recoveryS: 2, seed: 1 },
     ...options,
   });
-  const { results } = await compiled.run({ scenario });
+  const { results } = await run({ scenario });
   return results.flatMap((each) => (each.valid === false ? each.anomalies.map(({ type }) => type) : []));
 }
 

@@ -1,17 +1,20 @@
 /** The invariants of the stream target's jobs: each reports a method that has stopped working. */
+
 import { afterEach, expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import * as compiled from '../contract/compiled.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
 /** The upgrade restarts the job from a checkpoint. */
 async function violations(): Promise<string[]> {
-  const scenario = await compiled.resolveScenario({
+  const scenario = await resolveScenario({
     ...{ target: 'stream', workload: 'counter', nemesis: 'none' },
     settings: { checkpointMs: 200, keyGroups: 2, upgradeAfter: 2, changesMax: 32_768 },
     ...{ nodes: 3, rate: 20, timeLimitS: 4, recoveryS: 1, seed: 1 },
   });
-  const { results } = await compiled.run({ scenario });
+  const { results } = await run({ scenario });
   return results.find(({ checker }) => checker === 'invariants').anomalies.map(({ type }) => type);
 }
 

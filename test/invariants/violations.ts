@@ -1,7 +1,9 @@
 /** Simulates a scenario and returns the names of the invariants that it violates. */
+
 import type { InvariantViolation, StateInvariants } from '../../src/core/state-invariant.ts';
 import type { ScenarioInput } from '../../src/run/resolve.ts';
-import { resolveScenario, run } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { scaled } from '../tiers.ts';
 
 interface Options {

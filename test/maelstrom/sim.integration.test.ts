@@ -2,8 +2,9 @@
 
 import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { resolveScenario, run } from '../contract/compiled.ts';
 import { sample, scaled } from '../tiers.ts';
 import { CORRECT, EXAMPLES, FAULTY } from './examples.ts';
 

@@ -1,9 +1,13 @@
 /** Graceful restarts and upgrades in the simulator. */
+
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import restart from '../../nemeses/restart.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { planOfRun } from '../../src/run/plan-of-run.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, planOfRun, resolveScenario, run } from '../contract/compiled.ts';
 import { draw } from '../contract/draws.ts';
 import { runLifeCycle } from '../deployments/life-cycle.ts';
 import { inFlightTests, runShutdown, scheduled, shutdownTests } from '../deployments/shutdown.ts';

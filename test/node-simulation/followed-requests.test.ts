@@ -1,6 +1,7 @@
 /** Which operation each step is attributed to, when concurrent requests wait for each other. */
+
 import { expect, it } from 'vitest';
-import { resolveScenario } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { catalog, observe, stepsOfReplay } from './gateway-store.ts';
 
 const IDS = [0, 1, 2];

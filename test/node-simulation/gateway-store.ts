@@ -1,7 +1,10 @@
 /** A lost write in `fixtures/gateway-store`, replayed as `explain` does. */
-import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 
-export const { observe, stepsOfReplay, timelinesOf } = load('./engine/explain/observed-replay.js');
+import { Catalog } from '../../src/catalog.ts';
+import { observe, stepsOfReplay, timelinesOf } from '../../src/engine/explain/observed-replay.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+
+export { observe, stepsOfReplay, timelinesOf };
 export const catalog = new Catalog();
 
 const fault = (s, f, node) => ({ thread: -1, timeNs: s * 1e9, f, value: { nodes: [node] } });

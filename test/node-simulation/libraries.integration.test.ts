@@ -4,8 +4,10 @@
  */
 
 import { beforeAll, expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
 import { reproduceCommand } from '../../src/run/reproduce.ts';
-import { Catalog, resolveScenario, run } from '../contract/compiled.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { faultline } from '../contract/faultline.ts';
 import { requireFindingsPackages } from '../findings-packages.ts';
 import { sample, scaled } from '../tiers.ts';

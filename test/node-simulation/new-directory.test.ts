@@ -1,13 +1,13 @@
 /** A server syncs its file and its new data directory, but not the parent of that directory. */
+
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { load, resolveScenario } from '../contract/compiled.ts';
 import { tutorial } from '../e2e/tutorial.ts';
 import { catalog, observe, stepsOfReplay } from './gateway-store.ts';
-
-const { conclusionOf } = load('./rca/conclusion/conclusion.js');
 
 const SERVER = tutorial
   .synced()

@@ -1,10 +1,19 @@
 /** Step faults and the brief pace, as a user runs them. */
+
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
+import { Catalog } from '../../src/catalog.ts';
+import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { truncations } from '../../src/rca/focus-on-witness.ts';
+import { shrink } from '../../src/rca/shrink.ts';
+import { timelineOf } from '../../src/rca/timeline.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { tryOut } from '../../src/run/trial.ts';
+import { runStepLines } from '../../src/text/explain/steps.ts';
 import { InProcessUser } from '../cli/in-process.ts';
-import { Catalog, load, resolveScenario } from '../contract/compiled.ts';
 import { nightly } from '../tiers.ts';
 import { run } from './connections.ts';
 
@@ -78,13 +87,6 @@ it('shrinks to one step fault, which the conclusion names', async () => {
 });
 
 describe('the explanation of a run with many step faults', () => {
-  const { observe, stepsOfReplay } = load('./engine/explain/observed-replay.js');
-  const { conclusionOf } = load('./rca/conclusion/conclusion.js');
-  const { truncations } = load('./rca/focus-on-witness.js');
-  const { shrink } = load('./rca/shrink.js');
-  const { timelineOf } = load('./rca/timeline.js');
-  const { tryOut } = load('./run/trial.js');
-  const { runStepLines } = load('./text/explain/steps.js');
   const catalog = new Catalog();
   const nodes = ['store-1', 'front-1', 'front-2'];
   const op = (s, f, value = null) => ({ thread: 0, timeNs: s * 1e9, f, key: 0, value });

@@ -1,14 +1,14 @@
 /** The steps that `explain` shows of Node programs: what they say, and to which lines they point. */
+
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
-import { load, resolveScenario } from '../contract/compiled.ts';
+import { pluginsOf } from '../../src/engine/shrink.ts';
+import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { dataPackets } from '../../src/rca/steps/diagram.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { runStepLines } from '../../src/text/explain/steps.ts';
 import { catalog, lostWrite, observe, timelinesOf } from './gateway-store.ts';
-
-const { pluginsOf } = load('./engine/shrink.js');
-const { dataPackets } = load('./rca/steps/diagram.js');
-const { conclusionOf } = load('./rca/conclusion/conclusion.js');
-const { runStepLines } = load('./text/explain/steps.js');
 
 const { reproduction, replay, run } = await lostWrite();
 const shown = () => run.steps.filter(({ isRoutine }) => !isRoutine);

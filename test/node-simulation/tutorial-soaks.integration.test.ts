@@ -1,5 +1,7 @@
 /** The server of docs/guides/testing-a-server.md and ci.md, and the commands that take its simulated runs. */
+
 import { describe, expect, it } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
 import { EXHAUSTIVE, nightly, scaled } from '../tiers.ts';
@@ -82,7 +84,6 @@ describe('the tutorial in the simulator', () => {
   });
 
   it('still runs as real processes by default', async () => {
-    const { resolveScenario } = await import('../contract/compiled.ts');
     const { dir } = userWith(tutorial.inMemory());
     expect(await resolveScenario({ target: `${dir}/my-server.ts` })).toMatchObject({ on: 'local' });
   });

@@ -1,5 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { load, resolveScenario, run } from '../../../test/contract/compiled.ts';
+import { resolveScenario } from '../../../src/run/resolve.ts';
+import { run } from '../../../src/run.ts';
+import { load } from '../../../test/contract/compiled.ts';
 import { nightly } from '../../../test/tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());

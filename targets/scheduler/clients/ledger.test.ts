@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { Catalog, resolveScenario } from '../../../test/contract/compiled.ts';
+import { Catalog } from '../../../src/catalog.ts';
+import { resolveScenario } from '../../../src/run/resolve.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
 import scheduler from '../index.ts';
 import { SETTINGS } from '../settings.ts';
