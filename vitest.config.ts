@@ -70,7 +70,7 @@ export default defineConfig({
       tier({ name: 'golden', include: [GOLDEN], ...SHARED_PROCESS }),
       tier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
       tier({ name: 'realtime', include: [REALTIME] }),
-      tier({ name: 'nightly', include: [NIGHTLY] }),
+      tier({ name: 'nightly', include: [NIGHTLY], execArgv: SHARED_PROCESS.execArgv }),
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],
     reporters: ['minimal', new ResultsReporter()],

@@ -26,7 +26,9 @@ export function condaPrefix(specification) {
   return path.resolve(import.meta.dirname, '../.cache/conda', specification.replace(/[^\w.]+/g, '-'));
 }
 
-/** `names` includes the virtual packages that a package provides. Each dependency is a list of alternatives. */
+/**
+ * `names` includes the virtual packages that a package provides. Each dependency is a list of alternatives.
+ */
 export function installedPackages() {
   const format = `${FIELDS.map((field) => `\${${field}}`).join('\t')}\n`;
   const table = execFileSync('dpkg-query', ['--show', '--showformat', format], {

@@ -1,6 +1,7 @@
 /**
- * Prints the last line of a CI run, `N passed, N failed`. The line never looks better than the run was: a failed
- * step, a run without tests and a test that skipped itself for lack of a program all count as failures.
+ * Prints the last line of a CI run, `N passed, N failed`. The line never looks better than the run was: a
+ * failed step, a run without tests and a test that skipped itself for lack of a program all count as
+ * failures.
  *
  * Usage: node tally.mjs RESULTS_DIRECTORY [FAILED_STEP ...]
  */

@@ -41,7 +41,8 @@ const ADDED_BY_TIER = {
     { programs: ['nats-server'], debian: ['nats-server'] },
     { programs: ['rabbitmq-server'], debian: ['rabbitmq-server'] },
     { programs: ['redis-sentinel'], debian: ['redis-sentinel'] },
-    // A test puts Prometheus into an empty image, so it needs conda-forge's static build, which lacks promtool.
+    // A test puts Prometheus into an empty image, so it needs conda-forge's static build, which lacks
+    // promtool.
     { programs: ['prometheus'], conda: 'prometheus' },
     { programs: ['promtool'], debian: ['prometheus'] },
     // This release of Kubernetes works with Debian 12's containerd 1.6.
@@ -65,7 +66,12 @@ const ADDED_BY_TIER = {
  * What a machine may lack although all programs are installed, as the name of a skipped test gives it. CI
  * fails any other skipped test, so a test cannot avoid this list by skipping itself.
  */
-export const NOT_INSTALLABLE = [/needs the corpus/];
+export const NOT_INSTALLABLE = [
+  /needs the corpus/,
+  /the host has no IPv6/,
+  /this Node does not have it/,
+  /Grafana.*its image is missing/,
+];
 
 export function requirementsOf(tier) {
   const tiers = Object.keys(ADDED_BY_TIER);

@@ -1,4 +1,6 @@
-/** A message about a missing program begins with what to install, because that is all that most readers need. */
+/**
+ * A message about a missing program begins with what to install, because that is all that most readers need.
+ */
 export function withInstallAdvice(toInstall: string | undefined, problem: string): string {
   return toInstall === undefined ? problem : `install ${toInstall}: ${problem}`;
 }

@@ -17,11 +17,9 @@ function tierOf(group: Group, { args }: RecordedCommand): Tier {
 }
 
 async function expectCompatibleCommand(commit: string, recorded: RecordedCommand): Promise<void> {
-  // Under `test:all` a budget is wall time. On a busy machine it would cut the command short.
-  const args = recorded.args.replace(/--budget \d+/, '--budget 300');
   const user = new InProcessUser();
   copyProject(commit, user.dir);
-  const { exitCode, stdout, stderr } = await user.run(`${args} --json`);
+  const { exitCode, stdout, stderr } = await user.run(`${recorded.args} --json`);
   expect(exitCode, stderr).toBe(recorded.exitCode);
   expectCompatibleJson(JSON.parse(stdout), recorded);
 }

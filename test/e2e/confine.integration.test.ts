@@ -13,7 +13,9 @@ const obstacle = canRun ? '' : ': NOT TESTED, needs root, Debian, cc, Redis and 
 
 it.runIf(canRun)(`the default tier sees only Node, npm, git and the base system${obstacle}`, () => {
   const script = `
-    for each in ${[...DECLARED, ...UNDECLARED].join(' ')}; do command -v "$each" >/dev/null && echo "$each"; done
+    for each in ${[...DECLARED, ...UNDECLARED].join(' ')}; do
+      command -v "$each" >/dev/null && echo "$each"
+    done
     [ -w /usr/bin ] || echo read-only`;
   const output = execFileSync(CONFINE, ['unit', 'sh', '-c', script], { encoding: 'utf8' });
   expect(output.trim().split('\n')).toEqual([...DECLARED, 'read-only']);

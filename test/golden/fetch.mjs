@@ -1,6 +1,6 @@
 /**
- * Fetches the public corpora at pinned commits, and arranges them as the tests in this directory read them. The
- * expected verdicts are those of each project's own tests. Nothing that is fetched is executed.
+ * Fetches the public corpora at pinned commits, and arranges them as the tests in this directory read them.
+ * The expected verdicts are those of each project's own tests. Nothing that is fetched is executed.
  *
  * Usage: node test/golden/fetch.mjs DIRECTORY
  */
@@ -9,7 +9,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** `histories` returns the path of each history in the repository, its name in the corpus, and its verdict. */
+/**
+ * `histories` returns the path of each history in the repository, its name in the corpus, and its verdict.
+ */
 const SOURCES = {
   porcupine: {
     repository: 'anishathalye/porcupine',

@@ -6,7 +6,7 @@ import { usePretendedHost } from './pretended-host.ts';
 
 usePretendedHost();
 
-// An exhaustive run has no guard, because its further cases start processes and simulate far more.
+// An exhaustive run has no guard, because its further cases simulate far more.
 if (!EXHAUSTIVE) {
   const { guard } = await import('./default-tier-guard.ts');
   const reportViolations = (): void => {

@@ -1,6 +1,7 @@
 /**
  * `npm run test:all`: runs every case of every tier. The result of each file is stored under the commit, and
- * the command runs only the files that have none yet. A failure stays, so a second run cannot hide a flaky test.
+ * the command runs only the files that have none yet. A failure stays, so a second run cannot hide a flaky
+ * test.
  *
  * With `--directory`, the command only prints where the results of the working tree are stored.
  */
@@ -18,21 +19,26 @@ const VITEST = path.resolve(import.meta.dirname, '../../node_modules/vitest/vite
  */
 const LANES = [
   // This lane runs alone, before the others, because its test writes into dist/.
-  { files: /^test\/package\/benchmarks\./, workers: '1', niceness: '0' },
+  { files: [/^test\/package\/benchmarks\./], workers: '1', niceness: '0' },
   // Each of these files runs so many servers that two of them would starve each other.
   {
-    files:
-      /^test\/(kubernetes\/.*\.nightly|cluster\/|e2e\/(findings|controls)\.nightly|deployments\/docker-bugs|maelstrom\/local)/,
+    files: [
+      /^test\/(kubernetes\/.*|cluster\/.*|e2e\/(findings|controls))\.nightly\./,
+      /^test\/(deployments\/docker-bugs|maelstrom\/local)\./,
+    ],
     workers: '1',
     niceness: '0',
   },
   {
-    files:
-      /\.realtime\.|^test\/(deployments|compose\/(?!simulated)|clients\/definite|cli\/explain-real|e2e\/real-).*nightly\./,
+    files: [
+      /\.realtime\./,
+      /^test\/(deployments|compose)\/(?!simulated).*\.nightly\./,
+      /^test\/(clients\/definite-failures|cli\/explain-real|e2e\/real-liveness)\.nightly\./,
+    ],
     workers: '1',
     niceness: '0',
   },
-  { files: /./, workers: '100%', niceness: '6' },
+  { files: [/./], workers: '100%', niceness: '6' },
 ];
 
 function outputOf(program, ...args) {
@@ -76,7 +82,8 @@ async function runRemaining(directory) {
   );
   for (const file of remaining) writeResult(directory, { file, isPending: true });
 
-  const filesOf = (lane) => remaining.filter((file) => LANES.find(({ files }) => files.test(file)) === lane);
+  const laneOf = (file) => LANES.find(({ files }) => files.some((pattern) => pattern.test(file)));
+  const filesOf = (lane) => remaining.filter((file) => laneOf(file) === lane);
   const [first, ...others] = LANES.map((lane) => () => runLane(lane, filesOf(lane)));
   const successes = [await first(), ...(await Promise.all(others.map((start) => start())))];
   const sum = sumResults(readResults(directory));

@@ -1,6 +1,6 @@
 /**
- * The machine that the product sees in the default tier, whatever the real one has. It has the tracer, Node and
- * the programs that a test file pretends to install. None of them can be run.
+ * The machine that the product sees in the default tier, whatever the real one has. It has the tracer, Node
+ * and the programs that a test file pretends to install. None of them can be run.
  */
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Complements vitest's minimal reporter, which prints only failures. This one prints the progress, the skipped
- * tests and the totals. It also stores each file's result at once, if `FAULTLINE_RESULTS` names a directory.
+ * Complements vitest's minimal reporter, which prints only failures. This one prints the progress, the
+ * skipped tests and the totals. It also stores each file's result at once, if `FAULTLINE_RESULTS` names a
+ * directory.
  */
 import path from 'node:path';
 import type { Reporter, SerializedError, TestModule, TestSpecification, Vitest } from 'vitest/node';

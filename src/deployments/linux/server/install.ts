@@ -75,7 +75,8 @@ export async function installOn(shell: Shell, where: string, { target, onPhase }
       .split('\n')
       .at(-1)!
       .replace(/^.*" failed: /, '');
-    const message = `install ${packages.join(' and ')} on ${where}: "${target.name}" needs ${missing}, and ${command} did not work: ${reason}`;
+    const advice = `install ${packages.join(' and ')} on ${where}`;
+    const message = `${advice}: "${target.name}" needs ${missing}, and ${command} did not work: ${reason}`;
     throw new FaultlineError('not-installed', message, error);
   });
   const still = await missingOn(shell, programs);
