@@ -12,6 +12,11 @@ import { titled } from '../titled.ts';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const RUN_MS_MAX = 240_000;
+/**
+ * Only some runs show this finding, and a real run cannot be replayed. simulated-findings.integration.test.ts
+ * replays a run that shows it, and `npm run bench -- findings` measures how often a real one does.
+ */
+const ONLY_SIMULATED = ['targets/external/nats/findings/replica-divergence.yaml'];
 
 type Directory = 'findings' | 'controls';
 
@@ -27,7 +32,7 @@ export async function testOptionFiles(directory: Directory, exitCode: number): P
   for (const { name, install } of await new Catalog().all('server')) {
     const missing = install?.programs?.find((program) => !isInstalled(program));
     const noServer = missing && `it needs ${missing}`;
-    for (const file of filesOf(name, directory)) {
+    for (const file of filesOf(name, directory).filter((each) => !ONLY_SIMULATED.includes(each))) {
       const needsNamespaces = readFileSync(path.join(ROOT, file), 'utf8').includes('on: netns');
       const obstacle = noServer ?? (needsNamespaces ? noNamespaces : undefined);
       const title = titled(`${file} ends with ${exitCode}`, obstacle);

@@ -23,9 +23,10 @@ const ALL = [
   ['postgres-replica', 'stale-standby', /✗ set-full/, 'remote-apply'],
   ['etcd', 'locks', /✗ set: .*lost/, 'fenced-locks'],
   ['nats', 'power-failure', /✗ set: .*lost/, 'kill'],
+  ['nats', 'replica-divergence', /✗ set: .*lost/],
 ];
 /** A soak ends at its first failure, so it starts at a seed that is known to fail. The default is 0. */
-const FIRST_SEEDS = { locks: 1 };
+const FIRST_SEEDS = { locks: 1, 'replica-divergence': 1 };
 const servers = await new Catalog().all('server');
 
 /** etcd needs about a second of CPU time per virtual second, so its stale reads get only three pauses. */
@@ -73,7 +74,7 @@ describe.each(scaled(QUICK, ALL))('%s in the simulator', (server, finding, anoma
   });
 
   // etcd's control needs its long recovery period, so only an exhaustive run has it.
-  if (server === 'etcd' && !EXHAUSTIVE) return;
+  if (control === undefined || (server === 'etcd' && !EXHAUSTIVE)) return;
   it(`passes the control ${control}`, { timeout: RUN_MS_MAX }, async () => {
     const { exitCode, stdout, stderr } = await run('test --seed 1', `controls/${control}`);
     expect(exitCode, stdout + stderr).toBe(0);
