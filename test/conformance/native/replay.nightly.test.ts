@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { workerExecArgv } from '../../../src/engine/pool/v8-flags.ts';
-import { missingPrograms } from '../../../src/runtimes/host-programs.ts';
+import { isInstalled } from '../../installed.ts';
 import { CAN_RUN_GUESTS, Scratch, withGuests } from './guest.ts';
 
 const here = (name) => fileURLToPath(new URL(name, import.meta.url));
@@ -31,7 +31,7 @@ const UNMASKED = {
 const fixture = (language) => ({ target: source('target.ts'), settings: { language } });
 const PROGRAMS = [
   { name: 'Redis', needs: 'redis-server', input: { target: 'redis' } },
-  { name: 'PostgreSQL', needs: '/usr/lib/postgresql', input: { target: 'postgres' } },
+  { name: 'PostgreSQL', needs: '/usr/lib/postgresql/*/bin/postgres', input: { target: 'postgres' } },
   { name: 'etcd', needs: 'etcd', input: { target: 'etcd' }, faults: ['partition'] },
   { name: 'NATS', needs: 'nats-server', input: { target: 'nats' }, faults: ['partition'] },
   { name: 'Python', needs: '/usr/bin/python3', input: fixture('python') },
@@ -71,7 +71,7 @@ describe.runIf(CAN_RUN_GUESTS)(withGuests('trace hashes are equal with and witho
   afterAll(() => scratch.remove());
 
   for (const { name, needs, input, faults = [], build } of PROGRAMS) {
-    if (missingPrograms([needs]).length > 0) {
+    if (!isInstalled(needs)) {
       it.skip(`${name}: NOT TESTED, it needs ${needs}`, () => {});
       continue;
     }
