@@ -119,7 +119,8 @@ function unexpected(word: string, spec: CommandSpec, words: readonly string[]): 
     'target' in spec.positionals && words.every(isYamlFile)
       ? `several Compose files are written as ${words.join(':')}, and so are manifests`
       : general;
-  const message = `unexpected argument "${word}": ${spec.name} takes ${takesOf(spec).join(' ')} and options (${hint})`;
+  const takes = takesOf(spec).length === 0 ? 'only' : `${takesOf(spec).join(' ')} and`;
+  const message = `unexpected argument "${word}": ${spec.name} takes ${takes} options (${hint})`;
   return new BadInputError('unexpected-argument', message);
 }
 

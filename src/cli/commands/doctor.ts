@@ -5,7 +5,7 @@ import { mark } from '../../text/run.ts';
 import type { Command } from '../command.ts';
 import { type Diagnosis, diagnoseDeployment, diagnoseRuntimes } from '../diagnosis.ts';
 
-const NAME_COLUMNS = 9;
+const NAME_COLUMNS = 10;
 
 export const doctor: Command = async (_, { terminal, catalog = new Catalog() }) => {
   const { paint } = terminal;
@@ -14,7 +14,7 @@ export const doctor: Command = async (_, { terminal, catalog = new Catalog() }) 
   const line = ({ name, summary, available, reason }: Diagnosis): string => {
     const text =
       reason === null ? summary : `${available === null ? 'not checked' : 'unavailable'}: ${reason}`;
-    return `  ${mark(available ?? 'unknown', paint)} ${name.padEnd(NAME_COLUMNS)}${text}`;
+    return `  ${mark(available ?? 'unknown', paint)} ${name.padEnd(NAME_COLUMNS)} ${text}`;
   };
   terminal.print([
     paint.in('deployments', 'bold'),
