@@ -14,7 +14,7 @@ import { settingValues } from '../core/setting.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import type { Deployment } from '../deployments/deployment.ts';
-import { locateProgram } from '../deployments/maelstrom/program.ts';
+import { checkProgram } from '../deployments/maelstrom/program.ts';
 import { describedClientOf } from '../target/described-client.ts';
 import { type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { layoutOf, type NodeLayout } from '../target/server-target.ts';
@@ -72,7 +72,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     const introduction = lacksProgram ? '' : `the deployment "${deployment.name}" cannot run here: `;
     throw new BadInputError('unavailable', `${introduction}${reason}`);
   }
-  if (target.plugin.kind === 'maelstrom') locateProgram(target.plugin.maelstrom);
+  if (target.plugin.kind === 'maelstrom') checkProgram(target.plugin.maelstrom);
   const { omittedFunctions } = describedClientOf(target.plugin, workload.name) ?? {};
   const workloadOptions = { ...workloadOptionsOf(scenario), ...(omittedFunctions && { omittedFunctions }) };
   return {

@@ -11,8 +11,8 @@ export const hostPrograms = {
 };
 
 /** Finds a program as a shell would: a name in PATH, and a path from the working directory. */
-export function findInPath(program: string): string | undefined {
-  const directories = program.includes('/') ? ['.'] : (process.env.PATH ?? '').split(path.delimiter);
+export function findInPath(program: string, PATH: string = process.env.PATH ?? ''): string | undefined {
+  const directories = program.includes('/') ? ['.'] : PATH.split(path.delimiter);
   return hostPrograms.firstExecutable(directories.map((directory) => path.resolve(directory, program)));
 }
 

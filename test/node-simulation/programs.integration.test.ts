@@ -227,6 +227,15 @@ describe('a target that', () => {
     expect(exitCode).toBe(254);
   });
 
+  it('fails to start while a declared program is missing', async () => {
+    const target = tutorial
+      .target()
+      .replace('install: {', "$& programs: ['no-such-tool'], packages: ['tools'],");
+    const { exitCode, output } = await outcomeOf(filesWith('process.exit(1);', target));
+    expect(output).toMatch(/install tools: .*exit code 1/);
+    expect(exitCode).toBe(2);
+  });
+
   it.each([
     "run: ['npm', 'start', '--', host, String(PORT)],",
     "run: ['node', 'server.mjs', host, String(PORT)],",

@@ -33,7 +33,7 @@ export async function findCompose(): Promise<ComposeProgram> {
   }
   throw new BadInputError(
     'no-compose',
-    'install Docker Compose 2 or later: neither "docker compose" nor "docker-compose" runs it',
+    'install Docker Compose 2 or later: "docker compose" and "docker-compose" are missing or older',
   );
 }
 

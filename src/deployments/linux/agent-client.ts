@@ -107,7 +107,9 @@ export class AgentClient<Calls = AgentCalls> {
     else if ('broke' in message) this.#events.onBroke?.(message.broke, message.isClean);
     else if ('answer' in message) this.#open.get(message.id)?.resolve(message.answer);
     else if (message.predicate !== undefined)
-      this.#open.get(message.id)?.reject(new StartError(message.code, this.#node, message.predicate));
+      this.#open
+        .get(message.id)
+        ?.reject(new StartError(message.code, this.#node, message.predicate).advise(message.toInstall));
     else this.#open.get(message.id)?.reject(new FaultlineError(message.code, message.errorText));
   }
 

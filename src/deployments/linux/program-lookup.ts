@@ -1,7 +1,8 @@
-/** Examines the file of a program, for the commands that this process starts itself on `local`. */
+/** Examines the file of a program, for the commands that this process starts itself. */
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { wordsOf } from '../../core/escaping/shell-word.ts';
+import { findInPath } from '../../runtimes/host-programs.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
 const ENV_OPTION_WITH_VALUE = /^(-[uCP]|--unset|--chdir)$/;
@@ -12,6 +13,21 @@ export function isFile(file: string): boolean {
   } catch {
     return false;
   }
+}
+
+/**
+ * What must be installed before a program can start: the program, or the interpreter in its `#!` line. A
+ * path that does not exist is a mistake in the command, for which there is nothing to install.
+ */
+export function toInstallFor(program: string, PATH?: string): string | undefined {
+  const file = program.includes('/') ? program : findInPath(program, PATH);
+  if (file === undefined) return program;
+  const { interpreter, envArgs } = shebangOf(file);
+  const [name] = interpreter;
+  // The arguments of `env` may change where it looks.
+  return name !== undefined && envArgs.length === 0 && findInPath(name, PATH) === undefined
+    ? name
+    : undefined;
 }
 
 /** A script's `#!` line. All lists are empty for any other file. */

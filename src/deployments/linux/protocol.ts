@@ -127,8 +127,14 @@ export type ToAgent =
 
 export type FromAgent =
   | { readonly id: number; readonly answer: unknown }
-  /** `predicate` is that of a `StartError`. */
-  | { readonly id: number; readonly code: string; readonly errorText: string; readonly predicate?: string }
+  /** `predicate` and `toInstall` are those of a `StartError`. */
+  | {
+      readonly id: number;
+      readonly code: string;
+      readonly errorText: string;
+      readonly predicate?: string;
+      readonly toInstall?: string | undefined;
+    }
   /** A line of the node's log. */
   | { readonly log: string }
   | { readonly role: string }

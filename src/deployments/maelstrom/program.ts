@@ -3,10 +3,11 @@
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { withInstallAdvice } from '../../core/install-advice.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
 import { findInPath } from '../../runtimes/host-programs.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { isFile, shebangOf } from '../linux/program-lookup.ts';
+import { isFile, shebangOf, toInstallFor } from '../linux/program-lookup.ts';
 
 /** The absolute path. A name without a slash is also looked up in `PATH`. Throws `BadInputError`. */
 export function locateProgram(command: MaelstromCommand): string {
@@ -14,12 +15,29 @@ export function locateProgram(command: MaelstromCommand): string {
   const file = isFile(program) ? path.resolve(program) : findInPath(program);
   if (file === undefined) {
     const hint = /\s/.test(program) ? '; give its arguments as separate words after it' : '';
-    throw new BadInputError('no-such-file', `there is no program ${quoted(program)} to run as a node${hint}`);
+    const toInstall = /[\s/]/.test(program) ? undefined : `${program}, or give its path`;
+    const problem = `there is no program ${quoted(program)} to run as a node${hint}`;
+    throw new BadInputError('no-such-file', withInstallAdvice(toInstall, problem));
   }
   if (isNodeProgram(command) || isExecutable(file)) return file;
   throw new BadInputError(
     'not-executable',
     `${quoted(program)} is not executable; run chmod +x ${quoted(program)}`,
+  );
+}
+
+/** Throws `BadInputError` if the program or its interpreter is missing. */
+export function checkProgram(command: MaelstromCommand): void {
+  const file = locateProgram(command);
+  // Our own Node stands in for the interpreter of a JavaScript or TypeScript file.
+  const interpreter = isNodeProgram(command) ? undefined : toInstallFor(file);
+  if (interpreter !== undefined) throw missingInterpreter(interpreter, file);
+}
+
+function missingInterpreter(interpreter: string, file: string): BadInputError {
+  return new BadInputError(
+    'not-installed',
+    `install ${interpreter}: the first line of ${quoted(file)} names it`,
   );
 }
 
@@ -64,7 +82,7 @@ function runsByShebang(file: string): boolean {
   if (findInPath(interpreter) !== undefined) return true;
   // Node can stand in for a missing TypeScript loader, but it lacks Deno's API.
   if (name !== 'deno') return false;
-  throw new BadInputError('not-installed', `install deno: the first line of ${quoted(file)} names it`);
+  throw missingInterpreter(name, file);
 }
 
 function isExecutable(file: string): boolean {

@@ -49,7 +49,7 @@ async function respond(id: number, handle: () => unknown): Promise<void> {
     sendToControl({ id, answer: (await handle()) ?? null });
   } catch (error) {
     const code = error instanceof FaultlineError ? error.code : 'agent-failed';
-    const ofStart = error instanceof StartError && { predicate: error.predicate };
+    const ofStart = error instanceof StartError && { predicate: error.predicate, toInstall: error.toInstall };
     sendToControl({ id, code, errorText: messageOf(error), ...ofStart });
   }
 }

@@ -2,10 +2,12 @@
  * The control process's access to external servers: sets them up, polls their replication roles, and creates
  * clients.
  */
+
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import type { LogLine } from '../../../core/cluster.ts';
 import type { NodeView } from '../../../core/context.ts';
 import { assert, BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { withInstallAdvice } from '../../../core/install-advice.ts';
 import type { NodeId } from '../../../core/node.ts';
 import {
   type ClientSession,
@@ -117,7 +119,10 @@ export class ServerAccess {
     if (this.#isClosed) return;
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
-      throw new FaultlineError('start-timeout', `the clients did not get ready: ${messageOf(error)}`, error);
+      const message = `the clients did not get ready: ${messageOf(error)}`;
+      const toInstall = this.#programs?.toInstall();
+      if (toInstall === undefined) throw new FaultlineError('start-timeout', message, error);
+      throw new BadInputError('not-installed', withInstallAdvice(toInstall, message), error);
     });
     void this.#pollRoles();
   }

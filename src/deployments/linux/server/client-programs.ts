@@ -2,9 +2,11 @@
  * A pool of client programs, with one spare per node. A program can take a second to start, and no operation
  * should wait for that.
  */
+
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
+import { toInstallFor } from '../program-lookup.ts';
 import { type ClientLauncher, realClientLauncher } from './client-process.ts';
 import { LineClient } from './line-client.ts';
 
@@ -37,6 +39,11 @@ export class ClientPrograms {
         Array.from({ length: countPerNode }, () => this.#start(id)),
       );
     await Promise.all([...this.#waiting.values()].flat().map((client) => client.ready));
+  }
+
+  /** What must be installed before a client can start, if anything. */
+  toInstall(): string | undefined {
+    return toInstallFor(this.#options.command[0]!);
   }
 
   /** Resolves to a client that is ready. */

@@ -2,7 +2,7 @@
  * Installs a missing server from Debian packages, locally or on a host, without starting its services: only a
  * run starts and stops servers.
  */
-import { BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
+import { BadInputError, messageOf } from '../../../core/errors.ts';
 import { installationOf } from '../../../target/server-target.ts';
 import { runCommand } from '../agent/run-command.ts';
 import type { BackendSpec } from '../backend.ts';
@@ -26,7 +26,8 @@ done`;
  * server, so it is neither upgraded by name nor removed for a conflict. Concurrent runs take turns.
  */
 const INSTALL = `
-[ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || { echo 'that takes root and Debian' >&2; exit 1; }
+command -v apt-get >/dev/null || { echo 'the machine has no apt-get' >&2; exit 1; }
+[ "$(id -u)" = 0 ] || { echo 'only root may install packages' >&2; exit 1; }
 exec 9>/run/faultline-install.lock && flock 9
 policy=/usr/sbin/policy-rc.d
 if [ ! -e $policy ]; then
@@ -77,11 +78,11 @@ export async function installOn(shell: Shell, where: string, { target, onPhase }
       .replace(/^.*" failed: /, '');
     const advice = `install ${packages.join(' and ')} on ${where}`;
     const message = `${advice}: "${target.name}" needs ${missing}, and ${command} did not work: ${reason}`;
-    throw new FaultlineError('not-installed', message, error);
+    throw new BadInputError('not-installed', message, error);
   });
   const still = await missingOn(shell, programs);
   if (still !== '')
-    throw new FaultlineError('not-installed', `install ${still} on ${where}: ${command} did not install it`);
+    throw new BadInputError('not-installed', `install ${still} on ${where}: ${command} did not install it`);
 }
 
 const HERE: Shell = {

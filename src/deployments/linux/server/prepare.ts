@@ -12,6 +12,7 @@ import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
+import { toInstallForCommands } from './missing-programs.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -46,7 +47,9 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
     writeDurably(join(dataDirectory, MARK), '');
   } catch (error) {
-    throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error);
+    throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error).advise(
+      toInstallForCommands(spec, command.prepare ?? []),
+    );
   }
 }
 
