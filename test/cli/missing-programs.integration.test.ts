@@ -26,7 +26,8 @@ async function outputOf(command, fields) {
 
 it.for([
   ['local', { run: 'absent' }],
-  ['netns', { run: 'absent' }],
+  ['local', { run: 'absent', restart: 'always' }],
+  ['netns', { run: 'absent', restart: 'always' }],
   ['local', { run: '{dir}/script' }],
   ['local', { prepare: ['absent'] }],
   ['local', { clients: { counter: { command: ['absent'] } } }],
@@ -41,6 +42,9 @@ it('a Maelstrom node', async () => {
   expect(await outputOf('maelstrom test -w echo --bin script')).toMatch(/^faultline: install absent: /m);
 });
 
-it.each(['{dir}/typo', 'node {dir}/typo.js'])('the wrong path in "%s" needs no installation', async (run) => {
-  expect(await outputOf('test ./target.yaml', { run })).toMatch(/^ +\? node n1 /m);
-});
+it.each(['{dir}/typo', 'node {dir}/typo.js', 'PORT=80 node'])(
+  'the mistake in "%s" needs no installation',
+  async (run) => {
+    expect(await outputOf('test ./target.yaml', { run })).toMatch(/^ +\? node n1 /m);
+  },
+);

@@ -5,6 +5,8 @@ import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { findInPath } from '../../runtimes/host-programs.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
+/** Other words, such as `PORT=80`, are mistakes in a command. */
+export const PROGRAM_NAME: RegExp = /^(\/[\w.+/-]+|[\w.+-]+)$/;
 const ENV_OPTION_WITH_VALUE = /^(-[uCP]|--unset|--chdir)$/;
 
 export function isFile(file: string): boolean {
@@ -21,13 +23,12 @@ export function isFile(file: string): boolean {
  */
 export function toInstallFor(program: string, PATH?: string): string | undefined {
   const file = program.includes('/') ? program : findInPath(program, PATH);
-  if (file === undefined) return program;
+  if (file === undefined) return PROGRAM_NAME.test(program) ? program : undefined;
   const { interpreter, envArgs } = shebangOf(file);
-  const [name] = interpreter;
+  const [name = ''] = interpreter;
   // The arguments of `env` may change where it looks.
-  return name !== undefined && envArgs.length === 0 && findInPath(name, PATH) === undefined
-    ? name
-    : undefined;
+  if (envArgs.length > 0 || !PROGRAM_NAME.test(name)) return undefined;
+  return findInPath(name, PATH) === undefined ? name : undefined;
 }
 
 /** A script's `#!` line. All lists are empty for any other file. */

@@ -1,4 +1,5 @@
 /** Decides before a run whether the simulator can run a server target. */
+
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
@@ -11,6 +12,7 @@ import { addressAt, layoutOf } from '../../target/server-target.ts';
 import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
+import { PROGRAM_NAME } from '../linux/program-lookup.ts';
 import { rejectedFields } from './compose/fields.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
@@ -31,7 +33,9 @@ export function whyNotSimulated(target: Server): Obstacle | undefined {
     if (programFile(program, context) !== undefined)
       return obstacle.mayRunNatively ? { reason: `${obstacle.reason}; ${NATIVE_ADVICE}` } : obstacle;
     // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
-    if (packages.length === 0 && (program.includes('/') || mentionsNode(words, context))) return obstacle;
+    const isInstallable =
+      PROGRAM_NAME.test(program) && !program.includes('/') && !mentionsNode(words, context);
+    if (packages.length === 0 && !isInstallable) return obstacle;
     const toInstall = packages.join(' and ') || program;
     return { toInstall, reason: `its command is "${program}", which is not installed` };
   }

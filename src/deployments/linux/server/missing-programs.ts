@@ -1,16 +1,24 @@
-/** Explains a failed start by the programs that the node's machine lacks. */
+/** Finds the programs of a server that the node's machine lacks. */
+
 import path from 'node:path';
 import type { CommandLine } from '../../../target/server-target.ts';
-import { isFile, toInstallFor } from '../program-lookup.ts';
+import { StartError } from '../../server/start-error.ts';
+import { toInstallFor } from '../program-lookup.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { environmentOf, type ServerSpec } from './spec.ts';
 
-/** What must be installed before these commands of a server can start, if anything. */
-export function toInstallForCommands(spec: ServerSpec, commands: readonly CommandLine[]): string | undefined {
+/**
+ * Throws a `StartError` that begins with what to install. A restart policy would only repeat such a start.
+ */
+export function checkInstalled(spec: ServerSpec, [program = '']: CommandLine): void {
   const { PATH } = { ...inheritedEnvironment(spec), ...environmentOf(spec) };
-  const missing = commands.flatMap(([program = '']) => {
-    const own = path.resolve(spec.dataDirectory, program);
-    return toInstallFor(program.includes('/') || isFile(own) ? own : program, PATH) ?? [];
-  });
-  return [...new Set(missing)].join(' and ') || undefined;
+  const resolved = (file: string): string => path.resolve(spec.dataDirectory, file);
+  const directories = PATH?.split(path.delimiter).map(resolved).join(path.delimiter);
+  const toInstall = toInstallFor(program.includes('/') ? resolved(program) : program, directories);
+  if (toInstall === undefined) return;
+  const predicate =
+    toInstall === program
+      ? 'does not have it in PATH; name a file of your own by its path, as in {dir}/FILE'
+      : `needs it for the #! line of ${program}`;
+  throw new StartError('node-died', spec.id, predicate).advise(toInstall);
 }

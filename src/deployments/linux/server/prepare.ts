@@ -12,7 +12,7 @@ import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
-import { toInstallForCommands } from './missing-programs.ts';
+import { checkInstalled } from './missing-programs.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -45,16 +45,17 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
       writeDurably(join(dataDirectory, name), text);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
+    for (const argv of [command.run, ...(command.beside ?? [])]) checkInstalled(spec, argv);
     writeDurably(join(dataDirectory, MARK), '');
   } catch (error) {
-    throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error).advise(
-      toInstallForCommands(spec, command.prepare ?? []),
-    );
+    if (error instanceof StartError) throw error;
+    throw new StartError('node-died', id, `could not be prepared: ${messageOf(error)}`, error);
   }
 }
 
 /** Throws with the last line of the command's standard error. */
 async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: readonly string[]): Promise<void> {
+  checkInstalled(spec, argv);
   let diagnostic = '';
   const onStderr = (line: string): void => {
     diagnostic = line.trim() || diagnostic;

@@ -15,7 +15,6 @@ import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { type LoggedProgram, spawnLogged } from './logged-program.ts';
-import { toInstallForCommands } from './missing-programs.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
@@ -79,9 +78,7 @@ export class ServerProcess implements Incarnation {
     if (children.some(({ pid }) => pid === undefined)) {
       signalTree(pidsOf(children), 'SIGKILL');
       assertions.close();
-      throw new StartError('node-died', spec.id, `cannot be started: ${run[0]} was not found`).advise(
-        toInstallForCommands(spec, [run, ...beside]),
-      );
+      throw new StartError('node-died', spec.id, `cannot be started: ${run[0]} was not found`);
     }
     return new ServerProcess(spec, programs, lastLines, events, assertions);
   }
@@ -138,10 +135,7 @@ export class ServerProcess implements Incarnation {
         const status =
           signal ?? `exit code ${code}${code === 0 ? '; a server must stay in the foreground' : ''}`;
         const predicate = `exited before it opened port ${listen.port} (${status}); ${this.lastWords}`;
-        const { run, beside = [] } = this.#spec.command;
-        throw new StartError('node-died', id, predicate).advise(
-          toInstallForCommands(this.#spec, [run, ...beside]),
-        );
+        throw new StartError('node-died', id, predicate);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
