@@ -3,18 +3,13 @@
  * which it has another uid; outside the namespace it is still root, and so are its files.
  */
 
-import { realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { missingPrograms } from '../../../runtimes/host-programs.ts';
 import type { ServerSpec } from './spec.ts';
 
-const UNPRIVILEGED_ID = 1000;
-const NOT_ROOT = [
-  'unshare',
-  '--user',
-  `--map-user=${UNPRIVILEGED_ID}`,
-  `--map-group=${UNPRIVILEGED_ID}`,
-] as const;
+const FIRST_USER_ID = 1000;
+const NOBODY_ID = 65_534;
 /** The kernel kills the program when its parent dies, even while it is stopped. */
 const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'] as const;
 
@@ -26,10 +21,17 @@ cd "$2" && shift 2 && exec "$@"`;
 export function serverWrapper({ command, user, dataDirectory }: ServerSpec): readonly string[] {
   const mustHide = command.refusesRoot === true && (user?.uid ?? process.getuid?.()) === 0;
   return [
-    ...(mustHide ? [...keepReachable(dataDirectory), ...NOT_ROOT] : []),
+    ...(mustHide ? [...keepReachable(dataDirectory), ...asUnprivilegedUser()] : []),
     // Last, because a change of credentials clears the parent-death signal.
     ...(missingPrograms(['setpriv']).length === 0 ? DIES_WITH_PARENT : []),
   ];
+}
+
+/** PostgreSQL needs a uid that has a name, and a new machine or container may have no ordinary user. */
+function asUnprivilegedUser(): string[] {
+  const users = existsSync('/etc/passwd') ? readFileSync('/etc/passwd', 'utf8').split('\n') : [];
+  const id = users.some((line) => Number(line.split(':')[2]) === FIRST_USER_ID) ? FIRST_USER_ID : NOBODY_ID;
+  return ['unshare', '--user', `--map-user=${id}`, `--map-group=${id}`];
 }
 
 /**
