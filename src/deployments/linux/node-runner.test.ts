@@ -4,7 +4,8 @@ import { NodeRunner } from './node-runner.ts';
 import { ServerProcess } from './server/process.ts';
 
 /** The server neither stops nor exits at a signal, as if it were waiting for a stalled sync. */
-function stalledServer(command = {}) {
+function stalledServer(fields = {}) {
+  const command = { run: ['node'], ...fields };
   const dataDirectory = scratchDirectory('faultline-node-runner-');
   const signals = [];
   const spawn = vi.spyOn(ServerProcess, 'spawn').mockReturnValue({

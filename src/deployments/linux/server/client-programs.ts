@@ -43,7 +43,9 @@ export class ClientPrograms {
 
   /** What must be installed before a client can start, if anything. */
   toInstall(): string | undefined {
-    return toInstallFor(this.#options.command[0]!);
+    const { command, launch } = this.#options;
+    // The simulator has its own launcher, which has checked the program before the run.
+    return launch === undefined ? toInstallFor(command[0]!) : undefined;
   }
 
   /** Resolves to a client that is ready. */
