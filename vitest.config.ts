@@ -52,8 +52,8 @@ const SHARED_PROCESS: Options = {
     '--max-semi-space-size=32',
     '--initial-old-space-size=512',
   ]),
-  // These tests use no TLS, and Node parses extra certificates again in each process they start.
-  env: { NODE_EXTRA_CA_CERTS: '' },
+  // Node parses extra certificates again in each process. Only a test that installs packages needs them.
+  env: { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' },
 };
 
 export default defineConfig({

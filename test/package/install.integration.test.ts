@@ -54,7 +54,8 @@ beforeAll(async () => {
   writeFileSync(path.join(project, 'package.json'), '{ "private": true, "type": "module" }');
   // Install scripts only compile the optional native addons of ssh2.
   const flags = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
-  await execa('npm', ['install', ...flags, `./${tarball!.filename}`], { cwd: project });
+  const env = { NODE_EXTRA_CA_CERTS: process.env.REGISTRY_CA_CERTS };
+  await execa('npm', ['install', ...flags, `./${tarball!.filename}`], { cwd: project, env });
 }, 600_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 

@@ -34,8 +34,9 @@ export class ResultsReporter implements Reporter {
       ...[...module.children.allSuites()].flatMap((suite) => toFailures(title(suite), suite.errors())),
       ...tests('failed').flatMap((test) => toFailures(title(test), test.result().errors!)),
     ];
-    // A name filter skips tests on request.
-    const skipped = this.#vitest.config.testNamePattern === undefined ? tests('skipped') : [];
+    // A name filter skips tests on request, and a failed hook skips the tests that depend on it.
+    const isExplained = this.#vitest.config.testNamePattern !== undefined || failures.length > 0;
+    const skipped = isExplained ? [] : tests('skipped');
     this.#record({
       file,
       durationMs: Math.round(module.diagnostic().collectDuration + module.diagnostic().duration),
