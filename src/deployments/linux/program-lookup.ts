@@ -5,7 +5,7 @@ import { wordsOf } from '../../core/escaping/shell-word.ts';
 import { findInPath } from '../../runtimes/host-programs.ts';
 
 const FIRST_LINE_BYTES_MAX = 256;
-/** Other words, such as `PORT=80`, are mistakes in a command. */
+/** Matches the name or absolute path of a program, and not a mistake in a command such as `PORT=80`. */
 export const PROGRAM_NAME: RegExp = /^(\/[\w.+/-]+|[\w.+-]+)$/;
 const ENV_OPTION_WITH_VALUE = /^(-[uCP]|--unset|--chdir)$/;
 

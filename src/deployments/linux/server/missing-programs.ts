@@ -18,7 +18,7 @@ export function checkInstalled(spec: ServerSpec, [program = '']: CommandLine): v
   if (toInstall === undefined) return;
   const predicate =
     toInstall === program
-      ? 'does not have it in PATH; name a file of your own by its path, as in {dir}/FILE'
+      ? 'does not have it in PATH; if it is your own file, give its path instead, as in {dir}/FILE'
       : `needs it for the #! line of ${program}`;
   throw new StartError('node-died', spec.id, predicate).advise(toInstall);
 }
