@@ -16,6 +16,7 @@ import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
+import type { ExecProblem } from '../runtimes/exec-problem.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { Bug } from '../target/target.ts';
 
@@ -113,8 +114,8 @@ export interface Deployment {
   readonly hasPrivateRoots?: boolean;
   /** The reason why it cannot run this server, if it runs only some. */
   whyNotServer?(target: LoadedTarget<ServerKind>): string | undefined;
-  /** What the user must install, if the reason of `whyNotServer` is a missing program. */
-  toInstallFor?(target: LoadedTarget<ServerKind>): string | undefined;
+  /** The reason of `whyNotServer`, if that is a missing program or a mistake in a command. */
+  commandProblem?(target: LoadedTarget<ServerKind>): ExecProblem | undefined;
   /** Whether it runs this target only if the user names it, and not where faultline chooses a deployment. */
   isOptInFor?(target: LoadedTarget, workload: string): boolean;
   /** The default number of operations per second. */

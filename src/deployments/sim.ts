@@ -43,7 +43,10 @@ const sim: Deployment = {
   hasPrivateRoots: true,
   runsComposeFiles: true,
   whyNotServer: (target) => whyNotSimulated(target)?.reason,
-  toInstallFor: (target) => whyNotSimulated(target)?.toInstall,
+  commandProblem(target) {
+    const obstacle = whyNotSimulated(target);
+    return obstacle?.isInCommand || obstacle?.toInstall !== undefined ? obstacle : undefined;
+  },
   isOptInFor: mayRunNatively,
   deterministic: true,
   defaultRate: 200,

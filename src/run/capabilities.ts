@@ -76,10 +76,10 @@ export function checkDeployment({ target, deployment }: TargetDeployment): void 
     );
   const reason = deployment.whyNotServer?.(target);
   if (reason === undefined && deployment.serverCapabilities !== undefined) return;
-  const toInstall = deployment.toInstallFor?.(target);
-  if (toInstall !== undefined) {
-    const problem = `"${target.name}" cannot run on "${deployment.name}", because ${reason}`;
-    throw new BadInputError('no-capability', withInstallAdvice(toInstall, problem));
+  const problem = deployment.commandProblem?.(target);
+  if (problem !== undefined) {
+    const message = `"${target.name}" cannot run on "${deployment.name}", because ${problem.reason}`;
+    throw new BadInputError('no-capability', withInstallAdvice(problem.toInstall, message));
   }
   const why = reason === undefined ? '' : ` (${reason})`;
   const [what, other] =

@@ -20,6 +20,14 @@ export function missingPrograms(programs: readonly string[]): string[] {
   return programs.filter((program) => findInPath(program) === undefined);
 }
 
+export function isFile(file: string): boolean {
+  try {
+    return statSync(file).isFile();
+  } catch {
+    return false;
+  }
+}
+
 function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);

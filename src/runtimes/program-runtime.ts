@@ -1,9 +1,11 @@
 /** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
+
 import type { FunctionWatch } from '../core/function-watch.ts';
 import type { ContainerUser } from '../sim/kernel/containers/spec.ts';
 import type { Kernel } from '../sim/kernel/kernel.ts';
 import type { ExitStatus } from '../sim/kernel/signals.ts';
 import type { Machine, Process } from '../sim/process.ts';
+import type { ExecProblem } from './exec-problem.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -102,10 +104,9 @@ export interface Launcher {
   run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand;
 }
 
-export interface Obstacle {
-  readonly reason: string;
-  /** What the user must install to remove the obstacle, if a program is missing. */
-  readonly toInstall?: string | undefined;
+export interface Obstacle extends ExecProblem {
+  /** The command itself is wrong, so another deployment could not run it either. */
+  readonly isInCommand?: boolean;
   /** It is a limit of this runtime, which the native one does not have. */
   readonly mayRunNatively?: boolean;
 }

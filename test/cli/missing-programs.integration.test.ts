@@ -1,9 +1,11 @@
 /** A user's own command whose program is missing gets a message that begins with what to install. */
+
 import { chmodSync } from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import netns from '../../src/deployments/netns.ts';
+import { tracerObstacle } from '../../src/runtimes/native/tracer/addon.ts';
 import { InProcessUser } from './in-process.ts';
 
 const noNetns = (await netns.available()).reason;
@@ -12,14 +14,20 @@ const TARGET = {
   ports: [18473],
   clients: { counter: { check: false, http: { add: 'POST /{value}', read: 'GET /' } } },
 };
+const SCRIPTS = {
+  script: '#!/usr/bin/env absent\n',
+  'crlf.js': '#!/usr/bin/env node\r\n',
+  'crlf.sed': '#!/usr/bin/env sed\r\n',
+  'crlf.sh': '#!/bin/sh\r\nnode server.cjs "$@"\r\n',
+};
 
 async function outputOf(command, fields) {
   const user = new InProcessUser({
     'target.yaml': stringify({ ...TARGET, ...fields }),
     'server.cjs': "require('node:net').createServer().listen(process.argv[3], process.argv[2]);",
-    script: '#!/usr/bin/env absent\n',
+    ...SCRIPTS,
   });
-  chmodSync(path.join(user.dir, 'script'), 0o755);
+  for (const name of Object.keys(SCRIPTS)) chmodSync(path.join(user.dir, name), 0o755);
   const { stdout, stderr } = await user.run(`${command} --no-report`);
   return `${stdout}\n${stderr}`;
 }
@@ -29,6 +37,8 @@ it.for([
   ['local', { run: 'absent', restart: 'always' }],
   ['netns', { run: 'absent', restart: 'always' }],
   ['local', { run: '{dir}/script' }],
+  ['sim', { run: 'absent' }],
+  ['sim', { run: '{dir}/script' }],
   ['local', { prepare: ['absent'] }],
   ['local', { clients: { counter: { command: ['absent'] } } }],
 ])('on %s with %j', async ([on, fields], { skip }) => {
@@ -42,9 +52,26 @@ it('a Maelstrom node', async () => {
   expect(await outputOf('maelstrom test -w echo --bin script')).toMatch(/^faultline: install absent: /m);
 });
 
-it.each(['{dir}/typo', 'node {dir}/typo.js', 'PORT=80 node'])(
-  'the mistake in "%s" needs no installation',
-  async (run) => {
-    expect(await outputOf('test ./target.yaml', { run })).toMatch(/^ +\? node n1 /m);
-  },
-);
+describe.each(['local', 'sim'])('a mistake needs no installation and no other deployment, on %s', (on) => {
+  it.each([
+    ['{dir}/typo', /there is no program \S+typo/],
+    ['./typo', /there is no program \S+typo.* data directory/],
+    ['{dir}/server.cjs', /server.cjs is not executable/],
+    ['node {dir}/typo.js', /typo\.js/],
+    ['PORT=80 node', /put "env" before its variables/],
+    ['{dir}/crlf.js', /save the file with LF/],
+    ['{dir}/crlf.sed', /save the file with LF/],
+    ['{dir}/crlf.sh', /save the file with LF/],
+  ])('%s', async (run, message) => {
+    const output = await outputOf(`test ./target.yaml --on ${on}`, { run });
+    expect(output).toMatch(message);
+    expect(output).not.toMatch(/ install |use --on|setpriv/);
+  });
+});
+
+it('a simulated program cannot execute a script with CRLF either', async ({ skip }) => {
+  const obstacle = tracerObstacle();
+  skip(obstacle !== undefined, `NOT TESTED, ${obstacle?.reason}`);
+  const fields = { run: 'env {dir}/crlf.sed', runtime: 'native' };
+  expect(await outputOf('test ./target.yaml --on sim', fields)).toMatch(/sed\\r.*No such file/);
+});

@@ -63,7 +63,7 @@ describe(title, options, () => {
   it.each(
     sample(
       [
-        [['no-such-client'], 'there is no program "no-such-client"'],
+        [['no-such-client'], 'there is no program no-such-client'],
         [['false'], 'the client "false" has ended (exit code 1)'],
         [['/usr/bin/python3', '-c', 'import absent'], "ModuleNotFoundError: No module named 'absent'"],
         [['sh', '-c', `read node; echo '{"type":"ok"}'; cat >/dev/null`], 'does it flush its output'],

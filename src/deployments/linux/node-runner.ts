@@ -14,6 +14,7 @@ import { removeResources } from './cleanup/resources.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ProcessRef, stateOf } from './proc.ts';
+import { checkInstalled } from './server/missing-programs.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
@@ -42,6 +43,7 @@ export interface NodeRunnerOptions {
 export class NodeRunner implements ManagedNode {
   readonly id: NodeId;
   readonly #options: NodeRunnerOptions;
+  readonly #checkedPrograms = new Set<string>();
   #process: Incarnation | null = null;
   #state: NodeView['state'] = 'down';
   #role = 'unknown';
@@ -99,6 +101,11 @@ export class NodeRunner implements ManagedNode {
     if (isServerSpec(spec)) {
       this.#marker = spec.marker;
       await prepareServer(spec, wrapper);
+      // An upgrade may bring a program that no earlier start has checked.
+      for (const argv of [spec.command.run, ...(spec.command.beside ?? [])]) {
+        if (!this.#checkedPrograms.has(argv[0]!)) checkInstalled(spec, argv);
+        this.#checkedPrograms.add(argv[0]!);
+      }
     }
     if (this.#retired) return;
     const process: Incarnation = isServerSpec(spec)

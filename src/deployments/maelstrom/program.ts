@@ -5,19 +5,18 @@ import { BadInputError } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
 import { isNodeProgram, type MaelstromCommand } from '../../core/maelstrom-command.ts';
-import { findInPath } from '../../runtimes/host-programs.ts';
+import { execProblem, whyNotFound } from '../../runtimes/exec-problem.ts';
+import { findInPath, isFile } from '../../runtimes/host-programs.ts';
+import { shebangOf } from '../../runtimes/shebang.ts';
 import type { ClusterSpec } from '../deployment.ts';
-import { isFile, shebangOf, toInstallFor } from '../linux/program-lookup.ts';
 
 /** The absolute path. A name without a slash is also looked up in `PATH`. Throws `BadInputError`. */
 export function locateProgram(command: MaelstromCommand): string {
   const { program } = command;
   const file = isFile(program) ? path.resolve(program) : findInPath(program);
   if (file === undefined) {
-    const hint = /\s/.test(program) ? '; give its arguments as separate words after it' : '';
-    const toInstall = /[\s/]/.test(program) ? undefined : `${program}, or give its path`;
-    const problem = `there is no program ${quoted(program)} to run as a node${hint}`;
-    throw new BadInputError('no-such-file', withInstallAdvice(toInstall, problem));
+    const { toInstall, reason } = whyNotFound(program);
+    throw new BadInputError('no-such-file', withInstallAdvice(toInstall, reason));
   }
   if (isNodeProgram(command) || isExecutable(file)) return file;
   throw new BadInputError(
@@ -30,15 +29,13 @@ export function locateProgram(command: MaelstromCommand): string {
 export function checkProgram(command: MaelstromCommand): void {
   const file = locateProgram(command);
   // Our own Node stands in for the interpreter of a JavaScript or TypeScript file.
-  const interpreter = isNodeProgram(command) ? undefined : toInstallFor(file);
-  if (interpreter !== undefined) throw missingInterpreter(interpreter, file);
+  if (!isNodeProgram(command)) checkInterpreter(file);
 }
 
-function missingInterpreter(interpreter: string, file: string): BadInputError {
-  return new BadInputError(
-    'not-installed',
-    `install ${interpreter}: the first line of ${quoted(file)} names it`,
-  );
+function checkInterpreter(file: string): void {
+  const problem = execProblem(file);
+  if (problem !== undefined)
+    throw new BadInputError('not-installed', withInstallAdvice(problem.toInstall, problem.reason));
 }
 
 /** Nodes run in their own directories, so `--bin python3 node.py` needs the script's full path too. */
@@ -82,7 +79,8 @@ function runsByShebang(file: string): boolean {
   if (findInPath(interpreter) !== undefined) return true;
   // Node can stand in for a missing TypeScript loader, but it lacks Deno's API.
   if (name !== 'deno') return false;
-  throw missingInterpreter(name, file);
+  checkInterpreter(file);
+  return true;
 }
 
 function isExecutable(file: string): boolean {

@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import { settingsInForce } from '../../core/setting.ts';
+import { execProblem, whyNotFound } from '../../runtimes/exec-problem.ts';
 import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts';
 import { tracerObstacle } from '../../runtimes/native/tracer/addon.ts';
 import { type CheckContext, NATIVE_ADVICE, type Obstacle } from '../../runtimes/program-runtime.ts';
@@ -12,13 +13,13 @@ import { addressAt, layoutOf } from '../../target/server-target.ts';
 import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
-import { PROGRAM_NAME } from '../linux/program-lookup.ts';
 import { rejectedFields } from './compose/fields.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
 type Server = LoadedTarget<ServerKind>;
-type CheckedCommand = readonly [words: string[], context: CheckContext];
+/** `isFirst` is true if no command of `prepare` runs before this one. */
+type CheckedCommand = readonly [words: string[], context: CheckContext, isFirst: boolean];
 
 /** The reason why it cannot, if any. */
 export function whyNotSimulated(target: Server): Obstacle | undefined {
@@ -26,20 +27,36 @@ export function whyNotSimulated(target: Server): Obstacle | undefined {
   const { from, packages = [] } = target.install ?? {};
   if (from !== undefined && !statSync(from, { throwIfNoEntry: false })?.isDirectory())
     return { reason: `install.from must be a directory, and ${from} is not` };
-  for (const [words, context] of commandLinesOf(target)) {
-    const obstacle = runtimeFor(words, context).whyNot(words, context);
-    if (obstacle === undefined) continue;
-    const program = words[0]!;
-    if (programFile(program, context) !== undefined)
-      return obstacle.mayRunNatively ? { reason: `${obstacle.reason}; ${NATIVE_ADVICE}` } : obstacle;
-    // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
-    const isInstallable =
-      PROGRAM_NAME.test(program) && !program.includes('/') && !mentionsNode(words, context);
-    if (packages.length === 0 && !isInstallable) return obstacle;
-    const toInstall = packages.join(' and ') || program;
-    return { toInstall, reason: `its command is "${program}", which is not installed` };
+  for (const command of commandLinesOf(target)) {
+    const obstacle = whyNotCommand(command, packages);
+    if (obstacle !== undefined) return obstacle;
   }
   return undefined;
+}
+
+function whyNotCommand(
+  [words, context, isFirst]: CheckedCommand,
+  packages: readonly string[],
+): Obstacle | undefined {
+  const program = words[0]!;
+  const runtime = runtimeFor(words, context);
+  const obstacle = runtime.whyNot(words, context);
+  if (programFile(program, context) !== undefined) {
+    if (obstacle?.mayRunNatively) return { reason: `${obstacle.reason}; ${NATIVE_ADVICE}` };
+    // An earlier command may create the interpreter, as `python3 -m venv` does.
+    if (runtime !== NATIVE || !isFirst) return obstacle;
+    const problem = execProblem(program, (name) => programFile(name, context));
+    return problem === undefined ? obstacle : { ...problem, isInCommand: true };
+  }
+  if (obstacle === undefined) return undefined;
+  if (packages.length > 0)
+    return {
+      toInstall: packages.join(' and '),
+      reason: `its command is "${program}", which is not installed`,
+    };
+  // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
+  if (program.includes('/') || mentionsNode(words, context)) return obstacle;
+  return { ...whyNotFound(program), isInCommand: true };
 }
 
 function whyNotProject(stack: Stack): Obstacle | undefined {
@@ -90,6 +107,8 @@ function commandLinesOf(
       // Only the run knows the target's own directory and the data directory.
       hasAllFiles: from !== undefined && files === undefined,
     };
-    return [run, ...beside, ...prepare].map((commandLine) => [commandLine.map(String), context] as const);
+    return [run, ...beside, ...prepare].map(
+      (line) => [line.map(String), context, prepare.length === 0 || line === prepare[0]] as const,
+    );
   });
 }

@@ -6,12 +6,13 @@
 import path from 'node:path';
 import { BadInputError } from '../../core/errors.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
-import { findInPath } from '../../runtimes/host-programs.ts';
+import { execProblem } from '../../runtimes/exec-problem.ts';
+import { findInPath, isFile } from '../../runtimes/host-programs.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import { isRunner } from '../../runtimes/node/launch/node-command.ts';
 import type { CommandContext, Environment } from '../../runtimes/program-runtime.ts';
+import { shebangOf } from '../../runtimes/shebang.ts';
 import type { FileTree } from '../../sim/kernel/fs/file-tree.ts';
-import { isFile, shebangOf } from '../linux/program-lookup.ts';
 import { runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -44,12 +45,8 @@ export function stdioCommand(
       'not-simulated',
       withInstallAdvice(toInstall, `${subject} cannot be simulated: ${reason}`),
     );
-  const program = words[0]!;
-  if (programs.length === 0)
-    throw reject(
-      `there is no program ${JSON.stringify(program)}`,
-      program.includes('/') ? undefined : program,
-    );
+  const problem = programs.length === 0 || context.runtime === 'native' ? execProblem(words[0]!) : undefined;
+  if (problem !== undefined) throw reject(problem.reason, problem.toInstall);
   const obstacle = runtimeFor(words, context).whyNot(words, check);
   if (obstacle !== undefined) throw reject(`${obstacle.reason}; use --on local`, obstacle.toInstall);
   for (const each of [cwd, ...programs, ...words.filter((word) => path.isAbsolute(word))]) files.expose(each);

@@ -1,7 +1,7 @@
 /** The runtime for Node programs, and for the package scripts and shell scripts that lead to them. */
 import type { ProgramRuntime } from '../program-runtime.ts';
 import { checkCommand } from './launch/check.ts';
-import { NotInProjectError } from './launch/launch.ts';
+import { NoProgramError, NotInProjectError } from './launch/launch.ts';
 import { LaunchError, UnsupportedError } from './launch/node-command.ts';
 import type { NodeRuntime } from './runtime.ts';
 
@@ -13,6 +13,7 @@ export const NODE_RUNTIME: ProgramRuntime<NodeRuntime> = {
       checkCommand(words, context);
     } catch (error) {
       if (!(error instanceof LaunchError)) throw error;
+      if (error instanceof NoProgramError) return { reason: error.message, isInCommand: true };
       if (hasAllFiles || !(error instanceof NotInProjectError))
         return { reason: error.message, mayRunNatively: error instanceof UnsupportedError };
     }

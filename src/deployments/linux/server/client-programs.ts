@@ -5,8 +5,8 @@
 
 import { assert } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { execProblem } from '../../../runtimes/exec-problem.ts';
 import type { CommandLine, ServerNode } from '../../../target/server-target.ts';
-import { toInstallFor } from '../program-lookup.ts';
 import { type ClientLauncher, realClientLauncher } from './client-process.ts';
 import { LineClient } from './line-client.ts';
 
@@ -45,7 +45,7 @@ export class ClientPrograms {
   toInstall(): string | undefined {
     const { command, launch } = this.#options;
     // The simulator has its own launcher, which has checked the program before the run.
-    return launch === undefined ? toInstallFor(command[0]!) : undefined;
+    return launch === undefined ? execProblem(command[0]!)?.toInstall : undefined;
   }
 
   /** Resolves to a client that is ready. */

@@ -45,7 +45,6 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
       writeDurably(join(dataDirectory, name), text);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
     for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
-    for (const argv of [command.run, ...(command.beside ?? [])]) checkInstalled(spec, argv);
     writeDurably(join(dataDirectory, MARK), '');
   } catch (error) {
     if (error instanceof StartError) throw error;

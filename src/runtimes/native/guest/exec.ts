@@ -6,6 +6,7 @@ import type { ProgramFile } from '../../../sim/kernel/credential-changes.ts';
 import { attempt, Errno, errnoNumber, fail } from '../../../sim/kernel/errno.ts';
 import { MAY } from '../../../sim/kernel/fs/permissions.ts';
 import { statOf } from '../../../sim/kernel/fs/stat.ts';
+import { FIRST_LINE_BYTES_MAX, interpreterArgv } from '../../shebang.ts';
 import { AT, CLONE, OPEN, SIG } from '../abi/constants.ts';
 import { cString } from '../abi/words.ts';
 import { prepareImage } from '../tracer/bootstrap.ts';
@@ -20,9 +21,7 @@ import { assumeProgram } from './privileges.ts';
 import { abandonMutexes, setRobustList } from './robust-mutexes.ts';
 import type { Thread } from './thread.ts';
 
-const HEAD_BYTES = 256;
 const ELF_MAGIC = '\x7fELF';
-const SHEBANG = /^#![ \t]*([^ \t\n]+)[ \t]*([^\n]*)/;
 const INTERPRETERS_MAX = 4;
 const EXECUTABLE_BITS = 0o111;
 const RANDOM_BYTES = 16;
@@ -67,11 +66,11 @@ export function exec(thread: Thread, invocation: Invocation, depth = 0): Result 
   const { files, machine } = thread.process;
   const found = executableAt(thread, file);
   const { entry } = found;
-  const head = Buffer.from(files.content(entry, 0, HEAD_BYTES)).toString();
-  const [, interpreter, option = ''] = SHEBANG.exec(head) ?? [];
+  const head = Buffer.from(files.content(entry, 0, FIRST_LINE_BYTES_MAX)).toString();
+  const [interpreter, ...options] = interpreterArgv(head);
   if (interpreter !== undefined) {
     if (depth === INTERPRETERS_MAX) return new Errno('ELOOP');
-    const words = [interpreter, ...(option.trim() === '' ? [] : [option.trim()]), file, ...argv.slice(1)];
+    const words = [interpreter, ...options, file, ...argv.slice(1)];
     return exec(
       thread,
       { file: interpreter, argv: words, environment, script: invocation.script ?? file },

@@ -1,5 +1,7 @@
 /** Follows a command line to the Node programs behind it, through package scripts and shell scripts. */
+
 import path from 'node:path';
+import { shebangOf } from '../../shebang.ts';
 import type { Disk, Job, JobContext } from './job.ts';
 import { isRunner, LaunchError, parseNodeCommand, UnsupportedError } from './node-command.ts';
 import { runShell } from './shell.ts';
@@ -23,7 +25,7 @@ const PACKAGE_MANAGER = /^(npm(?=(-cli\.js)?$)|(yarn|pnpm)$)/;
 const SHELL = /^(ba|da|a)?sh$/;
 const DIRECTORY_OPTION = /^(--prefix|--cwd|--dir|-C)(?:=(.*))?$/;
 const QUIET_OPTION = /^(-s|--silent|-q|--quiet|--loglevel=\w+)$/;
-const SHEBANG = /^#! ?\S*\/(?:env +(?:-S +)?)?(node|tsx|ts-node|(?:ba|da|a)?sh)\b(.*)/;
+const INTERPRETER = /^(node|tsx|ts-node|(?:ba|da|a)?sh)\b/;
 /** pnpm installs a shell script where npm installs a link. */
 const PNPM_SHIM = /^ *exec node +"\$basedir\/([^"$]+)" "\$@"$/m;
 /** They would compile at every start of every node. */
@@ -67,9 +69,12 @@ function interpreted([program = '', ...args]: readonly string[], context: JobCon
   const file = program.includes('/')
     ? located(program, context)
     : nearest(path.join('node_modules/.bin', program), [cwd, ...projects], disk);
-  const [, runner, options = ''] = SHEBANG.exec(file === undefined ? '' : startOf(file, disk)) ?? [];
+  const shebang = file === undefined ? undefined : shebangOf(file, disk);
+  if (shebang?.mistake !== undefined) throw new NoProgramError(shebang.mistake);
+  const [named = '', ...options] = shebang?.envArgs.length === 0 ? shebang.interpreter : [];
+  const runner = INTERPRETER.exec(path.basename(named))?.[1];
   if (runner === undefined) {
-    const Failure = file === undefined && /^[^/].*\.sh$/.test(program) ? NotInProjectError : LaunchError;
+    const Failure = file === undefined && /^[^/]+\/.*\.sh$/.test(program) ? NotInProjectError : LaunchError;
     const name = path.basename(program);
     if (context.depth === 1 && program.includes('/') && Failure === LaunchError)
       checkProgram(program, file, disk);
@@ -79,24 +84,11 @@ function interpreted([program = '', ...args]: readonly string[], context: JobCon
         : `its command runs "${name}", which is not a Node program of the project`,
     );
   }
-  const interpreter = [runner, ...options.split(' ').filter(Boolean)];
+  const interpreter = [runner, ...options];
   if (!SHELL.test(runner)) return [...interpreter, disk.realpathSync(file!), ...args];
   const [, target] = PNPM_SHIM.exec(disk.readFileSync(file!, 'utf8')) ?? [];
   if (target === undefined) return [...interpreter, file!, ...args];
   return ['node', path.resolve(path.dirname(file!), target), ...args];
-}
-
-function startOf(file: string, disk: Disk): string {
-  const bytes = Buffer.alloc(256);
-  let fd: number | undefined;
-  try {
-    fd = disk.openSync(file, 'r');
-    return bytes.toString('utf8', 0, disk.readSync(fd, bytes));
-  } catch {
-    return '';
-  } finally {
-    if (fd !== undefined) disk.closeSync(fd);
-  }
 }
 
 function shell(words: readonly string[], context: JobContext): Job {
