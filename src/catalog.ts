@@ -3,7 +3,7 @@
  * add a target, workload, nemesis, checker, report, deployment or bug, add a file.
  */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Compose from './catalog/compose.ts';
@@ -21,6 +21,7 @@ import { currentPath } from './catalog/moved-paths.ts';
 import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
 import { checkedWorkload } from './catalog/workload.ts';
+import { topLevelFields } from './catalog/yaml-file.ts';
 import { resolveTarget } from './clients/resolve-target.ts';
 import { filesIn, isDataFile, isYamlFile } from './core/compose-files.ts';
 import { assert, BadInputError } from './core/errors.ts';
@@ -101,11 +102,11 @@ function isProjectDirectory(file: string): boolean {
 }
 
 /** A YAML file is a Compose file, unless it has the fields of a target and none of a Compose project. */
-function isTargetFile(file: string): boolean {
+async function isTargetFile(file: string): Promise<boolean> {
   if (!isYamlFile(file) || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  const text = readFileSync(file, 'utf8');
-  const has = (fields: string) => new RegExp(`^\uFEFF?["']?(${fields})["']?\\s*:`, 'm').test(text);
-  return has('run|use|roles|clients|ports') && !has('services|include');
+  const fields = await topLevelFields(file);
+  const has = (...names: string[]): boolean => names.some((name) => fields.includes(name));
+  return has('run', 'use', 'roles', 'clients', 'ports') && !has('services', 'include');
 }
 
 function isObject(value: unknown): value is object {
@@ -192,7 +193,7 @@ export class Catalog {
         return this.#manifests(files, (each) => each.loadManifestsFile(file, this.#stdin));
       if (isProjectDirectory(file) ? isManifestsDirectory(file) : files.some(isManifestsFile))
         return this.#manifests(files, (each) => each.loadManifests(files, this.#stdin));
-      if (files.length === 1 && isTargetFile(file)) {
+      if (files.length === 1 && (await isTargetFile(file))) {
         const load = async () => (await import('./catalog/target-file.ts')).loadTargetFile(file);
         return { plugin: withKind('server', await this.once(file, load)), file };
       }

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { scratchDirectory } from '../../test/setup/scratch.ts';
 import { Catalog } from '../catalog.ts';
 import { resolveScenario } from '../run/resolve.ts';
@@ -25,6 +26,14 @@ async function load(text) {
   writeFileSync(file, text);
   return (await new Catalog().target(file)).plugin;
 }
+
+it.each([
+  ['in the style of JSON', JSON.stringify(parse(COUNTER), null, 2)],
+  ['that is indented as a whole', COUNTER.replace(/^/gm, '  ')],
+  ['in UTF-16', Buffer.from(`\uFEFF${COUNTER}`, 'utf16le')],
+])('a target file %s is not taken for a Compose file', async (_, text) => {
+  expect(await load(text)).toMatchObject({ kind: 'server', ports: [80] });
+});
 
 describe('a mistake is reported with its line', () => {
   it.each([

@@ -75,6 +75,17 @@ export async function readYaml({ file, option, code }: YamlSource): Promise<Yaml
   };
 }
 
+/** If the file cannot be parsed, its unindented keys still select the loader that reports the error. */
+export async function topLevelFields(file: string): Promise<string[]> {
+  try {
+    const { value } = await readYaml({ file, option: 'TARGET', code: 'bad-target-file' });
+    return Object.keys(value ?? {});
+  } catch (error) {
+    if (!(error instanceof BadInputError)) throw error;
+    return [...decodeText(readFileSync(file)).matchAll(/^["']?(\w+)["']?\s*:/gm)].map(([, key]) => key!);
+  }
+}
+
 function lastKey(path: Path): string {
   const key = path.findLast((each) => typeof each === 'string');
   if (key === undefined) return path.length === 0 ? 'the file' : 'an item';
