@@ -147,6 +147,7 @@ export { stagger } from './core/generators/stagger.ts';
 export { synchronize } from './core/generators/synchronize.ts';
 export { timeLimit } from './core/generators/time-limit.ts';
 export { untilOk } from './core/generators/until-ok.ts';
+export type { Access } from './core/history/access.ts';
 export {
   History,
   NEMESIS_PROCESS,

@@ -14,6 +14,7 @@ import { type FaultRecord, faultsOf } from './core/faults/faults.ts';
 import type { HostLookup, NativeInput } from './core/fingerprint.ts';
 import type { FunctionWatch } from './core/function-watch.ts';
 import { HangError, TOO_SLOW } from './core/hang-error.ts';
+import { declaredAccesses } from './core/history/access.ts';
 import { History, type NewOp } from './core/history/history.ts';
 import { Interpreter } from './core/interpreter.ts';
 import type { MessageEvent } from './core/message-event.ts';
@@ -183,6 +184,7 @@ async function runAssembled(
   mask: EnvironmentMask,
 ): Promise<RunOutcome> {
   const history = new History();
+  history.accesses = declaredAccesses(parts.workload.operations);
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
   const logs: LogLine[] = [];
   let logLines = 0;
@@ -217,6 +219,7 @@ async function runAssembled(
     logLines: logs.length === 0 ? 0 : logLines,
     isExternal: traitsOf(parts.target.plugin).isExternal,
     nemeses: testedNemeses(parts.nemeses, request).map(({ name }) => name),
+    accesses: history.accesses,
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),

@@ -63,6 +63,7 @@ const append: Workload = {
   operations: [
     {
       f: 'txn',
+      access: 'write',
       takes: 'a list of ["append", key, element] and ["r", key, null]; keys and elements are integers',
       gives: 'the same, with the list that each read observed (null or [] for an empty list)',
       doc:

@@ -91,6 +91,7 @@ const backup: Workload = {
     ...UPDATE_CONTRACTS,
     {
       f: 'backup',
+      access: 'other',
       takes: 'null',
       gives: STATE_SHAPE,
       doc:
@@ -99,6 +100,7 @@ const backup: Workload = {
     },
     {
       f: 'restore',
+      access: 'write',
       takes: 'null',
       gives: STATE_SHAPE,
       doc:

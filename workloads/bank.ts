@@ -34,6 +34,7 @@ const bankWorkload: Workload = {
   operations: [
     {
       f: 'transfer',
+      access: 'write',
       takes: '{from, to, amount}: two of the accounts 0 to 7, and an integer',
       gives: 'the same',
       doc:
@@ -42,6 +43,7 @@ const bankWorkload: Workload = {
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'an object that maps all eight accounts to their balances',
       doc: 'Reads all accounts in one transaction. The snapshot may be stale, but must be consistent.',

@@ -79,6 +79,7 @@ const causal: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the value, or null if the key was never written',
       doc:
@@ -87,6 +88,7 @@ const causal: Workload = {
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer',
       gives: 'the same',
       doc: 'Replaces the value of the key. Each value is written only once.',

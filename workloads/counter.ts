@@ -118,6 +118,7 @@ const counterWorkload: Workload = {
   operations: [
     {
       f: 'add',
+      access: 'write',
       takes: 'an integer',
       gives: 'the same',
       doc:
@@ -127,6 +128,7 @@ const counterWorkload: Workload = {
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the number',
       doc: 'Returns the current value of the counter. Stale reads are not allowed.',

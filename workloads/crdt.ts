@@ -169,6 +169,7 @@ const crdtWorkload: Workload = {
   operations: [
     {
       f: 'increment',
+      access: 'write',
       takes: 'a positive integer; the key starts with g-counter- or pn-counter-',
       gives: UPDATE_RESULT,
       doc:
@@ -179,18 +180,21 @@ const crdtWorkload: Workload = {
     },
     {
       f: 'decrement',
+      access: 'write',
       takes: 'a positive integer; the key starts with pn-counter-',
       gives: UPDATE_RESULT,
       doc: 'Subtracts from the counter, which may become negative.',
     },
     {
       f: 'add',
+      access: 'write',
       takes: 'an integer element; the key starts with g-set- or or-set-',
       gives: UPDATE_RESULT,
       doc: 'Adds the element, which may already be present.',
     },
     {
       f: 'remove',
+      access: 'write',
       takes: 'an integer element; the key starts with or-set-',
       gives: UPDATE_RESULT,
       doc:
@@ -199,6 +203,7 @@ const crdtWorkload: Workload = {
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer; the key starts with lww-register- or mv-register-',
       gives: UPDATE_RESULT,
       doc:
@@ -208,6 +213,7 @@ const crdtWorkload: Workload = {
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives:
         '{value, replica}, plus `seen` (a version vector) if the replica can report one; the value is ' +

@@ -56,6 +56,7 @@ const effects: Workload = {
   operations: [
     {
       f: 'submit',
+      access: 'write',
       takes: 'an integer id',
       gives: 'the same',
       doc:
@@ -64,6 +65,7 @@ const effects: Workload = {
     },
     {
       f: 'effects',
+      access: 'read',
       takes: 'null',
       gives: 'an id or [id, count] for each effect, in order of acceptance',
       doc: 'Returns all effects, including those of every submission acknowledged before the read.',

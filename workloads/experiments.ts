@@ -53,6 +53,7 @@ const experiments: Workload = {
   operations: [
     {
       f: 'experiment',
+      access: 'write',
       takes: '{ seed, lies }: the seed, and whether the system under test returns wrong results',
       gives:
         "{ node, number, history, verdict, requests, faults }: the harness's record and the ground " +
@@ -61,6 +62,7 @@ const experiments: Workload = {
     },
     {
       f: 'recall',
+      access: 'read',
       takes: '{ node, number }',
       gives: 'the report, or null if there is none',
       doc: 'Returns an earlier report. Fails (`fail`) if the report is detectably corrupt.',

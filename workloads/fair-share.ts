@@ -65,18 +65,21 @@ const fairShareWorkload: Workload = {
   operations: [
     {
       f: 'tenant',
+      access: 'write',
       takes: '{name, weight}: the weight determines its share of a full cluster',
       gives: 'the same',
       doc: 'Creates or updates the tenant. It has no quota.',
     },
     {
       f: 'submit',
+      access: 'write',
       takes: '{id, tenant, ms}',
       gives: 'the same',
       doc: 'Submits a job that runs for `ms` milliseconds. All jobs have the same size.',
     },
     {
       f: 'shares',
+      access: 'read',
       takes: 'null',
       gives: "[{name, weight, share, next}]: each tenant's share, and what its next job would add",
       doc:

@@ -43,6 +43,7 @@ const goodput: Workload = {
   operations: [
     {
       f: 'query',
+      access: 'read',
       takes:
         "{priority, patienceMs}: 0 is the highest priority, and patienceMs is the client's timeout; " +
         'alone: true means that there is no other load',

@@ -39,12 +39,14 @@ const hotReads: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: '{ value, node, load }: the value, the serving node, and the number of the load that fetched it',
       doc: 'Reads through the cache. A cache hit names the load that filled the entry.',
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer',
       gives: 'the same',
       doc: 'Replaces the value of the key, and invalidates its cache entries.',

@@ -182,12 +182,14 @@ const jobsWorkload: Workload = {
   operations: [
     {
       f: 'tenant',
+      access: 'write',
       takes: '{name, weight, cpu, memory, slots}: its weight in a full cluster, and its quotas',
       gives: 'the same',
       doc: 'Creates or updates the tenant.',
     },
     {
       f: 'submit',
+      access: 'write',
       takes: '{id, tenant, cpu, memory, priority, after, attempts, failing, ms}',
       gives: 'the same',
       doc:
@@ -198,6 +200,7 @@ const jobsWorkload: Workload = {
     },
     {
       f: 'cancel',
+      access: 'write',
       takes: 'the id of a job',
       gives: 'the same',
       doc:
@@ -206,6 +209,7 @@ const jobsWorkload: Workload = {
     },
     {
       f: 'drain',
+      access: 'write',
       takes: 'the number of a worker, starting at 1',
       gives: 'the same',
       doc:
@@ -214,6 +218,7 @@ const jobsWorkload: Workload = {
     },
     {
       f: 'ledger',
+      access: 'read',
       takes: 'null',
       gives: '{open, jobs: [{id, number, state}], leases: [{job, token, until, …}], charged}',
       doc:

@@ -111,6 +111,7 @@ const lock: Workload = {
   operations: [
     {
       f: 'acquire',
+      access: 'write',
       takes: '{leaseMs}: how long the lock is held unless it is released earlier',
       gives: '{token}: a fencing token, larger than all earlier tokens of the lock',
       doc:
@@ -119,12 +120,14 @@ const lock: Workload = {
     },
     {
       f: 'release',
+      access: 'write',
       takes: '{token}',
       gives: 'the same',
       doc: 'Releases the hold with this token. Fails with `precondition-failed` if it has already ended.',
     },
     {
       f: 'effect',
+      access: 'write',
       takes: '{token}',
       gives: 'the same',
       doc:

@@ -155,6 +155,7 @@ const logWorkload: Workload = {
   operations: [
     {
       f: 'assign',
+      access: 'other',
       takes: 'a list of integer keys, or {keys, seek: "beginning"}',
       gives: 'the same',
       doc:
@@ -163,6 +164,7 @@ const logWorkload: Workload = {
     },
     {
       f: 'subscribe',
+      access: 'other',
       takes: 'a list of keys',
       gives: 'the same',
       doc:
@@ -171,6 +173,7 @@ const logWorkload: Workload = {
     },
     {
       f: 'send',
+      access: 'write',
       takes: `a list of ${SENT}`,
       gives: `the list with each as ${SEND_RESULT}`,
       doc:
@@ -179,6 +182,7 @@ const logWorkload: Workload = {
     },
     {
       f: 'poll',
+      access: 'read',
       takes: '[["poll"]]',
       gives: `[${POLLED}]; ${REBALANCE}`,
       doc:
@@ -187,6 +191,7 @@ const logWorkload: Workload = {
     },
     {
       f: 'txn',
+      access: 'write',
       takes: `a list of ${SENT} and ["poll"]`,
       gives: `the list with each send as ${SEND_RESULT}; each poll as ${POLLED}; ${REBALANCE}`,
       doc:

@@ -54,6 +54,7 @@ const longForkWorkload: Workload = {
   operations: [
     {
       f: 'txn',
+      access: 'write',
       takes: '[["w", key, 1]], or ["r", key, null] for each key of a group',
       gives: 'the same, with the value that each read observed: 1, or null if the key was never written',
       doc: 'Writes one key, or reads several, in one transaction. Each key is written once.',

@@ -23,6 +23,7 @@ const migration: Workload = operated('increment', {
   operations: [
     {
       f: 'migrate',
+      access: 'write',
       takes: 'null',
       gives: 'the target version of the table',
       doc:
@@ -31,12 +32,14 @@ const migration: Workload = operated('increment', {
     },
     {
       f: 'increment',
+      access: 'write',
       takes: 'an integer row',
       gives: 'the same',
       doc: 'Increments the count of the row.',
     },
     {
       f: 'scan',
+      access: 'read',
       takes: 'null',
       gives: '{version, rows: [[row, count], …]}',
       doc: 'Reads all rows with some schema version. A count is null if its column is missing.',

@@ -33,12 +33,14 @@ const monotonicWorkload: Workload = {
   operations: [
     {
       f: 'inc',
+      access: 'write',
       takes: 'null',
       gives: 'the new value',
       doc: 'Increments the counter of the key, which starts at 0, and returns the new value.',
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the value',
       doc:

@@ -19,6 +19,7 @@ const permitsApart: Workload = {
   operations: [
     {
       f: 'take',
+      access: 'write',
       takes: '{permits, ratePerS, burst} or {permits, limit, windowMs}, as in `permits`',
       gives: 'the number granted: all or 0',
       doc:

@@ -20,6 +20,7 @@ const permits: Workload = {
   operations: [
     {
       f: 'take',
+      access: 'write',
       takes:
         "{permits, ratePerS, burst} or {permits, limit, windowMs}: the number requested, and the key's " +
         'limit',

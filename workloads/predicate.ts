@@ -68,6 +68,7 @@ const workload: Workload = {
   operations: [
     {
       f: 'txn',
+      access: 'write',
       takes: 'a list of ["rp", key, null], ["i", key, row] and ["d", key, row]; keys and rows are integers',
       gives: 'the same, with all rows of the key, in any order, as the value of each "rp"',
       doc:

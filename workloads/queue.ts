@@ -57,12 +57,14 @@ const queueWorkload: Workload = {
   operations: [
     {
       f: 'enqueue',
+      access: 'write',
       takes: 'a unique integer',
       gives: 'the same',
       doc: 'Enqueues the value. Once acknowledged, it must survive any fault.',
     },
     {
       f: 'dequeue',
+      access: 'take',
       takes: 'null',
       gives: 'the dequeued value',
       doc:

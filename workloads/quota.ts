@@ -50,6 +50,7 @@ const quota: Workload = {
   operations: [
     {
       f: 'take',
+      access: 'write',
       takes: '{permits, limits: [{name, ratePerS, burst} or {name, limit, windowMs}, …]}',
       gives: 'the number granted: all or 0',
       doc:

@@ -185,18 +185,21 @@ const register: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the value, or null if the key was never written',
       doc: 'Returns the current value of the key. Stale reads are not allowed.',
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer',
       gives: 'the same',
       doc: 'Replaces the value of the key unconditionally.',
     },
     {
       f: 'cas',
+      access: 'write',
       takes: '[expected, next], two integers',
       gives: 'the same',
       doc:

@@ -73,6 +73,7 @@ const workload: Workload = {
   operations: [
     {
       f: 'txn',
+      access: 'write',
       takes: 'a list of ["r", key, null] and ["w", key, value]; keys and values are integers',
       gives: 'the same, with the value that each read observed (null if the key was never written)',
       doc: 'Executes the reads and writes in order, in one transaction. Each value is written to a key only once.',

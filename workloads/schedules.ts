@@ -64,6 +64,7 @@ const schedulesWorkload: Workload = {
   operations: [
     {
       f: 'plan',
+      access: 'write',
       takes: '{id, everyS, shiftS}: everyS is the interval in seconds, or null for a daily job',
       gives: '{atS, firstS}: the Unix times of the request and of the first run',
       doc:
@@ -72,6 +73,7 @@ const schedulesWorkload: Workload = {
     },
     {
       f: 'runs',
+      access: 'read',
       takes: 'the id of a schedule',
       gives: '{untilS, runs}: the scheduled Unix times of the runs that have happened',
       doc: 'The list is complete up to `untilS`. Fails with `key-does-not-exist` for an unknown schedule.',

@@ -74,6 +74,7 @@ const sequence: Workload = {
   operations: [
     {
       f: 'add',
+      access: 'write',
       takes: 'a unique integer',
       gives: UPDATE_RESULT,
       doc:
@@ -82,12 +83,14 @@ const sequence: Workload = {
     },
     {
       f: 'remove',
+      access: 'write',
       takes: 'the number',
       gives: UPDATE_RESULT,
       doc: 'Removes the number from the list, if the replica has it.',
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: '{value, replica}, and `seen` as in `crdt`; the value is the list',
       doc: 'Returns the state of the responding replica, which may be stale.',

@@ -88,6 +88,7 @@ const setWorkload: Workload = {
   operations: [
     {
       f: 'add',
+      access: 'write',
       takes: 'an integer element',
       gives: 'the same',
       doc:
@@ -96,6 +97,7 @@ const setWorkload: Workload = {
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'a list of all elements, in any order',
       doc: 'Returns every element of the set once. Stale reads are not allowed.',

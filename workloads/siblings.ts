@@ -70,12 +70,14 @@ const siblings: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the values in any order, or [] if there are none',
       doc: 'Returns all values that have not been replaced, according to the responding replica.',
     },
     {
       f: 'write',
+      access: 'write',
       takes: '{value}: an integer',
       gives: 'the same',
       doc:
@@ -84,6 +86,7 @@ const siblings: Workload = {
     },
     {
       f: 'remove',
+      access: 'write',
       takes: '{}',
       gives: 'the same',
       doc: 'Removes the values that the process last read from the key. Other values remain.',

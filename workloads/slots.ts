@@ -66,6 +66,7 @@ const slots: Workload = {
   operations: [
     {
       f: 'acquire',
+      access: 'write',
       takes:
         "{slots, leaseMs}: the key's number of slots, and how long one is held unless it is released " +
         'earlier',
@@ -74,6 +75,7 @@ const slots: Workload = {
     },
     {
       f: 'release',
+      access: 'write',
       takes: 'null',
       gives: 'null',
       doc: 'Releases the slot of this process. Succeeds even if its lease has expired.',

@@ -60,12 +60,14 @@ const staleness: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'the maximum staleness in milliseconds',
       gives: 'the value, or null if the key was never written',
       doc: 'Returns a value that was current at some point within that time before the read, or fails.',
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer',
       gives: 'the same',
       doc: 'Replaces the value of the key. Each value is written only once.',

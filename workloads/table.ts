@@ -58,12 +58,14 @@ const table: Workload = {
   operations: [
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: 'the value, or null if there is none',
       doc: 'Returns the current value of the key.',
     },
     {
       f: 'write',
+      access: 'write',
       takes: 'an integer, or null',
       gives: 'the same',
       doc: 'Replaces the value of the key; null deletes it.',

@@ -175,24 +175,28 @@ const workload: Workload = {
   operations: [
     {
       f: 'setup',
+      access: 'other',
       takes: 'null',
       gives: '{ template, commands, first?, services?, readyTimeoutS? }',
       doc: 'Runs one `first_` command, at most once, and lists the drivers and `anytime_` commands.',
     },
     {
       f: 'run',
+      access: 'write',
       takes: '{ service, command }',
       gives: '{ service, command, exitCode, output? }',
       doc: 'Executes the command. `ok`: it exited by itself, with any code. `info`: it was killed.',
     },
     {
       f: 'probe',
+      access: 'other',
       takes: '{ service }',
       gives: '{ service, found, tcpOnlyPorts?, loopbackPorts? }',
       doc: 'Replaces `run` if `setup` finds no command. `ok`: the service passes its health check or port probe.',
     },
     {
       f: 'list-final',
+      access: 'other',
       takes: 'null',
       gives: '{ template, commands, skipped? }',
       doc: 'Lists the `finally_` and `eventually_` commands, which run after all faults are healed.',

@@ -9,6 +9,7 @@ const uniqueIdsWorkload: Workload = {
   operations: [
     {
       f: 'generate',
+      access: 'write',
       takes: 'null',
       gives: 'an id: any value but null',
       doc: 'Returns an id that was never returned before, by any node, even across restarts.',

@@ -45,18 +45,21 @@ const usage: Workload = {
   operations: [
     {
       f: 'count',
+      access: 'write',
       takes: '{key, amount}',
       gives: 'null',
       doc: 'Adds to the usage of the key. Without a response, the outcome is indeterminate.',
     },
     {
       f: 'estimate',
+      access: 'read',
       takes: '{key}',
       gives: 'a number',
       doc: 'Returns the usage of the key, or slightly more.',
     },
     {
       f: 'distinct',
+      access: 'read',
       takes: 'null',
       gives: 'a number',
       doc: 'Returns the approximate number of distinct keys.',

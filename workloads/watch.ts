@@ -183,6 +183,7 @@ const watch: Workload = {
     ...UPDATE_CONTRACTS,
     {
       f: 'watch',
+      access: 'read',
       takes: '{from}: a revision, or 0 for the oldest; with {key}, only changes of that key',
       gives: '{events: [[revision, key, value], …], next}; or {compacted}',
       doc:
@@ -193,12 +194,14 @@ const watch: Workload = {
     },
     {
       f: 'read',
+      access: 'read',
       takes: 'null',
       gives: STATE_SHAPE,
       doc: 'Returns the current value of every key, and the revision of the last change.',
     },
     {
       f: 'compact',
+      access: 'write',
       takes: 'a revision',
       gives: 'the same',
       doc: 'Allows the changes up to this revision to be discarded. The keys keep their values.',

@@ -68,7 +68,9 @@ export function skippingMalformed(
     const [first] = indices;
     if (first === undefined) return result;
     const skipped = new Skipped(history, indices);
-    const rest = check(History.of(asIndeterminate(history, skipped)), context, skipped);
+    const wellFormed = History.of(asIndeterminate(history, skipped));
+    wellFormed.accesses = history.accesses;
+    const rest = check(wellFormed, context, skipped);
     if (rest.valid !== false) return result;
     const returned = `returned ${formatValue(history.valueAt(history.pairOf(first)))}`;
     return withSkippedResponses(rest, malformed({ index: first, f: history.fAt(first) }, returned));

@@ -89,8 +89,9 @@ export function argumentAndResult(history: History, invocation: number, charsMax
   const argument = value === null || value === undefined ? null : valueText(value, charsMax);
   if (outcome !== 'ok') return { argument, output: outcome === 'info' ? '?' : null };
   const response = valueText(history.valueAt(history.pairOf(invocation)), charsMax);
-  const isInformative =
-    argument === null ? response !== 'null' || isRead(history, invocation) : response !== argument;
+  // For an operation that returns data, null is a result too.
+  const returnsData = ['read', 'take'].includes(history.accessAt(invocation));
+  const isInformative = argument === null ? response !== 'null' || returnsData : response !== argument;
   return { argument, output: isInformative ? response : null };
 }
 
@@ -108,11 +109,6 @@ function isMicroOps(value: unknown): value is readonly MicroOp[] {
 /** `r 1 [2,3]`, `append 1 4`, without the name of the operation. */
 function microOpText([name, ...rest]: MicroOp, f: string): string {
   return [...(name === f ? [] : [name]), ...rest.map(jsonText)].join(' ');
-}
-
-/** Whether this function ever returns anything but null; if so, null is a result too. */
-function isRead(history: History, invocation: number): boolean {
-  return /read|get|poll|peek|dequeue|receive/i.test(history.fAt(invocation));
 }
 
 /** Fields as text: `messages stopped 214, signal SIGKILL`; by node: `damaged n5: (file wal, bytes 4)`. */

@@ -4,6 +4,7 @@
  */
 
 export {
+  type Access,
   type ActiveFault,
   type AmqpDescription,
   type Anomaly,

@@ -1,8 +1,10 @@
 /**
  * Guards a user's workload, so that a mistake in one of its checkers is reported as that and nothing else.
  */
+
 import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
+import { ACCESSES } from '../core/history/access.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
@@ -11,13 +13,15 @@ import { describeUserError } from './user-stack.ts';
 
 const fn = v.function();
 
+const OPERATION = v.object({ access: v.optional(v.picklist(ACCESSES, `one of ${ACCESSES.join(', ')}`)) });
+
 const FIELDS = {
   name: text,
   summary: v.optional(v.string()),
   transactional: v.optional(v.boolean()),
   usesKeyPool: v.optional(v.boolean()),
   recoversWithoutLoad: v.optional(v.boolean()),
-  operations: v.optional(listOf(v.unknown())),
+  operations: v.optional(listOf(v.lazy((each) => (Object(each) === each ? OPERATION : v.unknown())))),
   generator: fn,
   finalGenerator: v.optional(fn),
   readBack: v.optional(fn),

@@ -4,6 +4,7 @@
  */
 
 import type { GeneratorLike } from './generator.ts';
+import type { Access } from './history/access.ts';
 import type { History } from './history/history.ts';
 import type { PlanOp } from './plan.ts';
 import type { Settings } from './setting.ts';
@@ -52,6 +53,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
 /** One operation of the contract, documented for those who implement it. */
 export interface OperationContract {
   readonly f: string;
+  /** What it does to the data. Default: a guess from its name and argument. */
+  readonly access?: Access;
   /** Shape of the invocation's value, and of the completion's. */
   readonly takes: string;
   readonly gives: string;
@@ -94,6 +97,16 @@ export type WorkloadDefinition = Omit<Workload, 'summary' | 'operations'> &
   Partial<Pick<Workload, 'summary' | 'operations'>>;
 
 /** Defines a workload of your own; see docs/guides/extending.md. */
-export function defineWorkload(definition: WorkloadDefinition): Workload {
-  return { summary: '', operations: [], ...definition };
+export function defineWorkload(
+  definition: Omit<WorkloadDefinition, 'operations'> & {
+    readonly operations?: readonly (Pick<OperationContract, 'f'> & Partial<OperationContract>)[];
+  },
+): Workload {
+  const operations = (definition.operations ?? []).map((each) => ({
+    takes: '',
+    gives: '',
+    doc: '',
+    ...each,
+  }));
+  return { summary: '', ...definition, operations };
 }

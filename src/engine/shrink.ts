@@ -6,6 +6,7 @@ import { BadInputError } from '../core/errors.ts';
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { fingerprintChanges } from '../core/fingerprint.ts';
+import { declaredAccesses } from '../core/history/access.ts';
 import { DISK_MODEL, type Failure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import { settingValues } from '../core/setting.ts';
 import { firstViolation } from '../core/verdict/first-violation.ts';
@@ -237,10 +238,16 @@ async function notReproduced(
 /** What shrinking needs from the target, the nemeses and the workload of a run. */
 export async function pluginsOf({ scenario }: Reproduction, catalog: Catalog) {
   const nemeses = await nemesesOf(scenario, catalog);
-  const { simplifiers = [] } = await catalog.workload(scenario);
+  const { simplifiers = [], operations } = await catalog.workload(scenario);
   const { plugin: target } = await catalog.target(scenario.target);
   const hasFixedNodes = layoutOf(target, 1).length === layoutOf(target, 2).length;
-  return { nemeses, pairs: nemeses.flatMap(({ faults }) => faults), simplifiers, hasFixedNodes };
+  return {
+    nemeses,
+    pairs: nemeses.flatMap(({ faults }) => faults),
+    simplifiers,
+    accesses: declaredAccesses(operations),
+    hasFixedNodes,
+  };
 }
 
 /** Earlier versions shrank the node count of a target with roles, which runs all of its nodes regardless. */

@@ -2,6 +2,7 @@
  * Candidates that keep only the client operations that are related to the witness. One that fails saves the
  * dozens of replays in which delta debugging would remove the others. Faults and times stay as they are.
  */
+import { type Accesses, operationAccess } from '../core/history/access.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 
@@ -28,8 +29,8 @@ export function sharingWithWitness(run: Reproduction, proof: Proof, field: 'key'
  * A failure may need a certain number of writes. Every large chunk of its run then contains a necessary
  * operation, so delta debugging would have to remove the reads one by one.
  */
-export function withoutReads(run: Reproduction, proof: Proof): Reproduction[] {
-  return keepingIfSmaller(run, proof, ({ f }) => f !== 'read');
+export function withoutReads(run: Reproduction, proof: Proof, accesses: Accesses = {}): Reproduction[] {
+  return keepingIfSmaller(run, proof, ({ f, value }) => operationAccess(accesses, f, () => value) !== 'read');
 }
 
 /** Most failures need little of what was done long before. */

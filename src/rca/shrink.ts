@@ -3,7 +3,9 @@
  * values. Each step proposes smaller candidates, the most aggressive first, and continues from the first that
  * still fails. Randomness is keyed by time and label, so a removal changes only what depended on it.
  */
+
 import type { FaultPair } from '../core/faults/nemesis.ts';
+import type { Accesses } from '../core/history/access.ts';
 import type { PlanOp } from '../core/plan.ts';
 import { type Failure, isSameFailure, type Reproduction, type Trial } from '../core/reproduction.ts';
 import type { Simplifier } from '../core/simplifier.ts';
@@ -39,6 +41,7 @@ export interface ShrinkInput {
   readonly pairs: readonly FaultPair[];
   /** Those of its workload. */
   readonly simplifiers: readonly Simplifier[];
+  readonly accesses?: Accesses;
   /** The target defines its nodes, as with roles, so a scenario cannot have fewer. */
   readonly hasFixedNodes?: boolean;
   /** Each replay starts native programs, and so takes about a second at least. */
@@ -188,7 +191,7 @@ class Shrinker {
   async finePass(): Promise<void> {
     if (this.#clientOps().length > OPS_ENOUGH)
       await this.#adopt(sharingWithWitness(this.best, this.trial, 'thread'));
-    if (this.#isLarge()) await this.#adopt(withoutReads(this.best, this.trial));
+    if (this.#isLarge()) await this.#adopt(withoutReads(this.best, this.trial, this.#input.accesses));
     for (let round = 0; round < ROUNDS_MAX && !this.#input.trials.isOver; round++) {
       const before = this.best;
       await this.#minimizeFaults();

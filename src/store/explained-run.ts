@@ -20,7 +20,8 @@ export function writeExplainedRun(dir: string, run: ExplainedRun): void {
   const { results, faults, outages, logs } = run;
   const encoder = new OpEncoder();
   const history = Array.from(run.history, (op) => encoder.line(op).trimEnd());
-  const text = storedText('explanation', { results, faults, outages, history, logs });
+  const { accesses } = run.history;
+  const text = storedText('explanation', { results, faults, outages, history, accesses, logs });
   writeContained(dir, FILES.explainedRun, text);
 }
 
@@ -41,5 +42,7 @@ export function readExplainedRun(dir: string): ExplainedRun | null {
     const message = `${join(dir, FILES.explainedRun)} is damaged: ${thrown.message}`;
     throw new BadInputError(EXPLAINED_RUN_FORMAT.code, message, thrown);
   }
-  return { ...stored, history: builder.history };
+  const { accesses = {}, ...run } = stored;
+  builder.history.accesses = accesses;
+  return { ...run, history: builder.history };
 }

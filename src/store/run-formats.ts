@@ -5,6 +5,7 @@
 
 import * as v from 'valibot';
 import { FINGERPRINT_ENTRIES_MAX } from '../core/fingerprint.ts';
+import type { Accesses } from '../core/history/access.ts';
 import {
   BACKLOG_MAX,
   type Range,
@@ -188,7 +189,11 @@ export const causes = v.optional(
   v.array(v.object({ code: string, message: string, subject: v.optional(string) })),
 );
 
+/** Any string is allowed, so that a later release can add an access without a new format version. */
+const accesses = v.optional(v.record(string, string));
+
 const evidence = v.object({
+  accesses,
   historyLines: integerFrom(0),
   nemeses: v.optional(v.array(v.string())),
   logLines: integerFrom(0),
@@ -346,13 +351,17 @@ export const EXPLANATION_FORMAT: StoredFormat<Cause> = {
 };
 
 /** The history is stored as the lines of `history.jsonl`. */
-type StoredExplainedRun = Omit<ExplainedRun, 'history'> & { readonly history: readonly string[] };
+type StoredExplainedRun = Omit<ExplainedRun, 'history'> & {
+  readonly history: readonly string[];
+  readonly accesses?: Accesses;
+};
 
 export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
   format: 'explanation',
   schema: v.object({
     ...v.pick(result, ['results', 'faults', 'outages']).entries,
     history: strings,
+    accesses,
     logs: v.array(v.object({ node: string, timeNs: number, text: string })),
   }),
   code,

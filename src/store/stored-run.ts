@@ -46,12 +46,14 @@ export function readRun(dirOrName: string, runsDir: string = RUNS_DIR): StoredRu
   const logs = readLogs(dir);
   const { history, truncated } = readHistory(containedPath(dir, FILES.history));
   const cause = readStored(dir, FILES.explanation, EXPLANATION_FORMAT);
+  const result = readResult(dir);
+  history.accesses = result?.evidence?.accesses ?? {};
   return {
     dir,
     scenario,
     history,
     logs: logs.lines,
-    result: readResult(dir),
+    result,
     ...(cause === null ? {} : { cause }),
     truncated: truncated || logs.truncated,
   };

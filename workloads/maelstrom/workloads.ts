@@ -23,7 +23,6 @@ import {
   smallerAmounts,
   valuesOf,
   type Workload,
-  type WorkloadDefinition,
   type WorkloadOptions,
 } from '../../src/index.ts';
 import register from '../register.ts';
@@ -50,7 +49,7 @@ function commonCheckers({ settings = {}, timeLimitS }: WorkloadOptions, hasFinal
   return [...(hasLimits ? [thresholds({ ...limits, ...period })] : []), stats, unhandledExceptions()];
 }
 
-function workload(definition: WorkloadDefinition): Workload {
+function workload(definition: Parameters<typeof defineWorkload>[0]): Workload {
   const hasFinalPhase = definition.finalGenerator !== undefined;
   return defineWorkload({
     ...definition,
@@ -63,6 +62,10 @@ function set(name: string, add: string, summary: string): Workload {
   return workload({
     name,
     summary,
+    operations: [
+      { f: add, access: 'write' },
+      { f: 'read', access: 'read' },
+    ],
     generator: () => mix([counting((value) => ({ f: add, value })), READ]),
     finalGenerator: finalReads,
     isFair: hasQuietPeriod,
@@ -86,6 +89,10 @@ function counter(name: string, signs: readonly number[]): Workload {
   return workload({
     name,
     summary: 'every replica of a counter converges to the sum of the adds',
+    operations: [
+      { f: 'add', access: 'write' },
+      { f: 'read', access: 'read' },
+    ],
     generator: ({ smallCounters }) => mix([adds(smallCounters ? 0 : LARGE_DELTAS_MAX), READ]),
     finalGenerator: finalReads,
     isFair: hasQuietPeriod,
@@ -100,6 +107,7 @@ function transactional(name: string, write: 'append' | 'w'): Workload {
     summary: 'transactions satisfy the requested consistency models',
     transactional: true,
     usesKeyPool: true,
+    operations: [{ f: 'txn', access: 'write' }],
     generator: (options) => transactions(write, options),
     simplifiers: [fewerSteps('txn'), renumbered(numbersAt(1), 0), renumbered(numbersAt(2))],
     checkers: ({ consistencyModels }) => [
@@ -114,12 +122,14 @@ const workloads: readonly Workload[] = [
   workload({
     name: 'echo',
     summary: 'a node returns what it is sent',
+    operations: [{ f: 'echo', access: 'other' }],
     generator: () => counting((number) => ({ f: 'echo', value: `Please echo ${number}` })),
     checkers: () => [echo()],
   }),
   workload({
     name: 'unique-ids',
     summary: 'every generated id is unique',
+    operations: [{ f: 'generate', access: 'write' }],
     generator: () => () => ({ f: 'generate', value: null }),
     checkers: () => [uniqueIds()],
   }),
@@ -137,6 +147,11 @@ const workloads: readonly Workload[] = [
     name: 'kafka',
     summary: 'logs retain every acknowledged message, once and in order',
     usesKeyPool: true,
+    operations: [
+      { f: 'assign', access: 'other' },
+      { f: 'send', access: 'write' },
+      { f: 'poll', access: 'read' },
+    ],
     generator: logOperations,
     finalGenerator: drainLogs,
     isFair: hasQuietPeriod,

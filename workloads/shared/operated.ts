@@ -154,6 +154,7 @@ function sizesFor({ nodeCount }: WorkloadOptions): readonly number[] {
 const OPERATIONS: Workload['operations'] = [
   {
     f: 'declare',
+    access: 'write',
     takes: '{size, version, secretRevision}; a version that ends in -broken fails to start',
     gives: 'the same',
     doc:
@@ -162,6 +163,7 @@ const OPERATIONS: Workload['operations'] = [
   },
   {
     f: 'observe',
+    access: 'read',
     takes: 'null',
     gives:
       '{wanted: {size, version}, generation, said: {isReady, generation, rolledBackTo}, ' +
@@ -173,6 +175,7 @@ const OPERATIONS: Workload['operations'] = [
   },
   {
     f: 'back-up',
+    access: 'write',
     takes: 'null',
     gives: 'null',
     doc:
@@ -181,6 +184,7 @@ const OPERATIONS: Workload['operations'] = [
   },
   {
     f: 'rebuild',
+    access: 'write',
     takes: 'null',
     gives: 'null',
     doc:
@@ -189,6 +193,7 @@ const OPERATIONS: Workload['operations'] = [
   },
   {
     f: 'trail',
+    access: 'read',
     takes: 'null',
     gives: 'a list of {revision, by, did, member, ready, voters, isRetired, isFailing}',
     doc:

@@ -32,12 +32,14 @@ export const STATE_SHAPE = '{revision, items: [[revision, key, value], …]}';
 export const UPDATE_CONTRACTS: readonly OperationContract[] = [
   {
     f: 'write',
+    access: 'write',
     takes: 'a list of [key, value]: integers, with unique values',
     gives: 'the revision of the change',
     doc: 'Writes these keys atomically. Each change gets its own revision, higher than all earlier ones.',
   },
   {
     f: 'delete',
+    access: 'write',
     takes: 'a key',
     gives: 'the revision of the change, or null if the key did not exist',
     doc: 'Deletes the key.',

@@ -65,7 +65,7 @@ function headlineOf({ shape, fate, model, last, unable }: Detail, history: Histo
   if (/mutex/.test(model)) return 'Lock history is not linearizable';
   // The value may be the newest one, from an update that ignored its condition.
   if (unable !== undefined) return 'No order of the concurrent updates explains the result';
-  const isRead = /^(read|get)$/.test(history.fAt(last));
+  const isRead = history.accessAt(last) === 'read';
   if (shape === 'returned' && fate === 'lost') return 'Lost write';
   if (shape === 'returned' && isRead) return 'Stale read';
   return HEADLINES[shape] ?? 'Not linearizable';
@@ -106,7 +106,8 @@ function sceneOf(anomaly: Anomaly, detail: Detail, history: History): Scene {
 /** For a read of a long list: an element in which the list differs from the state, as in `read → lacks 7`. */
 function differenceText(history: History, op: number, state: string): string | undefined {
   const list = responseOf(history, op);
-  if (history.fAt(op) !== 'read' || !Array.isArray(list) || list.length <= ELEMENTS_MAX) return undefined;
+  if (history.accessAt(op) !== 'read' || !Array.isArray(list) || list.length <= ELEMENTS_MAX)
+    return undefined;
   // The set model checks each element on its own, and describes that state in words.
   const [, subject] = /^a set with(?:out)? (.*)$/.exec(state) ?? [];
   const expected = parsedList(subject === undefined ? state : `[${subject}]`);

@@ -3,7 +3,9 @@
  * millions of operations fit and a scan touches only what it needs; names, keys and error codes are interned.
  * Invocations are paired with their completions on append.
  */
+
 import { assert } from '../errors.ts';
+import { type Access, type Accesses, operationAccess } from './access.ts';
 import { Interner } from './interner.ts';
 import type { Key, Op, OpType, ProcessId } from './op.ts';
 import { PollPacker } from './packed-polls.ts';
@@ -41,6 +43,8 @@ function grown<C extends Column>(column: C): C {
 }
 
 export class History {
+  /** What the workload has declared about its functions. Empty for a history from another source. */
+  accesses: Accesses = {};
   #length = 0;
   #type = new Uint8Array(256);
   #process = new Int32Array(256);
@@ -146,6 +150,12 @@ export class History {
 
   fAt(index: number): string {
     return this.#fs.values[this.#f[index]!]!;
+  }
+
+  /** What a client operation does to the data, given either of its events. */
+  accessAt(index: number): Access {
+    const invocation = this.#type[index] === TYPE.invoke ? index : this.#pair[index]!;
+    return operationAccess(this.accesses, this.fAt(invocation), () => this.valueAt(invocation));
   }
 
   /** The value. A packed one is unpacked into a new object at each call. */

@@ -1,4 +1,7 @@
 /** What a verdict needs to know of a run beyond its history and check results. Stored in `result.json`. */
+import type { Accesses } from '../history/access.ts';
+
+/** Stored with the run, so that every command reaches the same verdict. */
 export interface RunEvidence {
   /** The length of the history, which shows whether a stored one is whole. */
   readonly historyLines: number;
@@ -8,6 +11,8 @@ export interface RunEvidence {
   readonly isExternal: boolean;
   /** The nemeses by their own names, as in the fault records. The scenario names a plug-in by its file. */
   readonly nemeses?: readonly string[];
+  /** What the workload has declared about its functions. Missing in runs of older releases. */
+  readonly accesses?: Accesses;
   /** Why the system did not start. */
   readonly notReady?: string;
   /** The user ended the run early. */

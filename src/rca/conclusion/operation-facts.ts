@@ -9,9 +9,9 @@ import { endMsOf, type Scope, startMsOf } from './scope.ts';
 const WITNESS_OPS_MAX = 5;
 const RETRY_MS_MIN = 50;
 
-/** An operation with an argument is taken for an update. */
+/** A write without an argument, such as a request for an id, has no value that a conclusion could follow. */
 function isUpdate(history: History, op: number): boolean {
-  return (history.valueAt(op) ?? null) !== null && !/^(read|get|poll)/.test(history.fAt(op));
+  return (history.valueAt(op) ?? null) !== null && history.accessAt(op) === 'write';
 }
 
 function requestOf(history: History, op: number): string {

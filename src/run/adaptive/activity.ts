@@ -45,12 +45,16 @@ export class Activity {
   onEvent: () => void = () => {};
   readonly #history: History;
   readonly #concurrency: number;
+  /** In a workload without updates, the reads have to show the system's progress. */
+  #hasOnlyReads: boolean;
   readonly #loggedNs = new Map<string, number>();
   #next = 0;
 
   constructor(history: History, nodes: readonly NodeId[], concurrency: number) {
     this.#history = history;
     this.#concurrency = concurrency;
+    const declared = Object.values(history.accesses);
+    this.#hasOnlyReads = declared.length > 0 && declared.every((access) => access === 'read');
     this.endpoints = nodes
       .slice(0, concurrency)
       .map((node) => ({ node, isServing: true, updatedNs: -Infinity, eventNs: -Infinity, isMuted: false }));
@@ -95,8 +99,11 @@ export class Activity {
       return;
     }
     const endpoint = this.endpoints[(process % this.#concurrency) % this.endpoints.length]!;
+    const isRead = history.accessAt(index) === 'read';
+    // A user's workload may declare its reads and nothing else.
+    this.#hasOnlyReads &&= isRead;
     // A deposed leader may go on serving reads.
-    const isUpdate = history.fAt(index) !== 'read';
+    const isUpdate = !isRead || this.#hasOnlyReads;
     if (type === 'invoke') {
       if (isUpdate && endpoint.isServing) this.sentNs = timeNs;
       if (isUpdate) this.unservedSinceNs = Math.min(this.unservedSinceNs, timeNs);

@@ -40,8 +40,6 @@ export interface Crash {
   readonly how: 'lost power' | 'was killed' | 'was stopped' | 'exited';
 }
 
-const READS = /^(final-)?(read|get|list|scan|effects)\b/;
-
 export class Recording {
   readonly actions: readonly ProgramAction[];
   readonly faults: readonly FaultRecord[];
@@ -144,7 +142,7 @@ type Exchange = Pick<Request, 'node' | 'received' | 'responded' | 'stack'>;
 function operationAt(history: History, index: number): Omit<Request, keyof Exchange | 'calls'> {
   const [f, key, value] = [history.fAt(index), history.keyAt(index), history.valueAt(index)];
   const outcome = history.pairOf(index) === NONE ? 'info' : history.outcomeOf(index);
-  return { index, f, key, value, outcome, isRead: READS.test(f) };
+  return { index, f, key, value, outcome, isRead: history.accessAt(index) === 'read' };
 }
 
 /** If a client has tried several nodes, the last one has served the operation. */

@@ -79,7 +79,9 @@ function batchOf(take: Call): string {
 /** A queue's element is only handed to a client, so there is no work to finish. */
 function isDropped({ run, request, observer }: Suspect, take: Call): boolean {
   const isReturn = (call: Call) => call.sent > take.sent && isApplied(call) && mentions(call, request.value);
-  return take.change === 'takes' && /^(dequeue|drain)/.test(observer.f) && !run.calls.some(isReturn);
+  return (
+    take.change === 'takes' && run.history.accessAt(observer.index) === 'take' && !run.calls.some(isReturn)
+  );
 }
 
 /** A clause that says why the node's next write did not happen. */

@@ -37,7 +37,7 @@ function oldValueText(
   const { shape, last, unable, fate } = fieldsOf(anomaly.detail);
   if (shape !== 'returned' || last !== op || unable !== undefined) return undefined;
   const value = valueText(history.valueAt(history.pairOf(op)));
-  if (value === undefined || !/^(read|get)$/.test(history.fAt(op))) return undefined;
+  if (value === undefined || history.accessAt(op) !== 'read') return undefined;
   const alone = isLocal && fate !== 'lost' ? ', without reaching another node' : '';
   const read = operationText(history, op);
   return `at ${moment(endMsOf(history, op))}, ${node} answered ${read} with the old value ${value}${alone}`;
