@@ -10,8 +10,10 @@ import {
   type CheckResult,
   configurable,
   type History,
-  isRejection,
+  isFromState,
+  isRefusal,
   NONE,
+  responseKind,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { Findings, unknownResult } from './lib/findings.ts';
@@ -21,8 +23,6 @@ const NAME = 'answered';
 /** The first operations may wait for an election, and a few may block on each other. */
 const SILENT_MIN = 5;
 const SILENT_RATIO_MAX = 0.25;
-/** Errors that say nothing about the data, unlike a failed precondition. */
-const REFUSALS: readonly (string | undefined)[] = ['unavailable', 'malformed-request'];
 const REFUSED_MIN = 20;
 /** With `strict`. A precondition may rarely hold, so it takes many failures to show that it never does. */
 const FAILED_MIN = { conditional: 300, other: 3 } as const;
@@ -86,11 +86,12 @@ function talliesOf(history: History): Map<string, Tally> {
     byF.set(f, own);
     own.requested++;
     const error = completion === NONE ? undefined : history.errorAt(completion);
+    const response = responseKind(outcome, error);
     if (outcome === 'ok') own.succeeded++;
-    else if (isRejection(error) || error === 'empty') own.conditional.push(index);
-    else if (completion !== NONE && error !== 'run-ended') own.other.push(index);
+    else if (isFromState(response)) own.conditional.push(index);
+    else if (completion !== NONE && response !== 'abandoned') own.other.push(index);
     if (error === 'timeout') own.silent.push(index);
-    if (outcome === 'fail' && REFUSALS.includes(error)) own.refused.push(index);
+    if (outcome === 'fail' && isRefusal(response)) own.refused.push(index);
   });
   return byF;
 }

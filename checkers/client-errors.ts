@@ -12,10 +12,12 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  DEFAULT_BOUND_MS,
   type History,
-  isRejection,
+  isFromState,
   NONE,
   OPERATION_ERRORS,
+  responseKind,
   TYPE,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
@@ -24,9 +26,6 @@ import { booleanOption, onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'client-errors';
-const DEFAULT_RECOVERY_MS = 10_000;
-/** Codes that are an answer, or that say nothing about the system. */
-const HARMLESS: readonly (string | undefined)[] = ['empty', 'not-supported', 'run-ended', 'killed'];
 /** Without `strict`, this many unexpected errors leave too little of the system tested. */
 const TOLERATED = { count: 4, ratio: 0.1 } as const;
 const GROUPS_MAX = 50;
@@ -45,7 +44,7 @@ export interface ClientErrorsOptions {
 }
 
 export function clientErrors(options: ClientErrorsOptions = {}): Checker {
-  const { strict = true, recoveryMs = DEFAULT_RECOVERY_MS } = options;
+  const { strict = true, recoveryMs = DEFAULT_BOUND_MS } = options;
   return {
     name: NAME,
     curableByWaiting: ['unexpected-error'],
@@ -69,7 +68,7 @@ const plugin: CheckerPlugin = {
         checker: NAME,
         name: 'recoveryMs',
         options,
-        fallback: DEFAULT_RECOVERY_MS,
+        fallback: DEFAULT_BOUND_MS,
       }),
     });
   },
@@ -103,8 +102,9 @@ function check(
     if (index < firstOk || completion === NONE || isExcused(timeNs[index]! / 1e6, timeNs[completion]! / 1e6))
       return;
     operations++;
-    const code = history.errorAt(completion);
-    if (outcome !== 'ok' && !isRejection(code) && !HARMLESS.includes(code)) add(groups, history, index);
+    const response = responseKind(outcome, history.errorAt(completion));
+    if (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned')
+      add(groups, history, index);
   });
   const sorted = [...groups.values()].sort(
     (a, b) => Number(b.isUnexpected) - Number(a.isUnexpected) || b.count - a.count,

@@ -55,10 +55,15 @@ export {
   BadInputError,
   FaultlineError,
   isDefinite,
+  isDeliberate,
+  isFromState,
+  isRefusal,
   isRejection,
   messageOf,
   OPERATION_ERRORS,
   type OperationError,
+  type ResponseKind,
+  responseKind,
 } from './core/errors.ts';
 export { quoted } from './core/escaping/shell-word.ts';
 export { visibleText } from './core/escaping/visible-text.ts';
@@ -170,6 +175,19 @@ export type {
 export { LENGTH_INT, LENGTH_NULL, type PackedTxns, TxnPacker } from './core/history/packed-txns.ts';
 export type { Hosts } from './core/hosts.ts';
 export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
+export {
+  DEFAULT_BOUND_MS,
+  earlyRequests,
+  functionExcuse,
+  keepsFailing,
+  outageExcuse,
+  seemsHung,
+  withSlowStart,
+} from './core/liveness/excuses.ts';
+export { Liveness } from './core/liveness/liveness.ts';
+export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
+export { PERIOD_BEGINNINGS, type QuietPeriod } from './core/liveness/periods.ts';
+export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
 export { MinHeap } from './core/min-heap.ts';
 export { unknownName } from './core/nearest.ts';

@@ -29,7 +29,6 @@ import {
   type GeneratorLike,
   type History,
   type Invocation,
-  isRejection,
   type Key,
   limit,
   nextOp,
@@ -38,6 +37,7 @@ import {
   processLimit,
   type Random,
   renumbered,
+  responseKind,
   valuesOf,
   type Workload,
   type WorkloadOptions,
@@ -173,8 +173,10 @@ function readBack({ recoveryS = 0 }: WorkloadOptions, history: History): Generat
   for (let i = 0; i < history.length; i++)
     if (history.isClient(i) && history.typeAt(i) === 'ok' && history.fAt(i) !== 'read')
       keys.add(history.keyAt(i)!);
-  const isDone = ({ type, error }: Op): boolean =>
-    type === 'ok' || isRejection(error) || error === 'not-supported';
+  const isDone = ({ type, error }: Op): boolean => {
+    const response = responseKind(type, error);
+    return response === 'served' || response === 'unsupported';
+  };
   const reads = [...keys].map((key) => ({ ...READ, key }));
   return readAll(reads, { recoveryS, marginS: READ_BACK_MARGIN_S, isDone });
 }

@@ -1,18 +1,36 @@
 /**
  * Liveness: whenever no fault is active, a correct system responds in bounded time. It must recover after a
- * heal (`recovery.ts`), and it must keep responding until the next fault or the end of the run (`stalls.ts`).
+ * heal, and it must keep responding until the next fault or the end of the run.
  */
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
-import { configurable } from '../../src/index.ts';
+import {
+  type Anomaly,
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  configurable,
+  DEFAULT_BOUND_MS,
+  findOutages,
+  functionExcuse,
+  type History,
+  isServed,
+  keepsFailing,
+  Liveness,
+  lastingOutage,
+  outageExcuse,
+  PERIOD_BEGINNINGS,
+  type QuietPeriod,
+  seemsHung,
+  showsProgress,
+  withSlowStart,
+} from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
-import { DEFAULT_BOUND_MS, type Finding, invalid, seconds, unknown } from '../lib/outage-evidence.ts';
-import { NS_PER_MS, type QuietPeriod, quietPeriods, type Request, requestsOf } from '../lib/requests.ts';
-import { slowStartNs } from '../lib/slow-start.ts';
-import { unhealed } from '../lib/wording.ts';
-import { checkRecovery, firstServed, recoveryTimes } from './recovery.ts';
-import { stallAtEnd, stallsIn } from './stalls.ts';
+import { seconds } from '../lib/outage-wording.ts';
+import { counted, msOf, unhealed } from '../lib/wording.ts';
+import { recoveryAnomaly, stallAnomaly } from './anomalies.ts';
 
 const NAME = 'availability';
+const NS_PER_MS = 1e6;
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {
@@ -60,47 +78,47 @@ interface Limits {
   readonly createdBy: string | undefined;
 }
 
-function check(history: History, context: CheckContext, limits: Limits): CheckResult {
-  const requests = requestsOf(history);
-  const stats = { boundMs: limits.boundMs, ...recoveryTimes(requests, context.faults) };
-  const { isSlowStart, ...finding } = analyze(history, requests, context, limits);
-  return { checker: NAME, ...finding, stats: { ...stats, ...(isSlowStart && { isSlowStart }) } };
-}
+type Finding = Pick<CheckResult, 'valid' | 'summary' | 'anomalies' | 'excuse'>;
 
-interface Analysis extends Finding {
-  /** A response was overdue, but the machine or the system's warm-up may be the cause. */
-  readonly isSlowStart?: true;
+function check(history: History, context: CheckContext, limits: Limits): CheckResult {
+  const liveness = new Liveness(history, context.faults);
+  const times = liveness.firstSuccessDelaysNs().map((ns) => (ns === Infinity ? null : msOf(ns)));
+  const recovered = context.faults.map(({ nemesis, f, untilMs }, i) => ({
+    nemesis,
+    f,
+    untilMs,
+    recoveryMs: times[i],
+  }));
+  const known = times.filter((ms) => ms !== null);
+  const recoveryMsMax = known.length > 0 ? Math.max(...known) : null;
+  const stats = { boundMs: limits.boundMs, recoveryMsMax, recovered };
+  const result = { checker: NAME, ...analyze(liveness, context, limits), stats };
+  return result.excuse === undefined ? result : withSlowStart(result);
 }
 
 function analyze(
-  history: History,
-  requests: readonly Request[],
+  liveness: Liveness,
   { faults, isCutShort = false, mayBeOverloaded = false }: CheckContext,
   { boundMs, createdBy }: Limits,
-): Analysis {
-  if (requests.length === 0) return unknown('the history has no client operations');
+): Finding {
+  if (liveness.requests.length === 0) return unknown('the history has no client operations');
   const active = faults.find((fault) => fault.untilMs === null);
   if (active) {
     const name = active.f === active.nemesis ? active.f : `${active.nemesis} ${active.f}`;
     return unknown(`${name} at ${seconds(active.atMs * NS_PER_MS)} ${unhealed(isCutShort)}`);
   }
   const boundNs = boundMs * NS_PER_MS;
-  const served = firstServed(requests);
-  const createdNs = createdBy === undefined ? -Infinity : (served.get(createdBy) ?? Infinity);
+  const creation = liveness.functions(isServed).find(({ name }) => name === createdBy);
+  const createdNs = createdBy === undefined ? -Infinity : (creation?.firstServedNs ?? Infinity);
   const mustRecover = ({ after, beginNs }: QuietPeriod) =>
-    createdNs <= (after === 'the start' ? Number.MAX_VALUE : beginNs);
+    createdNs <= (after === 'start' ? Number.MAX_VALUE : beginNs);
 
-  const periods = quietPeriods(history, requests, faults);
-  const last = periods.at(-1)!;
-  const warmUpNs = mayBeOverloaded && faults.length > 0 ? slowStartNs(periods, boundNs) : 0;
-  const recoveryIn = (period: QuietPeriod): Analysis => {
-    const finding = checkRecovery(period, boundNs, served);
-    if (finding.valid !== false) return finding;
-    if (mayBeOverloaded && !hasNemesisOps(history)) return { ...unknown(finding.summary), isSlowStart: true };
-    // A system that started slowly gets that time on top of the bound before its silence is an anomaly.
-    if (!isSilent(finding) || isSilent(checkRecovery(period, boundNs + warmUpNs, served))) return finding;
-    const summary = `${finding.summary}, but the first response of the run took ${seconds(warmUpNs)}`;
-    return { ...unknown(summary), isSlowStart: true };
+  const last = liveness.periods.at(-1)!;
+  const warmUpNs = mayBeOverloaded && faults.length > 0 ? liveness.warmUpNs(boundNs) : 0;
+  const recoveryIn = (period: QuietPeriod): Finding => {
+    const finding = recoveryFinding(liveness, period, boundNs, warmUpNs);
+    const isFirstStart = finding.valid === false && mayBeOverloaded && !liveness.hasNemesisOps;
+    return isFirstStart ? { ...unknown(finding.summary), excuse: 'slow-start' } : finding;
   };
   const recovery = recoveryIn(last);
   if (recovery.valid === false)
@@ -109,26 +127,84 @@ function analyze(
       : unknown(`no ${createdBy} succeeded in time, so no response was due`);
   // An imported history may contain faults that no nemesis of ours accounts for, and so no known quiet
   // period.
-  if (faults.length === 0 && hasNemesisOps(history)) return recovery;
-  let slowStart = recovery.isSlowStart && recovery;
-  for (const period of periods) {
+  if (faults.length === 0 && liveness.hasNemesisOps) return recovery;
+  let excused = recovery.excuse && recovery;
+  for (const period of liveness.periods) {
     if (period.endNs - period.beginNs < boundNs || !mustRecover(period)) continue;
-    const earlier = period !== last && period.after !== 'the start' ? recoveryIn(period) : undefined;
+    const earlier = period !== last && period.after !== 'start' ? recoveryIn(period) : undefined;
     if (earlier?.valid === false) return earlier;
-    if (earlier?.isSlowStart) slowStart ??= earlier;
-    const anomalies = stallsIn(period, boundNs, isCutShort && period === last);
+    if (earlier?.excuse) excused ??= earlier;
+    const anomalies = stallsIn(liveness, period, boundNs, isCutShort && period === last);
     if (anomalies.length > 0) return invalid(anomalies);
   }
-  if (slowStart !== undefined) return slowStart;
-  const stall = recovery.valid === true ? stallAtEnd(last) : undefined;
-  return stall === undefined ? recovery : unknown(stall);
+  return excused ?? (recovery.valid === true ? stallAtEnd(liveness, last) : undefined) ?? recovery;
 }
 
-function isSilent({ anomalies }: Finding): boolean {
-  return anomalies.some(({ type }) => type === 'unavailable');
+/** A system whose reads succeed while its writes hang has not recovered. */
+function recoveryFinding(
+  liveness: Liveness,
+  period: QuietPeriod,
+  boundNs: number,
+  warmUpNs: number,
+): Finding {
+  const { beginNs, endNs, requests } = period;
+  const after = PERIOD_BEGINNINGS[period.after];
+  if (requests.length === 0) return unknown(`no operation was invoked after ${after} at ${seconds(beginNs)}`);
+  const [outage] = findOutages(liveness.system(isServed), period);
+  const excuse = outageExcuse(outage, boundNs, warmUpNs);
+  if (excuse === undefined) return invalid([recoveryAnomaly(outage, boundNs, after)]);
+  if (excuse === 'slow-start') {
+    const { message } = recoveryAnomaly(outage, boundNs, after);
+    return { ...unknown(`${message}, but the first response of the run took ${seconds(warmUpNs)}`), excuse };
+  }
+  if (excuse === 'not-due')
+    return unknown(`the history ends ${seconds(endNs - beginNs)} after ${after}, before a response was due`);
+  if (excuse === 'too-few-requests') {
+    const window = `in the ${seconds(boundNs)} after ${after}`;
+    if (requests[0]!.invokedNs > beginNs + boundNs) return unknown(`no operation was invoked ${window}`);
+    return unknown(`too few operations were invoked ${window} to prove an outage`);
+  }
+  const anomalies = liveness
+    .functions(isServed)
+    .filter(({ firstServedNs }) => firstServedNs < beginNs)
+    .map((part) => findOutages(part, period)[0])
+    .filter((each) => functionExcuse(each, boundNs) === undefined)
+    .map((each) => recoveryAnomaly(each, boundNs, after));
+  const summary = `first response ${seconds(outage.recoveredNs - beginNs)} after ${after}`;
+  return anomalies.length > 0 ? invalid(anomalies) : { valid: true, summary, anomalies };
 }
 
-function hasNemesisOps(history: History): boolean {
-  for (let i = 0; i < history.length; i++) if (!history.isClient(i)) return true;
-  return false;
+/**
+ * The first stall of the whole system in the period, or else the functions that hang until its end. A period
+ * that is cut short has no known end.
+ */
+function stallsIn(liveness: Liveness, period: QuietPeriod, boundNs: number, isCutShort: boolean): Anomaly[] {
+  const [, ...stalls] = findOutages(liveness.system(showsProgress), period);
+  const stall = stalls.find((each) => outageExcuse(each, boundNs) === undefined);
+  if (stall !== undefined) return [stallAnomaly(stall, boundNs)];
+  return (isCutShort ? [] : liveness.functions(showsProgress))
+    .flatMap((part) => lastingOutage(part, period) ?? [])
+    .filter((each) => !each.isRecovery && functionExcuse(each, boundNs) === undefined)
+    .map((each) => stallAnomaly(each, boundNs));
+}
+
+/** A system whose last stall is too short to violate the bound may be hung or merely slow. */
+function stallAtEnd(liveness: Liveness, period: QuietPeriod): Finding | undefined {
+  const stall = lastingOutage(liveness.system(showsProgress), period);
+  if (stall === undefined || !(keepsFailing(stall) || seemsHung(stall))) return undefined;
+  const lastNs = period.requests
+    .filter(showsProgress)
+    .reduce((ns, each) => Math.max(ns, each.completedNs), 0);
+  return unknown(
+    `no successful response after ${seconds(lastNs)} (${counted(stall.failed.length, 'operation')} invoked), ` +
+      'but the run ended too soon to prove an outage; use a longer --time-limit',
+  );
+}
+
+function unknown(summary: string): Finding {
+  return { valid: 'unknown', summary, anomalies: [] };
+}
+
+function invalid(anomalies: readonly Anomaly[]): Finding {
+  return { valid: false, summary: anomalies[0]!.message, anomalies };
 }

@@ -28,12 +28,12 @@ import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
 import { hasWorked, isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
-import { NS_PER_MS } from '../lib/requests.ts';
 import { counted } from '../lib/wording.ts';
 import { explainLoss, explainLosses } from './explain.ts';
 import { type Losses, lossesOf } from './losses.ts';
 import { tallyOf } from './tally.ts';
 
+const NS_PER_MS = 1e6;
 const NAME = 'total-queue';
 const ADVICE =
   'if such a dequeue never removes a value, --checker-option unknownDequeues=take-nothing reports missing values as lost; ' +

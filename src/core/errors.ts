@@ -3,11 +3,31 @@
  * (`OPERATION_ERRORS`), what faultline could not do is a `FaultlineError`, and a broken invariant is an
  * assertion.
  */
+import type { OpType } from './history/op.ts';
+
+/** What the completion of an operation shows about the system's liveness. */
+export type ResponseKind =
+  /** The operation succeeded, or the system evaluated it against its state and rejected it. */
+  | 'served'
+  /** The system had nothing to deliver. */
+  | 'empty'
+  /** The node works, but the request is for another node. */
+  | 'redirected'
+  | 'unsupported'
+  /** The node could not read the request. */
+  | 'malformed'
+  /** The node said that it cannot serve at present. */
+  | 'unavailable'
+  /** faultline stopped waiting, so the operation shows nothing. */
+  | 'abandoned'
+  | 'none';
 
 /** What an error code says about the outcome of an operation. */
 export interface OperationError {
   /** True if the operation certainly did not happen, so that it may be recorded as `fail`. */
   readonly definite: boolean;
+  /** Whether the error is a response of the system, and of which kind. Default: `none`. */
+  readonly response?: ResponseKind;
   readonly doc: string;
 }
 
@@ -18,20 +38,56 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
   'connection-lost': { definite: false, doc: 'The connection broke after the request was sent.' },
   'client-error': { definite: false, doc: 'The client threw an error of its own.' },
   disconnected: { definite: false, doc: 'The `disconnect` fault made the client abandon the request.' },
-  'run-ended': { definite: false, doc: 'The run ended while the operation was in flight.' },
-  killed: { definite: false, doc: 'A test command was ended by a fault or at the time limit.' },
+  'run-ended': {
+    definite: false,
+    response: 'abandoned',
+    doc: 'The run ended while the operation was in flight.',
+  },
+  killed: {
+    definite: false,
+    response: 'abandoned',
+    doc: 'A test command was ended by a fault or at the time limit.',
+  },
   'connection-refused': { definite: true, doc: 'No connection could be made, so nothing was sent.' },
-  'not-leader': { definite: true, doc: 'The node rejected the request because it is not the leader.' },
-  unavailable: { definite: true, doc: 'The node rejected the request without attempting it.' },
+  'not-leader': {
+    definite: true,
+    response: 'redirected',
+    doc: 'The node rejected the request because it is not the leader.',
+  },
+  unavailable: {
+    definite: true,
+    response: 'unavailable',
+    doc: 'The node rejected the request without attempting it.',
+  },
   'node-not-found': { definite: true, doc: 'The request was addressed to a node that does not exist.' },
   'request-aborted': { definite: true, doc: 'The node aborted the operation.' },
-  'not-supported': { definite: true, doc: 'The node does not know this operation.' },
-  'malformed-request': { definite: true, doc: 'The node could not read the request and dropped it.' },
-  'precondition-failed': { definite: true, doc: 'The precondition of the operation did not hold.' },
-  'key-does-not-exist': { definite: true, doc: 'The operation needs a key that does not exist.' },
-  'key-already-exists': { definite: true, doc: 'The operation creates a key that already exists.' },
-  empty: { definite: true, doc: 'The queue or stack was empty.' },
-  'txn-conflict': { definite: true, doc: 'The transaction was aborted because of a conflict.' },
+  'not-supported': { definite: true, response: 'unsupported', doc: 'The node does not know this operation.' },
+  'malformed-request': {
+    definite: true,
+    response: 'malformed',
+    doc: 'The node could not read the request and dropped it.',
+  },
+  'precondition-failed': {
+    definite: true,
+    response: 'served',
+    doc: 'The precondition of the operation did not hold.',
+  },
+  'key-does-not-exist': {
+    definite: true,
+    response: 'served',
+    doc: 'The operation needs a key that does not exist.',
+  },
+  'key-already-exists': {
+    definite: true,
+    response: 'served',
+    doc: 'The operation creates a key that already exists.',
+  },
+  empty: { definite: true, response: 'empty', doc: 'The queue or stack was empty.' },
+  'txn-conflict': {
+    definite: true,
+    response: 'served',
+    doc: 'The transaction was aborted because of a conflict.',
+  },
   'session-expired': {
     definite: true,
     doc: 'The session had expired, so the server did not apply the request.',
@@ -43,16 +99,30 @@ export function isDefinite(code: string | undefined): boolean {
   return code !== undefined && OPERATION_ERRORS[code]?.definite === true;
 }
 
-const REJECTIONS: readonly (string | undefined)[] = [
-  'precondition-failed',
-  'key-does-not-exist',
-  'key-already-exists',
-  'txn-conflict',
-];
+/** An error that declares nothing, such as a client's own code or that of another tool, is no response. */
+export function responseKind(type: OpType, code: string | undefined): ResponseKind {
+  if (type === 'ok') return 'served';
+  return (code === undefined ? undefined : OPERATION_ERRORS[code]?.response) ?? 'none';
+}
+
+/** Whether the system consulted its data to respond. */
+export function isFromState(response: ResponseKind): boolean {
+  return response === 'served' || response === 'empty';
+}
+
+/** Whether a node that works may respond in this way for any length of time. */
+export function isDeliberate(response: ResponseKind): boolean {
+  return isFromState(response) || response === 'redirected' || response === 'unsupported';
+}
+
+/** Whether a node responded that it would not attempt the operation, although the operation is for it. */
+export function isRefusal(response: ResponseKind): boolean {
+  return response === 'unavailable' || response === 'malformed';
+}
 
 /** Whether the code means that the system evaluated the request against its state and rejected it. */
 export function isRejection(code: string | undefined): boolean {
-  return REJECTIONS.includes(code);
+  return responseKind('fail', code) === 'served';
 }
 
 /** Something that faultline could not do: a stable code, a message for the user, and the cause. */

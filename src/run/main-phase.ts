@@ -18,6 +18,7 @@ import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { synchronize } from '../core/generators/synchronize.ts';
 import type { Op } from '../core/history/op.ts';
+import { backoffEndMs } from '../core/liveness/periods.ts';
 import type { ShortRecovery } from './short-recovery.ts';
 import { UnprovenNemeses } from './unproven-nemeses.ts';
 
@@ -197,7 +198,7 @@ class MainPhase extends Combinator {
 
 function effectEndNs({ timeNs, value }: Op): number {
   const { effect } = (value ?? {}) as { readonly effect?: Effect };
-  return Math.max(timeNs, Number(effect?.evidence?.retransmitsAtMs ?? 0) * 1e6);
+  return Math.max(timeNs, backoffEndMs(effect?.evidence ?? {}) * 1e6);
 }
 
 /** The earlier operation goes first. Ties are broken at random, as in `any`, so that neither side starves. */

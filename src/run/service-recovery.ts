@@ -2,13 +2,15 @@
  * Checks that the probed services of a Compose project recover between faults. The health check at the end
  * of a run misses a service that was stuck until a later fault restarted it.
  */
+
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
+import { Liveness } from '../core/liveness/liveness.ts';
+import { findOutages } from '../core/liveness/outages.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { CommandListing } from '../core/test-command.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import type { CheckInput } from './analysis.ts';
-import { type ProbeOutage, probeOutages } from './probe-outages.ts';
 
 const NAME = 'service-recovery';
 /** A correct service may take this long to reconnect, so a shorter outage gets no warning. */
@@ -16,9 +18,21 @@ const RECONNECT_MS = 2000;
 /** One start of a service may take this many times as long as another. */
 const START_TIME_RATIO = 2;
 
+interface ProbeOutage {
+  readonly service: string;
+  /** The invocations of the first and the last failed probe. */
+  readonly ops: readonly number[];
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** When the last successful probe before the outage began. */
+  readonly passedMs: number;
+  /** When a probe succeeded again, even under a fault; undefined if none did. */
+  readonly recoveredMs: number | undefined;
+}
+
 /** A run with no suspicious outage has no result. */
 export function recoveryResults(scenario: Scenario, { history, faults }: CheckInput): CheckResult[] {
-  const outages = probeOutages(history, faults);
+  const outages = probeOutages(new Liveness(history, faults));
   const limitS = recoveryLimitS(scenario, history);
   const overdue = outages.filter(({ fromMs, toMs }) => toMs - fromMs > limitS * 1000);
   if (overdue.length > 0) {
@@ -31,6 +45,29 @@ export function recoveryResults(scenario: Scenario, { history, faults }: CheckIn
   const summary = `no outage exceeded the limit of ${limitS} s, but ${described(cured[0]!)}`;
   const warnings = servicesOf(cured).map((service) => warningAbout(service, scenario));
   return [{ checker: NAME, valid: true, summary, anomalies: [], warnings }];
+}
+
+/** A service that has not passed a probe yet is still starting, and has no outage. */
+function probeOutages(liveness: Liveness): ProbeOutage[] {
+  return liveness.services().flatMap((part) => {
+    const passes = liveness.requests.filter((each) => part.has(each) && part.responds(each));
+    const outages = liveness.periods.flatMap((period) => findOutages(part, period));
+    return outages.flatMap(({ failed, period }) => {
+      const [first, last] = [failed[0], failed.findLast(({ completedNs }) => completedNs <= period.endNs)];
+      if (first === undefined || last === undefined || last.invokedNs <= first.completedNs) return [];
+      const before = passes.findLastIndex(({ index }) => index < first.index);
+      if (before < 0) return [];
+      const next = passes[before + 1];
+      return {
+        service: part.name,
+        ops: [first.index, last.index],
+        fromMs: first.completedNs / 1e6,
+        toMs: last.invokedNs / 1e6,
+        passedMs: passes[before]!.invokedNs / 1e6,
+        recoveredMs: next && next.completedNs / 1e6,
+      };
+    });
+  });
 }
 
 /** The timeout of the health check at the end of the run, or the recovery period if that is longer. */

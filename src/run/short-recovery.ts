@@ -7,7 +7,7 @@
  * 3. The load resumes until the system has answered in the same way again.
  */
 import type { ThreadId } from '../core/context.ts';
-import { isRejection } from '../core/errors.ts';
+import { isDeliberate, responseKind } from '../core/errors.ts';
 import type { GeneratorEvent } from '../core/generator.ts';
 import { KeyedRandom } from '../core/random.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -15,8 +15,6 @@ import type { Scenario } from '../core/scenario.ts';
 /** Each client node must give this many answers in a row, and all nodes together at least `ANSWERS_MIN`. */
 const NODE_ANSWERS_MIN = 2;
 const ANSWERS_MIN = 5;
-/** The node declined on purpose, as `partial-outages` also assumes. */
-const DECLINED: readonly (string | undefined)[] = ['empty', 'not-leader', 'not-supported'];
 /** From the first answer to this many in a row, the load has up to this rate. */
 const HURRIED = { answersMax: 100, rateMax: 50 } as const;
 /** The pause may add this share to the simulated events of the run. */
@@ -68,10 +66,11 @@ export class ShortRecovery {
       this.#invokedNs.set(thread, op.timeNs);
       return;
     }
-    const isServed = op.type === 'ok' || isRejection(op.error);
+    const response = responseKind(op.type, op.error);
+    const isServed = response === 'served';
     if (isServed) this.#working.add(op.f);
     if (this.#invokedNs.get(thread)! < this.#sinceNs) return;
-    if (isServed || DECLINED.includes(op.error)) this.#answersByNode[thread % this.#nodeCount]!++;
+    if (isDeliberate(response)) this.#answersByNode[thread % this.#nodeCount]!++;
     else this.restart(op.timeNs);
     if (isServed) this.#served.add(op.f);
   }

@@ -4,10 +4,11 @@
  * nemesis took effect while clients were active, and the system responded after the last heal.
  */
 
-import { isRejection } from '../core/errors.ts';
+import { isFromState, isRejection, responseKind } from '../core/errors.ts';
 import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
@@ -17,8 +18,6 @@ import { scheduleOutcomes, WAS_SKIPPED } from './schedule-outcomes.ts';
 import { idleTriggers } from './triggered-faults.ts';
 import { USER_CODE } from './user-errors.ts';
 
-/** An external server that has no success for this long before the end was not tested to the end. */
-const SILENCE_NS = 3e9;
 /** A fault overlaps the load if an operation was in flight during it, or this shortly before. */
 const LOAD_GAP_MS = 1000;
 const ERRORS_SHOWN_MAX = 3;
@@ -49,7 +48,7 @@ function noResponse({ scenario, history, faults, results, evidence }: RunRecord)
   const hasOtherCause =
     endedEarly(evidence) || results.some(({ checker, valid }) => valid === false || checker === USER_CODE);
   if (isSimulated(scenario) || hasOtherCause) return [];
-  const isSlowStart = results.some(({ stats }) => stats?.isSlowStart === true);
+  const isSlowStart = results.some(hasSlowStart);
   if (faults.length > 0) {
     const message =
       'the system responded too late after a heal, but also at its first start, before any fault; ' +
@@ -155,8 +154,9 @@ function lastTimes(history: History): LastTimes {
     const [type, timeNs, error] = [history.typeAt(i), history.timeNsAt(i), history.errorAt(i)];
     if (type === 'invoke') invokedNs ??= timeNs;
     if (type === 'ok') okNs ??= timeNs;
-    if (type === 'ok' || error === 'empty') workedNs ??= timeNs;
-    if (type === 'ok' || isRejection(error) || error === 'empty') servedNs ??= timeNs;
+    const response = responseKind(type, error);
+    if (type === 'ok' || response === 'empty') workedNs ??= timeNs;
+    if (isFromState(response)) servedNs ??= timeNs;
   }
   return { invokedNs, okNs, servedNs, workedNs };
 }
@@ -172,7 +172,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
       ...diagnostics,
     ];
   if (isCutShort) return [];
-  if (run.evidence.isExternal && last.invokedNs! - last.workedNs! >= SILENCE_NS) {
+  if (run.evidence.isExternal && last.invokedNs! - last.workedNs! >= FAILING_NS_MAX) {
     const message = `nothing has succeeded since ${(last.workedNs! / 1e9).toFixed(1)} s, so the final state could not be checked`;
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }

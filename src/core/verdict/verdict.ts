@@ -77,6 +77,8 @@ export interface CheckResult {
   /** One sentence: what was found, or why it is unknown. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
+  /** The result is unknown, and not invalid, because the system was as slow before any fault. */
+  readonly excuse?: 'slow-start';
   /** Sentences that limit what a valid verdict means. They are shown beside the verdict. */
   readonly warnings?: readonly string[];
   /** Statistics of the check. Must be JSON-serializable. */

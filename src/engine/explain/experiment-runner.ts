@@ -1,6 +1,7 @@
 /** Runs an instrumented program, with a patch or while collecting branch coverage. */
+
 import { Catalog } from '../../catalog.ts';
-import { FaultlineError } from '../../core/errors.ts';
+import { FaultlineError, responseKind } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
 import { HOOK_NAMES } from '../../core/monitor-hooks.ts';
 import { hashString } from '../../core/random.ts';
@@ -87,9 +88,7 @@ function withoutProbes(invariants: StateInvariants<unknown>, probes: Probes): St
 function responsesIn(history: History): number {
   let count = 0;
   for (let i = 0; i < history.length; i++) {
-    const type = history.typeAt(i);
-    const isRejection = type === 'fail' && history.errorAt(i)?.startsWith('precondition-failed');
-    if (history.isClient(i) && (type === 'ok' || isRejection)) count++;
+    if (history.isClient(i) && responseKind(history.typeAt(i), history.errorAt(i)) === 'served') count++;
   }
   return count;
 }

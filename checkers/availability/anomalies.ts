@@ -1,0 +1,42 @@
+/** Describes the outages that have no excuse, of the whole system or of one function. */
+import { type Anomaly, earlyRequests, type Outage, outageEndNs } from '../../src/index.ts';
+import { seconds, witnessOf } from '../lib/outage-wording.ts';
+import { counted, msOf } from '../lib/wording.ts';
+
+/** `after` names the event from which the system had to recover. */
+export function recoveryAnomaly(outage: Outage, boundNs: number, after: string): Anomaly {
+  const { part, period, sinceNs, waiting } = outage;
+  const observedNs = Math.min(boundNs, period.endNs - sinceNs);
+  const silence = `no successful response within ${seconds(observedNs)} of ${after} at ${seconds(sinceNs)}`;
+  const times = { healMs: msOf(sinceNs), boundMs: msOf(observedNs) };
+  if (part.kind === 'system') {
+    const due = waiting.filter(({ invokedNs }) => invokedNs <= sinceNs + boundNs);
+    const message = `${silence} (${counted(due.length, 'operation')} invoked)`;
+    return { type: 'unavailable', message, ops: witnessOf(due), detail: { ...times, asked: due.length } };
+  }
+  const early = earlyRequests(outage, boundNs);
+  return {
+    type: 'partly-unavailable',
+    message: `${part.name} got ${silence}, although it worked before and other operations succeed again`,
+    ops: witnessOf(early),
+    detail: { ...times, f: part.name, asked: early.length },
+  };
+}
+
+export function stallAnomaly(outage: Outage, boundNs: number): Anomaly {
+  const { part, sinceNs, failed } = outage;
+  const untilNs = outageEndNs(outage);
+  const span = `for ${seconds(untilNs - sinceNs)} from ${seconds(sinceNs)} on`;
+  const silence = `no successful response ${span}, with no fault active`;
+  const [ops, asked] = [witnessOf(failed), failed.length];
+  const detail = { sinceMs: msOf(sinceNs), untilMs: msOf(untilNs), boundMs: msOf(boundNs), asked };
+  if (part.kind === 'system')
+    return {
+      type: 'unavailable',
+      message: `${silence} (${counted(asked, 'operation')} invoked)`,
+      ops,
+      detail,
+    };
+  const message = `${part.name} got ${silence}, while other operations succeeded`;
+  return { type: 'partly-unavailable', message, ops, detail: { ...detail, f: part.name } };
+}

@@ -1,0 +1,69 @@
+/** The client operations of a history, each with the kind of response that it got. */
+import { isFromState, type ResponseKind, responseKind } from '../errors.ts';
+import { type History, NEMESIS_PROCESS, NONE, TYPE } from '../history/history.ts';
+
+export interface ClientRequest {
+  /** Index of the invocation in the history. */
+  readonly index: number;
+  readonly process: number;
+  readonly f: string;
+  readonly outcome: 'ok' | 'fail' | 'info';
+  readonly error: string | undefined;
+  readonly response: ResponseKind;
+  readonly invokedNs: number;
+  /** Infinity if the operation never completed. */
+  readonly completedNs: number;
+}
+
+/** The requests are in order of invocation. */
+export function clientRequests(history: History): ClientRequest[] {
+  const { type, process, pair, timeNs } = history.columns();
+  const requests: ClientRequest[] = [];
+  for (let i = 0; i < history.length; i++) {
+    if (type[i] !== TYPE.invoke || process[i] === NEMESIS_PROCESS) continue;
+    const completion = pair[i]!;
+    const outcome = history.outcomeOf(i);
+    const error = completion === NONE ? undefined : history.errorAt(completion);
+    requests.push({
+      index: i,
+      process: process[i]!,
+      f: history.fAt(i),
+      outcome,
+      error,
+      response: responseKind(outcome, error),
+      invokedNs: timeNs[i]!,
+      completedNs: completion === NONE ? Infinity : timeNs[completion]!,
+    });
+  }
+  return requests;
+}
+
+export function isServed({ response }: ClientRequest): boolean {
+  return response === 'served';
+}
+
+/** A queue that reports `empty` has not stalled, though that does not prove that it has recovered. */
+export function showsProgress({ response }: ClientRequest): boolean {
+  return isFromState(response);
+}
+
+/** The client waited in vain. */
+export function isLost({ outcome, response }: ClientRequest): boolean {
+  return outcome === 'info' && response !== 'abandoned';
+}
+
+/** Index of the first request invoked at or after `timeNs`. */
+export function firstInvokedFrom(requests: readonly ClientRequest[], timeNs: number): number {
+  let low = 0;
+  let high = requests.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (requests[middle]!.invokedNs < timeNs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export function invokedIn(requests: readonly ClientRequest[], fromNs: number, toNs: number): ClientRequest[] {
+  return requests.slice(firstInvokedFrom(requests, fromNs), firstInvokedFrom(requests, toNs));
+}
