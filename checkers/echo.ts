@@ -2,7 +2,14 @@
  * Checks that every `echo` returns its argument. An echo with no reply is an anomaly too, unless a fault
  * other than a partition explains it: clients can reach every node.
  */
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type History,
+  isFaultOfKind,
+} from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { Findings, formatValue, unknownResult } from './lib/findings.ts';
@@ -42,9 +49,10 @@ function payloadOf(value: unknown): unknown {
 function check(history: History, { faults }: CheckContext): CheckResult {
   const findings = new Findings();
   let [attempted, echoed] = [0, 0];
-  let hasFaults = faults.some(({ nemesis }) => nemesis !== 'partition');
-  for (let i = 0; i < history.length; i++)
-    hasFaults ||= !history.isClient(i) && !history.fAt(i).endsWith('-partition');
+  let hasFaults = faults.some((fault) => !isFaultOfKind(fault, 'partition'));
+  // A foreign history has nemesis operations, but no fault records.
+  for (let i = 0; faults.length === 0 && i < history.length; i++)
+    hasFaults ||= !history.isClient(i) && !isFaultOfKind({ f: history.fAt(i) }, 'partition');
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (history.fAt(index) !== 'echo') return;
     attempted++;

@@ -17,7 +17,9 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type FaultKind,
   type History,
+  isFaultOfKind,
   NONE,
   type Plot,
 } from '../src/index.ts';
@@ -36,8 +38,8 @@ const WASTED_RATIO = 0.1;
 /** Fewer wasted requests than this prove nothing. */
 const WASTED_MIN = 100;
 const SHED_MIN = 100;
-/** Nemeses that delay or drop messages. */
-const HOLDING_UP: readonly string[] = ['pause', 'partition', 'packet'];
+/** Faults that delay or drop messages. */
+const HOLDING_UP: readonly FaultKind[] = ['pause', 'partition', 'packet'];
 const OPS_SHOWN_MAX = 8;
 const NS_PER_MS = 1e6;
 /** Margin by which the highest priority's rejection rate may exceed the lowest priority's by chance. */
@@ -190,8 +192,8 @@ function fieldsOf(value: unknown): Readonly<Record<'priority' | 'life' | 'served
 function check(history: History, { faults, mayBeOverloaded }: CheckContext, vainRatio: number): CheckResult {
   const tally = new Tally(history);
   let inputError: string | undefined;
-  const holding = faults.filter(({ nemesis }) => HOLDING_UP.includes(nemesis));
-  const slowing = faults.filter(({ nemesis }) => nemesis === 'disk-slow');
+  const holding = faults.filter((fault) => isFaultOfKind(fault, ...HOLDING_UP));
+  const slowing = faults.filter((fault) => isFaultOfKind(fault, 'disk-slow'));
   eachClientOp(history, (op) => {
     inputError ??= tally.add(op.index, op.completion, op.outcome);
     if (op.outcome !== 'info') return;

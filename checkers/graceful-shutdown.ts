@@ -18,6 +18,7 @@ import {
   type CheckResult,
   configurable,
   type FaultRecord,
+  faultTraits,
   type History,
   NONE,
   type NodeId,
@@ -159,8 +160,8 @@ function checkReplacements(history: History, faults: readonly FaultRecord[], gra
 
 function explainDrops(history: History, { fault, requests, dropped }: Replacement) {
   const shown = dropped.slice(0, SHOWN_OPS);
-  const what =
-    fault.nemesis === 'rollout' ? 'rollout' : fault.nemesis === 'pod-evict' ? 'eviction' : 'deletion';
+  const { kind } = faultTraits(fault);
+  const what = kind === 'rollout' ? 'rollout' : kind === 'pod-evict' ? 'eviction' : 'deletion';
   return {
     message:
       `${dropped.length} of ${counted(requests, 'request')} to the Service ${fault.evidence.service} failed ` +

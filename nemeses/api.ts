@@ -3,6 +3,7 @@ import { failpointNemesis, type Nemesis } from '../src/index.ts';
 
 const api: Nemesis = failpointNemesis({
   name: 'api',
+  kind: 'api',
   summary: "makes an operator's Kubernetes API requests time out or conflict",
   targets: {
     unreachable: 'no request reaches the API server',

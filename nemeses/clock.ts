@@ -6,6 +6,7 @@
 import {
   aboutEvery,
   type Context,
+  FAULT_VARIANTS,
   type FaultRecord,
   type Invocation,
   type Nemesis,
@@ -118,9 +119,11 @@ const clock: Nemesis = {
   name: 'clock',
   summary: 'skews wall clocks by milliseconds to hours: bump, strobe or drift',
   needs: ['clock.skew'],
-  faults: ['bump-clock', 'strobe-clock', 'drift-clock'].map((f) => ({
-    begin: f,
+  faults: FAULT_VARIANTS.clock.map((variant) => ({
+    begin: `${variant}-clock`,
     end: RESET,
+    kind: 'clock',
+    variant,
     strengths: ['offsetMs'],
   })),
   endsTogether: true,

@@ -5,7 +5,7 @@
  */
 import { healAll, injectAndHeal, type Nemesis, type NodeId, type Random, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'throttle-cpu', end: 'unthrottle-cpu' } as const;
+const PAIR = { begin: 'throttle-cpu', end: 'unthrottle-cpu', kind: 'cpu' } as const;
 const BRIEF_MS = 1000;
 /** The kernel's smallest quota is 1 ms per period. */
 const CPUS_MIN = 0.01;

@@ -20,7 +20,7 @@ import {
   whenDone,
 } from '../src/index.ts';
 
-const PAIR = { begin: 'crash-at', end: 'restart-crashed' } as const;
+const PAIR = { begin: 'crash-at', end: 'restart-crashed', kind: 'crash-point' } as const;
 const BRIEF_MS = 400;
 /** Not always the first occurrence, so that a series of removals can be interrupted halfway. */
 const OCCURRENCES = [1, 1, 2, 3] as const;

@@ -33,7 +33,7 @@ const disconnect: Nemesis = {
   name: 'disconnect',
   summary: 'makes the clients of some nodes disconnect in mid-request',
   needs: ['client.disconnect'],
-  faults: [{ begin: BEGIN, end: END.f }],
+  faults: [{ begin: BEGIN, end: END.f, kind: 'disconnect' }],
   endsTogether: true,
   targets: VICTIMS,
   parameters: {

@@ -119,7 +119,7 @@ const diskCorrupt: Nemesis = {
   name: 'disk-corrupt',
   summary: 'corrupts files of a minority of the nodes across a restart, and repairs them',
   needs: ['disk.corrupt'],
-  faults: [{ begin: BEGIN, end: END }],
+  faults: [{ begin: BEGIN, end: END, kind: 'disk-corrupt' }],
   nodesMayExit: true,
   targets: { ...KINDS, ...SELECTORS },
   optInTargets: Object.keys(OPT_IN_KINDS),

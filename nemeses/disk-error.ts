@@ -20,7 +20,7 @@ import {
   whenDone,
 } from '../src/index.ts';
 
-const PAIR = { begin: 'fail-disk', end: 'unfail-disk' } as const;
+const PAIR = { begin: 'fail-disk', end: 'unfail-disk', kind: 'disk-error' } as const;
 const BRIEF_MS = 400;
 const RATIOS = [0.1, 0.5, 1] as const;
 const AFTERMATHS: readonly DiskErrors['aftermath'][] = ['keep', 'evict', 'reboot'];

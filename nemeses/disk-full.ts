@@ -13,7 +13,7 @@ import {
   whenDone,
 } from '../src/index.ts';
 
-const PAIR = { begin: 'fill-disk', end: 'free-disk' } as const;
+const PAIR = { begin: 'fill-disk', end: 'free-disk', kind: 'disk-full' } as const;
 const BRIEF_MS = 400;
 
 const diskFull: Nemesis = {

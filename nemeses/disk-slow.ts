@@ -4,7 +4,7 @@
  */
 import { healAll, injectAndHeal, type Nemesis, type NodeId, type Random, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'slow-disk', end: 'unslow-disk', strengths: ['stallMs'] } as const;
+const PAIR = { begin: 'slow-disk', end: 'unslow-disk', kind: 'disk-slow', strengths: ['stallMs'] } as const;
 const BRIEF_MS = 1000;
 /** Maximum stall per sync, from a busy disk to one that appears to hang. */
 const STALLS_MS = [20, 100, 500, 2000] as const;

@@ -42,7 +42,7 @@ const dns: Nemesis = {
   needs: ['net.dns'],
   // Many systems connect by address, or look a name up only once.
   isOptIn: true,
-  faults: Object.keys(FAILURES).map((failure) => ({ begin: failure, end: END })),
+  faults: Object.keys(FAILURES).map((failure) => ({ begin: failure, end: END, kind: 'dns' })),
   targets: { ...VICTIMS, ...FAILURES },
 
   triggered: () => ({}),

@@ -23,7 +23,7 @@ const drop: Nemesis = {
   name: 'drop',
   summary: 'drops TCP connections silently, so that neither end is notified',
   needs: ['net.drop'],
-  faults: [{ begin: BEGIN, end: END.f }],
+  faults: [{ begin: BEGIN, end: END.f, kind: 'drop' }],
   parameters: LINK_PARAMETERS,
 
   generator: (options) =>

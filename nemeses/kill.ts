@@ -4,7 +4,7 @@
  */
 import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'kill', end: 'start' } as const;
+const PAIR = { begin: 'kill', end: 'start', kind: 'kill' } as const;
 /** Models a supervisor that restarts a crashed process at once. */
 const BRIEF_MS = 40;
 

@@ -68,7 +68,7 @@ const lostDisk: Nemesis = {
   name: 'lost-disk',
   summary: 'wipes the disks of a fixed minority of the nodes, and restarts them empty',
   needs: ['disk.loss', 'process.kill'],
-  faults: [{ begin: LOSE, end: REPLACE }],
+  faults: [{ begin: LOSE, end: REPLACE, kind: 'lost-disk' }],
   // A smaller cluster has no minority.
   nodesMin: 3,
   conflictsWith: ['membership'],

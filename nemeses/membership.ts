@@ -117,8 +117,8 @@ const membership: Nemesis = {
   summary: 'removes nodes from the cluster and adds them back, with their old disk or an empty one',
   needs: ['membership', 'process.kill'],
   faults: [
-    { begin: LEAVE, end: JOIN },
-    { begin: WIPE, end: JOIN },
+    { begin: LEAVE, end: JOIN, kind: 'membership', variant: 'leave' },
+    { begin: WIPE, end: JOIN, kind: 'membership', variant: 'wipe' },
   ],
   endsLast: true,
   // Only a minority is removed.

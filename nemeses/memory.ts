@@ -15,7 +15,7 @@ import {
   whenDone,
 } from '../src/index.ts';
 
-const PAIR = { begin: 'limit-memory', end: 'unlimit-memory' } as const;
+const PAIR = { begin: 'limit-memory', end: 'unlimit-memory', kind: 'memory' } as const;
 const BRIEF_MS = 1000;
 const USAGE_RATIOS = [0.5, 0.9, 1] as const;
 /** The smallest limit that Docker accepts. */

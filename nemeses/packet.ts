@@ -156,7 +156,12 @@ const packet: Nemesis = {
   needs: ['net.shape'],
   nodesMin: 2,
   faults: [
-    { begin: 'start-packet', end: 'stop-packet', strengths: ['delayMs', 'jitterMs', 'duplicateDelayMs'] },
+    {
+      begin: 'start-packet',
+      end: 'stop-packet',
+      kind: 'packet',
+      strengths: ['delayMs', 'jitterMs', 'duplicateDelayMs'],
+    },
   ],
   targets: {
     ...VICTIMS,

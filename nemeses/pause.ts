@@ -5,7 +5,7 @@
  */
 import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'pause', end: 'resume' } as const;
+const PAIR = { begin: 'pause', end: 'resume', kind: 'pause' } as const;
 /** Models a long garbage collection pause. */
 const BRIEF_MS = 400;
 

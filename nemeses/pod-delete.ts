@@ -8,7 +8,7 @@ const podDelete: Nemesis = {
   name: 'pod-delete',
   summary: 'deletes pods gracefully, together or one by one; their controllers replace them',
   needs: ['pod.delete'],
-  ...podRemoval('delete', { begin: 'delete-pod', end: 'replace-deleted-pod' }),
+  ...podRemoval('delete', { begin: 'delete-pod', end: 'replace-deleted-pod', kind: 'pod-delete' }),
 };
 
 export default podDelete;

@@ -5,7 +5,7 @@ const podEvict: Nemesis = {
   name: 'pod-evict',
   summary: 'evicts pods as a node drain does, as far as their PodDisruptionBudgets allow',
   needs: ['pod.evict'],
-  ...podRemoval('evict', { begin: 'evict-pod', end: 'replace-evicted-pod' }),
+  ...podRemoval('evict', { begin: 'evict-pod', end: 'replace-evicted-pod', kind: 'pod-evict' }),
 };
 
 export default podEvict;

@@ -3,6 +3,7 @@ import { failpointNemesis, type Nemesis } from '../src/index.ts';
 
 const pods: Nemesis = failpointNemesis({
   name: 'pods',
+  kind: 'pods',
   summary: 'makes pods slow, or puts them into a crash loop',
   targets: {
     slow: 'pods start up to three seconds late, and receive messages late',

@@ -5,7 +5,7 @@
  */
 import { healAll, injectAndHeal, type Nemesis, type NodeId, VICTIMS } from '../src/index.ts';
 
-const PAIR = { begin: 'cut-power', end: 'restore-power' } as const;
+const PAIR = { begin: 'cut-power', end: 'restore-power', kind: 'power' } as const;
 const BRIEF_MS = 40;
 
 const power: Nemesis = {

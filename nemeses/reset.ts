@@ -6,6 +6,7 @@ import {
   CONNECTION_AIM,
   type Context,
   chooseConnections,
+  FAULT_VARIANTS,
   flipFlop,
   type Invocation,
   LINK_PARAMETERS,
@@ -47,7 +48,12 @@ const reset: Nemesis = {
   name: 'reset',
   summary: 'resets TCP connections, at once or between a request and its response',
   needs: ['net.reset'],
-  faults: Object.keys(KINDS).map((kind) => ({ begin: kind, end: END.f })),
+  faults: FAULT_VARIANTS.reset.map((variant) => ({
+    begin: `reset-${variant}`,
+    end: END.f,
+    kind: 'reset',
+    variant,
+  })),
   targets: { ...CONNECTION_AIM.targets, ...KINDS },
   parameters: LINK_PARAMETERS,
 

@@ -10,7 +10,7 @@ import {
   ROLLOUT_PARAMETERS,
 } from '../src/index.ts';
 
-const PAIR = { begin: 'terminate', end: 'restart' } as const;
+const PAIR = { begin: 'terminate', end: 'restart', kind: 'restart' } as const;
 
 const restart: Nemesis = {
   name: 'restart',

@@ -12,6 +12,7 @@ import {
   type Context,
   type Effect,
   eligibleNodes,
+  FAULT_VARIANTS,
   type Generator,
   type Invocation,
   type Nemesis,
@@ -203,7 +204,13 @@ const step: Nemesis = {
   name: 'step',
   summary: 'resets, delays, pauses or kills at one kind of request or reply, such as the reply to a COMMIT',
   needs: ['net.steps', 'process.kill', 'process.pause'],
-  faults: Object.keys(KINDS).map((kind) => ({ begin: kind, end: END.f, strengths: ['times', 'durationMs'] })),
+  faults: FAULT_VARIANTS.step.map((variant) => ({
+    begin: `${variant}-step`,
+    end: END.f,
+    kind: 'step',
+    variant,
+    strengths: ['times', 'durationMs'],
+  })),
   // This nemesis needs a pace of its own, so a guided soak gives it whole seeds.
   isOptIn: true,
   awaitsRequests: true,

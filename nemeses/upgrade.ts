@@ -55,8 +55,8 @@ const upgrade: Nemesis = {
   needs: ['process.upgrade', 'process.stop'],
   isOptIn: true,
   faults: [
-    { begin: UPGRADE, end: START },
-    { begin: ROLLBACK, end: START },
+    { begin: UPGRADE, end: START, kind: 'upgrade', variant: 'upgrade' },
+    { begin: ROLLBACK, end: START, kind: 'upgrade', variant: 'rollback' },
   ],
   targets: SELECTORS,
   parameters: {

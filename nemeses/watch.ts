@@ -3,6 +3,7 @@ import { failpointNemesis, type Nemesis } from '../src/index.ts';
 
 const watch: Nemesis = failpointNemesis({
   name: 'watch',
+  kind: 'watch',
   summary: 'delays, drops or reorders the watch events of an operator',
   targets: {
     stale: 'events arrive up to two seconds late',

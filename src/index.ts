@@ -78,6 +78,14 @@ export {
 } from './core/faults/connection-aim.ts';
 export { evidenceTotals, nameInWords, type Total, withStartsCredited } from './core/faults/evidence.ts';
 export { failpointNemesis } from './core/faults/failpoint-nemesis.ts';
+export {
+  FAULT_VARIANTS,
+  type FaultKind,
+  type FaultTraits,
+  type FaultVariant,
+  faultTraits,
+  isFaultOfKind,
+} from './core/faults/fault-kind.ts';
 export { lastHealMs } from './core/faults/fault-record.ts';
 export type { FaultSchedule, ScheduledFault } from './core/faults/fault-schedule.ts';
 export { type FaultRecord, type FaultSource, faultsOf, isHealedByName } from './core/faults/faults.ts';
@@ -95,6 +103,7 @@ export type { FaultParameter, FaultParameters } from './core/faults/parameters.t
 export { podRemoval } from './core/faults/pod-removal.ts';
 export {
   ANY_STEP,
+  armingFunctions,
   hitsOf,
   isStepFault,
   type ProtocolStep,

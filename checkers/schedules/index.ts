@@ -15,6 +15,7 @@ import {
   type CheckResult,
   configurable,
   type History,
+  isFaultOfKind,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
@@ -180,7 +181,7 @@ const NS_PER_MS = 1e6;
 
 /** `fromNs`: the first time at which at least half of the nodes had clock faults at once. */
 function wrongClocks(faults: CheckContext['faults'], nodeCount: number): { readonly fromNs: number } {
-  const ofClocks = faults.filter(({ nemesis }) => nemesis === 'clock').sort((a, b) => a.atMs - b.atMs);
+  const ofClocks = faults.filter((fault) => isFaultOfKind(fault, 'clock')).sort((a, b) => a.atMs - b.atMs);
   for (const { atMs } of ofClocks) {
     const active = ofClocks.filter((other) => other.atMs <= atMs && (other.untilMs ?? Infinity) >= atMs);
     const nodes = new Set(active.flatMap((fault) => fault.nodes));

@@ -16,7 +16,7 @@ const nemesis: Nemesis = {
   name: 'crash-loop',
   summary: 'kills a node three times in a row',
   needs: ['process.kill'],
-  faults: [{ begin: BEGIN, end: END }],
+  faults: [{ begin: BEGIN, end: END, kind: 'kill' }],
   targets: { one: 'one random node' },
   generator: ({ intervalMs }) =>
     spaced(

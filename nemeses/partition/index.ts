@@ -71,7 +71,7 @@ const partition: Nemesis = {
   name: 'partition',
   summary: 'partitions the network between nodes, in one direction or both',
   needs: ['net.partition'],
-  faults: [{ begin: BEGIN, end: END }],
+  faults: [{ begin: BEGIN, end: END, kind: 'partition' }],
   endsTogether: true,
   targets: { ...TARGETS, [CLIENTS_TARGET]: 'the clients against some nodes, and no other shape' },
   optInTargets: [CLIENTS_TARGET],

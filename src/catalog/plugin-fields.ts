@@ -2,6 +2,7 @@
  * Validates the fields of a user's plug-in. Unlike a configuration file, a plug-in is a program and may keep
  * helpers and state in fields of its own, so an unknown field is normally only a warning.
  */
+import { inspect } from 'node:util';
 import * as v from 'valibot';
 import { nearest } from '../core/nearest.ts';
 import { strictFields } from '../core/schema.ts';
@@ -53,6 +54,20 @@ export function pluginFields(
  */
 export function withGuards<T extends object>(plugin: T, guards: Partial<T>): T {
   return isPlainObject(plugin) ? { ...plugin, ...guards } : plugin;
+}
+
+/**
+ * An optional declaration with one of these values. Another value is only a warning, because a plug-in that
+ * is older than the declaration may have a field of its own with that name.
+ */
+export function declaration(name: string, values: readonly string[]): v.GenericSchema {
+  const advice = values.length === 0 ? 'omit it' : `use one of ${values.join(', ')}`;
+  const warnIfUnknown = (value: unknown): true => {
+    if (!values.includes(value as string))
+      warnOnce(`faultline ignores the ${name} ${inspect(value)}; ${advice}`);
+    return true;
+  };
+  return v.optional(v.custom(warnIfUnknown));
 }
 
 function warnOnce(message: string): void {

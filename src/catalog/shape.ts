@@ -2,15 +2,24 @@
  * The fields that each kind of plug-in must have. A user's module that lacks one is rejected when it is
  * loaded, with the field's name, rather than somewhere inside a run.
  */
+
 import * as v from 'valibot';
+import { FAULT_KINDS, variantsOfKind } from '../core/faults/fault-kind.ts';
 import { findProblem, listOf } from '../core/schema.ts';
 import type { Target } from '../target/target.ts';
-import { pluginFields } from './plugin-fields.ts';
+import { declaration, pluginFields } from './plugin-fields.ts';
 
 const string = v.string();
 const number = v.number();
 const fn = v.function();
 const object = v.object({});
+
+const FAULT_PAIR = v.lazy((pair) =>
+  v.object({
+    kind: declaration('fault kind', FAULT_KINDS),
+    variant: declaration('fault variant', variantsOfKind(Object(pair).kind)),
+  }),
+);
 
 const SCHEMAS = {
   target: v.object({ name: string, nodeCount: number, protocol: object, program: fn, clients: object }),
@@ -21,7 +30,7 @@ const SCHEMAS = {
   nemesis: v.object({
     name: string,
     needs: object,
-    faults: object,
+    faults: listOf(FAULT_PAIR),
     targets: object,
     generator: fn,
     finalGenerator: fn,

@@ -8,12 +8,12 @@ import { ACCESSES } from '../core/history/access.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
-import { pluginFields, withGuards } from './plugin-fields.ts';
+import { declaration, pluginFields, withGuards } from './plugin-fields.ts';
 import { describeUserError } from './user-stack.ts';
 
 const fn = v.function();
 
-const OPERATION = v.object({ access: v.optional(v.picklist(ACCESSES, `one of ${ACCESSES.join(', ')}`)) });
+const OPERATION = v.object({ access: declaration('access', ACCESSES) });
 
 const FIELDS = {
   name: text,

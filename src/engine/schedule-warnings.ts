@@ -1,6 +1,8 @@
 /** Warns about the entries of a schedule that a run did not carry out as written. */
+
 import type { Effect } from '../core/cluster.ts';
-import { lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
+import { type FaultKind, isFaultOfKind } from '../core/faults/fault-kind.ts';
+import { type FaultRecord, lastHealMs, stoppedNodes, whyIneffective } from '../core/faults/fault-record.ts';
 import type { ScheduledFault } from '../core/faults/fault-schedule.ts';
 import { outcomeOf } from '../core/faults/faults.ts';
 import { type History, NONE } from '../core/history/history.ts';
@@ -12,8 +14,8 @@ import { duration } from '../text/format.ts';
 
 /** Real injections and heals take time, so a smaller delay is normal. */
 const DELAY_MS_MAX = 1000;
-/** The evidence of these operations lists the nodes that they stopped. */
-const STOPPING_OPS: readonly string[] = ['kill', 'pause', 'cut-power'];
+/** The evidence of these faults lists the nodes that they stopped. */
+const STOPPING: readonly FaultKind[] = ['kill', 'pause', 'power'];
 
 /** A completed injection or heal. */
 interface ScheduledOp {
@@ -71,9 +73,10 @@ function listOf(nodes: unknown): readonly string[] {
   return Array.isArray(nodes) ? nodes : [];
 }
 
-/** The nodes that the operation was to stop, but did not. */
-function missedNodes({ f, nodes, evidence }: Pick<ScheduledOp, 'f' | 'nodes' | 'evidence'>): string[] {
-  const stopped = STOPPING_OPS.includes(f) ? stoppedNodes(evidence) : undefined;
+/** The nodes that the fault was to stop, but did not. */
+function missedNodes(fault: FaultRecord): string[] {
+  const { nodes, evidence } = fault;
+  const stopped = isFaultOfKind(fault, ...STOPPING) ? stoppedNodes(evidence) : undefined;
   return stopped === undefined ? [] : nodes.filter((node) => !stopped.includes(node));
 }
 
@@ -88,14 +91,17 @@ function effectWarning({ name, records }: ScheduleOutcome): string | undefined {
   return `${name} had no proven effect${nodes && ` on ${nodes}`}${reason === undefined ? '' : ` (${reason})`}`;
 }
 
-function durationWarning({ entry, name }: ScheduleOutcome, ops: readonly ScheduledOp[]): string | undefined {
+function durationWarning(
+  { entry, name, records }: ScheduleOutcome,
+  ops: readonly ScheduledOp[],
+): string | undefined {
   const [injection, heal] = ops.filter((op) => op.entry === entry);
   if (injection === undefined || heal === undefined) return undefined;
   const plannedMs = 1000 * entry.forS;
   const lasted = (end: ScheduledOp): string =>
     `${name} lasted ${duration(end.startMs - injection.endMs)} instead of ${duration(plannedMs)}`;
   for (const other of ops.slice(ops.indexOf(injection) + 1, ops.indexOf(heal))) {
-    const nodes = endedInAdvance(heal, other).filter((node) => !missedNodes(injection).includes(node));
+    const nodes = endedInAdvance(heal, other).filter((node) => !records.flatMap(missedNodes).includes(node));
     if (nodes.length > 0 && Math.round(other.startMs - injection.startMs) < Math.round(plannedMs))
       return `${lasted(other)} on ${nodes.join(', ')}, because the operation "${other.f}" of line ${other.entry.line} ended it`;
   }

@@ -104,7 +104,7 @@ export async function withShrunk<T>(
     const proof = earliestProof(original.failure, stored.result!.results, stored.history);
     const leftMs = budget.leftMs;
     const first = await pool.begin(
-      firstCandidates(original, proof, stored.result!.fingerprint !== undefined),
+      firstCandidates(original, proof, stored.result!.fingerprint !== undefined, pairs),
     );
     if (share < 1) {
       const { factor, shareMax } = RECORDING_RESERVE;

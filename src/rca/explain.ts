@@ -4,6 +4,7 @@
  * at increasing times, and the probability of failure given the prefix shows when it became inevitable
  * (Antithesis calls this causality analysis).
  */
+import type { FaultKind } from '../core/faults/fault-kind.ts';
 import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { PlanOp } from '../core/plan.ts';
 import type { Reproduction } from '../core/reproduction.ts';
@@ -11,7 +12,7 @@ import type { SentMessage } from '../core/sent-message.ts';
 import { type Change, changed, forked, latestNsOf } from './change.ts';
 import { type ChangeResult, lostChanges, otherChanges, tryChanges } from './counterfactuals.ts';
 import { nearestPassingRun, type PassingRun } from './nearest-passing-run.ts';
-import { isFault } from './planned-faults.ts';
+import { isFault, plannedTraits } from './planned-faults.ts';
 import type { RecordedReplay } from './recorded-replay.ts';
 import { pValue, SIGNIFICANCE } from './tally.ts';
 import type { Trials } from './trials.ts';
@@ -25,6 +26,7 @@ export interface Ratio {
 /** The effect of removing one fault. */
 export interface Counterfactual {
   readonly fault: PlanOp;
+  readonly kind?: FaultKind | undefined;
   /** Both share the prefix of the run up to the fault. */
   readonly withIt: Ratio;
   readonly without: Ratio;
@@ -126,7 +128,7 @@ export async function explain(input: ExplainInput): Promise<Explanation> {
   const counterfactuals: Counterfactual[] = [];
   for (const fault of reproduction.plan.ops.filter((op) => isFault(op, pairs)))
     for (const { plain, other } of await compared({ kind: 'without', fault }, fault.timeNs))
-      counterfactuals.push({ fault, withIt: plain, without: other });
+      counterfactuals.push({ fault, kind: plannedTraits(fault, pairs).kind, withIt: plain, without: other });
   const curve = await curveOf(
     (atNs) => ratioOf(reproduction, atNs),
     curveStartNs(input),

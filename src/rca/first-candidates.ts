@@ -1,4 +1,5 @@
 /** The runs with which shrinking may begin. The stored history suggests them, so they need no replay. */
+import type { FaultPair } from '../core/faults/nemesis.ts';
 import type { Reproduction, Trial } from '../core/reproduction.ts';
 import { onlyWitness } from './fewer-operations.ts';
 import { truncations } from './focus-on-witness.ts';
@@ -9,8 +10,9 @@ export function firstCandidates(
   original: Reproduction,
   proof: Pick<Trial, 'witness' | 'provenNs'>,
   areReplaysSlow: boolean,
+  pairs: readonly FaultPair[],
 ): Reproduction[] {
-  const truncated = truncations(original, proof.provenNs).slice(0, 1);
+  const truncated = truncations(original, proof.provenNs, pairs).slice(0, 1);
   const run = truncated[0] ?? original;
   const short = withoutRecovery(run, proof);
   const sparse = onlyWitness(run, proof);

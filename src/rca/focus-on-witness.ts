@@ -20,14 +20,21 @@ const IDLE_NS_MIN = 20e6;
 type Period = readonly [fromNs: number, untilNs: number];
 
 /** Candidates without what follows the proof of the anomaly, the shortest first. */
-export function truncations(run: Reproduction, provenNs: number): Reproduction[] {
+export function truncations(
+  run: Reproduction,
+  provenNs: number,
+  pairs: readonly FaultPair[],
+): Reproduction[] {
   const { ops, endNs = 0 } = run.plan;
   return AFTER_PROOF_S.map((s) => provenNs + s * 1e9)
     .filter((ns) => ns < Math.max(endNs - IDLE_NS_MIN, ops.at(-1)?.timeNs ?? 0))
     .map((ns) => {
       const kept = ops.filter(({ timeNs }) => timeNs <= ns);
       // Only their heal records which step faults have taken effect.
-      return { ...run, plan: { ...run.plan, ops: [...kept, ...missingStepHeal(kept, ns)], endNs: ns } };
+      return {
+        ...run,
+        plan: { ...run.plan, ops: [...kept, ...missingStepHeal(kept, pairs, ns)], endNs: ns },
+      };
     });
 }
 

@@ -2,13 +2,19 @@
  * The faults of a plan as units. A fault is the operation that starts it and those that heal it, and is
  * removed as a whole: a partition that is never healed is a different fault.
  */
+
 import { NEMESIS_THREAD } from '../core/context.ts';
+import { type FaultTraits, faultTraits } from '../core/faults/fault-kind.ts';
 import type { FaultPair } from '../core/faults/nemesis.ts';
-import { isStepFault, STEP_HEAL } from '../core/faults/protocol-step.ts';
 import type { PlanOp } from '../core/plan.ts';
 
 export function isFault(op: PlanOp, pairs: readonly FaultPair[]): boolean {
   return op.thread === NEMESIS_THREAD && pairs.some(({ begin }) => begin === op.f);
+}
+
+/** What the nemesis has declared about the fault that this operation injects. */
+export function plannedTraits({ f }: PlanOp, pairs: readonly FaultPair[]): FaultTraits {
+  return faultTraits({ ...pairs.find(({ begin }) => begin === f), f });
 }
 
 /** The operations without these faults and their heals. */
@@ -43,19 +49,25 @@ export function missingEnds(ops: readonly PlanOp[], pairs: readonly FaultPair[],
     else if (op.thread === NEMESIS_THREAD) endsAny(op, open, pairs);
   }
   const ends = [...open]
-    .filter(([fault]) => !isStepFault(fault))
+    .filter(([fault]) => plannedTraits(fault, pairs).kind !== 'step')
     .map(([{ f }, nodes]) => {
       const { end } = pairs.find(({ begin }) => begin === f)!;
       return { thread: NEMESIS_THREAD, timeNs, f: end, value: { nodes: [...nodes] } };
     });
-  return [...ends, ...missingStepHeal(ops, timeNs)];
+  return [...ends, ...missingStepHeal(ops, pairs, timeNs)];
 }
 
 /** The one operation that ends the last round of step faults, if the round is still open. */
-export function missingStepHeal(ops: readonly PlanOp[], timeNs: number): PlanOp[] {
-  const last = ops.findLast((op) => op.thread === NEMESIS_THREAD && (isStepFault(op) || op.f === STEP_HEAL));
-  if (last === undefined || last.f === STEP_HEAL) return [];
-  return [{ thread: NEMESIS_THREAD, timeNs, f: STEP_HEAL, value: { nodes: [] } }];
+export function missingStepHeal(
+  ops: readonly PlanOp[],
+  pairs: readonly FaultPair[],
+  timeNs: number,
+): PlanOp[] {
+  const own = ops.filter(({ thread }) => thread === NEMESIS_THREAD);
+  const last = own.findLastIndex((op) => plannedTraits(op, pairs).kind === 'step');
+  const heal = pairs.find(({ begin }) => begin === own[last]?.f)?.end;
+  if (heal === undefined || own.slice(last).some(({ f }) => f === heal)) return [];
+  return [{ thread: NEMESIS_THREAD, timeNs, f: heal, value: { nodes: [] } }];
 }
 
 /** Whether it heals an active fault. Removes the nodes that it names from that fault. */

@@ -75,6 +75,6 @@ it('does not shrink a lost effect to one that is merely late', async () => {
 });
 
 it('begins a slow search with the witness alone, and replays the original last', () => {
-  const candidates = firstCandidates(ORIGINAL, { witness: [0, 7], provenNs: 140e9 }, true);
+  const candidates = firstCandidates(ORIGINAL, { witness: [0, 7], provenNs: 140e9 }, true, []);
   expect(candidates.map(({ plan }) => plan.endNs / 1e9)).toEqual([8, 8, 12, 140]);
 });

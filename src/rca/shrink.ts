@@ -348,7 +348,7 @@ class Shrinker {
   }
 
   async #truncate(): Promise<void> {
-    await this.#adopt(truncations(this.best, this.trial.provenNs));
+    await this.#adopt(truncations(this.best, this.trial.provenNs, this.#input.pairs));
   }
 
   async #keepKeysOfWitness(): Promise<void> {

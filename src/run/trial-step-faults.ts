@@ -1,6 +1,6 @@
 /** Tells shrinking which step faults of a failing run are unlikely to matter. */
 import type { FaultRecord } from '../core/faults/fault-record.ts';
-import { hitsOf, isStepFault, type StepFault } from '../core/faults/protocol-step.ts';
+import { armingFunctions, hitsOf, isStepFault, type StepFault } from '../core/faults/protocol-step.ts';
 import type { History } from '../core/history/history.ts';
 import type { Trial } from '../core/reproduction.ts';
 import { citedOperations, isAnyInFlight } from '../core/verdict/cited-operations.ts';
@@ -15,13 +15,14 @@ export function stepFaultsField(
   // The records are in the order of their invocations.
   const records = faults.filter(isStepFault);
   if (records.length === 0) return {};
+  const arming = armingFunctions(records);
   const ops = citedOperations(anomaly);
   const stepFaults = { idle: [] as number[], unrelated: [] as number[] };
   const invocations = Array.from({ length: history.length }, (_, i) => i).filter(
     (i) => history.typeAt(i) === 'invoke',
   );
   for (const [position, index] of invocations.entries()) {
-    if (history.isClient(index) || !isStepFault({ f: history.fAt(index) })) continue;
+    if (history.isClient(index) || !arming.has(history.fAt(index))) continue;
     const record = records.shift();
     // Without a heal, nothing is known about the fault's effect.
     if (record === undefined || record.untilMs === null) continue;

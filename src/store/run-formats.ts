@@ -221,6 +221,9 @@ const result = v.object({
     v.object({
       nemesis: string,
       f: string,
+      healedBy: v.optional(string),
+      kind: v.optional(string),
+      variant: v.optional(string),
       nodes: strings,
       atMs: number,
       untilMs: v.nullable(number),

@@ -1,5 +1,7 @@
 /** One line per nemesis: how many faults took effect, on which nodes, and the total evidence. */
+
 import { evidenceTotals, obstaclesOf, withStartsCredited } from '../core/faults/evidence.ts';
+import { faultTraits } from '../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import { hitsOf } from '../core/faults/protocol-step.ts';
 import { grouped, plural } from './format.ts';
@@ -24,8 +26,9 @@ function summary(faults: readonly FaultRecord[]): string {
   const why = obstaclesOf(faults.filter((fault) => fault.effectCount === 0)).slice(0, OBSTACLES_MAX);
   if (ineffective > 0)
     parts.push(`${grouped(ineffective)} did not${why.length === 0 ? '' : ` (${why.join(', ')})`}`);
-  const kinds = new Set(proven.map(({ f }) => f));
-  if (kinds.has('upgrade') && !kinds.has('rollback')) parts.push('no rollback was tested');
+  const changes = proven.map(faultTraits).filter(({ kind }) => kind === 'upgrade');
+  if (changes.length > 0 && changes.every(({ variant }) => variant !== 'rollback'))
+    parts.push('no rollback was tested');
   if (nodes.size > 0) parts.push(`on ${[...nodes].sort().join(' ')}`);
   const proof = evidenceTotals(proven).map(
     ({ what, value, unit }) => `${what} ${grouped(value)}${unit && ` ${unit}`}`,

@@ -1,6 +1,8 @@
 /** A short history as text: each operation with its response, and each fault. */
+
+import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
-import type { CheckResult } from '../core/verdict/verdict.ts';
+import type { RunResult } from '../core/verdict/run-result.ts';
 import { invocationText } from '../rca/lamport-diagram.ts';
 import { faultText } from '../rca/steps/fault-text.ts';
 import { anomaliesOf } from '../views/seed.ts';
@@ -10,13 +12,21 @@ const LINES_MAX = 30;
 const RESPONSE_CHARS_MAX = 100;
 
 /** The operations of the witness are marked. A longer history keeps its end, where the witness is. */
-export function historyLines(history: History, witness: readonly number[]): string[] {
+export function historyLines(
+  history: History,
+  witness: readonly number[],
+  faults: readonly FaultRecord[] = [],
+): string[] {
   const invocations = [...history].filter(({ type }) => type === 'invoke');
   const lines = invocations.slice(-LINES_MAX).map((op) => {
     const isFault = op.process === 'nemesis';
     const who = (isFault ? 'nemesis' : `process ${op.process}`).padEnd(10);
     const what = isFault
-      ? faultText(op.f, op.value)
+      ? faultText(
+          op.f,
+          op.value,
+          faults.find(({ f }) => f === op.f),
+        )
       : `${invocationText(op)} → ${responseText(history, op.index)}`;
     return `${moment(op.timeNs)}  ${who}  ${what}${witness.includes(op.index) ? '  ✗' : ''}`;
   });
@@ -25,8 +35,11 @@ export function historyLines(history: History, witness: readonly number[]): stri
 }
 
 /** Those of a run, with the witness of its most severe anomaly. */
-export function shrunkRunLines(history: History, results: readonly CheckResult[]): string[] {
-  return historyLines(history, anomaliesOf(results)[0]?.ops ?? []);
+export function shrunkRunLines(
+  history: History,
+  { results, faults }: Pick<RunResult, 'results' | 'faults'>,
+): string[] {
+  return historyLines(history, anomaliesOf(results)[0]?.ops ?? [], faults);
 }
 
 /** `ok 3 (n2)`, `fail not-leader (n1)` */

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
+import stepNemesis from '../../nemeses/step.ts';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { observe, stepsOfReplay } from '../../src/engine/explain/observed-replay.ts';
@@ -112,7 +113,11 @@ describe('the explanation of a run with many step faults', () => {
     const scenario = await resolveScenario({ ...given, settings: { retries: 'true' } }, catalog);
     const failure = { checker: 'counter', type: 'read-too-high' };
     // The cut removes the heal, which alone records the hits.
-    [reproduction] = truncations({ scenario, plan: { version: 1, ops, endNs: 2e9 }, failure }, 1.5e9);
+    [reproduction] = truncations(
+      { scenario, plan: { version: 1, ops, endNs: 2e9 }, failure },
+      1.5e9,
+      stepNemesis.faults,
+    );
     const replay = await observe(reproduction, catalog, { hasActions: true });
     input = { ...replay, logs: replay.lines, nodes };
   });

@@ -1,5 +1,5 @@
 /** Turns a scene into swimlanes: the faults on top, a lane per node, and any linearized states below. */
-import { type FaultRecord, type History, NONE } from '../../../src/index.ts';
+import { type FaultRecord, faultTraits, type History, NONE } from '../../../src/index.ts';
 import { clip, momentText, NS_PER_MS, naturalOrder, opText, plainText, plural } from '../format.ts';
 import { opReference } from '../operations.ts';
 import { faultText, othersText } from '../views/active-faults.ts';
@@ -29,7 +29,7 @@ const SCREENS: readonly Screen[] = [
   { name: 'desktop', widthPx: 900 },
   { name: 'phone', widthPx: 340 },
 ];
-/** These names of nemeses say what happened. Others, such as `clock`, only name what was affected. */
+/** These kinds of faults say what happened. Others, such as `clock`, only name what was affected. */
 const NOUNS = ['kill', 'partition', 'pause', 'rollout'];
 const REQUEST_CHARS_MAX = 40;
 const OUTCOMES = { fail: 'failed', info: 'outcome unknown' } as const;
@@ -95,9 +95,10 @@ function faultSpan(fault: FaultRecord, events: readonly Moment[], lastMs: number
     // Faults take the upper half of the room after an event, and linearization points the lower half.
     return { order: previous + 0.5 + ms / (lastMs + 1) / 2, ms };
   };
-  const [name, preposition] = NOUNS.includes(nemesis)
-    ? [nemesis, 'of']
-    : [`${nemesis} ${nemesis === 'power' ? 'failure' : 'fault'}`, 'on'];
+  const kind = faultTraits(fault).kind ?? nemesis;
+  const [name, preposition] = NOUNS.includes(kind)
+    ? [kind, 'of']
+    : [`${kind} ${kind === 'power' ? 'failure' : 'fault'}`, 'on'];
   const of = nodes.length === 0 ? '' : ` ${preposition} ${nodesText(nodes)}`;
   return {
     ...{ kind: 'fault', op: null, tone: 'plain', note: '', tooltip: faultText(fault) },

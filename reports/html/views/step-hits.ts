@@ -1,5 +1,12 @@
 /** Dates step faults by what they hit. Their records last from the arming to the end of the whole round. */
-import { type FaultRecord, type History, hitsOf, isStepFault, type StepFault } from '../../../src/index.ts';
+import {
+  armingFunctions,
+  type FaultRecord,
+  type History,
+  hitsOf,
+  isStepFault,
+  type StepFault,
+} from '../../../src/index.ts';
 
 /**
  * Replaces each step fault with one record per hit, in time order. A step fault that was never healed stays
@@ -8,7 +15,7 @@ import { type FaultRecord, type History, hitsOf, isStepFault, type StepFault } f
 export function withStepsAsHits(faults: readonly FaultRecord[], history: History): readonly FaultRecord[] {
   if (!faults.some(isStepFault)) return faults;
   // The records are in the order of their invocations.
-  const armed = armedFaults(history);
+  const armed = armedFaults(history, armingFunctions(faults));
   const all = faults.flatMap((fault): FaultRecord[] => {
     if (!isStepFault(fault)) return [fault];
     const { durationMs = 0 } = armed.shift() ?? {};
@@ -24,10 +31,10 @@ export function withStepsAsHits(faults: readonly FaultRecord[], history: History
   return all.sort((a, b) => a.atMs - b.atMs);
 }
 
-function armedFaults(history: History): Partial<StepFault>[] {
+function armedFaults(history: History, arming: ReadonlySet<string>): Partial<StepFault>[] {
   const armed: Partial<StepFault>[] = [];
   for (let i = 0; i < history.length; i++)
-    if (!history.isClient(i) && history.typeAt(i) === 'invoke' && isStepFault({ f: history.fAt(i) }))
+    if (!history.isClient(i) && history.typeAt(i) === 'invoke' && arming.has(history.fAt(i)))
       armed.push(Object(history.valueAt(i)));
   return armed;
 }

@@ -70,7 +70,7 @@ function shrinkSimulated(
     if (run === null) return describeOriginal(request, recording, session, shrunk);
     const stored = { ...readRun(run.dir), result: run.result };
     const conclusion = printConclusion(stored, shrunk.smallest.failure, session);
-    const history = shrunkRunLines(stored.history, run.result.results).map((line) => `  ${line}`);
+    const history = shrunkRunLines(stored.history, run.result).map((line) => `  ${line}`);
     terminal.print(paragraph([summaryLine(shrunk), ...history]));
 
     const shrinking = await withStrictDisk(shrunk, steps);

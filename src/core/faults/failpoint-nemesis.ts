@@ -39,8 +39,9 @@ export function failpointNemesis({
   name,
   summary,
   targets,
-}: Pick<Nemesis, 'name' | 'summary' | 'targets'>): Nemesis {
-  const pair = { begin: `break-${name}`, end: `mend-${name}` };
+  kind,
+}: Pick<Nemesis, 'name' | 'summary' | 'targets'> & Pick<FaultPair, 'kind'>): Nemesis {
+  const pair = { begin: `break-${name}`, end: `mend-${name}`, ...(kind && { kind }) };
   return {
     name,
     summary,

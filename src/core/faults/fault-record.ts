@@ -1,11 +1,15 @@
 /** The record of one fault, as checkers and reports read it. */
+
 import type { NodeId } from '../node.ts';
+import type { FaultTraits } from './fault-kind.ts';
 
 /** One fault, from injection to heal. Times are milliseconds since the start of the run. */
-export interface FaultRecord {
+export interface FaultRecord extends FaultTraits {
   readonly nemesis: string;
   /** The operation that injected it. */
   readonly f: string;
+  /** The operation that heals it. Missing in runs of older releases. */
+  readonly healedBy?: string;
   readonly nodes: readonly NodeId[];
   readonly atMs: number;
   /** When it was healed, or null if it never was. */

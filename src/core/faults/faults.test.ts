@@ -97,6 +97,7 @@ describe('faultsOf', () => {
       {
         nemesis: 'partition',
         f: 'cut',
+        healedBy: 'mend',
         nodes: ['n1', 'n2'],
         atMs: 100,
         untilMs: 402,

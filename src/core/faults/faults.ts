@@ -7,6 +7,7 @@
 import type { History } from '../history/history.ts';
 import { NONE } from '../history/history.ts';
 import type { NodeId } from '../node.ts';
+import { declaredFaultTraits } from './fault-kind.ts';
 import type { FaultRecord } from './fault-record.ts';
 import type { Nemesis } from './nemesis.ts';
 
@@ -18,7 +19,7 @@ export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether' | 'wh
 type Evidence = Record<string, unknown>;
 
 /** A record under construction. `left` holds the nodes on which the fault is still active. */
-interface Draft {
+interface Draft extends Pick<FaultRecord, 'kind' | 'variant' | 'healedBy'> {
   readonly nemesis: string;
   readonly f: string;
   readonly nodes: readonly NodeId[];
@@ -96,11 +97,15 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
   const outcome = outcomeOf(history.valueAt(completion === NONE ? invocation : completion));
   const error = completion === NONE ? undefined : history.errorAt(completion);
   const value = recordOf(history.valueAt(invocation));
+  const f = history.fAt(invocation);
+  const pair = nemesis.faults.find(({ begin }) => begin === f)!;
   return {
     nemesis: nemesis.name,
     isHealedByName: 'trigger' in value && isHealedByName(nemesis, value),
     whyNegligible: (fault) => nemesis.whyNegligible?.(fault, value),
-    f: history.fAt(invocation),
+    f,
+    healedBy: pair.end,
+    ...declaredFaultTraits(pair),
     nodes: outcome.nodes,
     left: new Set(outcome.nodes),
     atMs: history.timeNsAt(invocation) / NS_PER_MS,

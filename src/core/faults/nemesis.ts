@@ -3,6 +3,7 @@
  * The generator chooses the nodes from the cluster view and records them in the operation, so the plan
  * states what was really done and a replay makes no choices.
  */
+
 import type { ClientFaults } from '../client.ts';
 import type { Capability, Cluster, Effect, Link } from '../cluster.ts';
 import type { ClusterView, NodeView } from '../context.ts';
@@ -12,6 +13,7 @@ import type { Invocation } from '../history/op.ts';
 import type { MaybePromise } from '../maybe-promise.ts';
 import type { NodeId } from '../node.ts';
 import type { Random } from '../random.ts';
+import type { FaultTraits } from './fault-kind.ts';
 import type { FaultRecord } from './fault-record.ts';
 import type { FaultParameter, FaultParameters } from './parameters.ts';
 
@@ -38,7 +40,7 @@ export interface NemesisOptions {
 }
 
 /** The operation that injects a fault and the one that heals it. Names are unique across all nemeses. */
-export interface FaultPair {
+export interface FaultPair extends FaultTraits {
   readonly begin: string;
   readonly end: string;
   /** Numeric fields in the value of `begin` that set the fault's strength. Shrinking tries smaller ones. */

@@ -2,7 +2,9 @@
  * A protocol step is one kind of request of one node, such as its `COMMIT` or its `SET lock:*`, together with
  * the reply. A step fault waits for the next such request or reply, and affects only that connection.
  */
+
 import type { NodeId } from '../node.ts';
+import { type FaultTraits, isFaultOfKind } from './fault-kind.ts';
 import type { FaultRecord } from './fault-record.ts';
 
 /** A kind of request that a node has sent, or has received from a client. */
@@ -62,10 +64,12 @@ function isHit(value: unknown): value is StepHit {
 /** The name of the nemesis that injects step faults. */
 export const STEP_NEMESIS = 'step';
 
-/** The operation that ends all step faults. */
-export const STEP_HEAL = 'stop-steps';
+/** Whether a fault waits for a protocol step. */
+export function isStepFault(fault: FaultTraits & { readonly f: string }): boolean {
+  return isFaultOfKind(fault, 'step');
+}
 
-/** Whether a nemesis operation with this function arms a step fault. */
-export function isStepFault({ f }: { readonly f: string }): boolean {
-  return /^(reset|hold|pause|kill)-step$/.test(f);
+/** The functions of the operations that armed the step faults among these. */
+export function armingFunctions(faults: readonly FaultRecord[]): ReadonlySet<string> {
+  return new Set(faults.filter(isStepFault).map(({ f }) => f));
 }

@@ -20,7 +20,9 @@ export function declaredAccesses(
   operations: readonly { readonly f: string; readonly access?: Access }[] = [],
 ): Accesses {
   // Earlier releases accepted any entry in a user's list.
-  return Object.fromEntries(operations.flatMap((each) => (each?.access ? [[each.f, each.access]] : [])));
+  return Object.fromEntries(
+    operations.flatMap((each) => (ACCESSES.includes(each?.access as Access) ? [[each.f, each.access!]] : [])),
+  );
 }
 
 /**

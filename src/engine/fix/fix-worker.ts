@@ -29,9 +29,9 @@ async function test({ known, recording }: FixJob<'test'>, signal: AbortSignal): 
 
 async function baseline({ known }: FixJob<'baseline'>, signal: AbortSignal): Promise<FixResults['baseline']> {
   const runner = await VariantRunner.start(known, quietContext(signal));
-  const { history, results } = runner.exact.outcome;
+  const { outcome } = runner.exact;
   const measurement = await measureWith(runner, known);
-  return { baseline: measurement?.baseline ?? null, steps: shrunkRunLines(history, results) };
+  return { baseline: measurement?.baseline ?? null, steps: shrunkRunLines(outcome.history, outcome) };
 }
 
 export function createHandler(): JobHandler<

@@ -5,62 +5,60 @@
  * membership changes, whose bugs need an outage in the middle of one.
  */
 
-import type { Capability } from '../../core/cluster.ts';
+import type { FaultKind } from '../../core/faults/fault-kind.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Random } from '../../core/random.ts';
-import { isCrash, isPartition } from '../../run/adaptive/kinds.ts';
+import { isCrash, isPartition, nemesisKind, ofKind } from '../../run/adaptive/kinds.ts';
 import { rivalOf } from '../../run/resolve/resolve-faults.ts';
 import { inTurn } from './in-turn.ts';
 import type { Choice } from './strategies.ts';
 
 const OUTAGE_COUNTS = [1, 1, 1, 1, 2, 2, 2, 3, 5];
 /** Partitions and crashes expose the most bugs. Other outages have the weight 1. */
-const OUTAGE_WEIGHTS: Partial<Record<Capability, number>> = {
-  'net.partition': 7,
-  'process.kill': 3,
-  'disk.power-failure': 4,
-  'process.pause': 2,
-  'process.stop': 2,
-  'pod.delete': 2,
-  'pod.rollout': 2,
-  'net.reset': 4,
-  'net.drop': 2,
-  'client.disconnect': 2,
+const OUTAGE_WEIGHTS: Partial<Record<FaultKind, number>> = {
+  partition: 7,
+  kill: 3,
+  power: 4,
+  pause: 2,
+  restart: 2,
+  'pod-delete': 2,
+  rollout: 2,
+  reset: 4,
+  drop: 2,
+  disconnect: 2,
 };
 /** The share of the seeds that have each distortion. */
-const DISTORTION_RATIOS: Partial<Record<Capability, number>> = {
-  'clock.skew': 0.5,
-  'net.shape': 0.4,
-  'disk.slow': 0.25,
+const DISTORTION_RATIOS: Partial<Record<FaultKind, number>> = {
+  clock: 0.5,
+  packet: 0.4,
+  'disk-slow': 0.25,
   membership: 0.3,
 };
 
-const CORES: readonly (readonly Capability[])[] = [
-  ['net.partition'],
-  ['net.partition', 'process.kill'],
-  ['net.partition', 'disk.power-failure'],
-  ['net.partition', 'disk.power-failure'],
-  ['process.kill', 'disk.power-failure'],
+const CORES: readonly (readonly FaultKind[])[] = [
+  ['partition'],
+  ['partition', 'kill'],
+  ['partition', 'power'],
+  ['partition', 'power'],
+  ['kill', 'power'],
 ];
 
 /** Each joins the core in one of this many adaptive seeds. The rest share one place. */
-const COMPANY_EVERY: Partial<Record<Capability, number>> = {
-  'net.shape': 2,
-  'clock.skew': 2,
-  'process.pause': 3,
-  'disk.crash-point': 3,
+const COMPANY_EVERY: Partial<Record<FaultKind, number>> = {
+  packet: 2,
+  clock: 2,
+  pause: 3,
+  'crash-point': 3,
 };
 
-const STALLS = ['process.pause', 'net.partition'] as const satisfies readonly Capability[];
-
-/** By the first capability that it needs; any others are auxiliary. */
-function lookUp(table: Partial<Record<Capability, number>>, { needs }: Nemesis): number | undefined {
-  return needs[0] === undefined ? undefined : table[needs[0]];
+function lookUp(table: Partial<Record<FaultKind, number>>, nemesis: Nemesis): number | undefined {
+  const kind = nemesisKind(nemesis);
+  return kind === undefined ? undefined : table[kind];
 }
 
 /** One fault that holds a node up and lets it keep its memory, so that it resumes with stale beliefs. */
 export function stallNemeses(possible: readonly Nemesis[], random: Random): readonly Nemesis[] {
-  const stalls = possible.filter(({ needs }) => STALLS.some((each) => each === needs[0]));
+  const stalls = possible.filter(ofKind('pause', 'partition'));
   return stalls.length > 0 ? [random.pick(stalls)] : mixNemeses(possible, random);
 }
 
@@ -78,8 +76,7 @@ export function adaptiveNemeses(
   { turn, isEarly }: Choice,
   random: Random,
 ): readonly Nemesis[] {
-  const needing = (capability: Capability) => possible.filter(({ needs }) => needs[0] === capability);
-  const core = inTurn(CORES, turn, 'core').flatMap(needing);
+  const core = inTurn(CORES, turn, 'core').flatMap((kind) => possible.filter(ofKind(kind)));
   const others = possible.filter((each) => !isPartition(each) && !isCrash(each));
   const rest = others.filter((each) => lookUp(COMPANY_EVERY, each) === undefined);
   const company = others.filter((each) => {

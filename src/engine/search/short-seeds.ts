@@ -3,12 +3,12 @@
  * waiting does not, so each of these seeds has a few hundred operations, however long it lasts.
  */
 import { BURST } from '../../core/burst.ts';
-import type { Capability } from '../../core/cluster.ts';
+import type { FaultKind } from '../../core/faults/fault-kind.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { STEP_NEMESIS } from '../../core/faults/protocol-step.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Random } from '../../core/random.ts';
-import { isCrash, isCrashPoint } from '../../run/adaptive/kinds.ts';
+import { isCrash, isCrashPoint, ofKind } from '../../run/adaptive/kinds.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { Shape } from '../../views/shape.ts';
 import { inTurn } from './in-turn.ts';
@@ -62,7 +62,16 @@ const BACKLOG_LOAD: Load = { nemesisIntervalS: 10, rate: 150, timeLimitS: 5, opT
 /** Of this many brief seeds of a workload, the first crashes the stores and the second builds a backlog. */
 const AIMED_EVERY = 10;
 
-const LASTING: readonly Capability[] = ['disk.full', 'disk.error', 'clock.skew'];
+const isLasting = ofKind('disk-full', 'disk-error', 'clock');
+const isOfDisks = ofKind(
+  'power',
+  'crash-point',
+  'disk-corrupt',
+  'disk-full',
+  'disk-slow',
+  'disk-error',
+  'lost-disk',
+);
 
 export function stepsSeed({ turn, round = turn, isLoadOpen }: ShortSeed): Load {
   const load = isLoadOpen ? STEP_LOADS[round % STEP_LOADS.length]! : RACE_STEPS;
@@ -73,9 +82,7 @@ export function stepsSeed({ turn, round = turn, isLoadOpen }: ShortSeed): Load {
  * Broken connections stop no correct system. What they make a program leak must add up, so these faults
  * continue in an outage.
  */
-function isOfConnections({ needs }: Nemesis): boolean {
-  return needs[0] === 'client.disconnect' || needs[0] === 'net.reset';
-}
+const isOfConnections = ofKind('disconnect', 'reset');
 
 /** `possible` are the nemeses to choose from, or those that the user has named. */
 export function briefSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load {
@@ -103,14 +110,14 @@ function aimedSeed(seed: ShortSeed, possible: readonly Nemesis[]): Load | undefi
   const { input, shape, turn, round = turn, isLoadOpen, clientNodes } = seed;
   if (shape?.kind !== 'services' || !areOpen(input.nemeses, input.nemesisTargets, input.nemesisOptions))
     return;
-  const aimedAt = (nodes: readonly NodeId[], capability: Capability, load: Load): Load | undefined => {
-    const nemesis = possible.find(({ needs }) => needs[0] === capability);
+  const aimedAt = (nodes: readonly NodeId[], kind: FaultKind, load: Load): Load | undefined => {
+    const nemesis = possible.find(ofKind(kind));
     if (nemesis === undefined || nodes.length === 0) return undefined;
     return { ...load, nemeses: [nemesis.name], nemesisTargets: ['all', ...nodes] };
   };
-  if (round % AIMED_EVERY === 0) return aimedAt(shape.neededNodes, 'disk.power-failure', STORE_CRASH_LOAD);
+  if (round % AIMED_EVERY === 0) return aimedAt(shape.neededNodes, 'power', STORE_CRASH_LOAD);
   if (round % AIMED_EVERY !== 1 || !isLoadOpen) return undefined;
-  return aimedAt(workersOf(shape, clientNodes), 'process.pause', BACKLOG_LOAD);
+  return aimedAt(workersOf(shape, clientNodes), 'pause', BACKLOG_LOAD);
 }
 
 /**
@@ -126,7 +133,7 @@ function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): re
   if (turn % 2 === 1) return [inTurn(others, (turn - 1) / 2, 'brief')];
   const block = Math.floor(turn / 4);
   const crash = inTurn(crashes, block, turn % 4 === 0 ? 'crash' : 'second');
-  const lasting = others.filter(({ needs }) => LASTING.includes(needs[0]!));
+  const lasting = others.filter(isLasting);
   return turn % 4 === 0 || lasting.length === 0 ? [crash] : [inTurn(lasting, block, 'first'), crash];
 }
 
@@ -134,12 +141,9 @@ function briefNemeses(possible: readonly Nemesis[], { turn, shape }: Choice): re
  * A network fault hits one link between two services, while the rest keeps serving. A disk fault hits the
  * nodes that everything needs, because the others tend to have no files.
  */
-function aim(
-  { name, needs, parameters = {} }: Nemesis,
-  shape: Shape,
-  random: Random,
-): Partial<ScenarioInput> {
-  if (needs[0]!.startsWith('disk.')) return { nemesisTargets: shape.neededNodes };
+function aim(nemesis: Nemesis, shape: Shape, random: Random): Partial<ScenarioInput> {
+  const { name, parameters = {} } = nemesis;
+  if (isOfDisks(nemesis)) return { nemesisTargets: shape.neededNodes };
   if (parameters.from === undefined || shape.links.length === 0) return {};
   const [from, to] = random.shuffle(random.pick(shape.links));
   return { nemesisOptions: { [`${name}.from`]: from!, [`${name}.to`]: to! } };

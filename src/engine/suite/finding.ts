@@ -185,7 +185,7 @@ export async function shrunkView(
 ): Promise<ShrunkFailure> {
   return {
     size: sizeText(sizeOf(smallest, (await pluginsOf(smallest, catalog)).pairs)),
-    steps: shrunkRunLines(readRun(run.dir).history, run.result.results),
+    steps: shrunkRunLines(readRun(run.dir).history, run.result),
     file: relativeTo(store, file),
     report: reportOf(run, store),
   };

@@ -9,16 +9,18 @@ it.each([
 ])(
   'says when a crash point with occurrence %i and %i later calls takes effect',
   (occurrence, callsLater, text) => {
-    expect(parameterTexts('crash-at', { before: 'rename', occurrence, callsLater })).toEqual([
+    expect(parameterTexts({ kind: 'crash-point' }, { before: 'rename', occurrence, callsLater })).toEqual([
       `${text}, or else at the heal`,
     ]);
   },
 );
 
 it('calls the crash point sync-folder a directory sync', () => {
-  expect(parameterTexts('crash-at', { before: 'sync-folder' })[0]).toContain('its next directory sync');
+  expect(parameterTexts({ kind: 'crash-point' }, { before: 'sync-folder' })[0]).toContain(
+    'its next directory sync',
+  );
 });
 
 it('omits the selector of the victims', () => {
-  expect(parameterTexts('drift-clock', { target: 'primaries', ratio: 5 })).toEqual(['ratio: 5']);
+  expect(parameterTexts({ kind: 'clock' }, { target: 'primaries', ratio: 5 })).toEqual(['ratio: 5']);
 });

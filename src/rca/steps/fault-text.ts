@@ -1,19 +1,19 @@
 /** The parameters of a nemesis operation, as the body of its step. */
-import { isStepFault } from '../../core/faults/protocol-step.ts';
+import { type FaultTraits, isFaultOfKind } from '../../core/faults/fault-kind.ts';
 import { plainText } from '../plain-text.ts';
 
 /** A whole operation of a nemesis: `cut-power on n1`, or `start-partition on n1 ↔ n2; shape: leader`. */
-export function faultText(f: string, value: unknown): string {
+export function faultText(f: string, value: unknown, fault: FaultTraits = {}): string {
   const { nodes, links, trigger: _, ...rest } = fieldsOf(value);
   const victims = (Array.isArray(links) && linksText(links)) || (Array.isArray(nodes) && nodes.join(', '));
-  return [victims ? `${f} on ${victims}` : f, ...parameterTexts(f, rest)].join('; ');
+  return [victims ? `${f} on ${victims}` : f, ...parameterTexts(fault, rest)].join('; ');
 }
 
 /** `fields` lacks the nodes and the links. The selector of the victims is omitted: the step names them. */
-export function parameterTexts(f: string, fields: Readonly<Record<string, unknown>>): string[] {
-  if (f === 'crash-at' && typeof fields.before === 'string')
+export function parameterTexts(fault: FaultTraits, fields: Readonly<Record<string, unknown>>): string[] {
+  if (isFaultOfKind(fault, 'crash-point') && typeof fields.before === 'string')
     return [`${crashPointText(fields)}, or else at the heal`];
-  if (isStepFault({ f }) && typeof fields.step === 'string') return [stepText(fields)];
+  if (isFaultOfKind(fault, 'step') && typeof fields.step === 'string') return [stepText(fields)];
   return Object.entries(fields)
     .filter(
       ([name, value]) =>

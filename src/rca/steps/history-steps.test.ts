@@ -12,7 +12,7 @@ it.each([
   const history = History.of([
     { index: 0, timeNs: 0, type: 'invoke', process: 'nemesis', f: 'evict', value },
   ]);
-  const rest = { nodes: [], witness: new Set(), injections: new Set(['evict']), messages: [], writes: [] };
+  const rest = { nodes: [], witness: new Set(), faults: [{ f: 'evict' }], messages: [], writes: [] };
   expect(new HistorySteps({ history, orders: [0], ...rest }).steps()).toMatchObject([
     { title: 'evict', body },
   ]);
@@ -23,6 +23,12 @@ it('a heal names only the nodes that are on the links of its fault', () => {
   const op = (f, value) => ({ timeNs: 0, type: 'invoke', process: 'nemesis', f, value });
   const start = op('start-packet', { nodes, links: [['n3', 'n2']] });
   const history = History.of([start, { ...start, type: 'info' }, op('stop-packet', { nodes })]);
-  const rest = { nodes, witness: new Set(), injections: new Set([start.f]), messages: [], writes: [] };
+  const rest = {
+    nodes,
+    witness: new Set(),
+    faults: [{ f: start.f, healedBy: 'stop-packet' }],
+    messages: [],
+    writes: [],
+  };
   expect(new HistorySteps({ history, orders: [0, 1, 2], ...rest }).steps()[1].lanes).toEqual(['n2']);
 });

@@ -1,4 +1,5 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import { invocationText, processLane } from '../lamport-diagram.ts';
 import { valueText } from '../plain-text.ts';
@@ -15,8 +16,7 @@ export interface HistoryInput {
   readonly nodes: readonly string[];
   /** The invocations of the anomaly. */
   readonly witness: ReadonlySet<number>;
-  /** The functions of the nemesis operations that injected a fault. */
-  readonly injections: ReadonlySet<string>;
+  readonly faults: readonly FaultRecord[];
   readonly messages: readonly Message[];
   readonly writes: readonly FileWrite[];
 }
@@ -50,16 +50,17 @@ export class HistorySteps {
   }
 
   #fault(index: number): Draft {
-    const { history } = this.#input;
+    const { history, faults } = this.#input;
+    const fault = faults.find(({ f }) => f === history.fAt(index));
     const { nodes = [], links, trigger: _, ...rest } = fieldsOf(history.valueAt(index));
     const between = Array.isArray(links) ? linksText(links) : '';
-    const body = [between && `on ${between}`, ...parameterTexts(history.fAt(index), rest)];
+    const body = [between && `on ${between}`, ...parameterTexts(fault ?? {}, rest)];
     const lanes = between === '' && Array.isArray(nodes) ? this.#affected(index, nodes.map(String)) : [];
     return {
       kind: 'fault',
       ...this.#at(index),
       lanes,
-      ...(!this.#input.injections.has(history.fAt(index)) && { isHeal: true }),
+      ...(fault === undefined && { isHeal: true }),
       title: history.fAt(index),
       body: body.filter(Boolean).join('; '),
     };
@@ -67,12 +68,13 @@ export class HistorySteps {
 
   /** Shrinking removes links from a fault, but its heal still lists the nodes for which they were chosen. */
   #affected(index: number, nodes: readonly string[]): readonly string[] {
-    const { history, injections } = this.#input;
-    const f = history.fAt(index);
-    if (injections.has(f) || !f.startsWith('stop-')) return nodes;
-    const start = f.replace('stop-', 'start-');
+    const { history, faults } = this.#input;
+    const starts = new Set(
+      faults.filter(({ healedBy }) => healedBy === history.fAt(index)).map(({ f }) => f),
+    );
+    if (starts.size === 0) return nodes;
     const links = Array.from({ length: index }, (_, i) => i)
-      .filter((i) => history.typeAt(i) === 'invoke' && history.fAt(i) === start)
+      .filter((i) => history.typeAt(i) === 'invoke' && starts.has(history.fAt(i)))
       .map((i) => fieldsOf(history.valueAt(i)).links);
     if (links.length === 0 || !links.every(Array.isArray)) return nodes;
     return nodes.filter((node) => links.flat(2).includes(node));

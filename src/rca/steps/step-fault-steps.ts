@@ -1,16 +1,19 @@
 /** Shows a step fault where it took effect, instead of where it was armed. */
-import { isStepFault, STEP_HEAL } from '../../core/faults/protocol-step.ts';
+import type { FaultRecord } from '../../core/faults/fault-record.ts';
+import { armingFunctions, isStepFault } from '../../core/faults/protocol-step.ts';
 import type { ProgramAction } from '../../core/program-action.ts';
 import { stepHitText } from '../conclusion/wording/step-faults.ts';
 import type { Draft } from './draft.ts';
 import type { TracedHit } from './step-hits.ts';
 
 /** The heal of a round is routine, and so is the arming of a fault whose hits that heal has recorded. */
-export function withArmingsAsRoutine(steps: readonly Draft[]): Draft[] {
-  const isHeal = ({ kind, title }: Draft): boolean => kind === 'fault' && title === STEP_HEAL;
+export function withArmingsAsRoutine(steps: readonly Draft[], faults: readonly FaultRecord[]): Draft[] {
+  const arming = armingFunctions(faults);
+  const healing = new Set(faults.filter(isStepFault).map(({ healedBy }) => healedBy));
+  const isHeal = ({ kind, title }: Draft): boolean => kind === 'fault' && healing.has(title);
   const healOrder = steps.findLast(isHeal)?.order ?? -1;
   const isArming = ({ kind, title, order }: Draft): boolean =>
-    kind === 'fault' && isStepFault({ f: title }) && order < healOrder;
+    kind === 'fault' && arming.has(title) && order < healOrder;
   return steps.map((step) => (isHeal(step) || isArming(step) ? { ...step, isRoutine: true } : step));
 }
 

@@ -1,6 +1,7 @@
 /** Where step faults took effect, and whose requests they hit. */
+import { faultTraits } from '../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
-import { hitsOf, isStepFault, type StepHit } from '../../core/faults/protocol-step.ts';
+import { armingFunctions, hitsOf, isStepFault, type StepHit } from '../../core/faults/protocol-step.ts';
 import type { History } from '../../core/history/history.ts';
 import { isAnyInFlight } from '../../core/verdict/cited-operations.ts';
 import type { Message } from './messages.ts';
@@ -26,8 +27,9 @@ export function tracedHits(
   // The records are in the order of their invocations.
   const records = faults.filter(isStepFault);
   if (records.length === 0) return [];
+  const arming = armingFunctions(records);
   const armings = Array.from({ length: history.length }, (_, i) => i).filter(
-    (i) => !history.isClient(i) && history.typeAt(i) === 'invoke' && isStepFault({ f: history.fAt(i) }),
+    (i) => !history.isClient(i) && history.typeAt(i) === 'invoke' && arming.has(history.fAt(i)),
   );
   const hits = records.flatMap((record, i) => {
     const value = Object(armings[i] === undefined ? {} : history.valueAt(armings[i]));
@@ -57,8 +59,9 @@ export function lastedMsOf({ record, value, hit }: TracedHit): number {
 }
 
 /** A loss does more harm than a delay, and a lost reply leaves the sender unsure of the outcome. */
-export function suspicionOf({ record: { f }, value }: TracedHit): number {
-  const isLoss = f === 'reset-step' || f === 'kill-step';
+export function suspicionOf({ record, value }: TracedHit): number {
+  const { variant = 'reset' } = faultTraits(record);
+  const isLoss = variant === 'reset' || variant === 'kill';
   return isLoss ? 1 + Number(value.at === 'reply') : 0;
 }
 

@@ -65,10 +65,14 @@ export function stepsOf(input: StepsInput): RunSteps {
     native,
     evidence.cited.map(({ at }) => at),
   );
-  const [injections, { writes }] = [new Set(input.faults.map(({ f }) => f)), files];
-  const operations = new HistorySteps({ history, orders, nodes, witness, injections, messages, writes });
+  const [{ faults }, { writes }] = [input, files];
+  const operations = new HistorySteps({ history, orders, nodes, witness, faults, messages, writes });
   const others = withRealStarts(
-    inOrder([...withArmingsAsRoutine(operations.steps()), ...files.steps, ...actions.flatMap(processSteps)]),
+    inOrder([
+      ...withArmingsAsRoutine(operations.steps(), faults),
+      ...files.steps,
+      ...actions.flatMap(processSteps),
+    ]),
   );
   const relevant = relevantMessages(messages, witness, evidence, input.untilNs);
   const deciding = new Set(decisive.map(({ from, to, sentNs }) => `${[from, to]} ${sentNs / 1e6}`));

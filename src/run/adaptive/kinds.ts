@@ -1,19 +1,24 @@
-/** How the faults of a nemesis act on a system, by the first capability that it needs. */
-import type { Capability } from '../../core/cluster.ts';
+/** How the faults of a nemesis act on a system, by the kind that it declares. */
+import { type FaultKind, faultTraits } from '../../core/faults/fault-kind.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 
-function needsOneOf(...capabilities: readonly Capability[]): (nemesis: Nemesis) => boolean {
-  return ({ needs }) => capabilities.includes(needs[0]!);
+/** The search schedules a nemesis as a whole, so its first fault stands for the others. */
+export function nemesisKind({ faults, needs }: Nemesis): FaultKind | undefined {
+  return faultTraits({ ...faults[0], needs }).kind;
 }
 
-export const isPartition = needsOneOf('net.partition');
-export const isCrash = needsOneOf('process.kill', 'disk.power-failure');
-export const isCrashPoint = needsOneOf('disk.crash-point');
+export function ofKind(...kinds: readonly FaultKind[]): (nemesis: Nemesis) => boolean {
+  return (nemesis) => kinds.includes(nemesisKind(nemesis)!);
+}
+
+export const isPartition = ofKind('partition');
+export const isCrash = ofKind('kill', 'power');
+export const isCrashPoint = ofKind('crash-point');
 /** Returns true if the nemesis can cause a power failure, as the reboot after an I/O error does. */
-export const mayCutPower = needsOneOf('disk.power-failure', 'disk.crash-point', 'disk.error');
+export const mayCutPower = ofKind('power', 'crash-point', 'disk-error');
 /** A brief one holds a few messages back, and releases them after later ones. */
-export const isDelay = needsOneOf('net.shape');
+export const isDelay = ofKind('packet');
 /** It may count the nodes that it has put into a state, however briefly, and leaves nothing behind. */
-export const isPassing = needsOneOf('clock.skew', 'process.pause', 'disk.full', 'disk.slow');
+export const isPassing = ofKind('clock', 'pause', 'disk-full', 'disk-slow');
 /** It leaves the system running and widens its races, so it shows most beside an outage. */
-export const isDistortion = needsOneOf('clock.skew', 'net.shape', 'disk.slow');
+export const isDistortion = ofKind('clock', 'packet', 'disk-slow');

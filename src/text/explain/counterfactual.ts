@@ -1,5 +1,5 @@
 /** Describes counterfactuals: what was changed, and whether the run then passes. */
-import { isStepFault } from '../../core/faults/protocol-step.ts';
+import type { FaultKind } from '../../core/faults/fault-kind.ts';
 import type { PlanOp } from '../../core/plan.ts';
 import { messageText, type SentMessage } from '../../core/sent-message.ts';
 import { type Change, LATE_MS } from '../../rca/change.ts';
@@ -72,7 +72,11 @@ function blockedLines(changeResults: readonly ChangeResult[]): string[] {
 }
 
 /** How precisely the fault must be timed for this run to fail; undefined if that was not tried. */
-export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]): string | undefined {
+export function timingText(
+  fault: PlanOp,
+  changeResults: readonly ChangeResult[],
+  kind?: FaultKind,
+): string | undefined {
   const moves = changeResults.flatMap(({ change, passes }) =>
     change.kind === 'moved' && change.fault === fault ? [{ byMs: change.byMs, passes }] : [],
   );
@@ -82,9 +86,9 @@ export function timingText(fault: PlanOp, changeResults: readonly ChangeResult[]
   if (moves.length === 0) return undefined;
   const widestMs = Math.max(...moves.map(({ byMs }) => Math.abs(byMs)));
   if (limits.length === 0)
-    return `The shrunk run still fails if ${faultAt(fault)} is shifted by up to ${widestMs} ms.`;
+    return `The shrunk run still fails if ${faultAt(fault, kind)} is shifted by up to ${widestMs} ms.`;
   const named = limits.map((byMs) => `${Math.abs(byMs)} ms ${directionOf(byMs)}`).join(' or ');
-  return `The shrunk run passes if ${faultAt(fault)} comes ${named}.`;
+  return `The shrunk run passes if ${faultAt(fault, kind)} comes ${named}.`;
 }
 
 /** The smallest shift with which the run passes. */
@@ -93,8 +97,8 @@ function limitOf(moves: readonly { readonly byMs: number; readonly passes: boole
   return passing.toSorted((a, b) => Math.abs(a) - Math.abs(b))[0] ?? null;
 }
 
-export function faultAt(fault: PlanOp): string {
+export function faultAt(fault: PlanOp, kind: FaultKind | undefined): string {
   // A crash point takes effect later, at a file call, and a step fault at a request or reply.
-  const isArmed = fault.f === 'crash-at' || isStepFault(fault);
+  const isArmed = kind === 'crash-point' || kind === 'step';
   return `${faultName(fault)} ${isArmed ? 'armed ' : ''}at ${moment(fault.timeNs)}`;
 }

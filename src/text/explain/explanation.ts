@@ -32,7 +32,7 @@ export function findingsOf(explanation: Explanation, cutoff: Cutoff): string[] {
   return [
     ...rateLines(explanation, true),
     ...(decided === null ? [] : [decisionLine(decided)]),
-    ...counterfactuals.flatMap(({ fault }) => timingText(fault, changeResults) ?? []),
+    ...counterfactuals.flatMap(({ fault, kind }) => timingText(fault, changeResults, kind) ?? []),
     ...changeLines(explanation),
     ...(decisive.length === 0 ? [] : [decisiveLine(decisive.length)]),
     ...(isComplete ? [] : [`Some experiments were not run, because ${CUTOFF_TEXTS[cutoff]}.`]),
@@ -53,10 +53,10 @@ function rateLines({ baseline, counterfactuals, remedies }: Explanation, hasBase
   return lines.length > 0 || !hasBaseline || baseline.futures < SAMPLE_MIN ? lines : [latencyLine(baseline)];
 }
 
-function faultLine({ fault, withIt, without }: Counterfactual): string {
+function faultLine({ fault, kind, withIt, without }: Counterfactual): string {
   const effect = without.failing === 0 ? 'is necessary' : 'makes the failure more likely';
   const rates = `${ratio(withIt)} reruns fail with it, and ${ratio(without)} without it`;
-  return `The fault ${faultAt(fault)} ${effect}: with random timing from then on, ${rates}.`;
+  return `The fault ${faultAt(fault, kind)} ${effect}: with random timing from then on, ${rates}.`;
 }
 
 /** Shrinking leaves no slack in the timing, so this does not say how rare the bug is. */

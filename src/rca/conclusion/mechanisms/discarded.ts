@@ -1,4 +1,5 @@
 /** Recognizes an acknowledged write that the nodes did not store, and the timestamps behind that. */
+import { isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import { type Call, isApplied } from './calls.ts';
 import { cited, firstOf, nameOf, replyOf, type Sentences, siteOf } from './phrases.ts';
 import type { Recording, Request } from './recording.ts';
@@ -10,7 +11,7 @@ const TIMESTAMP = /\b1\d{12}\b/g;
 /** Under a clock fault, a write got a lower timestamp than one that had completed before it. */
 export function invertedTimestamps(suspect: Suspect): Sentences {
   const { run, request } = suspect;
-  if (!mayBeMissed(suspect) || !run.faults.some(({ nemesis }) => nemesis === 'clock')) return null;
+  if (!mayBeMissed(suspect) || !run.faults.some((fault) => isFaultOfKind(fault, 'clock'))) return null;
   const own = stampOf(run, request);
   if (own === undefined) return null;
   const earlier = run.requests.filter(

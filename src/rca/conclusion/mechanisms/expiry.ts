@@ -1,4 +1,5 @@
 /** Recognizes a Redis key whose time to live ran out. */
+import { isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import { appliedAt, type Call, NEVER } from './calls.ts';
 import { reference } from './citations.ts';
 import { storedText, storedWrite } from './erasure.ts';
@@ -80,7 +81,8 @@ type KeyTest = (key: string) => boolean;
 
 /** A command set the time to live, and no later one changed it. */
 function elapsedLifetime(run: Recording, peer: string, isOwn: KeyTest, from: number, until: number) {
-  if (run.faults.some(({ nemesis, nodes }) => nemesis === 'clock' && nodes.includes(peer))) return undefined;
+  if (run.faults.some((fault) => isFaultOfKind(fault, 'clock') && fault.nodes.includes(peer)))
+    return undefined;
   const done = run.calls.filter(
     (call) =>
       call.peer === peer && call.answered < until && !call.isRejected && !/^(0|\(nil\))$/.test(call.reply),

@@ -1,4 +1,5 @@
 /** Adds the faults that shrinking has confirmed as necessary, if the mechanism does not mention them. */
+import { type FaultKind, faultTraits } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/faults.ts';
 import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import { clipped, listed, moment } from '../wording/phrases.ts';
@@ -9,8 +10,8 @@ import type { Crash, Recording } from './recording.ts';
 const NAMED_MAX = 3;
 const LINKS_MAX = 2;
 const CRASH = /was killed|lost power|was stopped|a restart/;
-/** For each nemesis: the name of its fault, and the words with which a mechanism refers to it. */
-const FAULTS: ReadonlyMap<string, readonly [string, RegExp]> = new Map([
+/** For each kind of fault: its name, and the words with which a mechanism refers to it. */
+const FAULTS: ReadonlyMap<FaultKind | undefined, readonly [string, RegExp]> = new Map([
   ['kill', ['kill of', CRASH]],
   ['power', ['power failure of', CRASH]],
   ['crash-point', ['crash point set on', CRASH]],
@@ -24,10 +25,10 @@ const FAULTS: ReadonlyMap<string, readonly [string, RegExp]> = new Map([
   ['disk-error', ['disk error on', /EIO/]],
 ]);
 const STEP_FAULTS: Readonly<Record<string, string>> = {
-  'reset-step': 'connection reset',
-  'hold-step': 'delay',
-  'pause-step': 'pause',
-  'kill-step': 'kill',
+  reset: 'connection reset',
+  hold: 'delay',
+  pause: 'pause',
+  kill: 'kill',
 };
 const STEP_CHARS_MAX = 40;
 
@@ -57,9 +58,9 @@ function withClause([first = '', second]: readonly string[], clause: string): re
 
 /** Words that fit several faults mention only the crash whose time is given. */
 function isMentioned(fault: FaultRecord, text: string, run: Recording): boolean {
-  const words = FAULTS.get(fault.nemesis)?.[1];
+  const words = FAULTS.get(faultTraits(fault).kind)?.[1];
   if (words === undefined || !words.test(text)) return false;
-  const alike = run.faults.filter(({ nemesis }) => FAULTS.get(nemesis)?.[1].source === words.source);
+  const alike = run.faults.filter((each) => FAULTS.get(faultTraits(each).kind)?.[1].source === words.source);
   if (alike.length === 1) return true;
   const isDated = ({ node, how, at }: Crash) =>
     text.includes(node) && text.includes(`${how} at ${moment(run.msAt(at))}`);
@@ -74,17 +75,18 @@ function crashesOf({ nodes, atMs, untilMs }: FaultRecord, run: Recording): Crash
 
 function faultName(fault: FaultRecord, run: Recording): string {
   const { nemesis, nodes, atMs } = fault;
+  const { kind, variant = 'reset' } = faultTraits(fault);
   const hit = firstHitOf(fault);
   if (hit !== undefined)
-    return `the ${STEP_FAULTS[fault.f]} at ${hit.node}'s "${clipped(hit.step, STEP_CHARS_MAX)}" at ${moment(hit.atMs)}`;
+    return `the ${STEP_FAULTS[variant]} at ${hit.node}'s "${clipped(hit.step, STEP_CHARS_MAX)}" at ${moment(hit.atMs)}`;
   // The record of a crash point has the time at which it was armed, not that of the crash.
-  const [crash, ...others] = nemesis === 'crash-point' ? crashesOf(fault, run) : [];
+  const [crash, ...others] = kind === 'crash-point' ? crashesOf(fault, run) : [];
   if (crash !== undefined && others.length === 0)
     return `the crash of ${crash.node} at ${moment(run.msAt(crash.at))}`;
   const name =
-    nemesis === 'packet'
+    kind === 'packet'
       ? `${packetFaultName(run, fault)} on`
-      : (FAULTS.get(nemesis)?.[0] ?? `${nemesis} fault on`);
+      : (FAULTS.get(kind)?.[0] ?? `${nemesis} fault on`);
   // The links of a shrunk fault say more than its nodes.
   const links = run.linksOf(fault);
   if (links === undefined) return `the ${name} ${nodes.join(', ') || 'the cluster'} at ${moment(atMs)}`;

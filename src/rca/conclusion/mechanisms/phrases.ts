@@ -1,4 +1,5 @@
 /** The parts of which the sentences about mechanisms are made. */
+import { type FaultKind, faultTraits, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/faults.ts';
 import type { CallStack } from '../../../core/program-action.ts';
 import { isInPackage } from '../../steps/call-sites.ts';
@@ -25,7 +26,7 @@ const ABBREVIATIONS: readonly (readonly [RegExp, string])[] = [
   [/ VALUES .* … UPDATE/i, ' …'],
   [/ (ORDER BY|ON CONFLICT)\b.*/i, ' …'],
 ];
-const NETWORK_FAULTS: ReadonlyMap<string, string> = new Map([
+const NETWORK_FAULTS: ReadonlyMap<FaultKind | undefined, string> = new Map([
   ['partition', 'a partition'],
   ['drop', 'packet loss'],
   ['reset', 'connection resets'],
@@ -118,12 +119,14 @@ export function packetFaultName(run: Recording, fault: FaultRecord): string {
 /** Names a pause or a network fault that affected the call's nodes between two moments, after a space. */
 export function during(run: Recording, { node, peer, sent }: Call, until: number, from = sent): string {
   const faults = run.faultsOn([node, peer], from, until);
-  const pause = faults.find(({ nemesis }) => nemesis === 'pause');
+  const pause = faults.find((fault) => isFaultOfKind(fault, 'pause'));
   if (pause !== undefined) return ` during a pause of ${pause.nodes.includes(node) ? node : peer}`;
   const name = faults
     .filter((fault) => run.mayAffectLink(fault, node, peer))
     .map((fault) =>
-      fault.nemesis === 'packet' ? packetFaultName(run, fault) : NETWORK_FAULTS.get(fault.nemesis),
+      isFaultOfKind(fault, 'packet')
+        ? packetFaultName(run, fault)
+        : NETWORK_FAULTS.get(faultTraits(fault).kind),
     )
     .find(Boolean);
   return name === undefined ? '' : ` during ${name}`;

@@ -1,4 +1,5 @@
 /** Words each fact as a clause. */
+import { type FaultKind, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { History } from '../../../core/history/history.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
@@ -14,7 +15,15 @@ import { clipped, duration, moment, operationText } from './phrases.ts';
 
 /** A fact that follows another this closely is dated relative to it. */
 const SOON_MS = 100;
-const CRASHES = ['kill', 'power', 'crash-point', 'restart', 'lost-disk', 'pod-delete', 'pod-evict'];
+const CRASHES: readonly FaultKind[] = [
+  'kill',
+  'power',
+  'crash-point',
+  'restart',
+  'lost-disk',
+  'pod-delete',
+  'pod-evict',
+];
 const LOG_CHARS_MAX = 80;
 const VIOLATION_CHARS_MAX = 260;
 const JSON_OBJECT = /\{"\S{20,}\}/g;
@@ -70,7 +79,7 @@ function abridged(json: string): string {
 function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly }: ConclusionInput): boolean {
   if (fact.kind !== 'fault' || previous?.kind !== 'operation') return false;
   const isOnNode = fact.record.effectCount > 0 && fact.victims.includes(history.nodeOf(previous.op) ?? '');
-  return !isOnNode || !CRASHES.includes(fact.record.nemesis) || anomaly.type.startsWith('duplicate');
+  return !isOnNode || !isFaultOfKind(fact.record, ...CRASHES) || anomaly.type.startsWith('duplicate');
 }
 
 function whenText(fact: Fact, previous: Fact | undefined): string {

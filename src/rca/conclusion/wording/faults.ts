@@ -1,4 +1,5 @@
 /** Each kind of fault in plain words, with its victims and its size. */
+import { type FaultKind, faultTraits } from '../../../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../../../core/faults/fault-record.ts';
 import { preventedCallText } from '../../steps/file-steps.ts';
 import { type FaultFact, type Fields, fieldsOf, namesIn } from '../facts.ts';
@@ -26,7 +27,7 @@ interface Parts {
 /** Returns undefined if the record lacks what the words need. */
 type Wording = (parts: Parts) => string | undefined;
 
-interface FaultKind {
+interface KindWords {
   /** What faults of this kind are called when they are counted. */
   readonly noun: string;
   readonly wording: Wording;
@@ -74,15 +75,15 @@ function power(parts: Parts): string {
 }
 
 function clock({ fact, value: { offsetMs, ratio }, their, when }: Parts): string | undefined {
-  const { f } = fact.record;
+  const { variant } = faultTraits(fact.record);
   const reset = fact.lastedMs === undefined ? '' : ` (reset after ${duration(fact.lastedMs)})`;
-  if (f === 'drift-clock' && typeof ratio === 'number') {
+  if (variant === 'drift' && typeof ratio === 'number') {
     const rate = `${percent(Math.abs(ratio))} ${ratio > 0 ? 'fast' : 'slow'}`;
     return `${their('clock')} began to run ${rate} ${when}${reset}`;
   }
   if (typeof offsetMs !== 'number') return undefined;
   const size = duration(Math.abs(offsetMs));
-  if (f === 'strobe-clock')
+  if (variant === 'strobe')
     return `${their('clock')} began to jump back and forth by ${size} ${when}${reset}`;
   return `${their('clock')} jumped ${size} ${offsetMs > 0 ? 'ahead' : 'back'} ${when}${reset}`;
 }
@@ -122,7 +123,7 @@ function corruption({ value, evidence, who, was, when }: Parts): string {
 }
 
 function membership({ fact, evidence, who, was, when, their }: Parts): string {
-  if (fact.record.f === 'wipe-member') return `${their('disk')} ${was} wiped ${when}`;
+  if (faultTraits(fact.record).variant === 'wipe') return `${their('disk')} ${was} wiped ${when}`;
   const isBack = fact.lastedMs !== undefined && evidence.joined !== undefined;
   return `${who} ${was} asked to leave the cluster ${when}${isBack ? ' and later rejoined' : ''}`;
 }
@@ -136,18 +137,21 @@ function shutdown(parts: Parts): string {
 
 function podRemoval({ fact, evidence, was, when, their }: Parts): string {
   const isOverdue = namesIn(evidence.killedAfterGrace).length === fact.victims.length;
-  const how = fact.record.nemesis === 'pod-evict' ? 'evicted' : 'deleted';
+  const how = faultTraits(fact.record).kind === 'pod-evict' ? 'evicted' : 'deleted';
   return `${their('pod')} ${was} ${how} ${when}${isOverdue ? ' and killed after the grace period' : ''}`;
 }
 
 function upgrade({ fact, evidence, who, was, when }: Parts): string {
   const [change] = Object.values(fieldsOf(evidence.version));
-  const what = fact.record.f === 'rollback' ? 'a rollback' : 'an upgrade';
+  const what = faultTraits(fact.record).variant === 'rollback' ? 'a rollback' : 'an upgrade';
   return `${who} ${was} stopped for ${what}${typeof change === 'string' ? ` (${change})` : ''} ${when}`;
 }
 
 function reset({ fact, nodes, when, during }: Parts): string {
-  const how = fact.record.f === 'reset-now' ? when : `after a request and before its response ${during}`;
+  const how =
+    faultTraits(fact.record).variant !== 'responses'
+      ? when
+      : `after a request and before its response ${during}`;
   return `connections ${linksText(fact, nodes)} were reset ${how}`;
 }
 
@@ -157,13 +161,12 @@ function slowDisk({ value: { stallMs }, who, during }: Parts): string {
 }
 
 function failpoint({ fact, value, during }: Parts): string | undefined {
-  const what = FAILPOINTS[`${fact.record.nemesis} ${value.mode}`];
+  const what = FAILPOINTS[`${faultTraits(fact.record).kind} ${value.mode}`];
   return what === undefined ? undefined : `${what} ${during}`;
 }
 
-/** By the name of the nemesis. */
-const KINDS: ReadonlyMap<string, FaultKind> = new Map(
-  Object.entries<FaultKind>({
+const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
+  Object.entries<KindWords>({
     api: { noun: 'API fault', wording: failpoint },
     clock: { noun: 'clock skew', wording: clock },
     cpu: {
@@ -224,7 +227,7 @@ const KINDS: ReadonlyMap<string, FaultKind> = new Map(
     step: { noun: 'step fault', wording: ({ fact, when }) => stepFaultText(fact, when) },
     upgrade: { noun: 'version change', wording: upgrade },
     watch: { noun: 'watch fault', wording: failpoint },
-  }),
+  } satisfies Record<FaultKind, KindWords>),
 );
 
 export function faultText(fact: FaultFact, when: string, nodes: readonly string[]): string {
@@ -250,15 +253,18 @@ export function faultText(fact: FaultFact, when: string, nodes: readonly string[
   if (record.effectCount === 0 && !record.isNegligible && !isUncounted)
     return `${injection} ${when} (no effect was observed)`;
   const hasSubject = victims.length > 0 || namesIn([value.links].flat(2)).length > 0;
-  return (hasSubject ? KINDS.get(record.nemesis)?.wording(parts) : undefined) ?? `${injection} ${during}`;
+  return (
+    (hasSubject ? KINDS.get(faultTraits(record).kind)?.wording(parts) : undefined) ?? `${injection} ${during}`
+  );
 }
 
 /** `3 partitions and 1 kill` */
 export function faultCounts(records: readonly FaultRecord[], kindsMax = KINDS_LISTED_MAX): string {
   const counts = new Map<string, number>();
-  for (const { nemesis } of records) counts.set(nemesis, (counts.get(nemesis) ?? 0) + 1);
+  for (const record of records) {
+    const noun = KINDS.get(faultTraits(record).kind)?.noun ?? `"${record.nemesis}" fault`;
+    counts.set(noun, (counts.get(noun) ?? 0) + 1);
+  }
   if (counts.size > kindsMax) return `${records.length} faults of ${counts.size} kinds`;
-  return listed(
-    [...counts].map(([name, count]) => counted(count, KINDS.get(name)?.noun ?? `"${name}" fault`)),
-  );
+  return listed([...counts].map(([noun, count]) => counted(count, noun)));
 }

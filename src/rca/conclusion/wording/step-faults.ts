@@ -1,4 +1,5 @@
 /** A step fault in plain words: what happened to which request or reply. */
+import { faultTraits } from '../../../core/faults/fault-kind.ts';
 import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import { lastedMsOf, type TracedHit } from '../../steps/step-hits.ts';
 import type { FaultFact } from '../facts.ts';
@@ -24,9 +25,10 @@ export function stepHitText(traced: TracedHit, when = '', purpose = ''): string 
   const isReply = value.at === 'reply';
   const message = isReply ? `the reply to ${request}` : request;
   const lasted = duration(lastedMsOf(traced));
-  if (record.f === 'reset-step') return `${message} was lost in a connection reset${when}`;
-  if (record.f === 'hold-step') return `${message} was delayed by ${lasted}${when}`;
-  if (record.f === 'pause-step') return `a pause of ${lasted} stopped ${node}${when}, during ${request}`;
+  const { variant = 'reset' } = faultTraits(record);
+  if (variant === 'reset') return `${message} was lost in a connection reset${when}`;
+  if (variant === 'hold') return `${message} was delayed by ${lasted}${when}`;
+  if (variant === 'pause') return `a pause of ${lasted} stopped ${node}${when}, during ${request}`;
   const killed = `${node} was killed${when}, just`;
   if (isFromClient)
     return `${killed} ${isReply ? 'after it replied to' : 'before it received'} ${name}${purpose}`;
