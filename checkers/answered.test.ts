@@ -20,10 +20,10 @@ it('finds a function that often times out, even if the others succeed', () => {
   ]);
 });
 
-it('allows a few timeouts, and any number under faults', () => {
+it('allows a few timeouts, and checks none under faults', () => {
   expect(answered().check(writes(20, 5), contextOf()).valid).toBe(true);
   expect(answered().check(writes(4, 4), contextOf()).valid).toBe(true);
-  expect(answered().check(writes(20, 20), contextOf({ faults: [faultOf(1, 2)] })).valid).toBe(true);
+  expect(answered().check(writes(20, 20), contextOf({ faults: [faultOf(1, 2)] })).valid).toBe('unknown');
 });
 
 it('finds a function that is always refused, but accepts failed preconditions', () => {

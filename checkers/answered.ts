@@ -9,6 +9,7 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   isFromState,
   isRefusal,
@@ -16,7 +17,7 @@ import {
   responseKind,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, nothingExamined, validResult } from './lib/findings.ts';
 import { booleanOption, onlyOptions } from './lib/options.ts';
 
 const NAME = 'answered';
@@ -40,6 +41,7 @@ export function answered(options: AnsweredOptions = {}): Checker {
     name: NAME,
     curableByWaiting: ['unanswered', 'refused'],
     needsFaultFreeRuns: true,
+    isAuxiliary: true,
     ...configurable(answered, options),
     check: (history, context) => check(history, context, options.strict ?? false),
   };
@@ -108,18 +110,13 @@ function refusalsOf(
 }
 
 function check(history: History, { faults }: CheckContext, isStrict: boolean): CheckResult {
-  const passed = (summary: string): CheckResult => ({
-    checker: NAME,
-    valid: true,
-    summary,
-    anomalies: [],
-    stats: {},
-  });
   const byF = talliesOf(history);
   const hasSuccess = [...byF.values()].some(({ succeeded }) => succeeded > 0);
   const findings = new Findings();
+  let count = 0;
   for (const [f, tally] of faults.length === 0 && (hasSuccess || isStrict) ? byF : []) {
     const { requested, silent } = tally;
+    count += requested;
     const refused = refusalsOf(tally, isStrict);
     if (refused.length > 0) {
       const message = `without any fault, ${f} succeeded in none of ${requested} operations`;
@@ -129,11 +126,14 @@ function check(history: History, { faults }: CheckContext, isStrict: boolean): C
     const message = `without any fault, ${f} timed out in ${silent.length} of ${requested} operations`;
     findings.add('unanswered', () => ({ message, ops: silent.slice(0, SILENT_MIN) }));
   }
-  if (findings.count > 0) return findings.result({ checker: NAME, scope: 'a run without faults', stats: {} });
-  if (!hasSuccess) return unknownResult(NAME, 'no operation succeeded');
-  return passed(
-    faults.length > 0
-      ? 'this run had faults, which may cause timeouts, so its timeouts were not checked'
-      : 'few or no operations timed out',
-  );
+  const examined: Examined = {
+    count,
+    unit: 'operations',
+    ifNone: 'this run had faults, which may cause timeouts, so its timeouts were not checked',
+    isSituational: true,
+  };
+  if (findings.count > 0)
+    return findings.result({ checker: NAME, scope: 'a run without faults', stats: {}, examined });
+  if (!hasSuccess) return nothingExamined(NAME, 'operations', 'no operation succeeded');
+  return validResult({ checker: NAME, summary: 'few or no operations timed out', stats: {}, examined });
 }

@@ -14,8 +14,9 @@ import {
   type MalformedAssertion,
   mergeAssertions,
   parseAssertionLine,
+  withExamined,
 } from '../src/index.ts';
-import { formatValue, unknownResult } from './lib/findings.ts';
+import { formatValue, nothingExamined } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -50,7 +51,7 @@ export default plugin;
 type Reported<T> = T & { readonly line: LogLine };
 
 function check({ logs }: CheckContext): CheckResult {
-  if (logs === undefined) return unknownResult(NAME, 'this history has no node logs');
+  if (logs === undefined) return nothingExamined(NAME, 'assertions', 'this history has no node logs');
   const events: Reported<AssertionEvent>[] = [];
   const malformed: Reported<MalformedAssertion>[] = [];
   // Stored logs are read node by node; the order must be the same as during the run.
@@ -60,7 +61,6 @@ function check({ logs }: CheckContext): CheckResult {
     if ('malformed' in parsed) malformed.push({ ...parsed, line });
     else events.push({ ...parsed, line });
   }
-  if (events.length + malformed.length === 0) return unknownResult(NAME, 'no assertion was reported');
   const summaries = mergeAssertions(
     events.map(({ kind, message, hit, condition, line }) => ({
       kind,
@@ -84,7 +84,7 @@ function check({ logs }: CheckContext): CheckResult {
   const anomalies = firstViolations(events).map(anomalyOf);
   const anomalyCounts: Record<string, number> = {};
   for (const { type } of anomalies) anomalyCounts[type] = (anomalyCounts[type] ?? 0) + 1;
-  return {
+  const result: CheckResult = {
     checker: NAME,
     valid: failed > 0 ? false : malformed.length === 0 || 'unknown',
     summary: summary.join('; '),
@@ -92,6 +92,8 @@ function check({ logs }: CheckContext): CheckResult {
     ...(anomalies.length > WITNESSES_MAX && { stats: { anomalyCounts } }),
     assertions: summaries,
   };
+  const reported = summaries.length + malformed.length;
+  return withExamined(result, { count: reported, unit: 'assertions', ifNone: 'no assertion was reported' });
 }
 
 function compare(a: string, b: string): number {

@@ -13,15 +13,17 @@ import {
   type CheckResult,
   configurable,
   DEFAULT_BOUND_MS,
+  type Examined,
   type History,
   isFromState,
   NONE,
   OPERATION_ERRORS,
   responseKind,
   TYPE,
+  withExamined,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
-import { unknownResult } from './lib/findings.ts';
+import { nothingExamined } from './lib/findings.ts';
 import { booleanOption, onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -48,6 +50,7 @@ export function clientErrors(options: ClientErrorsOptions = {}): Checker {
   return {
     name: NAME,
     curableByWaiting: ['unexpected-error'],
+    isAuxiliary: true,
     ...configurable(clientErrors, options),
     check: (history, context) => check(history, context, { strict, recoveryMs }),
   };
@@ -93,7 +96,7 @@ function check(
 ): CheckResult {
   const { type, timeNs } = history.columns();
   const firstOk = type.findIndex((each, i) => each === TYPE.ok && history.isClient(i));
-  if (firstOk < 0) return unknownResult(NAME, 'no operation succeeded');
+  if (firstOk < 0) return nothingExamined(NAME, 'operations outside faults', 'no operation succeeded');
   const isExcused = (fromMs: number, toMs: number): boolean =>
     faults.some(({ atMs, untilMs }) => atMs <= toMs && fromMs <= (untilMs ?? Infinity) + options.recoveryMs);
   const groups = new Map<string, Group>();
@@ -109,7 +112,8 @@ function check(
   const sorted = [...groups.values()].sort(
     (a, b) => Number(b.isUnexpected) - Number(a.isUnexpected) || b.count - a.count,
   );
-  return resultOf(operations, sorted, options.strict);
+  const examined: Examined = { count: operations, unit: 'operations outside faults', isSituational: true };
+  return withExamined(resultOf(operations, sorted, options.strict), examined);
 }
 
 function add(groups: Map<string, Group>, history: History, invocation: number): void {

@@ -13,11 +13,13 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
   TYPE,
+  withExamined,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
 
@@ -67,7 +69,6 @@ interface Point {
 
 function check(history: History, { faults, isCutShort }: CheckContext, toleranceMs: number): CheckResult {
   const byNode = measured(history);
-  if (byNode.size === 0) return unknownResult(NAME, 'no clock offsets were measured');
   const healed = faults.every(({ untilMs }) => untilMs !== null);
   const healMs = healed ? Math.max(0, ...faults.map(({ untilMs }) => untilMs ?? 0)) : null;
   const findings = new Findings();
@@ -89,17 +90,17 @@ function check(history: History, { faults, isCutShort }: CheckContext, tolerance
   const scope = `${counted(count, 'measurement')} of ${counted(byNode.size, 'clock')}, at most ${largestMs} ms off`;
   const series = [...byNode].map(([node, points]) => ({ node, points: thinned(points) }));
   const stats = { measurements: count, largestMs, healMs, series };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (healMs === null) return { ...unknownResult(NAME, `${scope}; a fault ${unhealed(isCutShort)}`), stats };
+  const examined: Examined = { count, unit: 'measurements', ifNone: 'no clock offsets were measured' };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  if (healMs === null)
+    return withExamined(
+      { ...unknownResult(NAME, `${scope}; a fault ${unhealed(isCutShort)}`), stats },
+      examined,
+    );
   const isMeasured = [...byNode.values()].some((points) => points.at(-1)!.timeMs >= healMs);
-  if (!isMeasured) return { ...unknownResult(NAME, `${scope}; none after the last heal`), stats };
-  return {
-    checker: NAME,
-    valid: true,
-    summary: `${scope}; reset after the last heal`,
-    anomalies: [],
-    stats,
-  };
+  if (!isMeasured)
+    return withExamined({ ...unknownResult(NAME, `${scope}; none after the last heal`), stats }, examined);
+  return validResult({ checker: NAME, summary: `${scope}; reset after the last heal`, stats, examined });
 }
 
 /** Measurements by node, in time order. */

@@ -6,12 +6,20 @@
  * Each final read is checked on its own, so a single replica that never catches up is found. `set-full`
  * calls an element lost only if the very last read lacks it.
  */
-import type { Anomaly, Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import type { Anomaly, Checker, CheckerPlugin, CheckResult, Examined, History } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { completionsOf, timesOf } from './lib/describe-op.ts';
 import { someValues } from './lib/difference.ts';
 import { type Excused, excusedAmongAdds, withExcused } from './lib/excused.ts';
-import { Findings, formatValue, malformed, unknownResult, withSkippedResponses } from './lib/findings.ts';
+import {
+  Findings,
+  formatValue,
+  malformed,
+  nothingExamined,
+  unknownResult,
+  validResult,
+  withSkippedResponses,
+} from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
@@ -57,7 +65,7 @@ function check(history: History): CheckResult {
   });
   const [first] = finalReads;
   if (first === undefined)
-    return unknownResult(NAME, 'no final read succeeded, so there is nothing to check');
+    return nothingExamined(NAME, 'final reads', 'no final read succeeded, so there is nothing to check');
   const late =
     acknowledged.find((add) => history.pairOf(add) > first) ?? indeterminate.find((add) => add > first);
   if (late !== undefined) return unknownResult(NAME, `operation ${late} does not precede the final reads`);
@@ -84,8 +92,13 @@ function checkReads(history: History, operations: Operations, isSet: boolean): C
     finalReads: finalReads.length,
   };
   const scope = `${counted(finalReads.length, 'final read')} after ${counted(acknowledged.length, 'acknowledged update')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  const result = { checker: NAME, valid: true, summary: `${scope}: none is missing`, anomalies: [], stats };
+  const examined: Examined = {
+    count: isSet && acknowledged.length === 0 ? 0 : finalReads.length,
+    unit: 'final reads',
+    ifNone: 'no add succeeded, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  const result = validResult({ checker: NAME, summary: `${scope}: none is missing`, stats, examined });
   return outcome === undefined ? result : withExcused(result, outcome);
 }
 

@@ -7,12 +7,13 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  type Examined,
   type History,
   isFaultOfKind,
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { Findings, formatValue, unknownResult } from './lib/findings.ts';
+import { Findings, formatValue, validResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -73,13 +74,11 @@ function check(history: History, { faults }: CheckContext): CheckResult {
   });
   const stats = { attempted, echoed };
   const scope = counted(attempted, 'echo', 'echoes');
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (echoed === 0) return unknownResult(NAME, 'no echo succeeded, so there is nothing to check');
-  return {
-    checker: NAME,
-    valid: true,
-    summary: `${scope}: ${echoed} returned unchanged`,
-    anomalies: [],
-    stats,
+  const examined: Examined = {
+    count: echoed + findings.count,
+    unit: 'echoes',
+    ifNone: 'no echo succeeded, so there is nothing to check',
   };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: ${echoed} returned unchanged`, stats, examined });
 }

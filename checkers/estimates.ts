@@ -13,13 +13,14 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NEMESIS_PROCESS,
   NONE,
   TYPE,
 } from '../src/index.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { Findings, formatValue, malformed, unknownResult } from './lib/findings.ts';
+import { Findings, formatValue, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
@@ -188,9 +189,13 @@ function check(history: History, options: EstimatesOptions): CheckResult {
   if (scan.inputError !== undefined) return unknownResult(NAME, scan.inputError);
   const scope = counted(scan.scope, 'estimate');
   const stats = { estimates: scan.scope };
-  if (scan.findings.count > 0) return scan.findings.result({ checker: NAME, scope, stats });
-  if (scan.scope === 0) return unknownResult(NAME, 'no estimate was returned, so there is nothing to check');
-  return { checker: NAME, valid: true, summary: `${scope} within their bounds`, anomalies: [], stats };
+  const examined: Examined = {
+    count: scan.scope,
+    unit: 'estimates',
+    ifNone: 'no estimate was returned, so there is nothing to check',
+  };
+  if (scan.findings.count > 0) return scan.findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope} within their bounds`, stats, examined });
 }
 
 function isMalformed({ f, value }: Response): boolean {

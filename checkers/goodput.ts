@@ -22,11 +22,18 @@ import {
   isFaultOfKind,
   NONE,
   type Plot,
+  withExamined,
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { meetsOnset, overlapsFault, type Span, spanOf } from './lib/fault-overlap.ts';
-import { formatValue, malformed, unknownResult, withSkippedResponses } from './lib/findings.ts';
+import {
+  formatValue,
+  malformed,
+  nothingExamined,
+  unknownResult,
+  withSkippedResponses,
+} from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { PerSecond } from './lib/per-second.ts';
 import { countStalled } from './lib/stalled-queries.ts';
@@ -206,14 +213,15 @@ function check(history: History, { faults, mayBeOverloaded }: CheckContext, vain
     else tally.timeouts.push(span);
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  if (tally.answered === 0) return unknownResult(NAME, 'no query succeeded, so there is nothing to check');
+  if (tally.answered === 0)
+    return nothingExamined(NAME, 'queries', 'no query succeeded, so there is nothing to check');
   const stalled = mayBeOverloaded ? countStalled(history, tally.timeouts) : 0;
   const anomalies = [
     ...(wastesTooMuch(tally, vainRatio, stalled) ? [wastedWork(tally)] : []),
     ...turnedAway(history, tally),
     ...urgentTurnedAway(tally),
   ];
-  const result = resultOf(tally, anomalies);
+  const result = withExamined(resultOf(tally, anomalies), { count: tally.answered, unit: 'queries' });
   const doubt = anomalies.length === 0 ? doubtOf(tally, vainRatio, stalled) : undefined;
   return withSkippedResponses(
     doubt === undefined ? result : { ...result, valid: 'unknown', summary: doubt },

@@ -17,6 +17,7 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type FaultRecord,
   faultTraits,
   type History,
@@ -27,7 +28,7 @@ import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { type Replacement, replacementsIn } from './lib/dropped-requests.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, validResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -35,6 +36,18 @@ const NAME = 'graceful-shutdown';
 const SEND_MS = 1;
 const GRACE_MS = 3000;
 const SHOWN_OPS = 3;
+/** Why no request was examined. */
+const UNTESTED = {
+  noStop: 'no server was stopped gracefully by itself; add --nemesis restart, or rollout on Kubernetes',
+  busy: 'the clients were too busy to show what they had sent before a signal; use a lower --rate',
+  idle:
+    'no node was working on a request, as far as is known, when it was asked to stop alone and with no other ' +
+    'fault nearby; add --nemesis-targets one, and use a higher --rate or requests that take longer than the signal',
+  noReplacement:
+    "no pod was replaced behind the clients' Service while another was ready; name a Service with a cluster " +
+    'IP as clientService, and add --nemesis rollout --nemesis-targets DEPLOYMENT',
+  disturbed: 'another fault was near each replacement of pods; use fewer nemeses',
+} as const;
 
 /** Options of `graceful-shutdown`. */
 export interface GracefulShutdownOptions {
@@ -104,31 +117,19 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
     if (cutOff.length > 0) findings.add('killed-after-grace', () => explainKill(history, stop, cutOff));
   }
   const scope = `${counted(stats.stops, 'graceful stop')} with ${counted(stats.inFlight, 'request')} in flight`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (stops.length === 0)
-    return untested(
-      'no server was stopped gracefully by itself; add --nemesis restart, or rollout on Kubernetes',
-    );
-  if (afterSends.length === 0)
-    return untested(
-      'the clients were too busy to show what they had sent before a signal; use a lower --rate',
-    );
-  if (readCount === 0)
-    return untested(
-      'no node was working on a request, as far as is known, when it was asked to stop alone and with no other ' +
-        'fault nearby; add --nemesis-targets one, and use a higher --rate or requests that take longer than the signal',
-    );
+  const examined: Examined = {
+    count: readCount,
+    unit: 'requests',
+    ifNone: stops.length === 0 ? UNTESTED.noStop : afterSends.length === 0 ? UNTESTED.busy : UNTESTED.idle,
+    isSituational: true,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}; no node lost a request that it is known to have read`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 function checkReplacements(history: History, faults: readonly FaultRecord[], graceMs: number): CheckResult {
   const replacements = replacementsIn(history, faults, graceMs);
-  if (replacements.length === 0)
-    return untested(
-      "no pod was replaced behind the clients' Service while another was ready; name a Service with a cluster " +
-        'IP as clientService, and add --nemesis rollout --nemesis-targets DEPLOYMENT',
-    );
   const findings = new Findings();
   const stats = { replacements: replacements.length, requests: 0, dropped: 0 };
   for (const replacement of replacements) {
@@ -139,23 +140,26 @@ function checkReplacements(history: History, faults: readonly FaultRecord[], gra
   }
   const judged = replacements.filter(({ requests }) => requests > 0).length;
   const scope = `${counted(stats.requests, 'request')} during ${counted(judged, 'replacement')} of pods`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (stats.requests === 0)
-    return untested('another fault was near each replacement of pods; use fewer nemeses');
+  const examined: Examined = {
+    count: stats.requests,
+    unit: 'requests',
+    ifNone: replacements.length === 0 ? UNTESTED.noReplacement : UNTESTED.disturbed,
+    isSituational: true,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const unjudged =
     faults.filter((each) => each.effectCount > 0 && 'oldPods' in each.evidence).length - judged;
   const warning =
     `graceful-shutdown has not judged ${counted(unjudged, 'replacement')} of pods, which met another fault, hit ` +
     "pods behind another Service, or left the clients' Service no ready pod; name one nemesis and its targets";
   const summary = `${scope}; none was dropped`;
-  return {
+  return validResult({
     checker: NAME,
-    valid: true,
     summary,
-    anomalies: [],
     stats,
-    ...(unjudged > 0 && { warnings: [warning] }),
-  };
+    examined,
+    ...(judged > 0 && unjudged > 0 && { warnings: [warning] }),
+  });
 }
 
 function explainDrops(history: History, { fault, requests, dropped }: Replacement) {
@@ -174,10 +178,6 @@ function explainDrops(history: History, { fault, requests, dropped }: Replacemen
     ops: shown.map(({ index }) => index),
     detail: { atMs: fault.atMs, lost: dropped.length },
   };
-}
-
-function untested(why: string): CheckResult {
-  return { ...unknownResult(NAME, why), stats: { isUntested: true } };
 }
 
 function stopOf(fault: FaultRecord): Stop[] {

@@ -11,10 +11,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   type LogLine,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, nothingExamined, validResult } from './lib/findings.ts';
 import { onlyOptions, textOption } from './lib/options.ts';
 import { counted, msOf } from './lib/wording.ts';
 
@@ -83,8 +84,7 @@ function compiled(option: string, source: string): RegExp {
 }
 
 function check({ logs }: CheckContext, { wanted, ignored }: Patterns): CheckResult {
-  if (logs === undefined) return unknownResult(NAME, 'this history has no node logs');
-  if (logs.length === 0) return unknownResult(NAME, 'the nodes logged nothing');
+  if (logs === undefined) return nothingExamined(NAME, 'log lines', 'this history has no node logs');
   const findings = new Findings();
   const byNode: Record<string, number> = {};
   let cutCount = 0;
@@ -99,8 +99,9 @@ function check({ logs }: CheckContext, { wanted, ignored }: Patterns): CheckResu
   const cut = cutCount === 0 ? '' : ` (${counted(cutCount, 'long line')} searched in part)`;
   const scope = `${counted(logs.length, 'line')} of the logs${cut}`;
   const stats = { lines: logs.length, pattern: wanted.source, matchesByNode: byNode, linesCut: cutCount };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  return { checker: NAME, valid: true, summary: `${scope}: none matches`, anomalies: [], stats };
+  const examined: Examined = { count: logs.length, unit: 'log lines', ifNone: 'the nodes logged nothing' };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: none matches`, stats, examined });
 }
 
 function anomalyOf({ node, timeNs, text }: LogLine, match: RegExpExecArray) {

@@ -5,9 +5,9 @@
  * increment shows up in the counts.
  */
 
-import type { Checker, CheckerPlugin, CheckResult, History } from '../src/index.ts';
+import type { Checker, CheckerPlugin, CheckResult, Examined, History } from '../src/index.ts';
 import { clientFs } from './lib/client-ops.ts';
-import { Findings, malformed, unknownResult } from './lib/findings.ts';
+import { Findings, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
@@ -84,9 +84,13 @@ function check(history: History): CheckResult {
   }
   const stats = { scans, versions: versions.size };
   const scope = `${counted(scans, 'scan')} of ${counted(versions.size, 'version')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (![...versions].some((version) => version > 0)) return unknownResult(NAME, 'no migrated table was read');
-  return { checker: NAME, valid: true, summary: `${scope}: all rows are complete`, anomalies: [], stats };
+  const examined: Examined = {
+    count: [...versions].some((version) => version > 0) ? scans : 0,
+    unit: 'scans',
+    ifNone: 'no migrated table was read',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: all rows are complete`, stats, examined });
 }
 
 function completeIn(observation: unknown): number[] {

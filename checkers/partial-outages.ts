@@ -10,6 +10,7 @@ import {
   type CheckResult,
   configurable,
   DEFAULT_BOUND_MS,
+  type Examined,
   type History,
   isDeliberate,
   isServed,
@@ -21,7 +22,7 @@ import {
   partName,
   withSlowStart,
 } from '../src/index.ts';
-import { unknownResult } from './lib/findings.ts';
+import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
 import { seconds, witnessOf } from './lib/outage-wording.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
@@ -64,7 +65,7 @@ function check(history: History, context: CheckContext, boundNs: number): CheckR
   const { faults, isCutShort, mayBeOverloaded } = context;
   const liveness = new Liveness(history, faults);
   if (!liveness.requests.some(({ outcome }) => outcome === 'ok'))
-    return unknownResult(NAME, 'no operation succeeded');
+    return nothingExamined(NAME, 'operations', 'no operation succeeded');
   if (faults.some(({ untilMs }) => untilMs === null))
     return unknownResult(NAME, `a fault ${unhealed(isCutShort)}`);
   const period = liveness.periods.at(-1)!;
@@ -79,10 +80,11 @@ function check(history: History, context: CheckContext, boundNs: number): CheckR
   const excuses = outages.map((outage) => outageExcuse(outage, boundNs, warmUpNs));
   const suspected = outages.map((outage) => outageAnomaly(outage, liveness, boundNs));
   const anomalies = suspected.filter((_, i) => !isCutShort && excuses[i] === undefined);
-  const result = { checker: NAME, anomalies, stats: { outages: outages.length } };
+  const examined: Examined = { count: period.requests.length, unit: 'operations after the last heal' };
+  const result = { checker: NAME, anomalies, examined, stats: { outages: outages.length } };
   if (anomalies.length > 0) return { ...result, valid: false, summary: anomalies[0]!.message };
   if (outages.length === 0)
-    return { ...result, valid: true, summary: 'no part of the system fails at the end' };
+    return validResult({ ...result, summary: 'no part of the system fails at the end' });
   const summary = `${suspected[0]!.message}; the run ended too soon to prove an outage`;
   const unproven: CheckResult = { ...result, valid: 'unknown', summary };
   return excuses.includes('slow-start') ? withSlowStart(unproven) : unproven;

@@ -11,6 +11,7 @@ import {
   NEMESIS_PROCESS,
   NONE,
   TYPE,
+  withExamined,
 } from '../src/index.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted, listed, msOf } from './lib/wording.ts';
@@ -119,13 +120,14 @@ function check(history: History, allowsUnsupported: boolean): CheckResult {
   const omitted = mayOmit ? never.filter((f) => f !== OBSERVER && isUnsupported(tallies.get(f)!)) : [];
   const untested = never.filter((f) => !omitted.includes(f));
   const note = omitted.length === 0 ? '' : `; not supported, and so not tested: ${listed(omitted)}`;
-  return {
+  const result: CheckResult = {
     checker: NAME,
-    valid: all.count > 0 && untested.length === 0 ? true : 'unknown',
+    valid: untested.length === 0 ? true : 'unknown',
     summary: summaryOf(all, untested) + note,
     anomalies: [],
     stats: { durationMs, ...all, byF, ...(untested.length > 0 && { untested }) },
   };
+  return withExamined(result, { count: all.count, unit: 'client operations' });
 }
 
 /** Under faults, some operations fail before they reach the code that would reject them. */
@@ -134,7 +136,6 @@ function isUnsupported({ errors }: Tally): boolean {
 }
 
 function summaryOf(all: ReturnType<typeof metrics>, never: readonly string[]): string {
-  if (all.count === 0) return 'the history has no client operations';
   if (never.length > 0)
     return `${listed(never)} never succeeded, so what ${never.length === 1 ? 'it promises' : 'they promise'} was not tested`;
   return `${counted(all.count, 'operation')}: ${all.ok} ok, ${all.fail} fail, ${all.info} info`;

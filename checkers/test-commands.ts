@@ -8,6 +8,7 @@ import {
   type CommandResult,
   type Counts,
   commandKind,
+  type Examined,
   type FaultRecord,
   type History,
   LIVENESS_ONLY,
@@ -15,7 +16,7 @@ import {
   parseAssertionLine,
   type TestCommand,
 } from '../src/index.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
 import { counted, listed as inWords } from './lib/wording.ts';
 
@@ -63,7 +64,7 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
     const stats = { ...result.stats, probeCounts: countProbes(history) };
     return withUnreachablePorts({ ...result, stats }, history);
   }
-  if (executions.length === 0) return unknownResult(NAME, 'no test command ran');
+  if (executions.length === 0) return nothingExamined(NAME, 'executions', 'no test command ran');
   // A first_ command that succeeds may itself be what completes the setup.
   const early = executions.filter((each) => !isOf(each, 'first') || each.exitCode !== 0);
   const startMs = early.reduce((min, each) => Math.min(min, each.fromMs), Infinity);
@@ -87,12 +88,15 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
   }
   const killed = executions.filter(({ exitCode }) => exitCode === null).length;
   const scope = `${counted(executions.length, 'execution')}${killed === 0 ? '' : `, ${killed} killed`}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  // A command that was killed may still have reported assertions.
+  const count = executions.length - (reportsAssertions(logs) ? 0 : killed);
+  const examined: Examined = { count, unit: 'executions' };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const gap =
     gapOf({ executions, listed, skipped }, reportsAssertions(logs)) ?? missedFaults(executions, effective);
   if (gap !== undefined) return { ...unknownResult(NAME, gap), stats };
   const note = skipped.length === 0 ? '' : `; ${counted(skipped.length, 'finally_ command')} skipped`;
-  return { checker: NAME, valid: true, summary: `${scope}: none failed${note}`, anomalies: [], stats };
+  return validResult({ checker: NAME, summary: `${scope}: none failed${note}`, stats, examined });
 }
 
 function reportsAssertions(logs: readonly LogLine[]): boolean {
@@ -173,21 +177,19 @@ function checkProbes(
   if (lateReason !== undefined) return unknownResult(NAME, lateReason);
   if (unseen.length > 0) return unknownResult(NAME, `no probe of ${inWords(unseen)} succeeded`);
   if (finished.length === services.size) return unknownResult(NAME, 'every service has exited');
-  if (!hasAssertions && unchecked.length + finished.length === services.size)
-    return { ...unknownResult(NAME, NOTHING_TESTED), stats: { isUntested: true } };
+  const count = services.size - (hasAssertions ? 0 : unchecked.length + finished.length);
   const summary = [
     'no test commands, so the verdict covers only exits, health checks, ports and assertions',
     ...(unchecked.length > 0 ? [`no health check or open published port in ${inWords(unchecked)}`] : []),
     ...(finished.length > 0 ? [`${inWords(finished)} ran to completion`] : []),
   ].join('; ');
-  return {
+  return validResult({
     checker: NAME,
-    valid: true,
     summary,
-    anomalies: [],
-    ...(!hasAssertions && { warnings: [warning] }),
+    ...(count > 0 && !hasAssertions && { warnings: [warning] }),
     stats: Object.fromEntries(services),
-  };
+    examined: { count, unit: 'services', ifNone: NOTHING_TESTED, isSituational: true },
+  });
 }
 
 /** The ports in this field of each service's latest successful probe, as `service:port`. */

@@ -8,11 +8,12 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions, optionalPositiveOption } from './lib/options.ts';
 import type { QuantilesMs } from './lib/quantiles.ts';
 import { setFull } from './set-full/index.ts';
@@ -62,8 +63,7 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
   const [all, early] = [tally(history, Infinity), tally(history, options.timeLimitS ?? Infinity)];
   const { count, okCount, firstFailure } =
     early.okCount / early.count < all.okCount / all.count ? early : all;
-  if (count === 0) return unknownResult(NAME, 'the history has no client operations');
-  const okFraction = okCount / count;
+  const okFraction = count === 0 ? 1 : okCount / count;
   const measured = [`${okCount} of ${count} operations ok`];
   if (okFraction < availability)
     findings.add('low-availability', () => {
@@ -91,10 +91,14 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
     }
   }
   const [scope, stats] = [measured.join('; '), { okFraction }];
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (all.okCount === 0) return unknownResult(NAME, 'no operation succeeded');
+  const examined: Examined = {
+    count: all.okCount + findings.count > 0 ? all.count : 0,
+    unit: 'operations',
+    ifNone: 'no operation succeeded',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   if (hasLatencyLimit && latency === null) return unknownResult(NAME, 'no element has a stable latency');
-  return { checker: NAME, valid: true, summary: scope, anomalies: [], stats };
+  return validResult({ checker: NAME, summary: scope, stats, examined });
 }
 
 /** Counts the operations that were invoked within `withinS` of the first. */

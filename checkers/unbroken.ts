@@ -9,13 +9,14 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
 import { overlapsFault, spanOf } from './lib/fault-overlap.ts';
-import { Findings, unknownResult } from './lib/findings.ts';
+import { Findings, validResult } from './lib/findings.ts';
 import { namesOption, onlyOptions, positiveOption } from './lib/options.ts';
 import { counted, listed } from './lib/wording.ts';
 
@@ -61,9 +62,7 @@ function check(history: History, { faults }: CheckContext, options: UnbrokenOpti
   const others = faults.filter(({ nemesis }) => !tolerated.includes(nemesis));
   const findings = new Findings();
   const stats = { judged: 0, excused: 0 };
-  let hasSucceeded = false;
   eachClientOp(history, (op) => {
-    hasSucceeded ||= op.outcome === 'ok';
     const span = spanOf(history, op);
     if (span.fromMs < graceMs || others.some((fault) => overlapsFault(fault, span, graceMs))) stats.excused++;
     else {
@@ -72,10 +71,17 @@ function check(history: History, { faults }: CheckContext, options: UnbrokenOpti
     }
   });
   const scope = counted(stats.judged, 'operation');
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (!hasSucceeded) return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
+  const examined: Examined = {
+    count: stats.judged,
+    unit: 'operations',
+    ifNone:
+      `no operation ran more than ${graceMs} ms (graceMs) after the start and after every fault ` +
+      'that is not tolerated, so there is nothing to check',
+    isSituational: true,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope} met no faults ${beside(tolerated)}, and all succeeded`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 function beside(tolerated: readonly string[]): string {

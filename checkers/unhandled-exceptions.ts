@@ -12,13 +12,14 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
   OPERATION_ERRORS,
   TYPE,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
-import { unknownResult } from './lib/findings.ts';
+import { validResult } from './lib/findings.ts';
 import { booleanOption, onlyOptions } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
@@ -85,17 +86,22 @@ function check(history: History, strict: boolean): CheckResult {
     group.count++;
     if (group.ops.length < OPS_SHOWN_MAX) group.ops.push(index);
   });
-  if (operations === 0) return unknownResult(NAME, 'the history has no client operations');
   const byCount = [...groups.values()].sort((a, b) => b.count - a.count);
   const stats = { operations, unhandled, kinds: byCount.length, groups: byCount.slice(0, GROUPS_MAX) };
   const summary = summaryOf(operations, byCount);
   if (strict && unhandled > 0) {
     const anomalies = byCount.slice(0, GROUPS_MAX).map((group) => anomalyOf(history, group));
     const anomalyCounts = { [anomalies[0]!.type]: byCount.length };
-    return { checker: NAME, valid: false, summary, anomalies, stats: { ...stats, anomalyCounts } };
+    const examined: Examined = { count: operations, unit: 'client operations' };
+    return { checker: NAME, valid: false, summary, anomalies, stats: { ...stats, anomalyCounts }, examined };
   }
-  const succeeded = history.columns().type.includes(TYPE.ok);
-  return { checker: NAME, valid: succeeded ? true : 'unknown', summary, anomalies: [], stats };
+  const count = history.columns().type.includes(TYPE.ok) ? operations : 0;
+  const examined: Examined = {
+    count,
+    unit: 'client operations',
+    ...(operations > 0 && { ifNone: `no operation succeeded; ${summary}` }),
+  };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 function summaryOf(operations: number, groups: readonly Group[]): string {

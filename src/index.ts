@@ -282,6 +282,7 @@ export {
   parseCheckerOption,
   UnknownOptionError,
 } from './core/verdict/checker.ts';
+export { withExamined } from './core/verdict/examined.ts';
 export { type CompletedOp, completedOps, invariant, type Violation } from './core/verdict/invariant.ts';
 export { type Counts, type Provenance, RESULT_VERSION, type RunResult } from './core/verdict/run-result.ts';
 export {
@@ -289,6 +290,7 @@ export {
   type AnomalyEdge,
   type CheckResult,
   EXIT,
+  type Examined,
   exitCodeOf,
   mergeVerdicts,
   type Plot,

@@ -31,7 +31,8 @@ const permitsApart: Workload = {
   simplifiers: [firstKeys],
   checkers: (options) => [
     rateBound({ toleranceRatio: EXCESS_RATIO }),
-    unbroken({ faults: ['partition', 'clock'] }),
+    // Other faults may excuse every operation. Such a run still tests the bound.
+    { ...unbroken({ faults: ['partition', 'clock'] }), isAuxiliary: true },
     ...standardCheckers(options),
   ],
 };

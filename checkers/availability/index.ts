@@ -10,6 +10,7 @@ import {
   type CheckResult,
   configurable,
   DEFAULT_BOUND_MS,
+  type Examined,
   findOutages,
   functionExcuse,
   type History,
@@ -22,6 +23,7 @@ import {
   type QuietPeriod,
   seemsHung,
   showsProgress,
+  withExamined,
   withSlowStart,
 } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
@@ -92,7 +94,8 @@ function check(history: History, context: CheckContext, limits: Limits): CheckRe
   const known = times.filter((ms) => ms !== null);
   const recoveryMsMax = known.length > 0 ? Math.max(...known) : null;
   const stats = { boundMs: limits.boundMs, recoveryMsMax, recovered };
-  const result = { checker: NAME, ...analyze(liveness, context, limits), stats };
+  const examined: Examined = { count: liveness.requests.length, unit: 'client operations' };
+  const result = withExamined({ checker: NAME, ...analyze(liveness, context, limits), stats }, examined);
   return result.excuse === undefined ? result : withSlowStart(result);
 }
 

@@ -7,9 +7,16 @@
  * after the first restore is invoked belongs to a separate history and is checked only against the backups.
  */
 
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import type {
+  CheckContext,
+  Checker,
+  CheckerPlugin,
+  CheckResult,
+  Examined,
+  History,
+} from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { KnownChanges } from '../lib/revisions/known-changes.ts';
@@ -63,14 +70,16 @@ type Stats = Readonly<Record<'changes' | 'backups' | 'restores', number>>;
 function conclusion({ findings }: KnownChanges, stats: Stats): CheckResult {
   const { changes, backups, restores } = stats;
   const scope = `${counted(backups, 'backup')} of ${counted(changes, 'change')}, ${counted(restores, 'restore')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (backups === 0 || changes === 0)
-    return { ...unknownResult(NAME, `${scope}: there is nothing to check`), stats };
-  return {
-    checker: NAME,
-    valid: true,
-    summary: `${scope}: all are complete and consistent`,
-    anomalies: [],
-    stats,
+  const examined: Examined = {
+    count: changes > 0 ? backups : 0,
+    unit: 'backups',
+    ifNone: `${scope}: there is nothing to check`,
   };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({
+    checker: NAME,
+    summary: `${scope}: all are complete and consistent`,
+    stats,
+    examined,
+  });
 }

@@ -131,7 +131,7 @@ describe('bank', () => {
 
   it('checks the banks of different keys independently', () => {
     const specs = [read([1, 2], { key: 'x' }), read([3, 4], { key: 'y' })];
-    expect(check(specs).valid).toBe(true);
+    expect(check(specs).valid).toBe('unknown');
     const result = check([...specs, read([5, 6], { key: 'y' })]);
     expect(result.anomalies[0]).toMatchObject({ type: 'wrong-total', key: 'y', ops: [2, 4] });
     expect(result.anomalies[0]!.message).toMatch(/^key y: process/);

@@ -11,10 +11,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
-import { unknownResult, withSkippedResponses } from '../lib/findings.ts';
+import { nothingExamined, unknownResult, validResult, withSkippedResponses } from '../lib/findings.ts';
 import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../lib/options.ts';
 import { type BankOptions, ReadChecker } from './read-checker.ts';
 
@@ -74,9 +75,16 @@ function check(history: History, options: BankOptions): CheckResult {
 }
 
 function conclusion(checker: ReadChecker): CheckResult {
-  if (checker.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
+  if (checker.reads === 0)
+    return nothingExamined(NAME, 'reads', 'no read succeeded, so there is nothing to check');
   const { findings, stats } = checker;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope: checker.summary(), stats });
+  const examined: Examined = {
+    count: checker.comparedReads,
+    unit: 'reads',
+    ifNone: 'only the read that sets the total succeeded; name the total with --checker-option total=N',
+  };
+  if (findings.count > 0)
+    return findings.result({ checker: NAME, scope: checker.summary(), stats, examined });
   const summary = `${checker.summary()}: the total is the same in all of them`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

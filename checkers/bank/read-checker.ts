@@ -27,6 +27,8 @@ const ACCOUNTS_SHOWN_MAX = 12;
 export class ReadChecker {
   readonly findings = new Findings();
   reads = 0;
+  /** A read from which the total is inferred cannot contradict it. */
+  comparedReads = 0;
   readonly #history: History;
   readonly #options: BankOptions;
   readonly #banks = new Map<Key | undefined, Bank>();
@@ -115,6 +117,7 @@ export class ReadChecker {
   #checkRead(read: Read): void {
     const { bank, balances, index } = read;
     this.reads++;
+    if (bank.total !== undefined) this.comparedReads++;
     if (bank.first === NONE) this.#setUp(read);
     const missing = [...bank.required].filter((account) => (balances.get(account) ?? null) === null);
     const unexpected = [...balances.keys()].filter((account) => !bank.allowed.has(account));

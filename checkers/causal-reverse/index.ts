@@ -8,9 +8,16 @@
  * of the reads; see `KeyWrites.reversalOf`.
  */
 
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import type {
+  CheckContext,
+  Checker,
+  CheckerPlugin,
+  CheckResult,
+  Examined,
+  History,
+} from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -73,13 +80,17 @@ function check(history: History, { realtime = true }: CheckContext): CheckResult
     inputError ??= checker.check(op);
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  if (checker.reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   const scope = `${counted(checker.reads, 'read')} of ${counted(checker.writes, 'write')}`;
   const { findings } = checker;
   const stats = { reads: checker.reads, writes: checker.writes, shown: checker.shown };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count: checker.reads,
+    unit: 'reads',
+    ifNone: 'no read succeeded, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}: none shows a write without those before it`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 function isMalformed({ f, value }: Response): boolean {

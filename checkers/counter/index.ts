@@ -18,12 +18,13 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   TYPE,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { withExcused } from '../lib/excused.ts';
-import { unknownResult, withSkippedResponses } from '../lib/findings.ts';
+import { nothingExamined, unknownResult, validResult, withSkippedResponses } from '../lib/findings.ts';
 import { startsAboveZero } from '../lib/increments.ts';
 import { booleanOption, choiceOption, integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -155,7 +156,7 @@ function afterBounds(
   }
   if (checker.stats.reads === 0 && fromIndex > 0) {
     const why = 'no final read succeeded (the option fromIndex=0 checks all reads)';
-    return { ...unknownResult(NAME, why), stats: checker.stats };
+    return { ...nothingExamined(NAME, 'reads', why), stats: checker.stats };
   }
   const result = conclusion(checker, reads, comparison === 'on' && timelines.every(({ isExact }) => isExact));
   const mayBeExcused =
@@ -166,17 +167,15 @@ function afterBounds(
 function conclusion(checker: ReadChecker, readScope: ReadScope, areCompared = false): CheckResult {
   const { findings, stats, nullReads } = checker;
   const { reads, adds, counters, exactReads } = stats;
-  if (reads === 0) {
-    const why = readScope === 'final' ? 'no successful read began after the last add' : 'no read succeeded';
-    return { ...unknownResult(NAME, `${why}, so there is nothing to check`), stats };
-  }
+  const why = readScope === 'final' ? 'no successful read began after the last add' : 'no read succeeded';
   const scope = `${counted(reads, 'read')} of ${counted(counters, 'counter')} with ${counted(adds, 'add')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = { count: reads, unit: 'reads', ifNone: `${why}, so there is nothing to check` };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const exact = exactReads === reads ? 'all' : `${exactReads}`;
   const precision = areCompared
     ? 'and no two were found to contradict each other'
     : `and ${exact} had only one possible value`;
   const note = nullReads === 0 ? '' : `; ${counted(nullReads, 'read')} returned null, which counts as 0`;
   const summary = `${scope}: all within their bounds, ${precision}${note}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

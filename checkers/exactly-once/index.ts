@@ -14,10 +14,18 @@
  * must contain everything acknowledged before it.
  */
 
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  withExamined,
+} from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { keyPrefix } from '../lib/describe-op.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -98,18 +106,20 @@ function conclusion({ findings, unknownReasons, tally }: Conclusion): CheckResul
   const stats = { ...tally };
   const { acknowledged, submitted, recovered, ledgers } = tally;
   const scope = `${counted(acknowledged, 'submission')} acknowledged`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (acknowledged === 0) {
-    return { ...unknownResult(NAME, 'no submission was acknowledged, so there is nothing to check'), stats };
-  }
+  const examined: Examined = {
+    count: acknowledged,
+    unit: 'submissions',
+    ifNone: 'no submission was acknowledged, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const [unknownReason] = unknownReasons;
   if (unknownReason !== undefined) {
     const many = unknownReasons.length > 1;
     const more = many ? `, and so on for ${unknownReasons.length} of ${counted(ledgers, 'ledger')}` : '';
-    return { ...unknownResult(NAME, `${unknownReason}${more}`), stats };
+    return withExamined({ ...unknownResult(NAME, `${unknownReason}${more}`), stats }, examined);
   }
   const open = submitted - acknowledged;
   const also = open === 0 ? '' : `; of ${open} more that may have taken effect, ${recovered} did`;
   const summary = `${scope}: each took effect once${also}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

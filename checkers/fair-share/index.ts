@@ -15,12 +15,13 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type FaultRecord,
   type History,
   type Plot,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -74,7 +75,7 @@ export default plugin;
 function check(history: History, { faults }: CheckContext, boundMs: number): CheckResult {
   const samples = samplesOf(history);
   if (typeof samples === 'string') return unknownResult(NAME, samples);
-  if (samples.length === 0) return unknownResult(NAME, 'no read of the shares succeeded');
+  if (samples.length === 0) return nothingExamined(NAME, 'samples', 'no read of the shares succeeded');
   const findings = new Findings();
   let longestMs = 0;
   for (const stretch of shortStretches(samples, faults)) {
@@ -88,10 +89,11 @@ function check(history: History, { faults }: CheckContext, boundMs: number): Che
   const mean = fairness.reduce((sum, index) => sum + index, 0) / Math.max(1, fairness.length);
   const stats = { samples: samples.length, longestMs, windows: fairness.length, fairness: { mean, lowest } };
   const plots = [plotOf(samples)];
-  if (findings.count > 0) return { ...findings.result({ checker: NAME, scope, stats }), plots };
+  const examined: Examined = { count: samples.length, unit: 'samples' };
+  if (findings.count > 0) return { ...findings.result({ checker: NAME, scope, stats, examined }), plots };
   const contended = fairness.length === 0 ? 'no contention' : `fairness index ${mean.toFixed(3)}`;
   const summary = `${scope}: no tenant was below its share for more than ${Math.round(longestMs)} ms, ${contended}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats, plots };
+  return validResult({ checker: NAME, summary, stats, plots, examined });
 }
 
 interface Stretch {

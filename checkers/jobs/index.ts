@@ -14,11 +14,13 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
+  withExamined,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
@@ -135,7 +137,7 @@ function check(
   const requests = requestsOf(history);
   if (typeof requests === 'string') return unknownResult(NAME, requests);
   const { last: read } = requests;
-  if (read === null) return unknownResult(NAME, 'no read of the ledger succeeded');
+  if (read === null) return nothingExamined(NAME, 'jobs', 'no read of the ledger succeeded');
   const findings = new Findings(skipped.follows(read.op) ? CURABLE : []);
   const endedByNs = stillSinceNs(history, requests, healingOf(history, faults).healedNs, boundMs * NS_PER_MS);
   const outcomes = new OutcomeChecker({ history, requests, read, findings, endedByNs });
@@ -148,15 +150,15 @@ function check(
   const leases = read.ledger.leases.length;
   const scope = `${counted(acknowledged, 'job')} acknowledged, ${counted(leases, 'lease')}`;
   const stats = { acknowledged, leases, acts };
+  const examined: Examined = { count: acknowledged, unit: 'jobs', ifNone: 'no job was acknowledged' };
   if (findings.count > 0) {
     const anomalies = findings.anomalies.map((anomaly) => dated(anomaly, logs));
-    return { ...findings.result({ checker: NAME, scope, stats }), anomalies };
+    return { ...findings.result({ checker: NAME, scope, stats, examined }), anomalies };
   }
-  if (acknowledged === 0) return { ...unknownResult(NAME, 'no job was acknowledged'), stats };
   if (early > 0) {
     const unknownReason = `the last ledger was read too early to determine the outcome of ${counted(early, 'job')}`;
-    return { ...unknownResult(NAME, unknownReason), stats };
+    return withExamined({ ...unknownResult(NAME, unknownReason), stats }, examined);
   }
   const summary = `${scope}: each job ended correctly, on one worker at a time`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

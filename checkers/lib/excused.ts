@@ -3,7 +3,7 @@
  * otherwise be an anomaly. A valid result must say so if that applies to most of the history, and becomes
  * unknown if it applies to all of it, because the check could then not have failed.
  */
-import type { CheckResult } from '../../src/index.ts';
+import { type CheckResult, withExamined } from '../../src/index.ts';
 import { counted } from './wording.ts';
 
 export interface Excused {
@@ -26,7 +26,11 @@ export function withExcused(result: CheckResult, excuse: Excused): CheckResult {
   const { total, excused, reason, advice, findsLargerErrors = false, isEachSuspect = false } = excuse;
   if (result.valid !== true || excused <= (isEachSuspect ? 0 : total / 2)) return result;
   if (excused >= total && !findsLargerErrors)
-    return { ...result, valid: 'unknown', summary: `${reason}, so nothing was verified; ${advice}` };
+    return withExamined(result, {
+      count: 0,
+      unit: result.examined?.unit ?? 'operations',
+      ifNone: `${reason}, so nothing was verified; ${advice}`,
+    });
   return { ...result, warnings: [...(result.warnings ?? []), `${reason}; ${advice}`] };
 }
 

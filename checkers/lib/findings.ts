@@ -2,11 +2,18 @@
  * Collects anomalies during a scan. The first few of each type are explained and the rest only counted, so a
  * million violations still give a readable report.
  */
-import { type Anomaly, bySeverity, type CheckResult } from '../../src/index.ts';
+import { type Anomaly, bySeverity, type CheckResult, type Examined, withExamined } from '../../src/index.ts';
 import { counted } from './wording.ts';
 
 /** Number of anomalies explained per type. */
 export const EXPLAINED_MAX = 8;
+
+export interface ResultParts {
+  readonly checker: string;
+  readonly scope: string;
+  readonly stats: object;
+  readonly examined: Examined;
+}
 
 export class Findings {
   readonly #counts = new Map<string, number>();
@@ -62,9 +69,8 @@ export class Findings {
   }
 
   /** The result if anything was found: `41 reads: 2 wrong-total`. */
-  result(parts: { readonly checker: string; readonly scope: string; readonly stats: object }): CheckResult {
-    const { checker, scope, stats } = parts;
-    return {
+  result({ checker, scope, stats, examined }: ResultParts): CheckResult {
+    const result: CheckResult = {
       checker,
       valid: false,
       summary: `${scope}: ${this.summary()}`,
@@ -75,7 +81,22 @@ export class Findings {
         ...(this.#lowerBounds.size > 0 && { lowerBounds: [...this.#lowerBounds] }),
       },
     };
+    return withExamined(result, examined);
   }
+}
+
+/** The result of a check that found no anomaly. It is valid only if the check examined something. */
+export function validResult({
+  checker,
+  examined,
+  ...parts
+}: Omit<CheckResult, 'valid' | 'anomalies'> & { readonly examined: Examined }): CheckResult {
+  return withExamined({ checker, valid: true, ...parts, anomalies: [] }, examined);
+}
+
+/** The result of a check that cannot start, because the history lacks the operations that it starts from. */
+export function nothingExamined(checker: string, unit: string, ifNone: string): CheckResult {
+  return withExamined(unknownResult(checker, ifNone), { count: 0, unit, ifNone });
 }
 
 /** An unknown verdict with this reason. */

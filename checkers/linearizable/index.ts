@@ -11,7 +11,9 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
+  withExamined,
 } from '../../src/index.ts';
 import { modelByName } from '../lib/models/by-name.ts';
 import type { Model } from '../lib/models/model.ts';
@@ -134,8 +136,6 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
   }
   const keys = callsByKey(history, new Semantics(model), partition);
   if ('unknownAt' in keys) return unknown(unknownOperation(history, model, keys.unknownAt));
-  if (!keys.some((key) => key.oks > 0))
-    return unknown('no operation succeeded, so there is nothing to check');
   const parts = keys.flatMap((whole) => statesOf(whole, fast));
   const steps = checkAll(parts, { stepsMax: context.stepsMax, fast });
   const failing = parts.filter(({ outcome }) => outcome === 'illegal');
@@ -155,7 +155,21 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
     const simpler = other.found && explain({ history, model, ...other.found });
     return simpler !== undefined && bySimplicity(simpler, anomaly) < 0 ? simpler : anomaly;
   });
-  return { ...verdictOf({ keys, parts, steps }), anomalies: anomalies.sort(bySimplicity) };
+  const result: CheckResult = {
+    ...verdictOf({ keys, parts, steps }),
+    anomalies: anomalies.sort(bySimplicity),
+  };
+  return withExamined(result, examinedObservations(keys));
+}
+
+function examinedObservations(keys: readonly KeyCalls[]): Examined {
+  const working = keys.filter(({ oks }) => oks > 0);
+  const why = working.length === 0 ? 'no operation succeeded' : 'no operation observed the state';
+  return {
+    count: working.reduce((sum, { observations }) => sum + observations, 0),
+    unit: 'observations',
+    ifNone: `${why}, so there is nothing to check`,
+  };
 }
 
 function unknown(summary: string): CheckResult {

@@ -234,7 +234,7 @@ describe('linearizable', () => {
       [1, 'write 1', 0, 10],
       [2, 'cas 1 5', 20, 30, 'fail'],
     ];
-    expect(check(list).valid).toBe(true);
+    expect(check(list).valid).toBe('unknown');
     const anomaly = anomalyOf(list, { failObserves: true });
     expect(anomaly.message).toContain('process 2 was told that the value is not 1 at 0.03 s');
   });
@@ -344,7 +344,7 @@ describe('linearizable', () => {
     const history = historyOf(lines(list));
     expect(linearizable({ model: 'register' }).check(history, contextOf()).valid).toBe(false);
     expect(linearizable({ model: 'register', nilReads: 'unknown' }).check(history, contextOf()).valid).toBe(
-      true,
+      'unknown',
     );
     const zero = historyOf(lines([[1, 'read 0', 0, 10]]));
     expect(linearizable({ model: 'register' }).check(zero, contextOf()).valid).toBe(false);

@@ -6,7 +6,7 @@ import { type History, type Key, NEMESIS_PROCESS, TYPE } from '../../src/index.t
 import type { Model } from '../lib/models/model.ts';
 import { type Call, OpReader } from './calls.ts';
 import { componentsOf } from './footprint.ts';
-import { Semantics } from './semantics.ts';
+import { ILLEGAL, Semantics } from './semantics.ts';
 
 export interface Part {
   readonly key: Key | undefined;
@@ -25,6 +25,8 @@ export interface KeyCalls extends Part {
   /** Operations seen, including failed ones. */
   operations: number;
   oks: number;
+  /** Completed calls that are not legal in every state, and so could contradict the others. */
+  observations: number;
 }
 
 /** An operation that the model does not support. */
@@ -52,7 +54,7 @@ export function callsByKey(
     if (type[i] !== TYPE.invoke || process[i] === NEMESIS_PROCESS) continue;
     let part = parts.get(keyCodes[i]!);
     if (!part) {
-      part = { key: history.keyAt(i), semantics, calls: [], operations: 0, oks: 0 };
+      part = { key: history.keyAt(i), semantics, calls: [], operations: 0, oks: 0, observations: 0 };
       parts.set(keyCodes[i]!, part);
     }
     const op = reader.at(i);
@@ -61,10 +63,16 @@ export function callsByKey(
     part.operations++;
     if (op.outcome === 'ok') part.oks++;
     if (nilIsUnknown && op.f === 'read' && op.outcome === 'ok' && (op.output ?? null) === null) continue;
-    if (op.outcome !== 'fail' || (failObserves && model.observesFailure?.(op) === true))
-      part.calls.push(call);
+    if (op.outcome === 'fail' && !(failObserves && model.observesFailure?.(op) === true)) continue;
+    part.calls.push(call);
+    if (op.outcome !== 'info' && dependsOnState(semantics, call.cls)) part.observations++;
   }
   return [...parts.values()];
+}
+
+function dependsOnState(semantics: Semantics, cls: number): boolean {
+  if (!semantics.hasEffect(cls)) return semantics.kindOf(cls) !== 'blind';
+  return semantics.needsOf(cls) !== ILLEGAL || semantics.deniesOf(cls) !== ILLEGAL;
 }
 
 /** The independent parts of a key. */

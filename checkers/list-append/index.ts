@@ -19,7 +19,7 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
@@ -38,7 +38,7 @@ import { findLostUpdates } from './lost-updates.ts';
 import { findOwnReadAnomalies } from './own-reads.ts';
 import { findIncompatible, findIntermediate, type Search } from './read-anomalies.ts';
 import { isMalformed, looksLikeLists, shapeProblem } from './shape.ts';
-import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
+import { ambiguityOf, type Graphed } from './unknown-reasons.ts';
 
 const NAME = 'list-append';
 
@@ -84,7 +84,7 @@ export default plugin;
 function check(history: History, context: CheckContext, models: readonly string[]): CheckResult {
   const table = readTxns(history);
   if ('problem' in table) return unknownResult(NAME, table.problem);
-  if (table.rowCount === 0) return unknownResult(NAME, 'the history has no transactions');
+  if (table.rowCount === 0) return nothingExamined(NAME, 'dependencies', 'the history has no transactions');
   const problem = shapeProblem(table);
   if (problem !== undefined) return unknownResult(NAME, problem);
   const lists = listsOf(table);
@@ -101,7 +101,12 @@ function check(history: History, context: CheckContext, models: readonly string[
     checker: NAME,
     findings,
     models,
-    unknownReasons: unknownReasonsOf(lists, graphed),
+    ambiguity: ambiguityOf(lists),
+    examined: {
+      count: graphed.dataEdges,
+      unit: 'dependencies',
+      ifNone: 'no transaction read or appended to what another one had appended, so nothing was tested',
+    },
     txnCount: table.rowCount,
     stats: statsOf(lists, graphed),
   });

@@ -14,20 +14,8 @@ export interface Graphed {
   readonly cycles: Cycles;
 }
 
-/** Returns messages without a trailing period. */
-export function unknownReasonsOf(lists: Lists, { dataEdges }: Graphed): string[] {
-  const unknownReasons: string[] = [];
-  const ambiguity = ambiguityOf(lists);
-  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
-  if (dataEdges === 0) {
-    unknownReasons.push(
-      'no transaction read or appended to what another one had appended, so nothing was tested',
-    );
-  }
-  return unknownReasons;
-}
-
-function ambiguityOf({ table, appends: { ambiguous } }: Lists): string | undefined {
+/** Returns a message without a trailing period. */
+export function ambiguityOf({ table, appends: { ambiguous } }: Lists): string | undefined {
   const [first] = ambiguous.values();
   if (first === undefined) return undefined;
   const [one, other] = first.rows.map((row) => table.invoke[row]!);

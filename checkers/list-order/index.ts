@@ -8,9 +8,9 @@
  * has one position in the list, so no read may contain it twice.
  */
 
-import type { Checker, CheckerPlugin, CheckResult, History, Key } from '../../src/index.ts';
+import type { Checker, CheckerPlugin, CheckResult, Examined, History, Key } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { parseReplicaRead } from '../lib/replica-read.ts';
@@ -59,7 +59,6 @@ function check(history: History): CheckResult {
       findings.add('shown-twice', () => explainTwice(history, { index, element: twice }));
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   for (const [key, list] of lists) {
     const cycle = list.cycle();
     if (cycle !== undefined) findings.add('order-cycle', () => explainCycle(history, key, cycle));
@@ -67,14 +66,13 @@ function check(history: History): CheckResult {
   const elements = [...lists.values()].reduce((sum, { size }) => sum + size, 0);
   const scope = `${counted(reads, 'read')} of ${counted(elements, 'element')}`;
   const stats = { lists: lists.size, reads, elements };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  return {
-    checker: NAME,
-    valid: true,
-    summary: `${scope}: one order agrees with all`,
-    anomalies: [],
-    stats,
+  const examined: Examined = {
+    count: reads,
+    unit: 'reads',
+    ifNone: 'no read succeeded, so there is nothing to check',
   };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: one order agrees with all`, stats, examined });
 }
 
 function isMalformed({ f, value }: Response): boolean {

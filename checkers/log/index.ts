@@ -21,10 +21,12 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   lastHealMs,
+  withExamined,
 } from '../../src/index.ts';
-import { formatValue, unknownResult } from '../lib/findings.ts';
+import { formatValue, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, namesOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -170,20 +172,22 @@ function conclusion(
   };
   const sent = `${counted(acknowledged, 'message')} acknowledged in ${counted(messages.keys.length, 'key')}`;
   const scope = `${sent}, ${polled} polled`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (polled === 0)
-    return { ...unknownResult(NAME, 'no message was polled, so there is nothing to check'), stats };
+  const examined: Examined = {
+    count: polled,
+    unit: 'polled messages',
+    ifNone: 'no message was polled, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   if (unsure > 0) {
     const text = `${unsure} of the committed messages were never polled, and no consumer's polls show whether they are lost`;
-    if (!allowUnpolled) return { ...unknownResult(NAME, text), stats };
+    if (!allowUnpolled) return withExamined({ ...unknownResult(NAME, text), stats }, examined);
     const summary = `${scope}: no poll shows a message to be lost, duplicated or out of order`;
-    return { checker: NAME, valid: true, summary, anomalies: [], warnings: [text], stats };
+    return validResult({ checker: NAME, summary, warnings: [text], stats, examined });
   }
-  return {
+  return validResult({
     checker: NAME,
-    valid: true,
     summary: `${scope}: none lost, duplicated or out of order`,
-    anomalies: [],
     stats,
-  };
+    examined,
+  });
 }

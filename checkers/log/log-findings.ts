@@ -1,6 +1,6 @@
 /** Collects findings. Allowed types are counted but do not affect the verdict. */
 import type { CheckResult } from '../../src/index.ts';
-import { Findings } from '../lib/findings.ts';
+import { Findings, type ResultParts } from '../lib/findings.ts';
 import type { Evidence } from './explainer.ts';
 
 export class LogFindings {
@@ -30,7 +30,7 @@ export class LogFindings {
     return Object.fromEntries(this.#allowed);
   }
 
-  result(parts: { readonly checker: string; readonly scope: string; readonly stats: object }): CheckResult {
+  result(parts: ResultParts): CheckResult {
     return this.#findings.result(parts);
   }
 }

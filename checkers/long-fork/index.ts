@@ -14,12 +14,13 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  type Examined,
   type History,
   type Key,
   NONE,
 } from '../../src/index.ts';
 import { onNode } from '../lib/describe-op.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -52,7 +53,6 @@ export default plugin;
 function check(history: History, { realtime = true }: CheckContext): CheckResult {
   const parsed = parse(history, { realtime });
   if (typeof parsed === 'string') return unknownResult(NAME, parsed);
-  if (parsed.readCount === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   const findings = new Findings();
   for (const value of parsed.unwritten) {
     findings.add('unwritten-value', () => unwritten(history, parsed, value));
@@ -72,9 +72,14 @@ function resultOf(parsed: Parsed, findings: Findings, compared: number): CheckRe
   const { groups, readCount, writeCount } = parsed;
   const stats = { reads: readCount, writes: writeCount, groups: groups.length, comparedGroups: compared };
   const scope = `${counted(readCount, 'read')} of ${counted(groups.length, 'group')} of keys`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count: readCount,
+    unit: 'reads',
+    ifNone: 'no read succeeded, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}: all agree on an order of the writes`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 /** One read per distinct set of keys seen, smallest set first. */

@@ -21,9 +21,10 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { choiceOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -108,18 +109,20 @@ function conclusion(
     tableReads: tables.reads,
     rows: tables.rows,
   };
-  if (observations.count + tables.reads === 0 && snapshots.count < 2) {
-    if (snapshots.count === 1)
-      return unknownResult(NAME, 'only one operation returned a map, so there is nothing to compare');
-    return unknownResult(
-      NAME,
-      'no operation returned a number or a list of rows, so there is nothing to check',
-    );
-  }
   const scope =
     snapshots.count > 0 ? `${counted(snapshots.count, 'map')} of counters` : scopeText(observations, tables);
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  return { checker: NAME, valid: true, summary: `${scope}: nothing goes backwards`, anomalies: [], stats };
+  const examined: Examined = {
+    count: observations.compared + tables.reads + (snapshots.count > 1 ? snapshots.count : 0),
+    unit: 'observations',
+    ifNone:
+      snapshots.count === 1
+        ? 'only one operation returned a map, so there is nothing to compare'
+        : observations.count > 0
+          ? 'no number follows an earlier one, so there is nothing to compare'
+          : 'no operation returned a number or a list of rows, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: nothing goes backwards`, stats, examined });
 }
 
 function scopeText(observations: Observations, tables: Tables): string {

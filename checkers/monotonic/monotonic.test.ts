@@ -64,12 +64,12 @@ describe('monotonic counters', () => {
     );
     expect(check([specs[0]!, op(0, 'inc', 6, 10)]).valid).toBe(true);
     // With an amount, the completion may only repeat it.
-    expect(check([specs[0]!, op(0, 'inc', 1, 10, { value: 1 })]).valid).toBe(true);
+    expect(check([specs[0]!, op(0, 'inc', 1, 10, { value: 1 })]).valid).toBe('unknown');
   });
 
   it('are checked across processes under real-time order', () => {
     const specs = [op(0, 'read', 5, 0), op(1, 'read', 4, 10), op(2, 'read', 3, 12)];
-    expect(check(specs).valid).toBe(true);
+    expect(check(specs).valid).toBe('unknown');
     const result = check(specs, { order: 'realtime' });
     expect(result.anomalies.map(({ type, ops }) => [type, ops])).toEqual([
       ['stale-read', [0, 2]],
@@ -78,13 +78,13 @@ describe('monotonic counters', () => {
     expect(result.anomalies[0]!.message).toBe(
       'process 1 read 4 (operation 2), although process 0 had read 5 before (operation 0)',
     );
-    expect(check([op(0, 'read', 5, 0), op(1, 'read', 4, 3)], { order: 'realtime' }).valid).toBe(true);
+    expect(check([op(0, 'read', 5, 0), op(1, 'read', 4, 3)], { order: 'realtime' }).valid).toBe('unknown');
     expect(check(specs, { order: 'realtime' }, { realtime: false }).valid).toBe('unknown');
   });
 
   it('are checked by key', () => {
     const specs = [op(0, 'read', 5, 0, { key: 'a' }), op(0, 'read', 1, 10, { key: 'b' })];
-    expect(check(specs).valid).toBe(true);
+    expect(check(specs).valid).toBe('unknown');
     const wrong = check([...specs, op(0, 'read', 4, 20, { key: 'a' })]);
     expect(wrong.anomalies[0]).toMatchObject({ key: 'a' });
     expect(wrong.anomalies[0]!.message).toMatch(/^key a: process 0 read 4/);
@@ -156,7 +156,9 @@ describe('monotonic', () => {
     );
     expect(check([op(0, 'read', 1, 0), op(0, 'inc', null, 10, { value: -1 })]).valid).toBe('unknown');
     expect(check([op(0, 'read', 1, 0), op(0, 'reset', null, 10)]).summary).toMatch(/may decrease the value$/);
-    expect(check([op(0, 'read', 1, 0), op(0, 'reset', null, 10, { outcome: 'fail' })]).valid).toBe(true);
+    expect(
+      check([op(0, 'read', 1, 0), op(0, 'read', 1, 20), op(0, 'reset', null, 10, { outcome: 'fail' })]).valid,
+    ).toBe(true);
   });
 
   it('is suggested for increments and reads', () => {

@@ -23,6 +23,8 @@ export interface ObservationsInput {
 
 export class Observations {
   count = 0;
+  /** The observations that had an earlier one to contradict. */
+  compared = 0;
   readonly #input: ObservationsInput;
   /** The largest number of a key, by process, or under `'all'`. */
   readonly #largest = new Map<Key | undefined, Map<number | 'all', Observation>>();
@@ -48,6 +50,7 @@ export class Observations {
     const key = history.keyAt(observation.index);
     const floor = this.#floors.get(history.processAt(observation.index) as number);
     this.count++;
+    if (floor !== undefined) this.compared++;
     const isBelow =
       floor !== undefined &&
       (observation.isOwn ? observation.number <= floor.number : observation.number < floor.number);

@@ -19,10 +19,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
@@ -131,19 +132,26 @@ function conclusion(
   { permits, realtime }: { readonly permits: number; readonly realtime: boolean },
 ): CheckResult {
   const { locks, acquires, holds, tokens, effects } = stats;
-  if (holds + tokens + effects === 0)
-    return { ...unknownResult(NAME, whyNothing(acquires, realtime)), stats };
   const ofLocks = `${counted(acquires, 'acquire')} of ${counted(locks, 'lock')}`;
   const ofEffects = counted(effects, 'fenced effect');
   const scope = listed([...(acquires > 0 ? [ofLocks] : []), ...(effects > 0 ? [ofEffects] : [])]);
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    // Every anomaly needs two operations.
+    count: acquires + effects > 1 ? holds + tokens + effects : 0,
+    unit: 'holds, tokens and effects',
+    ifNone:
+      holds + tokens + effects > 0
+        ? 'only one acquire or effect succeeded, so there is nothing to compare'
+        : whyNothing(acquires, realtime),
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const most = permits === 1 ? 'one holder' : `${permits} holders`;
   const claims = [
     ...(holds > 0 ? [`no evidence of more than ${most}`] : []),
     ...(tokens > 0 ? ['tokens only grow'] : []),
     ...(effects > 0 ? ['no token is accepted after a larger one'] : []),
   ];
-  return { checker: NAME, valid: true, summary: `${scope}: ${listed(claims)}`, anomalies: [], stats };
+  return validResult({ checker: NAME, summary: `${scope}: ${listed(claims)}`, stats, examined });
 }
 
 function whyNothing(acquires: number, realtime: boolean): string {

@@ -79,7 +79,7 @@ describe('a lock', () => {
   it('is uncertain after its holder crashes, or after an indeterminate acquire', () => {
     const next = acquire(1, 20);
     expect(check([acquire(0, 0), next]).valid).toBe(false);
-    expect(check([lost(acquire(0, 0)), next]).valid).toBe(true);
+    expect(check([lost(acquire(0, 0)), next]).valid).toBe('unknown');
     expect(check([acquire(0, 0), lost(effect(0, 10, 1)), next]).valid).toBe(true);
     expect(check([acquire(0, 0), lost(release(0, 10)), next]).valid).toBe(true);
     // It crashed after the other had got the lock.
@@ -287,7 +287,10 @@ describe('mutual-exclusion', () => {
       valid: true,
       stats: { tokens: 0 },
     });
-    expect(check([acquire(0, 0, { ms: 1 }, { value: { ms: 1 } })]).valid).toBe(true);
+    expect(check([acquire(0, 0, { ms: 1 }, { value: { ms: 1 } })]).stats).toMatchObject({
+      holds: 1,
+      tokens: 0,
+    });
   });
 
   it('is suggested when acquires return tokens', () => {

@@ -29,7 +29,7 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
@@ -42,7 +42,7 @@ import { findOwnReadAnomalies } from './own-reads.ts';
 import { findPairs, type Pairs } from './pairs.ts';
 import { type Predicates, predicatesOf } from './predicates.ts';
 import { isMalformed, looksLikePredicates, shapeProblem } from './shape.ts';
-import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
+import { ambiguityOf, type Graphed } from './unknown-reasons.ts';
 
 /** A one-line description of each cycle type that involves a predicate, like `CYCLE_DOCS`. */
 const PREDICATE_CYCLE_DOCS: Readonly<Record<string, string>> = {
@@ -104,7 +104,8 @@ function check(history: History, context: CheckContext, models: readonly string[
   if (pairs.problem !== undefined) return unknownResult(NAME, pairs.problem);
   const table = readTxns(history);
   if ('problem' in table) return unknownResult(NAME, table.problem);
-  if (table.rowCount + pairs.inserts === 0) return unknownResult(NAME, 'the history has no transactions');
+  if (table.rowCount + pairs.inserts === 0)
+    return nothingExamined(NAME, 'dependencies', 'the history has no transactions');
   const problem = shapeProblem(table);
   if (problem !== undefined) return unknownResult(NAME, problem);
   const predicates = predicatesOf(table);
@@ -117,7 +118,15 @@ function check(history: History, context: CheckContext, models: readonly string[
     checker: NAME,
     findings,
     models,
-    unknownReasons: unknownReasonsOf(predicates, graphed, pairs),
+    ambiguity: ambiguityOf(predicates),
+    examined: {
+      count: graphed.dataEdges + pairs.contested,
+      unit: 'dependencies',
+      ifNone:
+        pairs.inserts > 0
+          ? 'no key had two insert attempts of which one succeeded, so nothing was tested'
+          : 'no transaction saw or missed what another one had inserted, so nothing was tested',
+    },
     txnCount: table.rowCount + pairs.inserts,
     stats: statsOf(table, predicates, graphed, pairs),
   });

@@ -2,7 +2,6 @@
 
 import { keyText, wordText } from '../lib/transactions/txn-text.ts';
 import { counted } from '../lib/wording.ts';
-import type { Pairs } from './pairs.ts';
 import type { Predicates } from './predicates.ts';
 
 /** Statistics of the dependency graph. */
@@ -16,24 +15,8 @@ export interface Graphed {
   readonly largest: number;
 }
 
-/** Returns messages without a trailing period. */
-export function unknownReasonsOf(
-  predicates: Predicates,
-  { dataEdges }: Graphed,
-  { contested, inserts }: Pairs,
-): string[] {
-  const unknownReasons: string[] = [];
-  const ambiguity = ambiguityOf(predicates);
-  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
-  if (dataEdges === 0 && contested === 0) {
-    const nothing = 'no transaction saw or missed what another one had inserted';
-    const noPair = 'no key had two insert attempts of which one succeeded';
-    unknownReasons.push(`${inserts > 0 ? noPair : nothing}, so nothing was tested`);
-  }
-  return unknownReasons;
-}
-
-function ambiguityOf({ table, records: { ambiguous } }: Predicates): string | undefined {
+/** Returns a message without a trailing period. */
+export function ambiguityOf({ table, records: { ambiguous } }: Predicates): string | undefined {
   const [first] = ambiguous.values();
   if (first === undefined) return undefined;
   const [one, other] = first.txns.map((txn) => table.invoke[txn]!);

@@ -14,13 +14,14 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
-import { hasWorked, isMalformed, queuesOf } from '../lib/queues/queue-part.ts';
+import { isMalformed, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
 import { counted } from '../lib/wording.ts';
 import { explainOvertaking } from './explain.ts';
@@ -85,13 +86,6 @@ function check(
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   const takes = parts.reduce((sum, part) => sum + part.takes.length, 0);
-  if (takes === 0) {
-    const hasStarted = parts.some((part) => hasWorked(history, part));
-    return unknownResult(
-      NAME,
-      `${hasStarted ? 'nothing was dequeued' : 'no operation succeeded'}, so there is nothing to check`,
-    );
-  }
   const [findings, allowed] = [new Findings(), new Findings()];
   for (const part of parts) {
     findWrongTakes({ history, part, realtime }, (type) =>
@@ -109,8 +103,13 @@ function check(
     takes,
   };
   const scope = `${counted(takes, 'value')} taken`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count: takes,
+    unit: 'dequeued values',
+    ifNone: 'nothing was dequeued, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const inTurn = order === 'fifo' ? ', in an order that real time allows' : '';
   const summary = `${scope}: all were enqueued before${allowed.count === 0 ? ', and dequeued once each' : ''}${inTurn}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

@@ -128,7 +128,7 @@ describe('queue', () => {
   it('is unknown for malformed values, or when nothing was dequeued', () => {
     expect(check([enqueue(1, [0, 10])]).summary).toBe('nothing was dequeued, so there is nothing to check');
     expect(check([dequeue(1, [0, 10], { outcome: 'fail' })]).summary).toBe(
-      'no operation succeeded, so there is nothing to check',
+      'nothing was dequeued, so there is nothing to check',
     );
     expect(check([drain(3, [0, 10])]).summary).toBe('operation 0, a drain, returned 3, which is not a list');
     expect(check([{ process: 0, f: 'peek', fromMs: 0, toMs: 1 }]).summary).toMatch(/is neither an enqueue/);

@@ -19,10 +19,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -96,7 +97,8 @@ function check(history: History, { realtime = true }: CheckContext, options: Rat
   const requests = all.filter((each) =>
     each.granted.some((_, i) => history.outcomeOf(each.invoke[i]!) === 'ok'),
   );
-  if (requests.length === 0) return unknownResult(NAME, 'no take succeeded, so there is nothing to check');
+  if (requests.length === 0)
+    return nothingExamined(NAME, 'requests', 'no take succeeded, so there is nothing to check');
   const findings = new Findings();
   const limiters: Limiter[] = [];
   for (const each of requests) {
@@ -141,8 +143,9 @@ function conclusion(all: readonly Requests[], findings: Findings, { exact }: Rat
     granted: sum(all.map(({ granted }) => sum(granted))),
   };
   const scope = `${counted(stats.requests, 'request')} to ${counted(all.length, 'limiter')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = { count: stats.requests, unit: 'requests' };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const denials = exact ? ', and every denial was justified' : '';
   const summary = `${scope}: never more granted than the bound allows${denials}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

@@ -11,12 +11,14 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
+  withExamined,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp } from '../lib/describe-op.ts';
-import { Findings, malformed, unknownResult } from '../lib/findings.ts';
+import { Findings, malformed, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
@@ -133,7 +135,7 @@ function check(
   if (typeof scanned === 'string') return unknownResult(NAME, scanned);
   const { seen, declarations, trail } = scanned;
   const last = seen.at(-1);
-  if (last === undefined) return unknownResult(NAME, 'the cluster was never observed');
+  if (last === undefined) return nothingExamined(NAME, 'observations', 'the cluster was never observed');
   const findings = new Findings();
   checkStatusClaims(history, seen, findings);
   const steps = checkActions(history, scanned, findings);
@@ -152,14 +154,26 @@ function check(
       detail: last.observation,
     }));
   const stats = { declarations, steps, settledMs: settledMs(history, seen, sinceNs) };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope: counted(steps, 'step'), stats });
+  const examined: Examined = { count: seen.length, unit: 'observations' };
+  if (findings.count > 0)
+    return findings.result({ checker: NAME, scope: counted(steps, 'step'), stats, examined });
   if (isUnreachable)
-    return { ...unknownResult(NAME, 'no version was seen to work, so no rollback was required'), stats };
+    return withExamined(
+      { ...unknownResult(NAME, 'no version was seen to work, so no rollback was required'), stats },
+      examined,
+    );
   if (gap !== undefined)
-    return { ...unknownResult(NAME, `${gap}, but the run ended too soon to require convergence`), stats };
-  if (trail === NONE) return { ...unknownResult(NAME, 'the actions of the operator were never read'), stats };
+    return withExamined(
+      { ...unknownResult(NAME, `${gap}, but the run ended too soon to require convergence`), stats },
+      examined,
+    );
+  if (trail === NONE)
+    return withExamined(
+      { ...unknownResult(NAME, 'the actions of the operator were never read'), stats },
+      examined,
+    );
   const summary = `${counted(declarations, 'declaration')}, ${counted(steps, 'step')}: the cluster matches its spec`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 /** Time to convergence; null if convergence was never observed. */

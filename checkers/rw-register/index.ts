@@ -22,10 +22,11 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
+import { EDGE } from '../lib/transactions/edge-types.ts';
 import { conclude, Findings } from '../lib/transactions/findings.ts';
 import { modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns } from '../lib/transactions/txn-table.ts';
@@ -37,7 +38,7 @@ import { findOwnReadAnomalies } from './own-reads.ts';
 import { findBadReads } from './read-anomalies.ts';
 import { type Registers, registersOf } from './registers.ts';
 import { isMalformed, looksLikeRegisters, shapeProblem } from './shape.ts';
-import { type Graphed, unknownReasonsOf } from './unknown-reasons.ts';
+import { ambiguityOf, type Graphed } from './unknown-reasons.ts';
 import type { OrderOptions } from './version-orders.ts';
 
 const NAME = 'rw-register';
@@ -119,7 +120,7 @@ export { writesOf } from './shape.ts';
 function check(history: History, context: CheckContext, settings: Settings): CheckResult {
   const table = readTxns(history);
   if ('problem' in table) return unknownResult(NAME, table.problem);
-  if (table.rowCount === 0) return unknownResult(NAME, 'the history has no transactions');
+  if (table.rowCount === 0) return nothingExamined(NAME, 'dependencies', 'the history has no transactions');
   const problem = shapeProblem(table);
   if (problem !== undefined) return unknownResult(NAME, problem);
   const registers = registersOf(table);
@@ -135,7 +136,12 @@ function check(history: History, context: CheckContext, settings: Settings): Che
     checker: NAME,
     findings,
     models: settings.models,
-    unknownReasons: unknownReasonsOf(registers, graphed),
+    ambiguity: ambiguityOf(registers),
+    examined: {
+      count: graphed.graph.types.reduce((sum, type) => sum + Number(type === EDGE.wr || type === EDGE.rw), 0),
+      unit: 'dependencies',
+      ifNone: 'no read depends on the final write of another transaction, so no cycle could be tested',
+    },
     txnCount: table.rowCount,
     stats: statsOf(registers, graphed),
   });

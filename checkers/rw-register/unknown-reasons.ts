@@ -1,7 +1,6 @@
 /** Reasons for an unknown verdict on a history with no anomalies. */
 
 import type { DependencyGraph } from '../lib/transactions/dependency-graph.ts';
-import { EDGE } from '../lib/transactions/edge-types.ts';
 import { keyText, wordText } from '../lib/transactions/txn-text.ts';
 import { counted } from '../lib/wording.ts';
 import type { Registers } from './registers.ts';
@@ -13,20 +12,8 @@ export interface Graphed {
   readonly largest: number;
 }
 
-/** Returns messages without a trailing period. */
-export function unknownReasonsOf(registers: Registers, { graph }: Graphed): string[] {
-  const unknownReasons: string[] = [];
-  const ambiguity = ambiguityOf(registers);
-  if (ambiguity !== undefined) unknownReasons.push(ambiguity);
-  if (!graph.types.some((type) => type === EDGE.wr || type === EDGE.rw)) {
-    unknownReasons.push(
-      'no read depends on the final write of another transaction, so no cycle could be tested',
-    );
-  }
-  return unknownReasons;
-}
-
-function ambiguityOf({ table, writes: { ambiguous } }: Registers): string | undefined {
+/** Returns a message without a trailing period. */
+export function ambiguityOf({ table, writes: { ambiguous } }: Registers): string | undefined {
   const [first] = ambiguous.values();
   if (first === undefined) return undefined;
   const [one, other] = first.rows.map((row) => table.invoke[row]!);

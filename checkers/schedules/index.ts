@@ -14,12 +14,13 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   isFaultOfKind,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { integerOption, onlyOptions } from '../lib/options.ts';
@@ -77,7 +78,7 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
   const findings = new Findings();
   const known = new Set<string>();
   const clock = clockOf(history, parsed);
-  if (clock === null) return unknownResult(NAME, 'no schedule was created');
+  if (clock === null) return nothingExamined(NAME, 'final reads', 'no schedule was created');
   const at: TimeText = (unixS) => `${Math.round(unixS - clock(0))} s into the test`;
   const wrong = wrongClocks(faults, nodeCount);
   const settledNs = healingOf(history, faults).healedNs + BOUND_S * NS_PER_S;
@@ -121,11 +122,14 @@ function check(history: History, { faults }: CheckContext, nodeCount: number): C
   }
   const scope = `${counted(parsed.reads.length, 'read')} of ${counted(parsed.plans.size, 'schedule')}`;
   const stats = { schedules: parsed.plans.size, reads: parsed.reads.length, runsMax: count };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (lateReads === 0 || count === 0)
-    return { ...unknownResult(NAME, `${scope}: there is no final read of the runs`), stats };
+  const examined: Examined = {
+    count: count > 0 ? lateReads : 0,
+    unit: 'final reads',
+    ifNone: `${scope}: there is no final read of the runs`,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}, with up to ${counted(count, 'run')}: none skipped, duplicated or early`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 /** Converts history time to Unix seconds. */

@@ -26,10 +26,15 @@ import {
   configurable,
   type History,
 } from '../../src/index.ts';
-import { unknownResult } from '../lib/findings.ts';
+import { unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
-import { Analysis, CAUSALITY_CYCLE_DOC, uncheckedReason } from '../lib/weak-isolation/analysis.ts';
+import {
+  Analysis,
+  CAUSALITY_CYCLE_DOC,
+  examinedReads,
+  uncheckedReason,
+} from '../lib/weak-isolation/analysis.ts';
 import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
 import { type Recorded, recordedOf } from '../lib/weak-isolation/recorded.ts';
 import { isMalformed } from '../lib/weak-isolation/transactions.ts';
@@ -97,16 +102,11 @@ function check(history: History, context: CheckContext, guarantees: ReadonlySet<
     reads: seen.reads.length,
     ...analysis.stats,
   };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined = examinedReads(recorded);
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const unknown = uncheckedReason(recorded) ?? unknownReason;
   if (unknown !== undefined) return unknownResult(NAME, unknown);
-  return {
-    checker: NAME,
-    valid: true,
-    summary: `${scope} keep ${listed([...guarantees])}`,
-    anomalies: [],
-    stats,
-  };
+  return validResult({ checker: NAME, summary: `${scope} keep ${listed([...guarantees])}`, stats, examined });
 }
 
 /** Session guarantees apply to single operations; within a transaction they have no defined point in time. */

@@ -15,9 +15,10 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { quantilesMs } from '../lib/quantiles.ts';
@@ -126,11 +127,14 @@ type Stats = ReturnType<typeof metrics> & {
 function conclusion(findings: Findings, stats: Stats): CheckResult {
   const { known, stable, stale, neverRead, reads, stableLatencyMs } = stats;
   const scope = `${counted(known, 'element')}, ${stable} visible at the end`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (reads === 0)
-    return { ...unknownResult(NAME, 'no read succeeded, so there is nothing to check'), stats };
-  if (stable === 0) return { ...unknownResult(NAME, `no read shows an element: ${scope}`), stats };
+  const examined: Examined = {
+    count: known - neverRead,
+    unit: 'elements',
+    ifNone:
+      reads === 0 ? 'no read succeeded, so there is nothing to check' : `no read shows an element: ${scope}`,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const late = stale === 0 ? '' : `, ${stale} of them only after up to ${stableLatencyMs!.max} ms`;
   const unread = neverRead === 0 ? '' : `; ${neverRead} more not covered by a later read`;
-  return { checker: NAME, valid: true, summary: `${scope}${late}${unread}`, anomalies: [], stats };
+  return validResult({ checker: NAME, summary: `${scope}${late}${unread}`, stats, examined });
 }

@@ -12,11 +12,13 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  type Examined,
   type History,
   NONE,
+  withExamined,
 } from '../../src/index.ts';
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
-import { Findings, formatValue, unknownResult } from '../lib/findings.ts';
+import { Findings, formatValue, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { isMalformed, type SetPart, setsOf } from '../lib/sets/set-part.ts';
@@ -52,8 +54,6 @@ function check(history: History, { realtime = true }: CheckContext, skipped: Ski
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   if (!realtime) return unknownResult(NAME, 'without a real-time order there is no final read');
   const nonEmpty = parts.filter((part) => part.reads.length > 0 || part.acknowledged() > 0);
-  if (nonEmpty.length === 0)
-    return unknownResult(NAME, 'no operation succeeded, so there is nothing to check');
   const checker = new FinalReads(history);
   for (const part of nonEmpty) checker.check(part, skipped);
   return checker.result(nonEmpty.length);
@@ -159,20 +159,24 @@ class FinalReads {
     const { acknowledged, attempted, recovered } = this.#tally;
     const stats = { ...this.#tally, sets };
     const added = `${counted(acknowledged, 'element')} added`;
-    if (this.#findings.count > 0) return this.#findings.result({ checker: NAME, scope: added, stats });
-    if (acknowledged === 0)
-      return { ...unknownResult(NAME, 'no add succeeded, so there is nothing to check'), stats };
+    const examined: Examined = {
+      count: acknowledged,
+      unit: 'elements',
+      ifNone: 'no add succeeded, so there is nothing to check',
+    };
+    if (this.#findings.count > 0)
+      return this.#findings.result({ checker: NAME, scope: added, stats, examined });
     const [unknownReason] = this.#unknownReasons;
     if (unknownReason !== undefined) {
       const more =
         this.#unknownReasons.length > 1
           ? `, and so on for ${this.#unknownReasons.length} of ${counted(sets, 'set')}`
           : '';
-      return { ...unknownResult(NAME, `${unknownReason}${more}`), stats };
+      return withExamined({ ...unknownResult(NAME, `${unknownReason}${more}`), stats }, examined);
     }
     const open = attempted - acknowledged;
     const also = open === 0 ? '' : `; of ${open} more that may have been, it shows ${recovered}`;
     const summary = `${added}: the final read shows all of them${also}`;
-    return { checker: NAME, valid: true, summary, anomalies: [], stats };
+    return validResult({ checker: NAME, summary, stats, examined });
   }
 }

@@ -14,10 +14,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { integerOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
@@ -105,14 +106,18 @@ function check(history: History, loadsMax: number, skipped: Skipped): CheckResul
     findings.add('stampede', () => explained(atOnce, response, loadsMax));
   });
   if (inputError !== undefined) return unknownResult(NAME, inputError);
-  if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   // A malformed read may have been a cache hit.
   if (!skipped.hasFunction('read')) repeats.check(findings);
-  const sharedRatio = Math.round((1 - loads.size / reads) * 1000) / 1000;
+  const sharedRatio = reads === 0 ? 0 : Math.round((1 - loads.size / reads) * 1000) / 1000;
   const stats = { reads, loads: loads.size, sharedRatio };
   const scope = `${counted(reads, 'read')} from ${counted(loads.size, 'load')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  return { checker: NAME, valid: true, summary: scope, anomalies: [], stats };
+  const examined: Examined = {
+    count: reads,
+    unit: 'reads',
+    ifNone: 'no read succeeded, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: scope, stats, examined });
 }
 
 /** Tracks reads invoked just after another read got the same value from the same node. */

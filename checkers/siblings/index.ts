@@ -19,11 +19,12 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   type Key,
 } from '../../src/index.ts';
 import type { Settling } from '../lib/facts.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions, positiveOption } from '../lib/options.ts';
@@ -154,14 +155,16 @@ type Stats = Readonly<Record<'keys' | 'reads' | 'changes' | 'siblingsMax' | 'set
 function conclusion(findings: Findings, stats: Stats): CheckResult {
   const { keys, reads, changes, settledReads, siblingsMax } = stats;
   const scope = `${counted(reads, 'read')} and ${counted(changes, 'change')} of ${counted(keys, 'key')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  const unknown = (why: string) => ({ ...unknownResult(NAME, why), stats });
-  if (reads === 0 || changes === 0) return unknown(`${scope}: there is nothing to check`);
-  if (settledReads === 0)
-    return unknown(
-      'no read began late enough to require convergence; add reads that begin at least convergenceMs ' +
-        'after the last write and fault, or pass --checker-option fresh=true if replicas never lag',
-    );
+  const examined: Examined = {
+    count: changes > 0 ? settledReads : 0,
+    unit: 'settled reads',
+    ifNone:
+      reads === 0 || changes === 0
+        ? `${scope}: there is nothing to check`
+        : 'no read began late enough to require convergence; add reads that begin at least convergenceMs ' +
+          'after the last write and fault, or pass --checker-option fresh=true if replicas never lag',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}: no value was lost or resurrected; up to ${counted(siblingsMax, 'sibling')}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

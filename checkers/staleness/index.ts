@@ -14,10 +14,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   NONE,
 } from '../../src/index.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
 import { quantilesMs } from '../lib/quantiles.ts';
 import { counted } from '../lib/wording.ts';
@@ -85,11 +86,15 @@ function check(history: History, { realtime = true }: CheckContext, options: Sta
     notJudged: unfit.length,
   };
   const scope = `${counted(reads, 'read')} of ${counted(fit.length, 'register')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count: reads,
+    unit: 'reads',
+    ifNone: 'no read succeeded, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   if (unfit.length > 0) return { ...unknownResult(NAME, notChecked(history, unfit)), stats };
-  if (reads === 0) return unknownResult(NAME, 'no read succeeded, so there is nothing to check');
   const summary = `${scope}: ${measureText(stats)}${boundText(options, ', within the bound of ')}`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 interface CheckState {

@@ -3,9 +3,9 @@
  * system under test, which knows whether it misbehaved, and with other runs of the same experiment. A report
  * must also remain available later.
  */
-import type { Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import type { Checker, CheckerPlugin, CheckResult, Examined, History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, validResult } from '../lib/findings.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
 import { contradictionsIn } from './compare.ts';
@@ -104,10 +104,14 @@ function check(history: History): CheckResult {
     if (history.fAt(index) === 'recall') archive.recall(given as Report, response, index);
   });
   const { findings, count, recalled } = archive;
-  if (count === 0) return unknownResult(NAME, 'no experiment was made, so there is nothing to check');
   const scope = counted(count, 'experiment');
   const stats = { experiments: count, recalled };
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count,
+    unit: 'experiments',
+    ifNone: 'no experiment was made, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const summary = `${scope}: both accounts agree, and ${counted(recalled, 'report')} could be read again later`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  return validResult({ checker: NAME, summary, stats, examined });
 }

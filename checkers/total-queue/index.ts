@@ -18,15 +18,17 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
   lastHealMs,
+  withExamined,
 } from '../../src/index.ts';
 import { withExcused } from '../lib/excused.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, choiceOption, onlyOptions } from '../lib/options.ts';
 import { findWrongTakes } from '../lib/queues/invalid-dequeues.ts';
-import { hasWorked, isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
+import { isMalformed, type QueuePart, queuesOf } from '../lib/queues/queue-part.ts';
 import { isOfQueues } from '../lib/queues/suggestion.ts';
 import { counted } from '../lib/wording.ts';
 import { explainLoss, explainLosses } from './explain.ts';
@@ -98,9 +100,6 @@ function check(
 ): CheckResult {
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
-  if (!parts.some((part) => hasWorked(history, part))) {
-    return unknownResult(NAME, 'nothing was enqueued or dequeued, so there is nothing to check');
-  }
   const findings = new Findings();
   const allowed = new Findings();
   const unknownReasons: string[] = [];
@@ -119,9 +118,18 @@ function check(
   }
   const stats = { ...tallyOf(history, parts), lost, excused: tolerated, duplicates: allowed.count };
   const scope = `${counted(stats.acknowledged, 'value')} enqueued`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
+  const examined: Examined = {
+    count: Math.max(
+      stats.acknowledged,
+      parts.reduce((sum, { takes }) => sum + takes.length, 0),
+    ),
+    unit: 'values',
+    ifNone: 'nothing was enqueued or dequeued, so there is nothing to check',
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
   const [unknownReason] = unknownReasons;
-  if (unknownReason !== undefined) return { ...unknownResult(NAME, unknownReason), stats };
+  if (unknownReason !== undefined)
+    return withExamined({ ...unknownResult(NAME, unknownReason), stats }, examined);
   const again = allowed.count === 0 ? '' : `, ${allowed.count} more than once`;
   const unseen = `, but for ${tolerated} that dequeues of unknown outcome may have taken`;
   const gap = dequeuesOnlyAfter(history, faults) ? DEFERRED_DEQUEUES : '';
@@ -129,10 +137,13 @@ function check(
   const reason =
     `dequeues of unknown outcome may have taken ${tolerated} of ` +
     `${counted(stats.acknowledged, 'acknowledged value')}, which no dequeue returned`;
-  return withExcused(
-    { checker: NAME, valid: true, summary, anomalies: [], stats },
-    { total: stats.acknowledged, excused: tolerated, reason, advice: ADVICE, isEachSuspect: true },
-  );
+  return withExcused(validResult({ checker: NAME, summary, stats, examined }), {
+    total: stats.acknowledged,
+    excused: tolerated,
+    reason,
+    advice: ADVICE,
+    isEachSuspect: true,
+  });
 }
 
 /** Such a run cannot find a bug that a fault triggers during a delivery. */

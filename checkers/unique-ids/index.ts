@@ -10,6 +10,7 @@ import {
   type Checker,
   type CheckerPlugin,
   type CheckResult,
+  type Examined,
   type History,
   type Key,
   NONE,
@@ -17,7 +18,7 @@ import {
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { ElementCodes } from '../lib/element-codes.ts';
-import { Findings, formatValue, malformed, unknownResult } from '../lib/findings.ts';
+import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
@@ -81,7 +82,6 @@ function check(history: History): CheckResult {
   const scanned = scan(history);
   if (typeof scanned === 'string') return unknownResult(NAME, scanned);
   const { byKey, attempted, acknowledged } = scanned;
-  if (acknowledged === 0) return unknownResult(NAME, 'no id was generated, so there is nothing to check');
   const duplicates = [...byKey].flatMap(([key, ids]) => duplicatesOf(key, ids));
   duplicates.sort((a, b) => b.producers.length - a.producers.length || a.producers[0]! - b.producers[0]!);
   const findings = new Findings();
@@ -90,9 +90,15 @@ function check(history: History): CheckResult {
   const range = rangeOf([...byKey.values()].map(({ codes }) => codes.values));
   const stats = { attempted, acknowledged, distinct, range };
   const scope = counted(acknowledged, 'id');
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  const summary = acknowledged === 1 ? '1 id: there is no other' : `${scope}: all are different`;
-  return { checker: NAME, valid: true, summary, anomalies: [], stats };
+  const alone = [...byKey.values()].filter(({ first, shared }) => first.length + shared.size === 1).length;
+  const examined: Examined = {
+    count: acknowledged - alone,
+    unit: 'ids',
+    ifNone: `${acknowledged === 0 ? 'no id was generated' : 'no id has another to be compared with'}, so there is nothing to check`,
+  };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  const summary = `${scope}: all are different`;
+  return validResult({ checker: NAME, summary, stats, examined });
 }
 
 /** Returns an error message if the history cannot be checked. */

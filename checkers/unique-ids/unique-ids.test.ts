@@ -27,7 +27,7 @@ describe('unique-ids', () => {
     expect(result.stats).toEqual({ attempted: 6, acknowledged: 6, distinct: 6, range: null });
     expect(check(ids([3, 1, 200])).stats!.range).toEqual({ low: 1, high: 200 });
     expect(check(ids(['b', 'a'])).stats!.range).toEqual({ low: 'a', high: 'b' });
-    expect(check(ids([7])).summary).toBe('1 id: there is no other');
+    expect(check(ids([7])).valid).toBe('unknown');
   });
 
   it('is invalid when two operations return the same id', () => {
@@ -60,7 +60,7 @@ describe('unique-ids', () => {
   it('allows reuse of ids that no client received', () => {
     const [one] = ids([1]);
     const others = (['fail', 'info'] as const).map((outcome, i) => ({ ...one!, process: 5 + i, outcome }));
-    expect(check([one!, ...others]).valid).toBe(true);
+    expect(check([one!, ...others]).valid).toBe('unknown');
     expect(check(others).valid).toBe('unknown');
   });
 

@@ -14,10 +14,11 @@ import {
   type CheckerPlugin,
   type CheckResult,
   configurable,
+  type Examined,
   type History,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { Findings, unknownResult } from '../lib/findings.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { healingOf } from '../lib/healing.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
@@ -111,7 +112,7 @@ function conclusion(
     reads: states.length,
   };
   const scope = `${counted(watches.length, 'watch', 'watches')} with ${counted(events, 'event')} of ${counted(size, 'change')}`;
-  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats });
-  if (events === 0) return { ...unknownResult(NAME, `${scope}: there is nothing to check`), stats };
-  return { checker: NAME, valid: true, summary: `${scope}: all in order`, anomalies: [], stats };
+  const examined: Examined = { count: events, unit: 'events', ifNone: `${scope}: there is nothing to check` };
+  if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
+  return validResult({ checker: NAME, summary: `${scope}: all in order`, stats, examined });
 }

@@ -83,6 +83,8 @@ describe('a user-defined model', () => {
       .map(([isWrite, value, start, length]) => (isWrite ? write : read)(value, start, start + length));
     const verdicts = new Set();
     const agrees = fc.property(fc.array(operation, { minLength: 1, maxLength: 7 }), (operations) => {
+      // Only the bundled model declares that a write is legal in every state.
+      fc.pre(operations.some(({ f }) => f === 'read'));
       const { valid } = checkLinearizable(register, operations);
       verdicts.add(valid);
       expect(valid).toBe(checkLinearizable(models.register, operations).valid);

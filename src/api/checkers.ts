@@ -11,6 +11,7 @@ import {
 } from '../../checkers/linearizable/index.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import { unknownIfVacuous } from '../core/verdict/examined.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import type { ReadHistory } from '../formats/read.ts';
 import { STEPS_MAX } from '../run/analysis.ts';
@@ -73,7 +74,7 @@ export { BadInputError } from '../core/errors.ts';
 export { History } from '../core/history/history.ts';
 export type { Op } from '../core/history/op.ts';
 export type { CheckContext, Checker } from '../core/verdict/checker.ts';
-export type { Anomaly, CheckResult, Verdict } from '../core/verdict/verdict.ts';
+export type { Anomaly, CheckResult, Examined, Verdict } from '../core/verdict/verdict.ts';
 export { type FormatName, type ReadHistory, type ReadOptions, readHistory } from '../formats/read.ts';
 export { defineModel, type ModelDefinition } from './checkers/define-model.ts';
 /** The bundled models: `models.casRegister`, `models.kv`, `models.fifoQueue` and so on. */
@@ -108,7 +109,7 @@ export function check(
     );
   const isFromFile = typeof operations === 'object' && operations !== null && 'history' in operations;
   const { history, realtime } = isFromFile ? operations : { history: toHistory(operations), realtime: true };
-  return checker.check(history, { faults: [], stepsMax: STEPS_MAX, realtime, ...context });
+  return unknownIfVacuous(checker.check(history, { faults: [], stepsMax: STEPS_MAX, realtime, ...context }));
 }
 
 /**

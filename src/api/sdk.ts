@@ -90,6 +90,7 @@ export {
   type Env,
   type Eventual,
   EXIT,
+  type Examined,
   eachProcess,
   eachThread,
   eligibleNodes,

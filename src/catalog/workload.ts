@@ -40,6 +40,9 @@ const RESULT = v.object({
   valid: v.union([v.boolean(), v.literal('unknown')], 'true, false or "unknown"'),
   summary: v.string(),
   anomalies: listOf(v.object({ type: v.string(), message: v.string(), ops: listOf(v.number()) })),
+  examined: v.optional(
+    v.object({ count: v.pipe(v.number(), v.finite(), v.minValue(0)), unit: text, ifNone: v.optional(text) }),
+  ),
 });
 
 /** Throws `BadInputError` if it is not a workload. */

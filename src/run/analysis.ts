@@ -7,6 +7,7 @@ import type { History } from '../core/history/history.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { withServingNodes } from '../core/verdict/anomalies.ts';
 import type { Checker } from '../core/verdict/checker.ts';
+import { asAuxiliary, unknownIfVacuous } from '../core/verdict/examined.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -37,8 +38,10 @@ export function runCheckers(
     mayBeOverloaded,
     ...(logs === undefined ? {} : { logs }),
   };
+  const hasMainChecker = checkers.some(({ isAuxiliary }) => !isAuxiliary);
   return checkers.map((checker) => {
-    const result = checkSafely(checker, () => withServingNodes(checker.check(history, context), history));
+    const own = checkSafely(checker, () => withServingNodes(checker.check(history, context), history));
+    const result = checker.isAuxiliary && hasMainChecker ? asAuxiliary(own) : own;
     return evidence?.heldUp === undefined ? result : afterHoldUp(result, checker, evidence.heldUp);
   });
 }
@@ -58,10 +61,10 @@ export function isCheckable({ notReady, isAborted, isExternal }: RunEvidence, co
   return notReady === undefined && !isAborted && !(isExternal && counts.ok === 0);
 }
 
-/** A checker that throws yields "unknown", with the error as the reason. */
+/** A checker that throws yields "unknown", with the error as the reason. So does a vacuous check. */
 export function checkSafely(checker: Checker, check: () => CheckResult): CheckResult {
   try {
-    return check();
+    return unknownIfVacuous(check());
   } catch (error) {
     const summary = `the checker itself failed: ${messageOf(error)}`;
     return { checker: checker.name, valid: 'unknown', summary, anomalies: [] };

@@ -69,7 +69,8 @@ async function withOption(
     try {
       // The plug-in validates and parses the value. The workload's other options stay as they are.
       const parsed: CheckerOptions = plugin.create({ [name]: value }).configuration!.options;
-      return configuration.recreate({ ...configuration.options, [name]: parsed[name] });
+      const recreated = configuration.recreate({ ...configuration.options, [name]: parsed[name] });
+      return checker.isAuxiliary ? { ...recreated, isAuxiliary: true } : recreated;
     } catch (error) {
       if (!(error instanceof UnknownOptionError)) throw error;
       rejections.push(`${checker.name} takes ${error.known.join(', ') || 'none'}`);

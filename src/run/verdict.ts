@@ -11,6 +11,7 @@ import { type History, NONE } from '../core/history/history.ts';
 import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
+import { isUntested } from '../core/verdict/examined.ts';
 import { type Reason, type Reasoned, reasoned } from '../core/verdict/reason.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -91,11 +92,7 @@ function findings(results: readonly CheckResult[]): Reason[] {
 function findingOf(result: CheckResult): Reason {
   const { checker: subject, valid, summary, anomalies } = result;
   if (valid !== false) {
-    const code = isOnlyRejected(result)
-      ? 'only-rejected'
-      : result.stats?.isUntested === true
-        ? 'untested'
-        : 'inconclusive';
+    const code = isOnlyRejected(result) ? 'only-rejected' : isUntested(result) ? 'untested' : 'inconclusive';
     return { code, subject, message: `${subject}: ${summary}` };
   }
   const [anomaly] = anomalies;

@@ -219,11 +219,13 @@ export class InvariantChecker implements WorldObserver {
 
   get result(): CheckResult {
     const anomalies = [...this.#violations.values()];
-    const result = { checker: STATE_INVARIANTS, anomalies };
+    const examined = { count: this.#turns, unit: 'events' };
+    const result = { checker: STATE_INVARIANTS, anomalies, examined };
     if (anomalies.length > 0)
       return { ...result, valid: false, summary: `violated: ${[...this.#violations.keys()].join(', ')}` };
     if (this.#error !== null) return { ...result, valid: 'unknown', summary: this.#error };
     const summary = `the target's checks of its nodes' state held after each of ${this.#turns} events`;
+    // No event means that no node has started, which the run reports as the reason for its unknown verdict.
     return { ...result, valid: true, summary };
   }
 }

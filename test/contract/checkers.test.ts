@@ -191,6 +191,8 @@ describe.each(found)('checker %s', (name, file) => {
         expect(result.valid === false, result.summary).toBe(result.anomalies.length > 0);
         for (const { type } of result.anomalies) expect(Object.keys(plugin.anomalies)).toContain(type);
         if (!ops.some((op) => op.type === 'ok')) expect(result.valid, result.summary).not.toBe(true);
+        if (result.valid !== 'unknown')
+          expect(result.examined?.count).toBeGreaterThanOrEqual(Number(result.valid));
         const suggested = plugin.suggest?.(history);
         if (suggested !== undefined) expect(plugin.create(suggested).name).toBe(name);
       }),

@@ -39,6 +39,8 @@ describe.each(table)('target %s', (name, target) => {
   it('is correct under all faults, and every nemesis takes effect', async () => {
     const { scenario, outcome } = await runOf(name);
     expect(outcome).toMatchObject({ valid: true, causes: [] });
+    const ofPlugins = outcome.results.filter(({ checker }) => catalog.names('checker').includes(checker));
+    expect(ofPlugins.filter(({ examined }) => examined === undefined)).toEqual([]);
     expect(outcome.counts.ok).toBeGreaterThan(50);
     const proven = outcome.faults.filter(({ effectCount }) => effectCount > 0).map(({ nemesis }) => nemesis);
     expect(new Set(proven)).toEqual(new Set(scenario.nemeses));

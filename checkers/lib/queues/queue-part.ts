@@ -148,11 +148,6 @@ export function countsOf(codes: readonly number[], { elements }: QueuePart): Int
   return counts;
 }
 
-/** True if some operation definitely enqueued or took a value. */
-export function hasWorked(history: History, { enqueues, takes }: QueuePart): boolean {
-  return takes.length > 0 || enqueues.some((index) => history.outcomeOf(index) === 'ok');
-}
-
 /** An operation's completion, or the end of time if it never completed. */
 export function endOf(history: History, index: number): number {
   const completion = history.pairOf(index);

@@ -2,7 +2,14 @@
  * Collects transactional anomalies and evaluates them against the requested consistency models. An anomaly
  * makes the history invalid only if one of those models forbids it; otherwise it is just mentioned.
  */
-import { type Anomaly, bySeverity, type CheckResult, type Verdict } from '../../../src/index.ts';
+import {
+  type Anomaly,
+  bySeverity,
+  type CheckResult,
+  type Examined,
+  type Verdict,
+  withExamined,
+} from '../../../src/index.ts';
 import { counted, listed } from '../wording.ts';
 import { anomaliesRuledOut, boundaryOf } from './consistency-models.ts';
 
@@ -42,8 +49,9 @@ export interface AnalysisInput {
   readonly findings: Findings;
   /** Consistency models that must hold. */
   readonly models: readonly string[];
-  /** Reasons why a history without anomalies is still unknown; no final period. */
-  readonly unknownReasons: readonly string[];
+  /** Why some keys could not be checked; no final period. */
+  readonly ambiguity: string | undefined;
+  readonly examined: Examined;
   readonly txnCount: number;
   readonly stats: Readonly<Record<string, unknown>>;
 }
@@ -53,7 +61,7 @@ export function conclude(input: AnalysisInput): CheckResult {
   const ruledOut = anomaliesRuledOut(models);
   const undecided = [...findings.undecided].filter((type) => ruledOut.has(type));
   const unknownReasons = [
-    ...input.unknownReasons,
+    ...(input.ambiguity === undefined ? [] : [input.ambiguity]),
     ...(undecided.length === 0 ? [] : [`the search for ${listed(undecided)} ran out of steps`]),
   ];
   const types = findings.types();
@@ -61,10 +69,10 @@ export function conclude(input: AnalysisInput): CheckResult {
   const deciding = bySeverity(forbidden.map((type) => ({ type }))).map(({ type }) => type);
   const allowed = types.filter((type) => !ruledOut.has(type));
   const valid: Verdict = deciding.length > 0 ? false : unknownReasons.length > 0 ? 'unknown' : true;
-  return {
+  const result: CheckResult = {
     checker,
     valid,
-    summary: summaryOf({ ...input, unknownReasons }, { valid, deciding, allowed }),
+    summary: summaryOf(input, { valid, deciding, allowed, unknownReasons }),
     anomalies: deciding.flatMap((type) => findings.explained(type)),
     stats: {
       transactions: input.txnCount,
@@ -80,6 +88,8 @@ export function conclude(input: AnalysisInput): CheckResult {
       })),
     },
   };
+  // An ambiguous key yields no dependencies, so the ambiguity is the cause to report.
+  return valid === 'unknown' ? result : withExamined(result, input.examined);
 }
 
 function countsOf(findings: Findings, types: readonly string[]): Record<string, number> {
@@ -90,10 +100,11 @@ interface Conclusion {
   readonly valid: Verdict;
   readonly deciding: readonly string[];
   readonly allowed: readonly string[];
+  readonly unknownReasons: readonly string[];
 }
 
-function summaryOf(input: AnalysisInput, { valid, deciding, allowed }: Conclusion): string {
-  const { findings, models, unknownReasons, txnCount } = input;
+function summaryOf(input: AnalysisInput, { valid, deciding, allowed, unknownReasons }: Conclusion): string {
+  const { findings, models, txnCount } = input;
   const described = (types: readonly string[]) =>
     listed(types.map((type) => `${type} (${findings.countOf(type)})`));
   const all = counted(txnCount, 'transaction');

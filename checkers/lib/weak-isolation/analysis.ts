@@ -4,8 +4,15 @@
  * was checked and every read could be traced.
  */
 
-import { type Anomaly, type CheckContext, type CheckResult, type History, NONE } from '../../../src/index.ts';
-import { Findings, unknownResult } from '../findings.ts';
+import {
+  type Anomaly,
+  type CheckContext,
+  type CheckResult,
+  type Examined,
+  type History,
+  NONE,
+} from '../../../src/index.ts';
+import { Findings, unknownResult, validResult } from '../findings.ts';
 import { skippingMalformed } from '../malformed-responses.ts';
 import type { CycleStep } from '../transactions/cycle-kinds.ts';
 import { findCycles } from '../transactions/cycles.ts';
@@ -188,10 +195,11 @@ function analyzeWellFormed({ checker, promise, history, context, check }: Analys
     reads: seen.reads.length,
     ...analysis.stats,
   };
-  if (findings.count > 0) return findings.result({ checker, scope: scopeText, stats });
+  const examined = examinedReads(recorded);
+  if (findings.count > 0) return findings.result({ checker, scope: scopeText, stats, examined });
   const unknown = uncheckedReason(recorded) ?? unknownReason;
   if (unknown !== undefined) return unknownResult(checker, unknown);
-  return { checker, valid: true, summary: `${scopeText}: ${promise}`, anomalies: [], stats };
+  return validResult({ checker, summary: `${scopeText}: ${promise}`, stats, examined });
 }
 
 export function uncheckedReason({ txns, seen }: Recorded): string | undefined {
@@ -202,6 +210,14 @@ export function uncheckedReason({ txns, seen }: Recorded): string | undefined {
       'each value of a key must be written once'
     );
   }
-  if (seen.reads.length > 0) return undefined;
-  return 'no transaction that succeeded read what another one could have written, so there is nothing to check';
+  return undefined;
+}
+
+export function examinedReads({ seen }: Recorded): Examined {
+  return {
+    count: seen.reads.length,
+    unit: 'reads',
+    ifNone:
+      'no transaction that succeeded read what another one could have written, so there is nothing to check',
+  };
 }

@@ -23,12 +23,11 @@ export default fuzzer({
   history: ({ history }) => history,
   disagreement({ model, history }) {
     const context = { faults: [], stepsMax: STEPS_MAX };
-    const { valid, summary } = linearizable({ model, failObserves: true }).check(history, context);
+    const { valid, examined } = linearizable({ model, failObserves: true }).check(history, context);
     const { semantics, calls } = wholeOf(model, history, true);
     const reference = isLinearizableByReference(semantics, calls);
-    // The checker does not report a history as valid if no operation succeeded.
-    if (valid === reference || (valid === 'unknown' && summary.startsWith('no operation succeeded')))
-      return undefined;
+    // The checker does not report a history as valid if nothing in it could have failed.
+    if (valid === reference || (reference && valid === 'unknown' && examined?.count === 0)) return undefined;
     return `${model.name}: reference ${reference}, checker ${valid}\n${formatHistory(history)}`;
   },
 });

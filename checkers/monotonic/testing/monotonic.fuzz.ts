@@ -58,14 +58,15 @@ function execute(list: readonly Draft[], correct: boolean): OpSpec[] {
   });
 }
 
-/** True if an operation saw less than one that precedes it in this order. */
-function goesBack(history: History, order: 'process' | 'realtime'): boolean {
+/** False if an operation saw less than one that precedes it in this order; unknown if none precedes any. */
+function verdictByPairs(history: History, order: 'process' | 'realtime'): boolean | 'unknown' {
   const seen = [...history].filter((op) => op.type === 'ok');
   const precedes = (a: Op, b: Op) =>
     a.key === b.key && a.index < history.pairOf(b.index) && (order === 'realtime' || a.process === b.process);
   const isLess = (a: Op, b: Op) =>
     b.f === 'inc' ? Number(b.value) <= Number(a.value) : Number(b.value) < Number(a.value);
-  return seen.some((a) => seen.some((b) => precedes(a, b) && isLess(a, b)));
+  if (!seen.some((a) => seen.some((b) => precedes(a, b)))) return 'unknown';
+  return !seen.some((a) => seen.some((b) => precedes(a, b) && isLess(a, b)));
 }
 
 export default fuzzer({
@@ -80,7 +81,7 @@ export default fuzzer({
   disagreement({ drafts, correct, order }) {
     const history = historyOf(execute(drafts, correct));
     const { valid, anomalies } = monotonic({ order }).check(history, contextOf());
-    const expected = [...history].some((op) => op.type === 'ok') ? !goesBack(history, order) : 'unknown';
+    const expected = verdictByPairs(history, order);
     if (correct && expected === false) return 'a correct counter goes back';
     if (valid !== expected) return `${valid}, and the pairs say ${expected}`;
     return anomalies.every(({ ops }) => ops.length === 2)

@@ -50,10 +50,11 @@ export default fuzzer({
   history: ({ drawn }) => drawn.history,
   disagreement({ drawn: { history, isCorrect }, takesNothing }) {
     const rules = { duplicates: true, unknownDequeues: takesNothing ? 'take-nothing' : 'may-take' } as const;
-    const { valid, anomalies, stats, summary } = totalQueue(rules).check(history, contextOf());
+    const { valid, anomalies, stats, summary, examined } = totalQueue(rules).check(history, contextOf());
     if (isCorrect && !takesNothing && valid === false)
       return `a correct queue is wrong: ${anomalies[0]!.message}`;
-    if (stats === undefined) return /nothing to check$/.test(summary) ? undefined : summary;
+    if (stats === undefined) return summary;
+    if (stats.acknowledged === 0 && examined?.count === 0) return valid === 'unknown' ? undefined : summary;
     const isOdd = anomalies.some(({ type }) => type === 'unexpected');
     const lost = lostByTheBook(history, !takesNothing);
     if ((lost ?? 0) !== stats.lost) return `lost ${stats.lost}, reference ${lost}`;

@@ -1,7 +1,7 @@
 /** Fuzzes ids of all shapes, some of them duplicated. The reference compares all pairs of operations. */
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
-import { type History, NONE } from '../../../src/index.ts';
+import type { History } from '../../../src/index.ts';
 import { fuzzer } from '../../testing/fuzzer.ts';
 import { contextOf, historyOf, type OpSpec } from '../../testing/history.ts';
 import { onlyOps } from '../../testing/witness.ts';
@@ -59,7 +59,8 @@ export default fuzzer({
     const { valid, anomalies, stats } = uniqueIds().check(history, contextOf());
     const expected = duplicates(history);
     if (correct && expected > 0) return 'correct ids are given twice';
-    const any = [...history].some((op) => op.type === 'ok' && history.pairOf(op.index) !== NONE);
+    const keys = [...history].filter(({ type }) => type === 'ok').map(({ key }) => key);
+    const any = new Set(keys).size < keys.length;
     if (valid !== (any ? expected === 0 : 'unknown')) return `${valid}, and ${expected} are given twice`;
     const found = (stats?.anomalies as Record<string, number> | undefined)?.['duplicate-id'] ?? 0;
     if (found !== expected) return `finds ${found}, and ${expected} are given twice`;

@@ -29,6 +29,8 @@ export interface Checker {
   readonly readsLogs?: true;
   /** It checks only runs without faults, so a guided soak must include some. */
   readonly needsFaultFreeRuns?: true;
+  /** If its situation does not occur in a run (`Examined.isSituational`), the other checkers decide. */
+  readonly isAuxiliary?: boolean;
   /**
    * The types of its anomalies that a longer recovery period may remove, such as an element that a final read
    * lacks. A soak reports any other type at once. Default: every type, so a slow system gets no false alarm.

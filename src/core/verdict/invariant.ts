@@ -3,7 +3,8 @@
 import { type History, NONE } from '../history/history.ts';
 import type { CompletionType, Key } from '../history/op.ts';
 import type { Checker } from './checker.ts';
-import type { Anomaly } from './verdict.ts';
+import { withExamined } from './examined.ts';
+import type { Anomaly, CheckResult } from './verdict.ts';
 
 /** A client operation: its invocation together with its completion. */
 export interface CompletedOp {
@@ -68,9 +69,9 @@ export function invariant(
     name,
     check(history) {
       const ops = completedOps(history);
-      if (!ops.some(({ outcome }) => outcome === 'ok'))
-        return { checker: name, valid: 'unknown', summary: 'no operation succeeded', anomalies: [] };
-      const violations = validated(findViolations(ops));
+      // The user's function may rely on a successful operation.
+      const count = ops.some(({ outcome }) => outcome === 'ok') ? ops.length : 0;
+      const violations = count > 0 ? validated(findViolations(ops)) : [];
       const summary =
         violations.length === 0
           ? `holds for ${ops.length} operations`
@@ -78,13 +79,14 @@ export function invariant(
       const anomalies = violations.slice(0, ANOMALIES_MAX).map((each) => anomalyOf(name, each));
       const stats = { anomalyCounts: { [name]: violations.length } };
       const isTruncated = violations.length > anomalies.length;
-      return {
+      const result: CheckResult = {
         checker: name,
         valid: violations.length === 0,
         summary,
         anomalies,
         ...(isTruncated && { stats }),
       };
+      return withExamined(result, { count, unit: 'operations', ifNone: 'no operation succeeded' });
     },
   };
 }

@@ -70,6 +70,21 @@ export interface PlotLine {
   readonly points: readonly (readonly [atMs: number, value: number | null])[];
 }
 
+/** How much a checker examined. A check that examined nothing is unknown, never valid. */
+export interface Examined {
+  /** How many things could have failed the check. A write that nothing observed does not count. */
+  readonly count: number;
+  /** What was counted, in the plural: `reads`. */
+  readonly unit: string;
+  /** Replaces the summary if the count is 0. Default: `the history has no UNIT`. */
+  readonly ifNone?: string;
+  /**
+   * The checker needs a situation that a correct run may lack, such as a request in flight during a stop.
+   * If the count is 0, another seed of a soak can make up for it.
+   */
+  readonly isSituational?: boolean;
+}
+
 /** What one checker found. */
 export interface CheckResult {
   readonly checker: string;
@@ -79,6 +94,8 @@ export interface CheckResult {
   readonly anomalies: readonly Anomaly[];
   /** The result is unknown, and not invalid, because the system was as slow before any fault. */
   readonly excuse?: 'slow-start';
+  /** Every bundled checker reports it with a valid or an invalid verdict. */
+  readonly examined?: Examined;
   /** Sentences that limit what a valid verdict means. They are shown beside the verdict. */
   readonly warnings?: readonly string[];
   /** Statistics of the check. Must be JSON-serializable. */

@@ -4,6 +4,7 @@
 import type { NodeId } from '../../core/node.ts';
 import { NodeFailure } from '../../core/node-failure.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
+import { withExamined } from '../../core/verdict/examined.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import { Network } from '../../runtimes/maelstrom/network.ts';
 import type { ViolationType } from '../../runtimes/maelstrom/node-bridge.ts';
@@ -57,8 +58,8 @@ export class Session {
   #ifTested(result: CheckResult): CheckResult {
     const [nemesis] = this.network.untested;
     if (nemesis === undefined || result.valid !== true) return result;
-    const summary = `the nodes sent each other messages, but no "${nemesis}" fault met one; use a longer --time-limit`;
-    return { ...result, valid: 'unknown', summary, stats: { ...result.stats, isUntested: true } };
+    const ifNone = `the nodes sent each other messages, but no "${nemesis}" fault met one; use a longer --time-limit`;
+    return withExamined(result, { count: 0, unit: 'messages under faults', ifNone, isSituational: true });
   }
 
   #record(event: 'send' | 'recv', at: NodeId, message: Message): void {

@@ -2,6 +2,7 @@
 
 import type { History } from '../../core/history/history.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
+import { withExamined } from '../../core/verdict/examined.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
 import type { Env, NodeProgram } from '../../env/env.ts';
 import { isClient, type Message } from '../../target/maelstrom/message.ts';
@@ -69,15 +70,17 @@ export class Traffic implements Checker {
     };
     const counts = `${servers.sent} sent, ${servers.received} received`;
     const summary = `${perOp(servers).toFixed(2)} messages per operation between servers (${counts})`;
+    const examined = { count: operations, unit: 'client operations' };
     const limit = this.#msgsPerOpMax;
     if (limit === 0 || perOp(servers) <= limit)
-      return { checker: NAME, valid: true, summary, anomalies: [], stats };
+      return withExamined({ checker: NAME, valid: true, summary, anomalies: [], stats }, examined);
     const message = `servers sent ${servers.sent} messages for ${operations} operations, more than the limit of ${limit} per operation`;
     return {
       checker: NAME,
       valid: false,
       summary,
       anomalies: [{ type: 'too-many-messages', message, ops: [] }],
+      examined,
       stats,
     };
   }
