@@ -415,6 +415,8 @@ export interface TraceView {
 export interface Recovery {
   /** A fault is about to be injected. */
   onFault(): void;
+  /** The last active fault is about to be healed. */
+  beforeLastHeal?(): void;
   /** Yields further evidence for the heal. `isLast`: no other fault is active. */
   afterHeal(isLast: boolean): Eventual<Effect['evidence']>;
 }

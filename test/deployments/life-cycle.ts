@@ -153,6 +153,13 @@ export function supervisorTests(on: string) {
     expect(problems).toHaveLength(1);
   });
 
+  it('a start under an earlier fault is retried, until it fails without faults too', async () => {
+    const faults = [fault('kill', ['front-2'], 0.3, 1.5), fault('kill', ['front-1'], 0.5, 0.2)];
+    const { exits, valid } = await runLifeCycle({ on, mode: 'no-restart', front: { count: 2 }, faults });
+    const restarts = exits.filter(({ node }) => node === 'front-1').map(({ isRestarted }) => isRestarted);
+    expect([restarts[0], restarts.at(-1), valid]).toEqual([true, undefined, false]);
+  });
+
   it('a node that stays up for a second at a time is not healthy', async () => {
     const { exits, problems } = await runLifeCycle({
       on,

@@ -35,6 +35,14 @@ describe('an exit during a start that a fault disturbs', () => {
     expect(valid, reasons.join()).toBe(true);
   });
 
+  it('is retried if the fault was armed before the start', async () => {
+    const armed = fault('reset-step', ['front'], 0.6, 2);
+    const faults = [restarted, armed];
+    const { valid, reasons, exits } = await runLifeCycle({ faults });
+    expect(exits).toMatchObject([{ node: 'front-1', isRestarted: true }]);
+    expect(valid, reasons.join()).toBe(true);
+  });
+
   it('is invalid if the node declares no dependency', async () => {
     const faults = [unrelated, restarted, fault('kill', ['back'], 3, 2)];
     const { causes } = await runLifeCycle({ mode: 'asks-late', front: { after: [] }, faults, timeLimitS: 6 });

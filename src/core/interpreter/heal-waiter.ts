@@ -31,16 +31,19 @@ export class HealWaiter {
     const isHeal = this.#nemeses.some(({ faults }) => faults.some(({ end }) => end === op.f));
     return (done) => {
       const event = { process: 'nemesis', f: op.f, timeNs: 0 } as const;
+      const opsWith = (completion: Completion): NewOp[] => [
+        ...this.#ops,
+        { ...event, type: 'invoke', value: op.value },
+        { ...event, value: op.value, ...completion },
+      ];
       const finish = (completion: Completion): void => {
-        this.#ops.push(
-          { ...event, type: 'invoke', value: op.value },
-          { ...event, value: op.value, ...completion },
-        );
+        this.#ops = opsWith(completion);
         if (isHeal) this.#wait(completion, done);
         else done(completion);
       };
       this.waitingHeal = undefined;
       if (!isHeal) this.#recovery.onFault();
+      else if (this.#isQuietAfter(opsWith({ type: 'info' }))) this.#recovery.beforeLastHeal?.();
       const result = perform();
       if (typeof result === 'function') result(finish);
       else if (isPromise(result)) this.#time.hold(result.then(finish));
@@ -50,7 +53,9 @@ export class HealWaiter {
 
   #wait(completion: Completion, done: (completion: Completion) => void): void {
     this.waitingHeal = completion;
-    this.#recovery.afterHeal(this.#isQuiet())((more) => {
+    const isQuiet = this.#isQuietAfter(this.#ops);
+    if (isQuiet) this.#ops = [];
+    this.#recovery.afterHeal(isQuiet)((more) => {
       if (this.waitingHeal !== completion) return;
       this.waitingHeal = undefined;
       done(withEvidence(completion, more));
@@ -58,10 +63,8 @@ export class HealWaiter {
   }
 
   /** Uses `faultsOf`, so that it agrees with the checkers. */
-  #isQuiet(): boolean {
-    const isQuiet = faultsOf(History.of(this.#ops), this.#nemeses).every(({ untilMs }) => untilMs !== null);
-    if (isQuiet) this.#ops = [];
-    return isQuiet;
+  #isQuietAfter(ops: NewOp[]): boolean {
+    return faultsOf(History.of(ops), this.#nemeses).every(({ untilMs }) => untilMs !== null);
   }
 }
 

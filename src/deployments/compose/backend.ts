@@ -25,6 +25,7 @@ import {
   awaitedBy,
   jobsOf,
   mayFinish,
+  neededBy,
   projectStartTimeoutS,
   SETUP_COMPLETE,
   serviceWording,
@@ -175,6 +176,7 @@ export class ComposeBackend implements NodeBackend {
         : undefined;
     const node = new ServiceNode({
       ...{ replica, service, container, info, agent, events, awaited, ports, isSpared },
+      needs: neededBy(service, this.#stack),
       mayFinish: mayFinish(service, { isJob, hasCommands, hasHealthCheck }),
       // `restart: "no"` proves nothing: it is the default, and workers have it too.
       isOneShot: isJob,

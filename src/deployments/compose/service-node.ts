@@ -34,6 +34,8 @@ export interface ServiceNodeOptions {
   readonly events: BackendEvents;
   /** The nodes on which it depends with the condition `service_healthy`. */
   readonly awaited: readonly NodeId[];
+  /** The nodes on which it depends in any way. */
+  readonly needs: readonly NodeId[];
   /** Set if its ports are probed in place of a health check. */
   readonly ports: PublishedPorts | undefined;
   /** Nemeses must not select it. */
@@ -107,6 +109,10 @@ export class ServiceNode implements ManagedNode {
   /** Compose restarts it in order, but the engine applies a restart policy regardless of dependencies. */
   get after(): readonly NodeId[] {
     return this.#restartsAfter(KILLED) ? [] : this.#options.awaited;
+  }
+
+  get needs(): readonly NodeId[] {
+    return this.#options.needs;
   }
 
   get mayFinish(): boolean {

@@ -58,6 +58,14 @@ export function awaitedBy({ depends_on: needs }: ComposeService, replicas: reado
     .map(({ id }) => id);
 }
 
+/** The nodes on which a service depends with any condition, directly or through others, such as a job. */
+export function neededBy(service: ComposeService, { model, replicas }: Stack): NodeId[] {
+  const names = new Set(Object.keys(service.depends_on ?? {}));
+  for (const name of names)
+    for (const next of Object.keys(model.services?.[name]?.depends_on ?? {})) names.add(next);
+  return replicas.filter((each) => !each.isJob && names.has(each.service)).map(({ id }) => id);
+}
+
 /** Services with test commands get no faults, unless the user has selected the nodes. */
 export function sparedOf(
   spec: ClusterSpec,

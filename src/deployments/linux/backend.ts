@@ -38,6 +38,8 @@ export interface ManagedNode {
   resume(): Promise<number | null>;
   /** The nodes that must be healthy before it is restarted, if the backend has an order of its own. */
   readonly after?: readonly NodeId[];
+  /** See `LifeCycle.needs`. */
+  readonly needs?: readonly NodeId[];
   /** Checks its health once, if the backend has a check of its own. */
   probe?(): Promise<NodeHealth>;
   /** Kills it and prevents further starts. */

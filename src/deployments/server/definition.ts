@@ -26,6 +26,8 @@ export interface LifeCycle {
   readonly restart: RestartPolicy;
   /** The nodes that must be ready before it starts. */
   readonly after: readonly NodeId[];
+  /** The nodes that its start may use, whether or not the start waits for them. The default is `after`. */
+  readonly needs?: readonly NodeId[] | undefined;
   /** What messages call the node. The default is `node`. */
   readonly noun?: string;
   /** How messages name both timeouts, if one setting raises them. */

@@ -60,8 +60,11 @@ export class SupervisedNode {
   isLaunching = false;
   /** A fault was active during its latest start, so a failure of that start proves nothing. */
   wasDisturbed = false;
-  /** A fault began during its latest start, and may have taken away a node that it needs. */
-  wasInterrupted = false;
+  /**
+   * Its process has not been ready yet, and a fault may have kept that process from a node that it needs.
+   * `wasDisturbed` concerns one wait for readiness, and a process can outlast several of those.
+   */
+  isExposed = false;
   /** When it first exited without having been ready since. */
   failingSinceMs: number | undefined;
   readonly #supervision: NodeSupervision;
@@ -87,9 +90,14 @@ export class SupervisedNode {
     ];
   }
 
+  get needs(): readonly NodeId[] {
+    return this.lifeCycle.needs ?? this.lifeCycle.after;
+  }
+
   enter(phase: Phase): void {
     this.phase = phase;
     this.#epoch++;
+    if (phase !== 'waiting' && phase !== 'starting' && phase !== 'failed') this.isExposed = false;
     if (phase === 'up') this.versionStarts.onReady();
     if (phase === 'down' || phase === 'up') this.failingSinceMs = undefined;
   }
@@ -97,7 +105,6 @@ export class SupervisedNode {
   /** Starts it and waits until it is ready. Rejects only if the deployment itself fails. */
   async launch(): Promise<void> {
     this.enter('starting');
-    this.wasInterrupted = false;
     const epoch = this.#epoch;
     const isAbandoned = (): boolean => this.#epoch !== epoch;
     try {
@@ -146,10 +153,11 @@ export class SupervisedNode {
   /** The node has exited by itself. Returns whether it is restarted; with `isFinal`, it never is. */
   onExit(reason: string, isFailure: boolean, isFinal = false): boolean {
     this.exitReason = reason;
-    const { restart, after } = this.lifeCycle;
+    const { restart } = this.lifeCycle;
     const { clock, defer, onChange } = this.#supervision;
-    // `after` declares that its start needs other nodes, which a fault may have taken away in the middle.
-    const isRetried = this.phase === 'starting' && this.wasInterrupted && after.length > 0;
+    // A service that connects before it listens is right to exit if it cannot connect. A node that can never
+    // start again also fails the retry that follows the last heal, and that exit counts.
+    const isRetried = this.isExposed && this.needs.length > 0;
     if (isFinal || (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure)))) {
       this.enter('exited');
       this.error = this.#startError('node-died', `exited: ${reason}`);

@@ -190,3 +190,67 @@ it('names the nodes that the final health check waits for', async () => {
   await Promise.all([health, vi.runAllTimersAsync()]);
   expect(supervisor.awaitedNodes).toEqual([]);
 });
+
+it.each([
+  ['a fault began before its start', true, 'fault kill fault start heal'],
+  ['a fault began during its start', true, 'kill lastHeal start quiet fault'],
+  ['the fault was healed just before the exit', true, 'fault kill start heal lastHeal quiet'],
+  ['its database is still restarting', true, 'kill killDb lastHeal startDb start quiet'],
+  ['the only fault was its own kill', false, 'kill lastHeal start'],
+  ['it had become ready under the fault', false, 'fault kill start heal ready'],
+  ['the retry met no fault', false, 'fault kill start heal lastHeal quiet exit'],
+])('whether a service that exits is started again if %s: %s', async (_, isRetried, script) => {
+  const states = { db: 'down', api: 'down' };
+  const problems = {};
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }, { id: 'api' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    hasSingleDeadline: true,
+    lifeCycleOf: ({ id }) => ({
+      startTimeoutS: 60,
+      readyTimeoutS: 60,
+      restart: 'no',
+      after: [],
+      needs: id === 'api' ? ['db'] : [],
+    }),
+    driverOf: ({ id }) => ({
+      state: () => states[id],
+      start: async () => {
+        states[id] = 'up';
+      },
+      probe: async () => ({ problem: problems[id] }),
+    }),
+    defer: (fn) => fn(),
+  });
+  const kill = (id) => {
+    supervisor.onFault();
+    supervisor.onKill(id);
+    states[id] = 'down';
+    problems[id] = 'fails';
+  };
+  const steps = {
+    fault: () => supervisor.onFault(),
+    kill: () => kill('api'),
+    killDb: () => kill('db'),
+    start: () => supervisor.start(['api']),
+    startDb: () => supervisor.start(['db']),
+    ready: () => delete problems.api,
+    heal: () => supervisor.onHeal(false),
+    lastHeal: () => supervisor.beforeLastHeal(),
+    quiet() {
+      supervisor.onHeal(true);
+      void supervisor.untilRecovered();
+    },
+    exit() {
+      states.api = 'down';
+      return supervisor.onExit('api', 'exit code 1', true);
+    },
+  };
+  await Promise.all([supervisor.startAll(), vi.runAllTimersAsync()]);
+  for (const step of script.split(' ')) {
+    steps[step]();
+    await vi.advanceTimersByTimeAsync(1000);
+  }
+  expect(steps.exit()).toBe(isRetried);
+  supervisor.close();
+});

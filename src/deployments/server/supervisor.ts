@@ -46,6 +46,8 @@ export class Supervisor {
   readonly #nodes: ReadonlyMap<NodeId, SupervisedNode>;
   /** No fault is active. */
   #isQuiet = true;
+  /** While the last fault is being healed: the nodes that the heal starts, for which the fault is over. */
+  #revived: Set<SupervisedNode> | undefined;
   #quietSinceMs = 0;
   #faultCount = 0;
   /** When the nodes were ready after the last heal; undefined until they are. */
@@ -90,6 +92,7 @@ export class Supervisor {
   start(ids: readonly NodeId[]): void {
     const nodes = ids.map((id) => this.#node(id));
     for (const node of nodes) if (node.phase !== 'backoff') node.enter('waiting');
+    for (const node of nodes) this.#revived?.add(node);
     this.#deployed.push(...nodes.filter(({ versionStarts }) => versionStarts.isPending));
     this.#options.defer(() => this.#launchDue());
   }
@@ -170,14 +173,20 @@ export class Supervisor {
     this.#isQuiet = false;
     this.#faultCount++;
     this.#deployed = [];
+    this.#revived = undefined;
     for (const node of this.#nodes.values()) {
       if (node.phase === 'starting' || this.#isOverdue(node)) node.wasDisturbed = true;
-      if (node.phase === 'starting') node.wasInterrupted = true;
+      if (node.phase === 'starting') node.isExposed = true;
     }
+  }
+
+  beforeLastHeal(): void {
+    this.#revived = new Set();
   }
 
   /** `isLast`: no other fault is active. */
   onHeal(isLast: boolean): void {
+    this.#revived = undefined;
     const deployed = this.#deployed.splice(0);
     if (!isLast || this.#isQuiet) return;
     // The only fault during their start was their own stop, so a failed start needs no second try.
@@ -271,11 +280,18 @@ export class Supervisor {
       if (!this.#dependenciesOf(node).every((each) => each.phase === 'up' && this.#canReach(node, each)))
         continue;
       node.wasDisturbed = !this.#isQuiet;
+      if (node.driver.state() === 'down') node.isExposed = this.#mayFaultHit(node);
       node.launch().catch((error: unknown) => {
         this.#failure ??= { error };
         this.#options.onFailure(error);
       });
     }
+  }
+
+  /** Whether a start that begins now can meet a fault, or a needed node that is still recovering from one. */
+  #mayFaultHit(node: SupervisedNode): boolean {
+    if (!this.#isQuiet && !this.#revived?.has(node)) return true;
+    return this.#faultCount > 0 && node.needs.some((id) => this.#isPending(this.#node(id)));
   }
 
   #dependenciesOf({ lifeCycle }: SupervisedNode): SupervisedNode[] {

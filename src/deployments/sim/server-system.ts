@@ -68,6 +68,7 @@ export class ServerSystem implements SimSystem {
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
     onFault: () => this.supervisor!.onFault(),
+    beforeLastHeal: () => this.supervisor!.beforeLastHeal(),
     afterHeal: (isLast) => (done) => {
       const supervisor = this.supervisor!;
       const finish = (): void => done(this.#backoffEvidence());

@@ -31,8 +31,8 @@ export function realSupervisor(
       // The project's files have the order and the restart policies, and one setting limits the whole start.
       const declaredS = Math.max(target.readyTimeoutS ?? 0, Number(spec.settings.startTimeoutS));
       const readyTimeoutS = startLimitS(spec, declaredS);
-      const after = backend.nodes.get(node.id)!.after ?? [];
-      return { ...lifeCycle, ...serviceWording(spec), readyTimeoutS, after, restart: 'no' };
+      const { after = [], needs } = backend.nodes.get(node.id)!;
+      return { ...lifeCycle, ...serviceWording(spec), readyTimeoutS, after, needs, restart: 'no' };
     },
     driverOf(server) {
       const node = backend.nodes.get(server.id)!;
@@ -56,6 +56,7 @@ export function realSupervisor(
 export function realRecovery(supervisor: Supervisor, time: RealTime): Recovery {
   return {
     onFault: () => supervisor.onFault(),
+    beforeLastHeal: () => supervisor.beforeLastHeal(),
     afterHeal: (isLast) => (done) => {
       supervisor.onHeal(isLast);
       time.hold(supervisor.untilRecovered().then(() => done({})));

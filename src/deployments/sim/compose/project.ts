@@ -10,6 +10,7 @@ import {
   inStartOrder,
   jobsOf,
   mayFinish,
+  neededBy,
   projectStartTimeoutS,
   SETUP_COMPLETE,
   serviceWording,
@@ -177,8 +178,18 @@ export class SimProject implements NodeSet {
     // Compose restarts a service in order, but an engine applies a restart policy regardless of dependencies.
     const isRestartedByEngine = restart !== 'no' && restartsMax === Infinity;
     const after = isRestartedByEngine ? [] : awaitedBy(service, this.#plan.stack.replicas);
+    const needs = neededBy(service, this.#plan.stack);
     const wording = serviceWording(this.#parts.spec);
-    return { port: undefined, ready: undefined, startTimeoutS, readyTimeoutS, restart, after, ...wording };
+    return {
+      port: undefined,
+      ready: undefined,
+      startTimeoutS,
+      readyTimeoutS,
+      restart,
+      after,
+      needs,
+      ...wording,
+    };
   }
 
   driverOf(id: NodeId, plain: NodeDriver, isStarting: () => boolean): NodeDriver {
