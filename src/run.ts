@@ -338,6 +338,7 @@ async function startCluster(
     keyCount: scenario.keyCount,
     opTimeoutMs: scenario.opTimeoutS * 1000,
     startTimeoutS: scenario.startTimeoutS,
+    testsFirstStart: scenario.testsFirstStart,
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,

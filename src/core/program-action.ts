@@ -51,8 +51,8 @@ export type ActionDetail =
   | { readonly kind: 'address'; readonly address: string }
   /** The node's server is a native program, so its actions have no stacks. */
   | { readonly kind: 'native' }
-  /** All nodes have started for the first time, and the target is set up. */
-  | { readonly kind: 'ready' }
+  /** The first start and the target's `setUp` are complete. `isSynced`: every file is now durable. */
+  | { readonly kind: 'ready'; readonly isSynced?: boolean }
   | { readonly kind: 'lifecycle'; readonly what: NodeHappening }
   | { readonly kind: 'log'; readonly text: string }
   /** A message on `Env`. */

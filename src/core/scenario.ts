@@ -76,6 +76,11 @@ export interface Scenario extends KeyPoolOptions {
   readonly opTimeoutS: number;
   /** Seconds for a node to start and get ready, in place of the target's limits and the defaults. */
   readonly startTimeoutS?: number;
+  /**
+   * For servers. If false, their files are synced before the load. Runs of 0.3.0 and earlier lack the field,
+   * and replay as they ran: without that sync.
+   */
+  readonly testsFirstStart?: boolean;
   readonly opsPerKey: number;
   /** Keys in use at a time; 0: the workload chooses. */
   readonly keyCount: number;

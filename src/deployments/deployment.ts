@@ -44,6 +44,8 @@ export interface ClusterSpec {
   readonly opTimeoutMs?: number;
   /** Real runs: the user's limit on the start of a node, which replaces all others. */
   readonly startTimeoutS?: number | undefined;
+  /** See `Scenario.testsFirstStart`. */
+  readonly testsFirstStart?: boolean | undefined;
   readonly seed: number;
   /** Simulated runs: re-seeded continuations. */
   readonly forks?: readonly Fork[] | undefined;
@@ -92,6 +94,15 @@ export interface ClusterSpec {
   readonly onPhase?: (doing: string) => void;
   /** Receives what the user should know about the set-up, such as a resource that was replaced. */
   readonly onNote?: (text: string) => void;
+}
+
+/**
+ * Whether a cluster syncs its disks once its nodes are ready and set up. Entrypoints and installers write
+ * files without a sync. In production those files have long been durable when a fault comes, and their loss
+ * would hide every other failure.
+ */
+export function syncsFirstStart({ testsFirstStart }: ClusterSpec): boolean {
+  return testsFirstStart === false;
 }
 
 export interface Availability {

@@ -38,6 +38,7 @@ export function reproduceCommand(scenario: Scenario): string {
   if (scenario.shortRecovery === true) words.push('--short-recovery');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
   option('start-timeout', scenario.startTimeoutS ?? '');
+  if (scenario.testsFirstStart === true) words.push('--test-first-start');
   option('ops-per-key', scenario.opsPerKey, DEFAULTS.opsPerKey);
   option('key-count', scenario.keyCount, DEFAULTS.keyCount);
   option('key-dist', scenario.keyDist ?? '');

@@ -240,6 +240,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(input.shortRecovery === true && { shortRecovery: true }),
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),
+    ...(isServer(target.plugin) && { testsFirstStart: input.testsFirstStart ?? false }),
     opsPerKey: checked('ops-per-key', input.opsPerKey ?? DEFAULTS.opsPerKey, RANGES.opsPerKey),
     keyCount: described?.hasOneKey
       ? 1

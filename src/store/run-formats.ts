@@ -93,6 +93,7 @@ const scenario = v.object({
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
   shortRecovery: v.optional(v.literal(true)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
+  testsFirstStart: v.optional(v.boolean()),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,
   bug: v.nullable(text),

@@ -41,13 +41,16 @@ function observations(user: User): string[] {
   return [...user.read('runs/latest/logs/db.log').matchAll(/saw: (.*)/g)].map(([, text]) => text);
 }
 
-async function tested(project: object, faults: string, ...waits: readonly Gate[]) {
+async function tested(project: object, faults: string, flags = '', ...waits: readonly Gate[]) {
   const user = new User({
     'compose.yaml': JSON.stringify(project),
     'faults.yaml': faults,
     ...gates(...waits),
   });
-  const { exitCode, stdout, stderr } = await start(user, `${TEST} --schedule faults.yaml -t 2`);
+  const { exitCode, stdout, stderr } = await start(
+    user,
+    `${TEST} --schedule faults.yaml -t 2 ${flags}`.trim(),
+  );
   expect(exitCode, stdout + stderr).toBe(0);
   expect(await leftovers(user)).toEqual([]);
   return { user, stderr };
@@ -63,6 +66,7 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
       - { at: 0.6, fault: power, on: [db], for: 0.1 }
       - { at: 0.8, fault: disk-slow, on: [db], for: 0.3, stall: 300ms }
       - { at: 0.9, fault: pause, on: [db], for: 0.1 }`,
+      '--test-first-start',
       { after: 'bump-clock', log: 'db', match: /saw: a wrong time/ },
       { after: 'fill-disk', log: 'db', match: /saw: ENOSPC/ },
     );
@@ -71,6 +75,14 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
     expect(evidenceOf(user, 'cut-power')[0].unsyncedBytesLost).toBeGreaterThan(0);
     expect(evidenceOf(user, 'pause')[0].paused).toEqual(['db']);
     expect(stderr).toMatch(/disk faults need a volume .* none in api/);
+  });
+
+  it('keeps the unsynced files of its first start by default', async () => {
+    const { user } = await tested(
+      { services: { db: observer('data') }, volumes: { data: null } },
+      '- { at: 0.1, fault: power, on: [db], for: 0.1 }',
+    );
+    expect(observations(user)).toEqual(['start with nothing', 'start with table and unsynced']);
   });
 
   it('gets its own volumes corrupted and wiped, and no other', async () => {

@@ -18,3 +18,10 @@ it.each([['disk-logged', 'proven', true], ...scaled([], [['disk-silent', 'possib
     expect(problems).toEqual([]);
   },
 );
+
+it('a real power failure leaves the unsynced file of the first start', async () => {
+  // In this mode the front end throws if it finds that file.
+  const faults = [fault('power', ['front'], 0.3, 0.1)];
+  const { exits } = await runLifeCycle({ on: 'netns', mode: 'no-restart', faults, timeLimitS: 1 });
+  expect(exits.map(({ reason }) => reason)).toEqual([expect.stringMatching(/^uncaught SyntaxError/)]);
+});

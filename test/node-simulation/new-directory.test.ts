@@ -4,7 +4,9 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { expectTrueConclusion } from '../../reports/testing/conclusion/true-conclusion.ts';
 import { conclusionOf } from '../../src/rca/conclusion/conclusion.ts';
+import { reproduceCommand } from '../../src/run/reproduce.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
+import { readRun } from '../../src/store/stored-run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
 import { catalog, observe, stepsOfReplay } from './gateway-store.ts';
@@ -26,21 +28,22 @@ const OPS = [
 /** A power failure may keep an unsynced name. */
 const SEEDS_MAX = 20;
 
-async function lostWrite() {
+/** `stored` replaces fields of the resolved scenario. */
+async function lostWrite(options, stored = {}) {
   const { dir } = new InProcessUser({ 'server.mjs': SERVER, 'my-server.ts': tutorial.target() });
   const input = { target: path.join(dir, 'my-server.ts'), on: 'sim', nemeses: ['power'], concurrency: 1 };
   const failure = { checker: 'linearizable', type: 'nonlinearizable' };
   for (let seed = 0; seed < SEEDS_MAX; seed++) {
-    const scenario = await resolveScenario({ ...input, seed }, catalog);
+    const scenario = { ...(await resolveScenario({ ...input, ...options, seed }, catalog)), ...stored };
     const reproduction = { scenario, plan: { version: 1, ops: OPS }, failure };
     const replay = await observe(reproduction, catalog, { hasActions: true });
     if (replay.valid === false) return replay;
   }
-  throw new Error('no power failure has lost the directory');
+  return undefined;
 }
 
 it('the steps and the conclusion blame the parent, and not the directory that was synced', async () => {
-  const replay = await lostWrite();
+  const replay = await lostWrite({ testsFirstStart: true });
   const losses = stepsOfReplay(replay, ['n1']).steps.filter(({ kind }) => kind === 'loss');
   expect(losses.map(({ title }) => title)).toEqual([
     'loses the file data/registers.json: the parent of the directory data was not synced',
@@ -49,4 +52,19 @@ it('the steps and the conclusion blame the parent, and not the directory that wa
   const conclusion = conclusionOf(input);
   expectTrueConclusion(conclusion, input);
   expect(conclusion[0]).toContain('but the directory data was new, and its parent was not synced');
+});
+
+it('the directory is durable by default, because the first start has created it', async () => {
+  expect(await lostWrite({})).toBeUndefined();
+});
+
+it('a reproduction of a release without that sync still loses the directory', async () => {
+  expect(await lostWrite({}, { testsFirstStart: undefined })).toMatchObject({ valid: false });
+});
+
+it('--test-first-start is stored, and is part of the command that reproduces the run', async () => {
+  const user = new InProcessUser({ 'server.mjs': SERVER, 'my-server.ts': tutorial.target() });
+  await user.run('test ./my-server.ts --on sim -t 0.2 --test-first-start --no-report');
+  const { scenario } = readRun(path.join(user.dir, 'runs/latest'));
+  expect(reproduceCommand(scenario)).toContain('--test-first-start');
 });

@@ -80,6 +80,9 @@ export const LOAD_OPTIONS = {
     takes: 'TIME',
     doc: "Time for a node to start and get ready (default: the target's limit, or 60s; sim: 30s; Compose: 120s)",
   },
+  'test-first-start': {
+    doc: "Do not sync the servers' files before the load, so that a power failure can lose what the first start wrote",
+  },
   'ops-per-key': {
     takes: 'N',
     doc: `Operations on a key before a new key replaces it (default: ${DEFAULTS.opsPerKey})`,
@@ -183,6 +186,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     shortRecovery: options.flag('short-recovery') || undefined,
     opTimeoutS: options.duration('op-timeout'),
     startTimeoutS: options.duration('start-timeout'),
+    testsFirstStart: options.flag('test-first-start') || undefined,
     opsPerKey: options.number('ops-per-key'),
     keyCount: options.number('key-count'),
     keyDist: options.text('key-dist'),

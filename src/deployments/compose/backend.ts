@@ -276,6 +276,10 @@ export class ComposeBackend implements NodeBackend {
     await this.commands?.idle();
   }
 
+  syncDisks(): Promise<void> {
+    return this.#serviceFaults.equipment.syncDisks();
+  }
+
   async heal(): Promise<void> {
     await this.#serviceFaults.heal();
     await this.#net?.heal();

@@ -127,6 +127,10 @@ export class AgentBackend implements NodeBackend {
     return this.#machines.programHosts;
   }
 
+  async syncDisks(): Promise<void> {
+    await Promise.all([...this.nodes.values()].map(({ agent }) => agent.call('sync', undefined)));
+  }
+
   async heal(): Promise<void> {
     await Promise.all([...this.nodes.values()].map((node) => node.agent.call('heal', undefined)));
   }

@@ -103,6 +103,8 @@ export interface NodeBackend {
   throwIfFailed?(): Promise<void>;
   /** All faults except process faults, which are the same on every backend. */
   readonly faults: Omit<Faults, 'process'>;
+  /** Makes the nodes' files durable. Set if the backend has faults that lose unsynced writes. */
+  syncDisks?(): Promise<void>;
   /** Heals all faults of the backend. */
   heal(): Promise<void>;
   /** Removes everything that the backend created. The nodes have been retired. */

@@ -19,7 +19,7 @@ import { RealTime } from '../../env/real/real-time.ts';
 import { isServer } from '../../target/kinds.ts';
 import { clientNodesOf } from '../../target/server-target.ts';
 import type { ClientFactory } from '../../target/target.ts';
-import type { ClusterSpec } from '../deployment.ts';
+import { type ClusterSpec, syncsFirstStart } from '../deployment.ts';
 import { realClientActivity, untilClientsIdle } from '../deploys/idle-clients.ts';
 import { previousInstallation } from '../deploys/installation.ts';
 import { RealDeployFaults } from '../deploys/real-deploys.ts';
@@ -136,6 +136,8 @@ export class RealCluster implements Cluster {
   async ready(): Promise<void> {
     await this.#unlessInterrupted(() => this.#started);
     await this.#unlessInterrupted(() => this.#servers?.setUp());
+    if (syncsFirstStart(this.#clientHost.spec))
+      await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
     if (this.#signal?.aborted) throw interruptedError();
     this.#state.begin();
     const { onNodeEvent } = this.#clientHost.spec;

@@ -98,6 +98,8 @@ export interface AgentCalls extends NetworkCalls, LimitCalls {
   free(): null;
   slow(stallMs: number): DiskSlowness;
   unslow(): null;
+  /** Makes all files of the node durable, if its disk can lose power. */
+  sync(): null;
   /** Kills the node if it is up, and discards unsynced writes. `isSilent`: its peers are not notified. */
   cutPower(): { readonly pid: number | null; readonly lostBytes: number; readonly isSilent: boolean };
   /** Heals every fault on this machine, but does not restart a killed node. */

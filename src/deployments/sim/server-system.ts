@@ -24,7 +24,7 @@ import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { clientNodesOf, type ServerNode, SIMULATED_NET, serverTarget } from '../../target/server-target.ts';
-import type { ClusterSpec } from '../deployment.ts';
+import { type ClusterSpec, syncsFirstStart } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { ServerAccess } from '../linux/server/access.ts';
@@ -352,7 +352,9 @@ export class ServerSystem implements SimSystem {
     if (nodeSet.untilSettled !== undefined) await nodeSet.untilSettled(this.supervisor);
     await this.#access.setUp();
     for (const { id } of this.#nodes) if (this.#world.machine(id).process !== null) this.gaps.onReady(id);
-    this.#world.actions?.add('', { kind: 'ready' }, []);
+    const isSynced = syncsFirstStart(this.#spec);
+    if (isSynced) this.#runtime.turns.outside(() => this.#kernel.containers.syncAll());
+    this.#world.actions?.add('', { kind: 'ready', isSynced }, []);
     this.#kernel.files.use.machines.clear();
     this.stepWatcher?.clear();
   }

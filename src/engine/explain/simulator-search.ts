@@ -84,10 +84,12 @@ export async function searchSimulator(request: SearchRequest, context: Context):
 
 /** The same system under the same kinds of faults; timing and load are sampled per seed. */
 function simulatedInput(scenario: Scenario): ScenarioInput {
-  const { target, workload, nemeses, bug } = scenario;
+  // A real run that was stored without `testsFirstStart` had no sync before its load.
+  const { target, workload, nemeses, bug, testsFirstStart = true } = scenario;
   // Settings may depend on the names of the nodes.
   const nodes = scenario.nodeNames === undefined ? {} : { nodes: scenario.nodes };
-  return { target, workload, nemeses, bug, ...nodes, settings: givenSettings(scenario), on: SIMULATOR };
+  const settings = givenSettings(scenario);
+  return { target, workload, nemeses, bug, ...nodes, settings, testsFirstStart, on: SIMULATOR };
 }
 
 /** Whether the simulator supports the target and its faults, without the user's choice of it. */

@@ -97,6 +97,8 @@ export class Rerunner implements Reruns {
         nemeses: faults.map((each) => nemesisFor(each, plugins).name),
       }),
       settings: givenSettings(stored.scenario),
+      // A real run that was stored without the field had no sync before its load.
+      testsFirstStart: rest.testsFirstStart ?? true,
       nodes,
       timeLimitS,
       recoveryS,

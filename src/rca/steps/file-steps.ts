@@ -53,6 +53,10 @@ export function fileSteps(
   actions.forEach((action, order) => {
     const { node, timeNs } = action;
     const pending = unsynced.get(node) ?? [];
+    if (action.kind === 'ready' && action.isSynced) {
+      for (const call of [...unsynced.values()].flat()) writes.get(call.order)!.synced = { order, timeNs };
+      unsynced.clear();
+    }
     if (action.kind === 'power-loss') {
       for (const call of pending) {
         const loss = action.losses.find((each) => isLost(call, each));

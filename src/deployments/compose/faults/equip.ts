@@ -84,6 +84,11 @@ export class Equipment {
       [...this.disks].flatMap(([id, { volumes }]) => own.get(id)!.map((name, i) => [name, volumes[i]!])),
     );
     await project.amend((model) => this.#equipped(model, { created, replacements, keys }));
+    // The engine has copied files from the images into the volumes, which is no part of a service's start.
+    await this.syncDisks();
+  }
+
+  async syncDisks(): Promise<void> {
     await Promise.all([...this.disks.values()].map(({ agent }) => agent.call('sync', undefined)));
   }
 

@@ -18,12 +18,13 @@ export interface ServiceAgentSetup {
   readonly volumeCount: number;
 }
 
-type DiskCalls = Pick<AgentCalls, 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow'>;
+type DiskCalls = Pick<
+  AgentCalls,
+  'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync'
+>;
 
 export interface ServiceAgentCalls extends DiskCalls {
   prepare(setup: ServiceAgentSetup): null;
-  /** Makes what the engine has copied from the image durable. */
-  sync(): null;
   /** A slow disk runs at its usual speed between these two calls. */
   suspendStalls(): null;
   resumeStalls(): null;

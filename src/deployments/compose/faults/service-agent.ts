@@ -36,7 +36,7 @@ const handlers: Handlers<ServiceAgentCalls> = {
     if (needsOwnFileSystem(needs)) await linkDevice();
     return null;
   },
-  sync: () => done(runCommand(['sync', '--file-system', disk!.dataDirectory])),
+  sync: () => done(disk!.sync()),
   damage: (damage) => disk!.withoutStalls(() => disk!.corruption.damage(damage)),
   repair: () => disk!.repair(),
   wipe: () => disk!.withoutStalls(() => volumes.reduce((count, volume) => count + wipeDirectory(volume), 0)),

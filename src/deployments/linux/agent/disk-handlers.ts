@@ -4,7 +4,7 @@ import type { NodeRunner } from '../node-runner.ts';
 import type { Handlers } from '../protocol.ts';
 import type { NodeDisk } from './node-disk.ts';
 
-type DiskCalls = 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'cutPower';
+type DiskCalls = 'damage' | 'repair' | 'wipe' | 'fill' | 'free' | 'slow' | 'unslow' | 'sync' | 'cutPower';
 
 export interface NodeWithDisk {
   readonly runner: NodeRunner;
@@ -30,6 +30,10 @@ export function diskHandlers(node: () => NodeWithDisk): Pick<Handlers, DiskCalls
     slow: (stallMs) => node().disk.slow(stallMs),
     unslow: async () => {
       await node().disk.unslow();
+      return null;
+    },
+    sync: async () => {
+      await node().disk.sync();
       return null;
     },
     cutPower: async () => {

@@ -13,7 +13,7 @@ import { FaultlineError, messageOf } from '../../../core/errors.ts';
 import { missingPrograms } from '../../../runtimes/host-programs.ts';
 import { runCommand } from './run-command.ts';
 
-const PROGRAMS = ['mkfs.ext4', 'mount', 'umount', 'fallocate', 'chattr', 'cp'];
+const PROGRAMS = ['mkfs.ext4', 'mount', 'umount', 'fallocate', 'chattr', 'cp', 'sync'];
 /** Takes no space until it is written to. */
 const SIZE_BYTES = 16 * 1024 ** 3;
 /** Small blocks, because a full disk still accepts writes that fit into a file's last block. */

@@ -12,9 +12,12 @@ import { DiskImage } from './disk-image.ts';
 import { FileCorruption } from './file-corruption.ts';
 import { fillDisk, freeDisk } from './full-disk.ts';
 import { ownFiles } from './own-files.ts';
+import { runCommand } from './run-command.ts';
 import { SlowDisk } from './slow-disk.ts';
 
 const NEED_IMAGE: readonly Capability[] = ['disk.full', 'disk.slow', 'disk.power-failure'];
+/** A first start may have written gigabytes. The control process waits a minute for a response. */
+const SYNC_MS_MAX = 55_000;
 
 export function needsOwnFileSystem(needs: readonly Capability[]): boolean {
   return needs.some((need) => NEED_IMAGE.includes(need));
@@ -51,6 +54,12 @@ export class NodeDisk {
     if (!needsOwnFileSystem(needs)) return new NodeDisk(directory, null, user);
     const image = await DiskImage.make(node, directory);
     return new NodeDisk(image.mountPoint, { image, slow: new SlowDisk(image.mountPoint) }, user);
+  }
+
+  /** A file system that the node shares with its machine never loses power, and so needs no sync. */
+  async sync(): Promise<void> {
+    if (this.#own === null) return;
+    await runCommand(['sync', '--file-system', this.dataDirectory], { timeoutMs: SYNC_MS_MAX });
   }
 
   /** Resolves to the error with which a test write failed. */

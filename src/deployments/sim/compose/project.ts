@@ -144,8 +144,8 @@ export class SimProject implements NodeSet {
     if (!keepsData(service.plan, this.#plan)) return;
     const { onPhase, onNote } = spec;
     const workshop = { project: this.#plan, launcherOf: runtimes.get(NATIVE)!, onPhase, onNote };
-    const lines =
-      spec.settings.firstStart === 'each' ? undefined : restoreFirstStart(service.id, kernel, workshop);
+    const isRepeated = spec.testsFirstStart === true || spec.settings.firstStart === 'each';
+    const lines = isRepeated ? undefined : restoreFirstStart(service.id, kernel, workshop);
     if (lines === undefined) this.#initializing.add(service.id);
     for (const text of lines ?? []) this.#log(service.id, text);
   }
@@ -235,7 +235,8 @@ export class SimProject implements NodeSet {
 
   async untilSettled(supervisor: Supervisor): Promise<void> {
     await this.#startup.untilSettled(supervisor);
-    // Entrypoints write files without a sync. On a real machine these are long since durable.
-    this.#parts.control.outside(() => this.#parts.kernel.containers.syncAll());
+    const { spec, control, kernel } = this.#parts;
+    // A run that 0.3.0 stored was synced here, before `setUp`, and must replay as it ran.
+    if (spec.testsFirstStart === undefined) control.outside(() => kernel.containers.syncAll());
   }
 }

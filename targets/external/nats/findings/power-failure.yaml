@@ -3,6 +3,8 @@ target: nats
 workload: set
 on: netns
 nemesis: power
+# The stream is created before the load, and its own files are not synced either.
+test-first-start: true
 nodes: 1
 nemesis-interval: 4
 time-limit: 10
