@@ -139,6 +139,12 @@ function checkCounter(history: History, operations: Operations, findings: Findin
   const amountOf = (add: number) => history.valueAt(add) as number;
   const odd = [...acknowledged, ...indeterminate].find((add) => !Number.isSafeInteger(amountOf(add)));
   if (odd !== undefined) return malformed({ index: odd, f: history.fAt(odd) }, 'does not add an integer');
+  const magnitude = [...acknowledged, ...indeterminate].reduce(
+    (sum, add) => sum + Math.abs(amountOf(add)),
+    0,
+  );
+  if (!Number.isSafeInteger(magnitude))
+    return 'the amounts total 2^53 or more, which only the checker counter sums exactly';
   const certain = acknowledged.reduce((sum, add) => sum + amountOf(add), 0);
   const amounts = indeterminate.map(amountOf);
   const low = amounts.reduce((sum, amount) => sum + Math.min(0, amount), certain);

@@ -1,5 +1,6 @@
 /** Parses the balances that reads return: an object from account to balance, or a list indexed by account. */
 import type { Key } from '../../src/index.ts';
+import { plus, representationError, type Sum } from '../lib/exact-sum.ts';
 import { formatValue } from '../lib/findings.ts';
 
 /** Null if the read names the account but has no balance for it. */
@@ -20,10 +21,36 @@ export function balancesOf(value: unknown): Balances | string {
   return balances.size === 0 ? 'returned no accounts' : balances;
 }
 
-export function sumOf(balances: Balances): number {
-  let sum = 0;
-  for (const balance of balances.values()) sum += balance ?? 0;
-  return sum;
+export interface Total {
+  readonly sum: Sum;
+  /** The possible error of a sum of integers; undefined if a term is a fraction. */
+  readonly error: number | undefined;
+}
+
+export function totalBalance(terms: Iterable<number | null>): Total {
+  let sum: Sum = 0;
+  let error: number | undefined = 0;
+  for (const term of terms) {
+    if (term === null) continue;
+    sum = plus(sum, term);
+    error = error !== undefined && Number.isInteger(term) ? error + representationError(term) : undefined;
+  }
+  return { sum, error };
+}
+
+export function distance(a: Total, b: Total): number {
+  return Math.abs(Number(plus(a.sum, -b.sum)));
+}
+
+/** The relative tolerance for fractions, which the system rounds at each transfer. */
+const ROUNDING = 1e-9;
+
+export function isSameTotal(found: Total, expected: Total): boolean {
+  const tolerance =
+    found.error === undefined || expected.error === undefined
+      ? ROUNDING * Math.max(1, Math.abs(Number(expected.sum)))
+      : found.error + expected.error;
+  return distance(found, expected) <= tolerance;
 }
 
 export interface Transfer {
@@ -49,7 +76,7 @@ export interface Bank {
   readonly key: Key | undefined;
   /** Invocation of the first read; NONE until then. */
   first: number;
-  total: number | undefined;
+  total: Total | undefined;
   /** Accounts that every read must contain. */
   required: ReadonlySet<string>;
   /** The only accounts that a read may contain. */

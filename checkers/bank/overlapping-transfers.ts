@@ -1,6 +1,6 @@
 /** Evidence that a wrong total is stored, and not merely seen by one read: a lost update would cause that. */
 import { type History, NONE } from '../../src/index.ts';
-import { balancesOf, type Read, sumOf, transferOf } from './balances.ts';
+import { balancesOf, isSameTotal, type Read, totalBalance, transferOf } from './balances.ts';
 
 /** Two concurrent transfers that change the same account. */
 export interface Overlap {
@@ -17,7 +17,7 @@ export function otherReads(history: History, { index, bank }: Read): { op: numbe
     if (history.outcomeOf(op) !== 'ok') continue;
     const balances = balancesOf(history.valueAt(history.pairOf(op)));
     if (typeof balances !== 'string')
-      reads.push({ op, isRight: Math.abs(sumOf(balances) - bank.total!) < 1e-9 });
+      reads.push({ op, isRight: isSameTotal(totalBalance(balances.values()), bank.total!) });
   }
   return reads;
 }

@@ -7,7 +7,15 @@ import type { ClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
 import { TimeBuckets } from '../lib/time-buckets.ts';
 import { counted, listed } from '../lib/wording.ts';
-import { type Bank, balancesOf, type Read, sumOf, transferOf } from './balances.ts';
+import {
+  type Bank,
+  balancesOf,
+  isSameTotal,
+  type Read,
+  type Total,
+  totalBalance,
+  transferOf,
+} from './balances.ts';
 import { readText, wrongTotal } from './wrong-total.ts';
 
 /** What is known about the bank in advance. */
@@ -20,8 +28,6 @@ export interface BankOptions {
   readonly negativeBalances?: boolean;
 }
 
-/** Tolerance for floating-point rounding in sums. */
-const ROUNDING = 1e-9;
 const ACCOUNTS_SHOWN_MAX = 12;
 
 export class ReadChecker {
@@ -74,7 +80,7 @@ export class ReadChecker {
     if (this.#banks.size > 1) return `${reads} of ${this.#banks.size} banks`;
     const [bank] = this.#banks.values();
     const source = this.#given ? '' : ', which the first read shows';
-    return `${reads} of ${counted(bank!.required.size, 'account')} with a total of ${bank!.total}${source}`;
+    return `${reads} of ${counted(bank!.required.size, 'account')} with a total of ${bank!.total!.sum}${source}`;
   }
 
   get stats() {
@@ -107,7 +113,8 @@ export class ReadChecker {
     const key = this.#history.keyAt(index);
     let bank = this.#banks.get(key);
     if (bank === undefined) {
-      const { accounts = [], total } = this.#options;
+      const { accounts = [], total: given } = this.#options;
+      const total = given === undefined ? undefined : totalBalance([given]);
       bank = { key, first: NONE, total, required: new Set(accounts), allowed: new Set(accounts) };
       this.#banks.set(key, bank);
     }
@@ -123,27 +130,27 @@ export class ReadChecker {
     const unexpected = [...balances.keys()].filter((account) => !bank.allowed.has(account));
     if (missing.length > 0) this.#add(read, 'missing-account', this.#missing(read, missing));
     if (unexpected.length > 0) this.#add(read, 'unexpected-account', this.#unexpected(read, unexpected));
-    const total = sumOf(balances);
+    const exact = totalBalance(balances.values());
+    const total = Number(exact.sum);
     this.#totals.add(this.#history.timeNsAt(this.#history.pairOf(index)), total);
     this.#lastTotal = total;
     this.#low = Math.min(this.#low, total);
     this.#high = Math.max(this.#high, total);
-    if (missing.length + unexpected.length === 0) this.#checkTotal(read, total);
+    if (missing.length + unexpected.length === 0) this.#checkTotal(read, exact);
     if (!this.#options.negativeBalances) this.#checkNegativeBalances(read);
   }
 
   /** Infers the unconfigured parameters from the first read. */
   #setUp({ bank, balances, index }: Read): void {
     bank.first = index;
-    bank.total ??= sumOf(balances);
+    bank.total ??= totalBalance(balances.values());
     if (this.#options.accounts !== undefined) return;
     bank.required = new Set([...balances.keys()].filter((account) => balances.get(account) !== null));
     for (const account of balances.keys()) bank.allowed.add(account);
   }
 
-  #checkTotal(read: Read, total: number): void {
-    const expected = read.bank.total!;
-    if (Math.abs(total - expected) <= ROUNDING * Math.max(1, Math.abs(expected))) return;
+  #checkTotal(read: Read, total: Total): void {
+    if (isSameTotal(total, read.bank.total!)) return;
     this.findings.add('wrong-total', () =>
       wrongTotal({ history: this.#history, transfers: this.#transfers, read, total, given: this.#given }),
     );

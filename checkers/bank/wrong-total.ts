@@ -1,7 +1,7 @@
 /** Explains a read with a wrong total, and looks for the transfers that may have caused it. */
 import type { Anomaly, History } from '../../src/index.ts';
 import { describeOp, keyPrefix } from '../lib/describe-op.ts';
-import { type Read, sumOf, transferOf } from './balances.ts';
+import { distance, type Read, type Total, transferOf } from './balances.ts';
 import { type Overlap, otherReads, overlapOf } from './overlapping-transfers.ts';
 
 const SUSPECTS_MAX = 4;
@@ -11,7 +11,7 @@ interface WrongTotal {
   /** Invocations of all transfers that may have taken effect. */
   readonly transfers: readonly number[];
   readonly read: Read;
-  readonly total: number;
+  readonly total: Total;
   /** True if the total was configured, not inferred from the first read. */
   readonly given: boolean;
 }
@@ -24,15 +24,15 @@ export function readText(history: History, index: number, text: string): string 
 export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
   const { history, read, total, given } = wrong;
   const { bank, balances, index } = read;
-  const expected = bank.total!;
-  const { suspects, overlap } = hintsOf(wrong, Math.abs(total - expected));
+  const expected = bank.total!.sum;
+  const { suspects, overlap } = hintsOf(wrong, distance(total, bank.total!));
   const source = given ? `the total must be ${expected}` : `the first read shows ${expected}`;
   const first = `The first read, operation ${bank.first}, shows balances with the sum ${expected}.`;
   return {
-    message: readText(history, index, `shows a total of ${total}, but ${source}`),
+    message: readText(history, index, `shows a total of ${total.sum}, but ${source}`),
     steps: [
       ...(given ? [] : [first]),
-      `Operation ${index} shows ${[...balances.values()].join(' + ')} = ${sumOf(balances)}.`,
+      `Operation ${index} shows ${[...balances.values()].join(' + ')} = ${total.sum}.`,
       'A transfer debits one account and credits another, so it cannot change the sum.',
       ...(overlap === undefined ? [] : [lostUpdateHint(overlap)]),
       ...suspects.map((transfer) => partialTransferHint(history, transfer)),
@@ -43,8 +43,8 @@ export function wrongTotal(wrong: WrongTotal): Omit<Anomaly, 'type'> {
     rulesOut: ['snapshot-isolation'],
     detail: {
       balances: Object.fromEntries(balances),
-      total,
-      expected,
+      total: Number(total.sum),
+      expected: Number(expected),
       suspects,
       ...(overlap && { overlap }),
     },

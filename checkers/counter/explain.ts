@@ -6,6 +6,7 @@
 import type { Anomaly, History } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
+import { plus, type Sum } from '../lib/exact-sum.ts';
 import { counted, listed } from '../lib/wording.ts';
 import { changeOf, outputAt } from './changes.ts';
 import type { Bounds } from './sums.ts';
@@ -34,7 +35,7 @@ export function explainRead(wrong: WrongRead): Omit<Anomaly, 'type'> {
   const { history, index, read, bounds, isLow } = wrong;
   const key = history.keyAt(index);
   const { certain, possible } = addsAround(wrong);
-  const over = read - sumOf(possible);
+  const over = plus(read, -sumOf(possible));
   const needed = asFewAsNeeded(certain, isLow ? over : -over);
   // The upper limit cannot be derived without the negative adds, even if the read is too high anyway.
   const further = isLow ? [] : certain.slice(needed.length);
@@ -140,11 +141,11 @@ function addsAround({ history, index, isLow }: WrongRead): { certain: Add[]; pos
 }
 
 /** The shortest prefix whose absolute sum exceeds `size`. */
-function asFewAsNeeded(adds: readonly Add[], size: number): readonly Add[] {
+function asFewAsNeeded(adds: readonly Add[], size: Sum): readonly Add[] {
   if (size < 0) return [];
-  let sum = 0;
+  let sum: Sum = 0;
   const enough = adds.findIndex(({ change }) => {
-    sum += Math.abs(change);
+    sum = plus(sum, Math.abs(change));
     return sum > size;
   });
   return enough < 0 ? adds : adds.slice(0, enough + 1);
@@ -175,6 +176,6 @@ function named(adds: readonly Add[]): string {
   return `${adds.length === 1 ? 'operation' : 'operations'} ${listed(names)}`;
 }
 
-function sumOf(adds: readonly Add[]): number {
-  return adds.reduce((sum, { change }) => sum + change, 0);
+function sumOf(adds: readonly Add[]): Sum {
+  return adds.reduce((sum: Sum, { change }) => plus(sum, change), 0);
 }

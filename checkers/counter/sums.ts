@@ -2,11 +2,12 @@
  * Running sums of one counter's adds, succeeded and invoked, with increments and decrements kept separately.
  * Each bound of a read combines two sums, one taken at its invocation and one at its completion.
  */
+import { plus, representationError, type Sum } from '../lib/exact-sum.ts';
 
 /** What a read must see, captured at its invocation. */
 export interface Certain {
-  readonly up: number;
-  readonly down: number;
+  readonly up: Sum;
+  readonly down: Sum;
   /** Number of adds that had succeeded. */
   readonly count: number;
 }
@@ -16,43 +17,45 @@ export interface Bounds {
   readonly high: number;
 }
 
-/** Tolerance for rounding in sums of fractions or of numbers too large to be exact. */
+/** Tolerance for rounding in sums of fractions. */
 const ROUNDING = 1e-9;
 
 export class Sums {
-  #certainUp = 0;
-  #certainDown = 0;
+  #certainUp: Sum = 0;
+  #certainDown: Sum = 0;
   #certainCount = 0;
-  #invokedUp = 0;
-  #invokedDown = 0;
+  #invokedUp: Sum = 0;
+  #invokedDown: Sum = 0;
   #isWhole = true;
+  #representationError = 0;
 
   /** Records the invocation of an add that does not fail. */
   begin(change: number): void {
     if (!Number.isInteger(change)) this.#isWhole = false;
-    if (change > 0) this.#invokedUp += change;
-    else this.#invokedDown += change;
+    this.#representationError += representationError(change);
+    if (change > 0) this.#invokedUp = plus(this.#invokedUp, change);
+    else this.#invokedDown = plus(this.#invokedDown, change);
   }
 
   /** Records its success. */
   succeed(change: number): void {
     this.#certainCount++;
-    if (change > 0) this.#certainUp += change;
-    else this.#certainDown += change;
+    if (change > 0) this.#certainUp = plus(this.#certainUp, change);
+    else this.#certainDown = plus(this.#certainDown, change);
   }
 
   certain(): Certain {
     return { up: this.#certainUp, down: this.#certainDown, count: this.#certainCount };
   }
 
-  /** The bounds of a read that completes now. */
+  /** The bounds of a read that completes now. Beyond 2^53 they are rounded once, as the read was. */
   boundsSince({ up, down }: Certain): Bounds {
-    return { low: up + this.#invokedDown, high: down + this.#invokedUp };
+    return { low: Number(plus(up, this.#invokedDown)), high: Number(plus(down, this.#invokedUp)) };
   }
 
   /** The maximum rounding error of the sums. */
   rounding(): number {
-    const span = this.#invokedUp - this.#invokedDown;
-    return this.#isWhole && span <= Number.MAX_SAFE_INTEGER ? 0 : ROUNDING * span;
+    if (this.#isWhole) return this.#representationError;
+    return ROUNDING * (Number(this.#invokedUp) - Number(this.#invokedDown));
   }
 }

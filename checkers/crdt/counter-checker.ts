@@ -66,6 +66,8 @@ export class CounterChecker implements ObjectChecker {
     if (amount === undefined)
       return `takes ${formatValue(update.value)}, which is neither null nor a non-negative integer`;
     this.#may.add(amount);
+    if (!Number.isSafeInteger(this.#may.up + this.#may.down))
+      return 'brings the total of the amounts to 2^53 or more, where sums are not exact';
     if (!update.isOk) this.#indeterminate.add(amount);
     this.#updates.push(update);
     return undefined;

@@ -44,3 +44,8 @@ export interface Limiter {
   /** Fraction by which the bound may be exceeded: 0.001 for a limiter that is 99.9 % accurate. */
   readonly toleranceRatio: number;
 }
+
+/** The allowance for rounding in a refill. It stays below one permit as long as a number can resolve one. */
+export function roundingAllowance(permits: number): number {
+  return Math.max(Math.min(1e-9 * Math.max(1, permits), 0.5), 4 * Number.EPSILON * permits);
+}

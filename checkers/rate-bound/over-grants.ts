@@ -12,7 +12,7 @@
  * excess is reported once and not for every later request. O(n log n).
  */
 import type { History } from '../../src/index.ts';
-import type { Limiter } from './bound.ts';
+import { type Limiter, roundingAllowance } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
 /** Too much was granted between the invocation of one request and the completion of another. */
@@ -25,8 +25,6 @@ export interface OverGrant {
   readonly toNs: number;
 }
 
-/** Tolerance for floating-point rounding in sums. */
-const ROUNDING = 1e-9;
 const NS_PER_S = 1e9;
 
 export function overGrants(history: History, limiter: Limiter): OverGrant[] {
@@ -74,11 +72,11 @@ class Scan {
     const more = 1 + toleranceRatio;
     if (bound.kind === 'bucket') {
       const threshold = more * (bound.burst + (bound.ratePerS * toNs) / NS_PER_S);
-      return this.#tree.lastAbove(this.#started, threshold + ROUNDING * Math.max(1, threshold));
+      return this.#tree.lastAbove(this.#started, threshold + roundingAllowance(threshold));
     }
     const start = this.#firstAfter(toNs - bound.windowMs * 1e6);
     if (start >= this.#started) return -1;
-    const limit = bound.limit * more * (1 + ROUNDING);
+    const limit = bound.limit * more + roundingAllowance(bound.limit * more);
     if (this.#tree.addedFrom(start) <= limit) return -1;
     return this.#shortest(start, limit);
   }

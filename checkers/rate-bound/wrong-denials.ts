@@ -11,7 +11,7 @@
  * Requests are processed in completion order, adding those invoked by then. O(n log n).
  */
 import { type History, NONE } from '../../src/index.ts';
-import type { Limiter } from './bound.ts';
+import { type Limiter, roundingAllowance } from './bound.ts';
 import { MaxTree } from './max-tree.ts';
 
 /** A request that got less than it asked for, and a lower bound on the permits available to it. */
@@ -21,7 +21,6 @@ export interface WrongDenial {
 }
 
 const NS_PER_S = 1e9;
-const ROUNDING = 1e-9;
 
 /** `all`: check every request, not only those marked exact. */
 export function wrongDenials(history: History, limiter: Limiter, all: boolean): WrongDenial[] {
@@ -56,7 +55,9 @@ class Scan {
     const { requests, bound, toleranceRatio } = limiter;
     const { complete } = requests;
     this.slack =
-      bound.kind === 'bucket' ? (toleranceRatio + ROUNDING) * bound.burst : toleranceRatio * bound.limit;
+      bound.kind === 'bucket'
+        ? toleranceRatio * bound.burst + roundingAllowance(bound.burst)
+        : toleranceRatio * bound.limit;
     this.#history = history;
     this.#limiter = limiter;
     const done = [...complete.keys()].filter((i) => complete[i] !== NONE);

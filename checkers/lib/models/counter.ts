@@ -2,6 +2,8 @@
  * A counter, initially 0: `add`, `increment` and `decrement` change the total, `read` returns it. If an
  * update returns the new total, as atomic counters do, that result is checked too.
  */
+
+import { plus } from '../exact-sum.ts';
 import { isIncrement } from '../increments.ts';
 import { formatValue, type Model, type ModelOp, type OpKind, type Role } from './model.ts';
 
@@ -88,14 +90,19 @@ export const counter: Model = {
   step(state, op) {
     const change = changeOf(op);
     if (!change) return undefined;
-    const next = settled((state as number) + change.by);
-    return change.total === undefined || isSameTotal(settled(change.total), next) ? next : undefined;
+    // A state is a JSON value, so a total beyond 2^53 is a string of digits.
+    const sum = plus(
+      typeof state === 'string' && /^-?\d+$/.test(state) ? BigInt(state) : (state as number),
+      change.by,
+    );
+    const next = typeof sum === 'bigint' ? String(sum) : settled(sum);
+    return change.total === undefined || isSameTotal(settled(change.total), Number(next)) ? next : undefined;
   },
   effect(op) {
     const change = changeOf(op);
     if (change?.by !== 0) return undefined;
     if (change.total === undefined) return {};
-    return Number.isInteger(change.total) ? { needs: change.total } : undefined;
+    return Number.isSafeInteger(change.total) ? { needs: change.total } : undefined;
   },
   collection: { discipline: 'counter', role: roleOf },
   describe(op) {
