@@ -7,7 +7,13 @@ export async function connectMysql(address: SqlAddress): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
   const { host, port, user = 'root', password = '', database } = address;
   const connection = await createConnection({
-    ...{ host, port, user, password, connectTimeout: CONNECT_TIMEOUT_MS },
+    host,
+    port,
+    user,
+    password,
+    connectTimeout: CONNECT_TIMEOUT_MS,
+    // MySQL 8 accepts a user's first login without TLS only if the password is encrypted with its key.
+    allowPublicKeyRetrieval: true,
     ...(database !== undefined && { database }),
   });
   let isOpen = true;
