@@ -93,7 +93,10 @@ export class Link {
         const completions: Completion[] = [];
         for (const { steps, values, result } of calls) {
           const variables = this.#session.variables(this.node, values);
-          operations.push(new Operation({ steps, result, connection, variables, signal, exchanges }));
+          const mayHaveActed = operations.length > 0;
+          operations.push(
+            new Operation({ steps, result, connection, variables, signal, exchanges, mayHaveActed }),
+          );
           completions.push(await operations.at(-1)!.run(isTransaction));
           if (completions.at(-1)!.type !== 'ok') return completions.at(-1)!;
         }

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Operation } from './operation.ts';
 import { NotSent } from './protocol.ts';
 import { parseBody } from './result.ts';
+import { sectionsOf } from './sections.ts';
 
 const http = (status, text = '') => ({ status, isSuccess: status < 300, text, body: parseBody(text) });
 const rows = (...body) => ({ isSuccess: true, rows: body.length, body, text: '' });
@@ -14,7 +15,7 @@ const READ_ONLY = {
 };
 
 /** Resolves to the completion, or to the name of what was thrown. A step with `isReadOnly` has no effect. */
-function outcomeOf(steps, responses, result, isTransaction = false) {
+function outcomeOf(steps, responses, result, isTransaction = false, mayHaveActed = false) {
   const send = async () => {
     const next = responses.shift();
     if (next instanceof Error) throw next;
@@ -22,7 +23,15 @@ function outcomeOf(steps, responses, result, isTransaction = false) {
   };
   const connection = { request: ({ isReadOnly = false }) => ({ text: '', isReadOnly, send }) };
   const { signal } = new AbortController();
-  const operation = new Operation({ steps, result, connection, variables: () => 7, signal, exchanges: [] });
+  const operation = new Operation({
+    steps,
+    result,
+    connection,
+    variables: () => 7,
+    signal,
+    exchanges: [],
+    mayHaveActed,
+  });
   return operation.run(isTransaction).catch((error) => error.constructor.name);
 }
 
@@ -60,6 +69,50 @@ describe('an operation fails only if no step can have had an effect', () => {
     ['a duplicate, which skips the rest', [{ ok: { rows: 0 } }, {}], [rows(), REFUSED], { type: 'ok' }],
   ])('%s', async (_, steps, responses, expected) => {
     expect(await outcomeOf(steps, responses)).toEqual(expected);
+  });
+});
+
+describe('a default gives fail only if no earlier step can have had an effect', () => {
+  const reply = (body) => ({ isSuccess: true, body, text: '' });
+  const cas = (protocol, steps) =>
+    sectionsOf('register', { [protocol]: { cas: steps } })[0].operations.get('cas');
+  const MISMATCH = { type: 'fail', error: 'precondition-failed' };
+  const MULTI = { command: 'MULTI', isReadOnly: true };
+
+  it.each([
+    [['EVAL'], [0], MISMATCH],
+    [['EVAL', 'WAIT'], [1, 0], 'Unexpected'],
+    [['EVAL', { command: 'WAIT', expect: { body: 1 } }], [1, 0], 'Unexpected'],
+    [[{ command: 'EVAL', expect: { body: 1 } }], [0], 'Unexpected'],
+    [[{ command: 'EVAL', expect: { body: 0 } }], [0], { type: 'ok' }],
+    [[{ command: 'EVAL', preconditionFailed: { body: -1 } }], [0], { type: 'ok' }],
+    [['INCR', { command: 'EVAL', preconditionFailed: { body: 0 } }], [1, 0], MISMATCH],
+    [[MULTI, 'EXEC'], ['OK', null], { type: 'fail', error: 'txn-conflict' }],
+    [['SET', MULTI, 'EXEC'], ['OK', 'OK', null], 'Unexpected'],
+  ])('in Redis, for %j with %j', async (steps, bodies, expected) => {
+    expect(await outcomeOf(cas('redis', steps), bodies.map(reply))).toEqual(expected);
+  });
+
+  it.each(['postgres', 'mysql'])('in %s, where a rollback undoes the effect', async (protocol) => {
+    const outcome = (first, canRollBack) =>
+      outcomeOf(cas(protocol, [first, 'UPDATE']), [rows({}), rows()], undefined, canRollBack);
+    expect(await outcome('INSERT', true)).toEqual(MISMATCH);
+    expect(await outcome('CALL', false)).toBe('Unexpected');
+  });
+
+  it('in a later part of a transaction that cannot be rolled back', async () => {
+    expect(await outcomeOf([{}], [READ_ONLY], undefined, false, true)).toBe('Unexpected');
+  });
+
+  it('in a dequeue', async () => {
+    const second = (step) => outcomeOf([{}, step], [http(200), http(200, '{"n":null}')], 'message');
+    expect(await second({ result: 'n' })).toBe('Unexpected');
+    expect(await second({ result: 'n', empty: { body: { n: null } } })).toEqual({
+      type: 'fail',
+      error: 'empty',
+    });
+    const unacknowledged = [http(200, '1'), new NotSent('refused')];
+    expect(await outcomeOf([{ isReadOnly: true }, {}], unacknowledged, 'message')).toBe('Error');
   });
 });
 

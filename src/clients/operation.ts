@@ -27,6 +27,8 @@ export interface OperationOptions {
   readonly signal: AbortSignal;
   /** Receives each request before it is sent. */
   readonly exchanges: Exchange[];
+  /** An earlier part of the same transaction may have had an effect. */
+  readonly mayHaveActed?: boolean;
 }
 
 /** The conditions with which a description says that an operation had no effect. */
@@ -38,6 +40,9 @@ export const REJECTIONS = {
   notFound: 'key-does-not-exist',
 } as const;
 
+type Rejection = keyof typeof REJECTIONS;
+
+const REJECTION_NAMES = Object.keys(REJECTIONS) as Rejection[];
 const PAGES_MAX = 100_000;
 
 export class Operation {
@@ -48,10 +53,11 @@ export class Operation {
   hasRunAllSteps = false;
   readonly #options: OperationOptions;
   readonly #variables: Variables = (name) => this.saved.get(name) ?? this.#options.variables(name);
-  #mayHaveActed = false;
+  #mayHaveActed: boolean;
 
   constructor(options: OperationOptions) {
     this.#options = options;
+    this.#mayHaveActed = options.mayHaveActed ?? false;
   }
 
   /** Throws if the outcome is unknown. In a transaction, the caller must roll back unless it is `ok`. */
@@ -64,13 +70,23 @@ export class Operation {
     for (const [i, step] of steps.entries()) {
       this.hasRunAllSteps = i === steps.length - 1;
       const hasResult = result !== undefined && i === resultAt;
+      const canFail = this.#canFail(isTransaction);
       const outcome = await this.#runPages(step, hasResult, isTransaction);
       if (outcome.ended?.type === 'fail') return outcome.ended;
       if (hasResult) value = outcome.value;
-      if (hasResult && result === 'message' && value === null) return { type: 'fail', error: 'empty' };
+      if (hasResult && result === 'message') {
+        if (value === null) return defaultFailure('empty', canFail);
+        // The step has taken a message, even if its request looks like a read.
+        this.#mayHaveActed = true;
+      }
       if (outcome.ended !== undefined) return { value, ...outcome.ended };
     }
     return result === undefined ? { type: 'ok' } : { type: 'ok', value };
+  }
+
+  /** Whether the operation has no lasting effect if the next request has none. */
+  #canFail(isTransaction: boolean): boolean {
+    return isTransaction || !this.#mayHaveActed;
   }
 
   async #runPages(
@@ -113,8 +129,7 @@ export class Operation {
   /** Undefined if the operation continues. */
   #endingOf(step: Step, response: Response, isTransaction: boolean): Completion | undefined {
     const { result } = this.#options;
-    const is = (name: keyof typeof REJECTIONS | 'ok' | 'expect') =>
-      matches(step[name], response, this.#variables);
+    const is = (name: Rejection | 'ok' | 'expect') => matches(step[name], response, this.#variables);
     if (is('ok')) return { type: 'ok' };
     if (result !== undefined && result !== 'balances' && is('notFound')) {
       this.#options.exchanges.at(-1)!.isNotFound = true;
@@ -122,11 +137,17 @@ export class Operation {
         ? { type: 'fail', error: 'empty' }
         : { type: 'ok', value: initialResult(result) };
     }
-    for (const [name, error] of Object.entries(REJECTIONS))
-      if (is(name as keyof typeof REJECTIONS)) return { type: 'fail', error };
+    const declared = REJECTION_NAMES.find(is);
+    if (declared !== undefined) return { type: 'fail', error: REJECTIONS[declared] };
+    const canFail = this.#canFail(isTransaction);
+    const implied = REJECTION_NAMES.find(
+      (name) =>
+        (step.expect ?? step[name]) === undefined &&
+        matches(step.defaults?.[name], response, this.#variables),
+    );
+    if (implied !== undefined) return defaultFailure(implied, canFail);
     if (step.expect === undefined ? response.isSuccess : is('expect')) return undefined;
-    if (response.definite !== undefined && (isTransaction || !this.#mayHaveActed))
-      return { type: 'fail', error: response.definite };
+    if (response.definite !== undefined && canFail) return { type: 'fail', error: response.definite };
     if (response.isSuccess) throw new Unexpected('the response does not match "expect"');
     const { status } = response;
     const message = status === undefined ? 'the server returned an error' : `the status is ${status}`;
@@ -140,6 +161,15 @@ export class Operation {
     }
     if (until !== undefined && !matches(until, response, this.#variables)) this.isFinished = false;
   }
+}
+
+/** Throws if an earlier step may have acted, since only the description can promise that it has not. */
+function defaultFailure(name: Rejection, canFail: boolean): Completion {
+  if (canFail) return { type: 'fail', error: REJECTIONS[name] };
+  throw new Unexpected(
+    `the response looks like "${name}", but an earlier step may have taken effect; ` +
+      `if it cannot have, list the response under "${name}"`,
+  );
 }
 
 /** Null on the last page, which may also lack the field. */

@@ -15,7 +15,10 @@ import type {
 import type { Variables } from './template.ts';
 
 /** A step of any protocol. The schema has ensured that it has the fields of its own. */
-export type Step = Partial<HttpStep & SqlStep & RedisStep & MessageStep>;
+export type Step = Partial<HttpStep & SqlStep & RedisStep & MessageStep> & {
+  /** The protocol's conditions. Unlike those of the description, they say nothing about earlier steps. */
+  readonly defaults?: ResponseMapping | undefined;
+};
 
 export interface Response {
   /** False for an error, or for an HTTP status other than 2xx. */

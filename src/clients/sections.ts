@@ -28,7 +28,7 @@ export function sectionsOf(workload: string, description: ClientDescription): Se
       if (shorthand === undefined)
         return steps.length === 0 && isDescribed(f) ? [] : [[f, [brokerStep(f, steps[0])]]];
       if (steps.length === 0) return [];
-      return [[f, steps.with(-1, { ...defaults?.(f, steps), ...steps.at(-1) })]];
+      return [[f, steps.with(-1, { ...steps.at(-1), defaults: defaults?.(f, steps) })]];
     });
     return { protocol, given, setUp: stepsOf('setUp'), operations: new Map(operations) };
   });

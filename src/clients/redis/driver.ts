@@ -6,7 +6,10 @@ import { fillText, type Variables, wordsOf } from '../template.ts';
 import { connectRedis, REDIS_ERRORS, withRedisCode } from './connection.ts';
 
 /** Commands that usually come before a write, and that change no data. */
-const READ_ONLY: readonly string[] = ['WATCH', 'MULTI', 'GET', 'HGET', 'EXISTS', 'SISMEMBER'];
+const READ_ONLY: readonly string[] = (
+  'WATCH UNWATCH MULTI SELECT PING EXISTS TYPE TTL PTTL GET MGET STRLEN HGET HMGET HGETALL HEXISTS ' +
+  'SISMEMBER SMEMBERS SCARD LINDEX LLEN LRANGE ZSCORE ZCARD ZRANGE ZRANGEBYSCORE XLEN XRANGE'
+).split(' ');
 /** A script may have written before it returns an error. */
 const SCRIPTS: readonly string[] = ['EVAL', 'EVALSHA', 'FCALL'];
 

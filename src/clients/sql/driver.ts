@@ -8,7 +8,7 @@ import { fillText, parseTemplate, type Variables, valueFor } from '../template.t
 import type { Sql, SqlResult } from './connection.ts';
 import { connectMysql } from './mysql.ts';
 import { connectPostgres } from './postgres.ts';
-import { ISOLATION_LEVELS, isDataStatement } from './statement.ts';
+import { ISOLATION_LEVELS, isDataStatement, isPreparation } from './statement.ts';
 import { isConflict, SQL_ERRORS, transact } from './transaction.ts';
 
 /** A replica rejects a write with one of these before it attempts it. */
@@ -67,7 +67,7 @@ class SqlConnection implements Connection {
     return {
       text: texts.join('?').trim() + (values.length === 0 ? '' : ` with ${JSON.stringify(values)}`),
       // Even a SELECT can call a function that writes.
-      isReadOnly: false,
+      isReadOnly: isPreparation(sql),
       send: async () => {
         const response = await this.#sql
           .run(texts, values)

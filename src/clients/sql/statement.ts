@@ -23,6 +23,11 @@ export function isDataStatement(sql: string): boolean {
   return DATA_STATEMENT.test(withoutQuoted(sql));
 }
 
+/** The statement only configures the transaction or takes a lock. */
+export function isPreparation(sql: string): boolean {
+  return /^\s*(set\s+(local|transaction)|lock)\b/i.test(withoutQuoted(sql));
+}
+
 export function statementProblem(sql: string, isOperation: boolean): string | undefined {
   const { texts, placeholders } = parseTemplate(sql);
   const code = withoutQuoted(texts.join(PARAMETER));
