@@ -14,6 +14,7 @@ import {
   configurable,
   DEFAULT_BOUND_MS,
   type Examined,
+  errorTemplate,
   type History,
   isFromState,
   NONE,
@@ -122,8 +123,7 @@ function add(groups: Map<string, Group>, history: History, invocation: number): 
   const message = history.messageAt(completion) ?? code ?? 'an error without a code';
   const isUnexpected =
     code === undefined || code === 'client-error' || !Object.hasOwn(OPERATION_ERRORS, code);
-  // HTTP status codes tell errors apart; other numbers are keys, ids and times.
-  const name = `${code} ${message.replace(/\b(?![45]\d\d\b)[\da-f-]*\d[\da-f-]*/gi, '#')}`;
+  const name = `${code} ${errorTemplate(message)}`;
   const group = groups.get(name) ?? { message, isUnexpected, fs: [], count: 0, ops: [] };
   groups.set(name, group);
   group.count++;

@@ -20,6 +20,7 @@ import {
   type Outage,
   outageExcuse,
   partName,
+  withoutAbandoned,
   withSlowStart,
 } from '../src/index.ts';
 import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
@@ -68,7 +69,7 @@ function check(history: History, context: CheckContext, boundNs: number): CheckR
     return nothingExamined(NAME, 'operations', 'no operation succeeded');
   if (faults.some(({ untilMs }) => untilMs === null))
     return unknownResult(NAME, `a fault ${unhealed(isCutShort)}`);
-  const period = liveness.periods.at(-1)!;
+  const period = withoutAbandoned(liveness.periods.at(-1)!);
   const warmUpNs = mayBeOverloaded ? liveness.warmUpNs(boundNs) : 0;
   const lastServedNs = period.requests.findLast(isServed)?.invokedNs ?? -Infinity;
   const outages = [...liveness.nodes(), ...liveness.functions(({ response }) => isDeliberate(response))]

@@ -53,6 +53,7 @@ export {
 export {
   assert,
   BadInputError,
+  errorTemplate,
   FaultlineError,
   isDefinite,
   isDeliberate,
@@ -184,6 +185,13 @@ export type {
 export { LENGTH_INT, LENGTH_NULL, type PackedTxns, TxnPacker } from './core/history/packed-txns.ts';
 export type { Hosts } from './core/hosts.ts';
 export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
+export type {
+  DeclaredBound,
+  FailoverBound,
+  RecoveryDeclaration,
+  RecoveryNotes,
+  SlowRecovery,
+} from './core/liveness/declared-bounds.ts';
 export {
   DEFAULT_BOUND_MS,
   earlyRequests,
@@ -195,7 +203,7 @@ export {
 } from './core/liveness/excuses.ts';
 export { Liveness } from './core/liveness/liveness.ts';
 export { findOutages, lastingOutage, type Outage, outageEndNs, partName } from './core/liveness/outages.ts';
-export { PERIOD_BEGINNINGS, type QuietPeriod } from './core/liveness/periods.ts';
+export { PERIOD_BEGINNINGS, type QuietPeriod, withoutAbandoned } from './core/liveness/periods.ts';
 export { type ClientRequest, isServed, showsProgress } from './core/liveness/requests.ts';
 export { allDone, isPromise, type MaybePromise, whenDone } from './core/maybe-promise.ts';
 export { MinHeap } from './core/min-heap.ts';
@@ -339,7 +347,6 @@ export { MalformedError, Reader } from './env/wire/reader.ts';
 export { textOfUtf8, utf8Of } from './env/wire/utf8.ts';
 export { readListHead, readValue, valueCodec, writeListHead, writeValue } from './env/wire/value-codec.ts';
 export { Writer } from './env/wire/writer.ts';
-
 export {
   type DatabaseRoleOptions,
   mariadb,
@@ -349,7 +356,6 @@ export {
   type RoleOptions,
   redis,
 } from './roles/index.ts';
-
 export type {
   AmqpDescription,
   ClientDescription,
@@ -358,7 +364,6 @@ export type {
   RedisDescription,
   SqlDescription,
 } from './target/client-description.ts';
-
 export type { ComposeTarget } from './target/compose-target.ts';
 export type { ManifestsTarget } from './target/manifests-target.ts';
 export {
@@ -395,6 +400,7 @@ export {
 export { FIGURES, METRICS } from './views/metrics.ts';
 export { type NodeSpan, nodeSpansOf } from './views/node-spans.ts';
 export { probesOf } from './views/probes.ts';
+export { slowRecoveryText, warningsBesideSlowRecovery } from './views/recovery.ts';
 export type {
   Cause,
   ChartFile,

@@ -53,6 +53,7 @@ import { freeCheckResults } from './run/free-checks.ts';
 import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
+import { observedRecoveryNotes } from './run/recovery-bounds.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
@@ -262,7 +263,7 @@ async function runAssembled(
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
     ...(shortRecovery?.endedAtNs !== undefined && { shortRecoveryEndNs: shortRecovery.endedAtNs }),
   };
-  return { ...record, ...verdictOfRun(record), ...ran };
+  return { ...record, ...verdictOfRun(record), ...mask.messages(observedRecoveryNotes(record)), ...ran };
 }
 
 interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted' | 'incomplete'> {

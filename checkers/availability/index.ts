@@ -24,6 +24,7 @@ import {
   seemsHung,
   showsProgress,
   withExamined,
+  withoutAbandoned,
   withSlowStart,
 } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
@@ -185,8 +186,9 @@ function stallsIn(liveness: Liveness, period: QuietPeriod, boundNs: number, isCu
   const [, ...stalls] = findOutages(liveness.system(showsProgress), period);
   const stall = stalls.find((each) => outageExcuse(each, boundNs) === undefined);
   if (stall !== undefined) return [stallAnomaly(stall, boundNs)];
+  const completed = withoutAbandoned(period);
   return (isCutShort ? [] : liveness.functions(showsProgress))
-    .flatMap((part) => lastingOutage(part, period) ?? [])
+    .flatMap((part) => lastingOutage(part, completed) ?? [])
     .filter((each) => !each.isRecovery && functionExcuse(each, boundNs) === undefined)
     .map((each) => stallAnomaly(each, boundNs));
 }

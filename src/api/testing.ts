@@ -2,6 +2,7 @@
  * `faultline/testing`: runs scenarios from your own tests and scripts, with the engine and the verdicts of
  * the command line. See docs/guides/vitest.md.
  */
+
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
@@ -23,6 +24,7 @@ import { labelled, plural, verdictWord } from '../text/format.ts';
 import { Painter } from '../text/painter.ts';
 import { runLines } from '../text/run.ts';
 import { soakWarnings, warningLines } from '../text/warnings.ts';
+import { recoveryWarnings } from '../views/recovery.ts';
 import { anomaliesOf } from '../views/seed.ts';
 
 const SEEDS = 20;
@@ -118,7 +120,7 @@ export async function checkFix(
     valid,
     reasons,
     causes,
-    warnings: checkerWarnings(valid, outcome.results),
+    warnings: [...checkerWarnings(valid, outcome.results), ...recoveryWarnings(outcome)],
     anomalies: anomaliesOf(outcome.results),
     counts: outcome.counts,
     scenario: outcome.scenario,

@@ -1,9 +1,11 @@
 /** Loads a Compose file, or a module that names one, as a server target whose nodes are the services. */
+
 import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import * as v from 'valibot';
 import { DEFAULT_COMPOSE_FILES } from '../core/compose-files.ts';
 import { BadInputError } from '../core/errors.ts';
+import { type RecoveryDeclaration, recoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import { unknownName } from '../core/nearest.ts';
 import { dottedPath, duration, findProblem, flag, listOf, strictFields, text } from '../core/schema.ts';
 import type { Setting } from '../core/setting.ts';
@@ -18,6 +20,7 @@ import type { GivenClients, LoadedComposeTarget } from '../target/server-target.
 import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
 import { projectSettings } from './project-settings.ts';
+import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
@@ -35,6 +38,7 @@ export const OPTIONS = strictFields({
   jobs: v.optional(listOf(text)),
   startTimeoutS: v.optional(duration('at least 1 s')),
   waitForSetup: v.optional(flag),
+  ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
   share: v.optional(listOf(text)),
   empty: v.optional(listOf(text)),
@@ -47,6 +51,7 @@ const TARGET = strictFields({
   ...{ name, summary, clients, workloads, setUp, role, errors, settings, readyTimeoutS },
   compose: v.union([text, v.pipe(listOf(text), v.minLength(1))], 'a path or a list of paths'),
   readClock: COMMON_FIELDS.readClock,
+  ...RECOVERY_FIELDS,
   survivesLostDisks: COMMON_FIELDS.survivesLostDisks,
   environment: v.optional(v.record(v.string(), v.string())),
   clientService: v.optional(text),
@@ -108,6 +113,7 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
   return {
     summary: `the services of ${files.join(' and ')}`,
     ...(options.survivesLostDisks === true && { survivesLostDisks: true }),
+    ...recoveryDeclaration(options as RecoveryDeclaration),
     ...shared,
     ...clientRole,
     nodeCount: layout.length,

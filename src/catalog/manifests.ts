@@ -1,4 +1,5 @@
 /** Loads Kubernetes manifests, or a target file or module that names them, as a server target of pods. */
+
 import { hash } from 'node:crypto';
 import path from 'node:path';
 import * as v from 'valibot';
@@ -24,6 +25,7 @@ import { type InputSource, STANDARD_INPUT } from './manifests-files.ts';
 import { readManifests, shown } from './manifests-input.ts';
 import { projectClients } from './project-clients.ts';
 import { projectSettings } from './project-settings.ts';
+import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
 import { readYaml } from './yaml-file.ts';
@@ -32,6 +34,7 @@ const FIELDS = {
   manifests: v.union([text, v.pipe(listOf(text), v.minLength(1))], 'a path, a list of paths, or "-"'),
   clientService: v.optional(text),
   startTimeoutS: v.optional(duration('at least 1 s')),
+  ...RECOVERY_FIELDS,
   waitForSetup: v.optional(flag),
   omit: v.optional(listOf(text)),
   share: v.optional(listOf(text)),

@@ -22,6 +22,7 @@ import { withRolesResolved } from '../target/server-target.ts';
 import { clientsProblem, type Surroundings } from './client-problems.ts';
 import { type Fields, oneOf, port } from './client-schema.ts';
 import { pluginFields, withGuards } from './plugin-fields.ts';
+import { RECOVERY_FIELDS } from './recovery-fields.ts';
 
 export const TIMEOUT_S_MAX = 3600;
 /** Role names become parts of directory, container and host names. */
@@ -106,6 +107,7 @@ export const COMMON_FIELDS = {
   role: v.optional(fn),
   readClock: v.optional(fn),
   invariants: v.optional(fn),
+  ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),
   clients: v.record(v.string(), CLIENT),

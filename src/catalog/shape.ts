@@ -8,6 +8,7 @@ import { FAULT_KINDS, variantsOfKind } from '../core/faults/fault-kind.ts';
 import { findProblem, listOf } from '../core/schema.ts';
 import type { Target } from '../target/target.ts';
 import { declaration, pluginFields } from './plugin-fields.ts';
+import { RECOVERY_FIELDS } from './recovery-fields.ts';
 
 const string = v.string();
 const number = v.number();
@@ -54,6 +55,7 @@ const TARGET_FIELDS = pluginFields(
     workloads: v.optional(listOf(object)),
     membership: v.optional(fn),
     failpoints: v.optional(object),
+    ...RECOVERY_FIELDS,
     survivesLostDisks: v.optional(v.boolean()),
     lateDuplicatesMs: v.optional(fn),
     operator: v.optional(fn),

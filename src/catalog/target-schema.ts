@@ -1,4 +1,5 @@
 /** The shape of a target file in YAML. */
+
 import * as v from 'valibot';
 import { flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
 import type { Installation } from '../target/server-target.ts';
@@ -10,6 +11,7 @@ import type {
 } from '../target/target-description.ts';
 import { type Fields, oneOf, port, scalar } from './client-schema.ts';
 import { isReadyMade, READY_MADE_FIELDS } from './ready-made-roles.ts';
+import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
 
 const WORDS = 'a program and its arguments, as a text or a list';
@@ -74,6 +76,7 @@ const COMMON = {
     ),
   ),
   lists: v.optional(v.record(v.string(), LIST)),
+  ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),
 };

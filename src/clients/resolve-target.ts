@@ -2,6 +2,7 @@
  * Turns what is data in a server target into functions. The simulator evaluates this module again on the
  * clients' machine, so that those functions use the simulated network and time.
  */
+import { recoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import {
@@ -64,6 +65,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     ...{ name, summary, clients },
     ...(install && { install }),
     ...(survivesLostDisks && { survivesLostDisks }),
+    ...recoveryDeclaration(description),
     ...(privateRoot && { privateRoot }),
     settings: mapValues(settings, (each) => ({
       doc: '',

@@ -125,6 +125,11 @@ export function isRejection(code: string | undefined): boolean {
   return responseKind('fail', code) === 'served';
 }
 
+/** An error's text without its keys, ids and times. HTTP status codes tell errors apart, so they stay. */
+export function errorTemplate(message: string): string {
+  return message.replace(/\b(?![45]\d\d\b)[\da-f-]*\d[\da-f-]*/gi, '#');
+}
+
 /** Something that faultline could not do: a stable code, a message for the user, and the cause. */
 export class FaultlineError extends Error {
   override readonly name = 'FaultlineError';

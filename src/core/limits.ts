@@ -50,3 +50,6 @@ export const VARIANTS_MAX = 600;
 export const STORED_FILE_BYTES_MAX = 500 * 1024 * 1024;
 /** Leaves room for the structure around a history value of the greatest allowed depth. */
 export const STORED_JSON_DEPTH_MAX = 256;
+
+/** Seconds of a recovery bound or a failover bound. */
+export const RECOVERY_BOUND_RANGE: Range = numbers(0.001, 86_400);

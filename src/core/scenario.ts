@@ -1,7 +1,9 @@
 /** What to run: a target, a workload, faults and a deployment, with every option resolved. */
+
 import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
 import type { KubernetesAccess } from './kubernetes-access.ts';
+import type { FailoverBound } from './liveness/declared-bounds.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 import type { ChosenSettings } from './setting.ts';
@@ -71,6 +73,10 @@ export interface Scenario extends KeyPoolOptions {
   readonly timeLimitS: number;
   /** Seconds after the last heal within which the system must respond again. */
   readonly recoveryS: number;
+  /** The recovery bound, from `--recover-within` or the target. */
+  readonly recoverWithinS?: number;
+  /** The failover bounds that the target declares. */
+  readonly failoverBounds?: readonly FailoverBound[];
   /** Set if the load of a recovery period ends once the system has recovered. */
   readonly shortRecovery?: true;
   readonly opTimeoutS: number;

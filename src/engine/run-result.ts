@@ -1,5 +1,6 @@
 /** Builds the result of a run, as it is stored in `result.json`. */
 
+import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { DISK_MODEL } from '../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
@@ -29,6 +30,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     causes,
     evidence,
     warnings: warningsOfRun(valid, outcome),
+    ...recoveryNotes(outcome),
     scenario,
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,

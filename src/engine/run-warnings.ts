@@ -1,21 +1,27 @@
 /** The warnings of a run or a suite's cell: from the checkers, about the schedule, and about downtime. */
+import { mergedRecoveryNotes, type RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
 import { outageWarnings, SINGLE_NODE_ADVICE, scheduleAdvice, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
+import { recoveryWarnings } from '../views/recovery.ts';
 import type { SeedResult } from '../views/seed.ts';
 import { faultCoverageOf } from './coverage/fault-coverage.ts';
 import { scheduleWarnings } from './schedule-warnings.ts';
 
-type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings'> & {
+type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings' | keyof RecoveryNotes> & {
   readonly faultCoverage?: FaultCoverage;
 };
 
 export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>): string[] {
   const { scenario, history, faults, results } = run;
-  const ofCheckers = [...checkerWarnings(valid, results), ...singleRunWarnings(valid, results)];
+  const ofCheckers = [
+    ...checkerWarnings(valid, results),
+    ...singleRunWarnings(valid, results),
+    ...(valid === false ? [] : recoveryWarnings(run)),
+  ];
   // A shrunk run has too little load to show whether the system was up.
   if (valid === false || faults.length === 0 || history.length === 0 || isShrunk(run.scenario))
     return ofCheckers;
@@ -40,5 +46,9 @@ export function warningsOfCell(seeds: readonly CellSeed[]): string[] {
   const totalMs = (field: 'downMs' | 'underFaultsMs'): number =>
     seeds.reduce((sum, { faultCoverage }) => sum + (faultCoverage?.[field] ?? 0), 0);
   const downtime = { downMs: totalMs('downMs'), underFaultsMs: totalMs('underFaultsMs') };
-  return [...seedWarnings(seeds), ...outageWarnings(downtime, first.scenario.workload)];
+  return [
+    ...recoveryWarnings(mergedRecoveryNotes(seeds)),
+    ...seedWarnings(seeds),
+    ...outageWarnings(downtime, first.scenario.workload),
+  ];
 }

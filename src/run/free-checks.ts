@@ -2,6 +2,7 @@
  * The checks that a user's system or an external server gets although its workload does not list them: errors
  * outside faults, and outages of one node or function. A run and a later `check` of it apply the same ones.
  */
+
 import type { Catalog } from '../catalog.ts';
 import { maelstromCommandOf } from '../core/maelstrom-command.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -9,6 +10,7 @@ import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type FreeCheck, type TargetKind, traitsOf } from '../target/kinds.ts';
 import { type CheckInput, runCheckers } from './analysis.ts';
+import { boundResults } from './recovery-bounds.ts';
 import { recoveryResults } from './service-recovery.ts';
 
 interface Checked {
@@ -25,7 +27,8 @@ export async function freeCheckResults(
   catalog: Catalog,
 ): Promise<CheckResult[]> {
   const isProbed = results.some(({ stats }) => stats?.probeCounts !== undefined);
-  const recovery = isProbed ? recoveryResults(scenario, input) : [];
+  const recovery = boundResults({ ...input, scenario, evidence, results });
+  if (isProbed) recovery.push(...recoveryResults(scenario, input));
   // A probe has no unexpected errors, and the result of test-commands counts those that failed.
   if (results.length === 1 && isProbed) return recovery;
   const due = freeChecksOf(scenario, recordedKind(scenario, evidence), catalog);

@@ -5,7 +5,7 @@ import type { Hosts } from '../core/hosts.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { distinctSettings } from '../core/setting.ts';
 import { optionsInUse } from './resolve/fault-parameters.ts';
-import { DEFAULTS, defaultIntervalS } from './resolve.ts';
+import { DEFAULTS, defaultIntervalS, defaultRecoveryS } from './resolve.ts';
 
 /** A command line for a shell. */
 export function reproduceCommand(scenario: Scenario): string {
@@ -33,7 +33,8 @@ export function reproduceCommand(scenario: Scenario): string {
   option('concurrency', scenario.concurrency);
   option('rate', scenario.rate);
   option('time-limit', scenario.timeLimitS, DEFAULTS.timeLimitS);
-  option('recovery', scenario.recoveryS, DEFAULTS.recoveryS);
+  option('recovery', scenario.recoveryS, defaultRecoveryS(scenario.recoverWithinS));
+  option('recover-within', scenario.recoverWithinS ?? '');
   option('recovery-rate', scenario.recoveryRate ?? '');
   if (scenario.shortRecovery === true) words.push('--short-recovery');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);

@@ -6,10 +6,17 @@
 import { Catalog, type Found, isPath } from '../catalog.ts';
 import { BadInputError } from '../core/errors.ts';
 import type { Hosts } from '../core/hosts.ts';
-import { BACKLOG_MAX, SCENARIO_RANGES as RANGES, type Range, START_TIMEOUT_RANGE } from '../core/limits.ts';
+import {
+  BACKLOG_MAX,
+  SCENARIO_RANGES as RANGES,
+  type Range,
+  RECOVERY_BOUND_RANGE,
+  START_TIMEOUT_RANGE,
+} from '../core/limits.ts';
 import { isNodeProgram } from '../core/maelstrom-command.ts';
 import { nearest, unknownName } from '../core/nearest.ts';
 import { nodeIds, type Scenario, SIMULATOR } from '../core/scenario.ts';
+import { secondsOf } from '../core/schema.ts';
 import type { Settings } from '../core/setting.ts';
 import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
@@ -20,13 +27,14 @@ import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kind
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
 import { checkDeployment, type TargetDeployment } from './capabilities.ts';
+import { resolveFailoverBounds } from './resolve/resolve-bounds.ts';
 import { resolveFaults } from './resolve/resolve-faults.ts';
 import { resolveKeyOptions } from './resolve/resolve-key-options.ts';
 import { resolveSearch } from './resolve/resolve-search.ts';
 import { workloadHint } from './workload-hint.ts';
 
 /** A scenario as given: only the target is required. */
-export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings'>> & {
+export type ScenarioInput = Partial<Omit<Scenario, 'concurrency' | 'settings' | 'failoverBounds'>> & {
   readonly target: string;
   /** A number of threads, or `3n` for three per node. */
   readonly concurrency?: number | string;
@@ -92,6 +100,11 @@ const NEMESES_AT_ONCE = 5;
 /** The default interval of each nemesis. It grows with their number, or the system would never be healthy. */
 export function defaultIntervalS(nemeses: readonly string[]): number {
   return Math.round(DEFAULTS.nemesisIntervalS * Math.max(1, nemeses.length / NEMESES_AT_ONCE));
+}
+
+/** Only requests after its deadline can miss a bound, and a client may first have to wait for a timeout. */
+export function defaultRecoveryS(recoverWithinS = 0): number {
+  return Math.max(DEFAULTS.recoveryS, recoverWithinS + DEFAULTS.opTimeoutS);
 }
 
 function reject(option: string, must: string, given: unknown): never {
@@ -191,7 +204,15 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   if (target.plugin.kind === 'maelstrom')
     target.plugin.checkSettings(settingValues(settings), workload.workload);
   const nemesisIntervalS = input.nemesisIntervalS ?? defaultIntervalS(faults.nemeses);
-  const recoveryS = checked('recovery', input.recoveryS ?? DEFAULTS.recoveryS, RANGES.recoveryS);
+  const declared = input.recoverWithinS ?? target.plugin.recoverWithinS;
+  const recoverWithinS =
+    declared === undefined ? undefined : checked('recover-within', secondsOf(declared), RECOVERY_BOUND_RANGE);
+  const failoverBounds = resolveFailoverBounds(target.plugin);
+  const recoveryS = checked(
+    'recovery',
+    input.recoveryS ?? defaultRecoveryS(recoverWithinS),
+    RANGES.recoveryS,
+  );
   const defaults = defaultLoadOf({ target: target.plugin, deployment }, workload.workload);
   const rate = checked('rate', input.rate ?? defaults.rate, RANGES.rate);
   const hasLongRecovery = faults.nemeses.length > 0 && recoveryS >= DEFAULTS.recoveryS;
@@ -237,6 +258,8 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(recoveryRate !== undefined && { recoveryRate: checked('recovery-rate', recoveryRate, RANGES.rate) }),
     timeLimitS,
     recoveryS,
+    ...(recoverWithinS !== undefined && { recoverWithinS }),
+    ...(failoverBounds.length > 0 && { failoverBounds }),
     ...(input.shortRecovery === true && { shortRecovery: true }),
     opTimeoutS: checked('op-timeout', input.opTimeoutS ?? opTimeoutS, RANGES.opTimeoutS),
     ...(startTimeoutS !== undefined && hasStartTimeout(target.plugin, isSimulated) && { startTimeoutS }),

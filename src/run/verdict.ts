@@ -8,6 +8,7 @@ import { isFromState, isRejection, responseKind } from '../core/errors.ts';
 import { type FaultRecord, lastHealMs, whyIneffective } from '../core/faults/fault-record.ts';
 import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
+import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
@@ -24,7 +25,7 @@ const LOAD_GAP_MS = 1000;
 const ERRORS_SHOWN_MAX = 3;
 const WARM_UP_ADVICE = 'if it needs time to warm up, give it a `ready` function or a health check';
 
-export interface RunRecord {
+export interface RunRecord extends RecoveryNotes {
   readonly scenario: Scenario;
   readonly history: History;
   readonly faults: readonly FaultRecord[];

@@ -9,6 +9,7 @@ import type { Accesses } from '../core/history/access.ts';
 import {
   BACKLOG_MAX,
   type Range,
+  RECOVERY_BOUND_RANGE,
   SCENARIO_RANGES,
   START_TIMEOUT_RANGE,
   VARIANTS_MAX,
@@ -91,6 +92,17 @@ const scenario = v.object({
   invariants: v.optional(v.literal(false)),
   triggers: v.optional(strings),
   recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
+  recoverWithinS: v.optional(inRange(RECOVERY_BOUND_RANGE)),
+  failoverBounds: v.optional(
+    v.array(
+      v.object({
+        withinS: inRange(RECOVERY_BOUND_RANGE),
+        role: v.optional(string),
+        nodes: v.optional(strings),
+        nodeCountMin: number,
+      }),
+    ),
+  ),
   shortRecovery: v.optional(v.literal(true)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),
@@ -209,7 +221,22 @@ const evidence = v.object({
   heldUp: v.optional(v.string()),
 });
 
+export const RECOVERY_NOTES = {
+  slowestRecovery: v.optional(
+    v.object({
+      seed: number,
+      durationMs: number,
+      isLowerBound: v.boolean(),
+      part: v.nullable(string),
+      error: string,
+      reproduce: string,
+    }),
+  ),
+  untestedBounds: v.optional(v.array(v.object({ kind: string, withinS: number, role: v.optional(string) }))),
+};
+
 const result = v.object({
+  ...RECOVERY_NOTES,
   valid: verdict,
   reasons: strings,
   causes,

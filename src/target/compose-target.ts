@@ -1,4 +1,5 @@
 /** A target that names a Compose file and brings clients for it. See docs/reference/compose.md. */
+import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { ClientDescription } from './client-description.ts';
 import type { ServerTarget } from './server-target.ts';
 
@@ -14,7 +15,8 @@ type Shared =
   | 'survivesLostDisks';
 
 export interface ComposeTarget<Description extends ClientDescription = never>
-  extends Pick<ServerTarget, Shared> {
+  extends Pick<ServerTarget, Shared>,
+    RecoveryDeclaration {
   readonly summary?: string;
   /** Clients by workload name. They replace those of `x-faultline.clients` for the same workloads. */
   readonly clients: ServerTarget<Description>['clients'];

@@ -1,10 +1,11 @@
 /** The definition of a target whose nodes are the pods of Kubernetes manifests. */
+import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { GivenClients, ServerTarget } from './server-target.ts';
 
 type Shared = 'name' | 'workloads' | 'setUp' | 'role' | 'errors' | 'settings' | 'readyTimeoutS';
 
 /** A target that names Kubernetes manifests, and brings clients for them. */
-export interface ManifestsTarget extends Pick<ServerTarget, Shared> {
+export interface ManifestsTarget extends Pick<ServerTarget, Shared>, RecoveryDeclaration {
   readonly summary?: string;
   /** Files and directories, relative to the target's module, or `-` for standard input. */
   readonly manifests: string | readonly string[];

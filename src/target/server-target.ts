@@ -6,6 +6,7 @@
 
 import type { AsyncClient } from '../core/client.ts';
 import { assert, BadInputError } from '../core/errors.ts';
+import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import { unknownName } from '../core/nearest.ts';
 import type { NodeId } from '../core/node.ts';
 import { nodeIds } from '../core/scenario.ts';
@@ -133,7 +134,9 @@ export interface ServerRole extends Omit<NodeDefinition, 'ports'> {
   readonly url?: (node: ServerAddress) => string;
 }
 
-export interface ServerTarget<Description extends ClientDescription = never> extends NodeDefinition {
+export interface ServerTarget<Description extends ClientDescription = never>
+  extends NodeDefinition,
+    RecoveryDeclaration {
   readonly name: string;
   readonly summary: string;
   /** The default number of nodes. */

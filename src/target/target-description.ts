@@ -1,4 +1,5 @@
 /** A server target as plain data, as a YAML file has it. See docs/reference/client-descriptions.md. */
+import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { ClientDescription } from './client-description.ts';
 import type { ClientCommand, Installation, ServerCommand, ServerRole } from './server-target.ts';
 
@@ -51,7 +52,9 @@ export interface SettingDescription {
 }
 
 /** A description has either `roles` or the fields of one role. */
-export interface TargetDescription extends Partial<Omit<NodeDescription, 'after' | 'image'>> {
+export interface TargetDescription
+  extends Partial<Omit<NodeDescription, 'after' | 'image'>>,
+    RecoveryDeclaration {
   readonly name?: string;
   readonly summary?: string;
   readonly roles?: Readonly<Record<string, NodeDescription | ReadyMadeDescription>>;

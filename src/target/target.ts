@@ -1,5 +1,7 @@
 /** A system to test: its program, its clients, and the planted bugs that prove the checkers. */
+
 import type { Client } from '../core/client.ts';
+import type { RecoveryDeclaration } from '../core/liveness/declared-bounds.ts';
 import type { NodeId } from '../core/node.ts';
 import type { Setting, Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
@@ -28,7 +30,7 @@ export interface FailpointOrder {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: each target has its own message type; only it looks inside.
-export interface Target<M = any> {
+export interface Target<M = any> extends RecoveryDeclaration {
   readonly name: string;
   readonly summary: string;
   readonly protocol: Protocol<M>;

@@ -1,5 +1,7 @@
 /** A run as `--json` gives it; docs/reference/json.md is its schema. */
+
 import path from 'node:path';
+import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { anomaliesOf, type RecordedRun } from '../views/seed.ts';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -11,6 +13,7 @@ export function runJson({ dir, result, report, replayed }: RecordedRun): JsonObj
     reasons,
     causes: result.causes ?? [],
     warnings: result.warnings ?? [],
+    ...recoveryNotes(result),
     run: path.resolve(dir),
     report: report === null ? null : path.resolve(report),
     traceHash,

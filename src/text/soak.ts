@@ -2,9 +2,11 @@
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { STEP_NEMESIS } from '../core/faults/protocol-step.ts';
+import { mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
+import { recoveryWarnings } from '../views/recovery.ts';
 import {
   isOnlyUntested,
   isVoidBurst,
@@ -53,6 +55,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
+    ...warningLines(recoveryWarnings(mergedRecoveryNotes(results)), paint),
     ...warningLines(valid === false ? [] : [...openingWarnings(soak), ...seedWarnings(results)], paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
@@ -145,6 +148,7 @@ export function soakJson(soak: SoakResult): JsonObject {
     reasons,
     causes,
     warnings: soakWarnings(soak),
+    ...mergedRecoveryNotes(results),
     counts,
     totals: { ...sums, wallMs },
     assertions: assertionsOf(results),
@@ -161,6 +165,7 @@ function seedJson(result: SeedResult): JsonObject {
     valid,
     reasons,
     warnings: result.warnings ?? [],
+    ...recoveryNotes(result),
     traceHash,
     verified,
     counts,

@@ -1,8 +1,10 @@
 /** The text of warnings, for one run and for many. */
+import { mergedRecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLivenessOnly } from '../core/verdict/warnings.ts';
 import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
+import { recoveryWarnings } from '../views/recovery.ts';
 import type { SeedResult, SoakResult } from '../views/seed.ts';
 import { duration, grouped, verdictWord } from './format.ts';
 import type { Painter } from './painter.ts';
@@ -88,6 +90,13 @@ export function openingWarnings({ valid, results, openingSeeds = 0, wallMs }: So
 /** Downtime counts over all seeds, because a soak samples some harsh seeds on purpose. */
 export function soakWarnings(soak: SoakResult): string[] {
   const { valid, results, coverage, subject } = soak;
-  if (valid === false) return [];
-  return [...openingWarnings(soak), ...seedWarnings(results), ...outageWarnings(coverage, subject.workload)];
+  const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
+  // A slow recovery in another seed may be a second bug.
+  if (valid === false) return ofRecovery;
+  return [
+    ...ofRecovery,
+    ...openingWarnings(soak),
+    ...seedWarnings(results),
+    ...outageWarnings(coverage, subject.workload),
+  ];
 }

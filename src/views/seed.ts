@@ -2,6 +2,7 @@
 
 import type { AssertionSummary } from '../core/assertion.ts';
 import { isBurst } from '../core/burst.ts';
+import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
@@ -22,7 +23,7 @@ export function anomaliesOf(results: readonly CheckResult[]): CheckerAnomaly[] {
   );
 }
 
-export interface SeedResult {
+export interface SeedResult extends RecoveryNotes {
   /** For a branch, the seed of its last part; `scenario.seed` is that of its first. */
   readonly seed: number;
   /**

@@ -3,6 +3,7 @@
  * rendered as a page, and serves as the baseline of the next suite run; see docs/reference/suites.md.
  */
 
+import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { NemesisCoverage, NemesisPair, UnreachedSite } from './coverage.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
@@ -35,6 +36,8 @@ export interface CellOutcome extends SuiteCell {
   readonly reason: string | null;
   /** What limits the meaning of its verdict; omitted if nothing does. */
   readonly warnings?: readonly string[];
+  /** The slowest recovery that was excused. One of the warnings describes it. */
+  readonly slowestRecovery?: SlowRecovery;
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
   /** The number of invalid seeds among `ran`. Outcomes of earlier versions lack this field. */
@@ -233,6 +236,8 @@ export interface SuiteOutcome {
   readonly troubles: readonly SuiteError[];
   /** Likely mistakes in the suite file, such as a pattern without a match. They do not change the verdict. */
   readonly warnings?: readonly string[];
+  /** The slowest recovery that was excused. One of the warnings describes it. */
+  readonly slowestRecovery?: SlowRecovery;
   /** The baseline suite run, if any. */
   readonly previous: string | null;
   readonly gone: readonly GoneFailure[];

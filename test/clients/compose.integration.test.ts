@@ -41,6 +41,13 @@ describe.runIf(program)(
       expect(describedClientOf(target, 'set').description.http.read.pattern).toBe('(\\d+)$');
     });
 
+    it('may stand beside recovery bounds', async () => {
+      const target = await load({
+        'compose.yaml': `${PROJECT}  recoverWithinS: 20s\n  failoverWithinS: { worker: 5 }\n`,
+      });
+      expect(target).toMatchObject({ recoverWithinS: '20s', failoverWithinS: { worker: 5 } });
+    });
+
     it('are reported with the file and the line that have the mistake', async () => {
       const override = 'x-faultline:\n  clients:\n    counter:\n      redis:\n        role: wroker\n';
       await expect(load({ 'compose.yaml': PROJECT, 'ci.yaml': override })).rejects.toThrow(

@@ -21,6 +21,12 @@ export function scenarioFacts(scenario: Scenario): Fact[] {
     rate: `${scenario.rate} operations/s`,
     'time limit': `${scenario.timeLimitS} s`,
     'recovery period': `${scenario.recoveryS} s`,
+    ...(scenario.recoverWithinS !== undefined && { 'recovery bound': `${scenario.recoverWithinS} s` }),
+    ...(scenario.failoverBounds && {
+      'failover bounds': scenario.failoverBounds
+        .map(({ role = 'any node', withinS }) => `${role}: ${withinS} s`)
+        .join(', '),
+    }),
     'operation timeout': `${scenario.opTimeoutS} s`,
     'operations per key': scenario.opsPerKey,
     'concurrent keys': scenario.keyCount === 0 ? 'workload default' : scenario.keyCount,

@@ -1,4 +1,5 @@
 /** The first screen: the verdict, the scenario, the totals and the reproduce command. */
+
 import type {
   CheckResult,
   FaultRecord,
@@ -19,7 +20,9 @@ import {
   probesOf,
   quoted,
   STATE_INVARIANTS,
+  slowRecoveryText,
   TYPE,
+  warningsBesideSlowRecovery,
   withStartsCredited,
 } from '../../../src/index.ts';
 import { capitalised, clip, commandPieces, countText, durationText, plural } from '../format.ts';
@@ -71,7 +74,15 @@ export function heroOf(input: ReportInput, { witness, conclusion, isOfAnotherRun
     isRerun: result.traceHash === null,
     shrunkCommand: shrunkCommand === undefined ? null : commandPieces(shrunkCommand),
     sentence: capitalised(clip(sentence, SENTENCE_CHARS_MAX)),
-    warnings: (result.warnings ?? []).map((warning) => capitalised(clip(warning, SENTENCE_CHARS_MAX))),
+    slowRecovery: result.slowestRecovery
+      ? {
+          text: capitalised(slowRecoveryText(result.slowestRecovery)),
+          command: commandPieces(result.slowestRecovery.reproduce),
+        }
+      : null,
+    warnings: warningsBesideSlowRecovery(result).map((warning) =>
+      capitalised(clip(warning, SENTENCE_CHARS_MAX)),
+    ),
     longSentence: sentence.length > SENTENCE_LARGE_CHARS_MAX,
     // Unless the page opens with the witness's message, the witness gets its own sentence.
     witnessMessage:

@@ -45,6 +45,7 @@ export const report: Command = async (options, { terminal }) => {
       valid: result.valid,
       causes: result.causes,
       warnings: result.warnings,
+      slowestRecovery: result.slowestRecovery,
       charts: charts.map((each) => resolve(each)),
     },
     cases: [caseOf(result, { run: stored.dir, report: file })],

@@ -2,11 +2,13 @@
 
 import path from 'node:path';
 import { JOBS_MAX } from '../../core/limits.ts';
+import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { soak as runSoak } from '../../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../../text/soak.ts';
 import { outageWarnings } from '../../text/warnings.ts';
+import { recoveryWarnings } from '../../views/recovery.ts';
 import type { SoakResult } from '../../views/seed.ts';
 import type { Command } from '../command.ts';
 import { contextOf } from '../context.ts';
@@ -47,9 +49,14 @@ export const soak: Command = async (options, session) => {
 
 function casesOf({ subject, results, runs, gaps, skippedSeeds, coverage }: SoakResult): Case[] {
   const outage = outageWarnings(coverage, subject.workload).map((text) => `over all seeds, ${text}`);
+  const { untestedBounds } = mergedRecoveryNotes(results);
   const cases = results.map((result) => {
     const { dir = null, report = null } = runs.get(result.seed) ?? {};
-    const warnings = [...(result.warnings ?? []), ...outage];
+    const warnings = [
+      ...(result.warnings ?? []),
+      ...recoveryWarnings({ ...result, untestedBounds }),
+      ...outage,
+    ];
     return {
       ...caseOf(result, { run: dir, report }),
       warnings,

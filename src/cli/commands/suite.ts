@@ -98,6 +98,7 @@ function casesOf({ outcome, dir }: FinishedSuite): Case[] {
       name: column,
       ...result,
       warnings: cell.warnings,
+      slowestRecovery: cell.slowestRecovery,
       durationMs: ownMs,
       reproduce,
       ...filesOf(cell.report),

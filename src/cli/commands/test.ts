@@ -5,6 +5,7 @@ import { isManifestsFile } from '../../catalog/manifests-files.ts';
 import { filesIn } from '../../core/compose-files.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { fingerprintChanges } from '../../core/fingerprint.ts';
+import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, type Scenario } from '../../core/scenario.ts';
 import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import type { Observer } from '../../engine/context.ts';
@@ -72,10 +73,13 @@ export async function testSubject(
   terminal.print(gaps.map((gap) => `  ${mark('unknown', terminal.paint)} ${gap}`));
   const last = runs.at(-1)!;
   const cases = runs.map(caseOfRun);
+  const { slowestRecovery, untestedBounds } = mergedRecoveryNotes(runs.map(({ result }) => result));
   return {
     exitCode: exitCodeOf(valid),
     json: {
       ...runJson(last),
+      slowestRecovery,
+      untestedBounds,
       valid,
       reasons: [...last.result.reasons, ...gaps],
       causes: gaps.length === 0 ? last.result.causes : causes,

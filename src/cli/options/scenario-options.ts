@@ -65,6 +65,10 @@ export const LOAD_OPTIONS = {
     takes: 'TIME',
     doc: `Time that the system has to respond again after the last heal (default: ${DEFAULTS.recoveryS}s)`,
   },
+  'recover-within': {
+    takes: 'TIME',
+    doc: "Fail if a function or a node takes longer to serve again after a heal (default: the target's recoverWithinS)",
+  },
   'recovery-rate': {
     takes: 'N',
     doc: 'Operations per second after the time limit (default: as --rate; at most 25 for an installed program in the simulator)',
@@ -182,6 +186,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     rate: options.number('rate'),
     timeLimitS: options.duration('time-limit'),
     recoveryS: options.duration('recovery'),
+    recoverWithinS: options.duration('recover-within'),
     recoveryRate: options.number('recovery-rate'),
     shortRecovery: options.flag('short-recovery') || undefined,
     opTimeoutS: options.duration('op-timeout'),

@@ -39,7 +39,7 @@ export function outageExcuse(outage: Outage, boundNs: number, warmUpNs = 0): Exc
 
 /** For a function of any workload, which may be rare, be rejected for a long time, or block for a while. */
 export function functionExcuse(outage: Outage, boundNs: number): Excuse | undefined {
-  const { period, isRecovery, sinceNs, waiting, failed } = outage;
+  const { period, isRecovery, sinceNs, failed } = outage;
   const middleNs = sinceNs + EARLY_RATIO * boundNs;
   const early = timeExcuse(outage, boundNs);
   if (early !== undefined) return early;
@@ -51,7 +51,7 @@ export function functionExcuse(outage: Outage, boundNs: number): Excuse | undefi
   const othersRespond = period.requests.some(
     (each) => showsProgress(each) && each.completedNs >= middleNs && each.completedNs <= period.endNs,
   );
-  const isProven = failed.length >= REQUESTS_MIN && waiting.at(-1)!.invokedNs >= middleNs && othersRespond;
+  const isProven = failed.length >= REQUESTS_MIN && failed.at(-1)!.invokedNs >= middleNs && othersRespond;
   return isProven ? undefined : 'too-few-requests';
 }
 

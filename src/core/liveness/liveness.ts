@@ -5,8 +5,9 @@
  * - This file says which parts it has, and what counts as a response from each.
  * - `outages.ts` says when a part did not serve, and how long it took to recover.
  * - `excuses.ts` says which outages are no anomaly under `--recovery`.
+ * - `deadlines.ts` says which outages miss a bound that the target declares.
  */
-import { isDeliberate } from '../errors.ts';
+import { errorTemplate, isDeliberate } from '../errors.ts';
 import type { FaultRecord } from '../faults/fault-record.ts';
 import { type History, NEMESIS_PROCESS } from '../history/history.ts';
 import type { ServiceProbe } from '../test-command.ts';
@@ -94,7 +95,20 @@ export class Liveness {
     return this.history.messageAt(this.history.pairOf(index)) ?? error ?? 'no response';
   }
 
-  /** The parts that have ever responded. An abandoned request is no evidence about any of them. */
+  /** Errors that differ only in their keys, ids and times count as one. */
+  commonestError(requests: readonly ClientRequest[]): string {
+    const groups = new Map<string, { readonly text: string; count: number }>();
+    for (const request of requests) {
+      if (request.response === 'abandoned') continue;
+      const text = this.errorText(request);
+      const template = errorTemplate(text);
+      if (!groups.has(template)) groups.set(template, { text, count: 0 });
+      groups.get(template)!.count++;
+    }
+    return [...groups.values()].sort((a, b) => b.count - a.count)[0]?.text ?? 'no response in time';
+  }
+
+  /** The parts that have ever responded. */
   #parts(
     kind: SystemPart['kind'],
     owner: (request: ClientRequest) => string | undefined,
@@ -108,7 +122,7 @@ export class Liveness {
       if (servedNs <= (firstServed.get(name) ?? Infinity)) firstServed.set(name, servedNs);
     }
     return [...firstServed].map(([name, firstServedNs]) => {
-      const has = (each: ClientRequest): boolean => owner(each) === name && each.response !== 'abandoned';
+      const has = (each: ClientRequest): boolean => owner(each) === name;
       return { kind, name, firstServedNs, has, responds };
     });
   }

@@ -57,3 +57,8 @@ export function quietPeriods(
   periods.push({ beginNs, endNs: historyEndNs, after, requests: invokedIn(requests, beginNs, Infinity) });
   return periods;
 }
+
+/** The period without the requests that the end of the run cut off, which have not failed. */
+export function withoutAbandoned(period: QuietPeriod): QuietPeriod {
+  return { ...period, requests: period.requests.filter(({ response }) => response !== 'abandoned') };
+}

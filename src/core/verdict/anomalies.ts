@@ -9,7 +9,7 @@ const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$
 const INTERNAL = /^(always-violated|unreachable-reached|hang|log-pattern|unexpected-error)$/;
 const LIVENESS = new RegExp(
   '^((partly-)?unavailable|partial-outage|unanswered|unhealthy|interrupted|livelock|' +
-    'stalled-watch|unfinished-job|late-run)$',
+    'stalled-watch|unfinished-job|late-(run|recovery|failover))$',
 );
 const RANKS: readonly (RegExp | null)[] = [CRASH, LOSS, null, DUPLICATION, INTERNAL, LIVENESS];
 

@@ -4,6 +4,7 @@
 
 import type { FaultRecord } from '../faults/faults.ts';
 import type { Fingerprint } from '../fingerprint.ts';
+import type { RecoveryNotes } from '../liveness/declared-bounds.ts';
 import type { NodeOutage } from '../outage.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Reason } from './reason.ts';
@@ -31,7 +32,7 @@ export interface Provenance {
   readonly startedAt: string;
 }
 
-export interface RunResult {
+export interface RunResult extends RecoveryNotes {
   readonly version: typeof RESULT_VERSION;
   readonly valid: Verdict;
   /** The reasons for the verdict: anomalies first, then what is unknown. */

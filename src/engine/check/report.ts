@@ -63,7 +63,7 @@ export function warningsOf({
   const { valid, results, faults } = found;
   return run === undefined
     ? checkerWarnings(valid, results)
-    : warningsOfRun(valid, { ...run, results, faults });
+    : warningsOfRun(valid, { ...run.result, ...run, results, faults });
 }
 
 async function resultOf({ subject, found, reproduce, elapsedMs }: CheckReportRequest): Promise<RunResult> {

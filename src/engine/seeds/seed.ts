@@ -1,7 +1,9 @@
 /** Runs one seed without storing it, and summarizes a run as a seed. */
+
 import type { Catalog } from '../../catalog.ts';
 import { isBurst } from '../../core/burst.ts';
 import type { WatchRequest } from '../../core/function-watch.ts';
+import { recoveryNotes, type SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
 import { type Scenario, withWholeRecovery } from '../../core/scenario.ts';
@@ -29,6 +31,7 @@ import {
   isRecoveryOpen,
   longerRecoveries,
   mayPassLater,
+  recoveryBeyondPeriod,
   withCheapRecovery,
 } from './slow-recovery.ts';
 import { type ReachedState, StateCoverage } from './state-coverage.ts';
@@ -120,10 +123,12 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   }
   const first = outcome;
   const steps = longer.length === 0 && first.shortRecoveryEndNs !== undefined ? [whole] : longer;
+  let excused: SlowRecovery | undefined;
   for (const step of steps) {
     if (!(await mayPassLater(outcome, catalog))) break;
     const provisional = announce(unconfirmed(outcome, longest), outcome);
     if (signal.aborted) return provisional;
+    excused = recoveryBeyondPeriod(outcome) ?? excused;
     outcome = await run({ ...request, scenario: step, watch: options.watch });
     if (outcome.evidence.interrupted) return provisional;
   }
@@ -133,8 +138,11 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
   }
   const last = { ...request, scenario: outcome.scenario };
-  if (outcome.valid !== false)
-    return { ...(await checked(outcome, { ...last, signal: withinBudget })), seed };
+  if (outcome.valid !== false) {
+    const result = await checked(outcome, { ...last, signal: withinBudget });
+    const slow = outcome.slowestRecovery ?? excused;
+    return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
+  }
   announce(seedResultOf(outcome.scenario, outcome, null), outcome);
   const shorter = options.shortens ? await shorterRun(outcome, { catalog, signal }) : undefined;
   const failed = shorter ?? outcome;
@@ -228,6 +236,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     causes,
     idleNemeses,
     ...(warnings.length > 0 && { warnings }),
+    ...recoveryNotes(outcome),
     ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),

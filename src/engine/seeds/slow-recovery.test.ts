@@ -1,7 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { Catalog } from '../../catalog.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario } from '../../run/resolve.ts';
+import { runSeed } from './seed.ts';
 import { longerRecoveries, mayPassLater } from './slow-recovery.ts';
 
 const catalog = new Catalog();
@@ -46,4 +48,27 @@ it.each([
   const scenario = await resolveScenario(input, catalog);
   const outcome = { scenario, results, causes, valid: found.length === 0, evidence: {}, durationMs: 20_000 };
   expect(await mayPassLater(outcome, catalog)).toBe(expected);
+});
+
+it('names a delay that only a checker of the data saw, with the run that failed', async () => {
+  const target = fileURLToPath(new URL('../../../test/fixtures/fated.ts', import.meta.url));
+  const input = {
+    target,
+    nemeses: ['kill'],
+    nemesisIntervalS: 8,
+    timeLimitS: 8,
+    rate: 2,
+    settings: { fate: 'slow' },
+  };
+  const scenario = await resolveScenario(input, catalog);
+  expect(await runSeed({ scenario, seed: 7, isRecoveryOpen: true }, { catalog })).toMatchObject({
+    valid: true,
+    slowestRecovery: {
+      seed: 7,
+      durationMs: 10_000,
+      isLowerBound: true,
+      error: 'fate: slow',
+      reproduce: reproduceCommand(scenario),
+    },
+  });
 });

@@ -2,12 +2,16 @@
  * After some faults a correct system may need minutes to recover. Most need a second, and waiting for minutes
  * would be most of a seed's cost. So a seed runs with the default recovery period first, which for a server
  * ends once it has recovered. If the seed does not pass, and waiting may change that, it runs again with
- * longer periods. Only the last verdict counts.
+ * longer periods. Only the last verdict counts, and the seed's result names the recovery that was excused.
  */
+
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
+import { lastHealMs } from '../../core/faults/fault-record.ts';
+import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import { isSimulated, type Scenario, withWholeRecovery } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
+import { reproduceCommand } from '../../run/reproduce.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
@@ -102,4 +106,16 @@ export async function mayPassLater(outcome: RunOutcome, catalog: Catalog): Promi
   if (causes.every(isIdle) || evidence.notReady !== undefined) return false;
   if (valid !== false) return !evidence.interrupted && !isTooSlow;
   return (await finalAnomaliesOf(outcome, catalog)).length === 0;
+}
+
+/**
+ * What a longer run excuses if it passes where this one has failed. The delay need not be an outage: a job
+ * may have waited for its lease. A period that `--short-recovery` has cut short shows no slow recovery.
+ */
+export function recoveryBeyondPeriod(outcome: RunOutcome): SlowRecovery | undefined {
+  const { valid, scenario, faults, reasons, shortRecoveryEndNs = Infinity } = outcome;
+  const durationMs = scenario.recoveryS * 1000;
+  if (valid !== false || shortRecoveryEndNs / 1e6 < lastHealMs(faults) + durationMs) return undefined;
+  const reproduce = reproduceCommand(scenario);
+  return { seed: scenario.seed, durationMs, isLowerBound: true, part: null, error: reasons[0]!, reproduce };
 }

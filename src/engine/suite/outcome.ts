@@ -5,12 +5,14 @@
 
 import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { mergedRecoveryNotes } from '../../core/liveness/declared-bounds.ts';
 import { mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { displayPath, plural } from '../../text/format.ts';
 import { cellWarnings } from '../../text/suite/cell-warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { probesOfAll } from '../../views/probes.ts';
+import { recoveryWarnings, warningsBesideSlowRecovery } from '../../views/recovery.ts';
 import { totalsOf } from '../../views/seed.ts';
 import {
   bisectableOf,
@@ -95,6 +97,7 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
   );
   const retried = findings.filter(({ place }) => place === null);
   const { counts, faults, ownMs } = totalsOf(results);
+  const { slowestRecovery } = mergedRecoveryNotes(cells);
   const probes = probesOfAll(results);
   // Or it may have been, by `fail-fast`.
   const wasStopped =
@@ -120,8 +123,10 @@ export function outcomeOf(given: SuiteResults, circumstances: Circumstances): Su
     warnings: [
       ...warningsOf(stored, verdicts, remembered),
       ...(wasStopped ? [] : budgetWarning(verdicts)),
-      ...cellWarnings(cells),
+      ...recoveryWarnings({ slowestRecovery }),
+      ...cellWarnings(cells.map((cell) => ({ id: cell.id, warnings: warningsBesideSlowRecovery(cell) }))),
     ],
+    ...(slowestRecovery && { slowestRecovery }),
     previous: previous?.night ?? null,
     gone: absent.flatMap(({ gone }) => gone ?? []),
     changes: changesOf(cells),
@@ -260,7 +265,8 @@ function cellOutcome(
   const [lead] = valid === 'unknown' ? [] : own.toSorted((a, b) => rank(a) - rank(b));
   const results = resultsIn(lines);
   const before = previous?.cells.find((each) => each.id === id);
-  const warnings = lead || isRegression ? [] : warningsOfCell(results);
+  const { slowestRecovery } = mergedRecoveryNotes(results);
+  const warnings = lead || isRegression ? recoveryWarnings({ slowestRecovery }) : warningsOfCell(results);
   const evidence = lead
     ? {
         valid: false,
@@ -280,6 +286,7 @@ function cellOutcome(
     ...{ id, row, column, isRegression, seeds },
     ...evidence,
     ...(warnings.length > 0 && { warnings }),
+    ...(slowestRecovery && { slowestRecovery }),
     isNew: lead?.isNew === true && lead.failure.acknowledged === null,
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),

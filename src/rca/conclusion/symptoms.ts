@@ -13,7 +13,7 @@ const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncate
 const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
-const OUTAGES = ['unavailable', 'partly-unavailable', 'partial-outage'];
+const OUTAGES = ['unavailable', 'partly-unavailable', 'partial-outage', 'late-recovery', 'late-failover'];
 
 /** The lines of one kind differ only in their values. */
 interface LineKind {

@@ -1,4 +1,5 @@
 /** One checked run or history, as every command hands it to every result format. */
+import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { RunResult } from '../../core/verdict/run-result.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
@@ -12,6 +13,8 @@ export interface Case {
   readonly reasons: readonly string[];
   /** What limits the meaning of the verdict. */
   readonly warnings?: readonly string[] | undefined;
+  /** One of the warnings describes it. */
+  readonly slowestRecovery?: SlowRecovery | undefined;
   /** It does not count towards the verdict of the command. */
   readonly isSkipped?: boolean;
   /** Virtual time in the simulator. */
@@ -27,14 +30,24 @@ export type CaseFiles = Pick<Case, 'run' | 'report'>;
 
 type Checked = Pick<
   RunResult | SeedResult,
-  'scenario' | 'valid' | 'reasons' | 'warnings' | 'durationMs' | 'reproduce'
+  'scenario' | 'valid' | 'reasons' | 'warnings' | 'slowestRecovery' | 'durationMs' | 'reproduce'
 >;
 
 export function caseOf(checked: Checked, files: CaseFiles = { run: null, report: null }): Case {
-  const { scenario, valid, reasons, warnings, durationMs, reproduce } = checked;
+  const { scenario, valid, reasons, warnings, slowestRecovery, durationMs, reproduce } = checked;
   const { target, workload, bug, on, seed } = scenario;
   const subject = `${target} ${workload}${bug === null ? '' : ` with bug ${bug}`} on ${on}`;
-  return { subject, name: `seed ${seed}`, valid, reasons, warnings, durationMs, reproduce, ...files };
+  return {
+    subject,
+    name: `seed ${seed}`,
+    valid,
+    reasons,
+    warnings,
+    slowestRecovery,
+    durationMs,
+    reproduce,
+    ...files,
+  };
 }
 
 export function caseOfRun({ result, dir, report }: RecordedRun): Case {

@@ -1,4 +1,6 @@
 /** Results as Markdown: failures first, each with its reproduce command. */
+import { mergedRecoveryNotes, type RecoveryNotes } from '../../core/liveness/declared-bounds.ts';
+import { slowRecoveryText, warningsBesideSlowRecovery } from '../../views/recovery.ts';
 import { grouped, plural, verdictWord } from '../format.ts';
 import { mergedWarnings, qualifiedVerdict } from '../warnings.ts';
 import { type Case, whyOf } from './case.ts';
@@ -18,13 +20,18 @@ export function markdownOf(cases: readonly Case[]): string {
   const parts = [
     `### ${markOf(worst)} ${qualifiedVerdict(worst.valid, cases)}: ${inert(worst.subject)}`,
     sumOf(cases),
-    ...mergedWarnings(cases)
+    ...slowRecoveryParts(mergedRecoveryNotes(cases)),
+    ...mergedWarnings(cases.map((each) => ({ ...each, warnings: warningsBesideSlowRecovery(each) })))
       .slice(0, SHOWN_MAX)
       .map((warning) => `⚠️ **Warning**: ${inert(warning)}`),
     ...shown.map(detailsOf),
     ...(left === 0 ? [] : [`and ${grouped(left)} more`]),
   ];
   return `${parts.join('\n\n')}\n`;
+}
+
+export function slowRecoveryParts({ slowestRecovery: slow }: RecoveryNotes): string[] {
+  return slow ? [`⚠️ **Warning**: ${inert(slowRecoveryText(slow))}`, fenced(slow.reproduce)] : [];
 }
 
 function sumOf(cases: readonly Case[]): string {

@@ -1,5 +1,7 @@
 /** A suite as Markdown: the summary of a CI job, with new failures first, and an issue text per failure. */
+
 import type { Reproduction } from '../../core/reproduction.ts';
+import { warningsBesideSlowRecovery } from '../../views/recovery.ts';
 import {
   type CellOutcome,
   cellsWithOwnRun,
@@ -24,7 +26,7 @@ import {
   subjectName,
   withShortCommits,
 } from '../../views/suite-names.ts';
-import { markOf } from '../results/markdown.ts';
+import { markOf, slowRecoveryParts } from '../results/markdown.ts';
 import { fenced, inert } from '../results/markdown-text.ts';
 import { qualifiedVerdict } from '../warnings.ts';
 import { changeText, goneText, headlineOf, historyOf, sumOf, titleOf } from './summary.ts';
@@ -39,7 +41,7 @@ const STATUS_MARKS = { passed: '✅', failed: '❌', unknown: '❔', none: '➖'
 const CHANGES_MAX = 20;
 
 export function suiteMarkdown(outcome: SuiteOutcome): string {
-  const { failures, gone, troubles, changes, valid, history, warnings = [] } = outcome;
+  const { failures, gone, troubles, changes, valid, history } = outcome;
   const ownRuns = cellsWithOwnRun(outcome);
   const goneLines = (isFixed: boolean) =>
     gone
@@ -48,7 +50,8 @@ export function suiteMarkdown(outcome: SuiteOutcome): string {
   const parts = [
     `### ${markOf({ valid })} ${qualifiedVerdict(valid, ownCells(outcome))}: ${inert(headlineOf(outcome))}`,
     inert(sumOf(outcome)),
-    ...section('Warnings', warnings),
+    ...slowRecoveryParts(outcome),
+    ...section('Warnings', warningsBesideSlowRecovery(outcome)),
     ...listed(failures, (failure) => [
       `#### ${headingOf(failure)}: ${inert(titleOf(failure))}`,
       ...details(failure, outcome),

@@ -1,0 +1,41 @@
+/** The warnings about slow recoveries and untested bounds, which read the same in every output. */
+import type { DeclaredBound, RecoveryNotes, SlowRecovery } from '../core/liveness/declared-bounds.ts';
+
+const ERROR_CHARS_MAX = 200;
+
+export function recoveryWarnings({ slowestRecovery: slow, untestedBounds = [] }: RecoveryNotes): string[] {
+  const untested = untestedBounds.map(untestedWarning);
+  return slow === undefined ? untested : [`${slowRecoveryText(slow)} ${slow.reproduce}`, ...untested];
+}
+
+/** For an output that sets the command apart, or that names only the slowest recovery of many runs. */
+export function warningsBesideSlowRecovery({
+  warnings = [],
+  slowestRecovery,
+}: RecoveryNotes & { readonly warnings?: readonly string[] | undefined }): string[] {
+  const [own] = recoveryWarnings({ slowestRecovery });
+  return warnings.filter((warning) => warning !== own);
+}
+
+/** The warning up to its command. */
+export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }: SlowRecovery): string {
+  const length = `${isLowerBound ? 'at least ' : ''}${Math.round(durationMs / 100) / 10} s`;
+  const quoted = JSON.stringify(
+    error.length > ERROR_CHARS_MAX ? `${error.slice(0, ERROR_CHARS_MAX)}…` : error,
+  );
+  const symptom =
+    part === null
+      ? `a run that waited no longer failed with ${quoted}`
+      : `${part} was unavailable with no fault active, and its most common error was ${quoted}`;
+  const advice = part === null ? '' : ' Declare recoverWithinS in the target to set a limit.';
+  return `the slowest recovery that was excused took ${length}, in seed ${seed}: ${symptom}.${advice} To see it as a failure, run:`;
+}
+
+function untestedWarning({ kind, role, withinS }: DeclaredBound): string {
+  const node = role === undefined ? 'one node of the full cluster' : `one node of ${role}`;
+  const needs =
+    kind === 'recovery'
+      ? 'a fault, and then enough operations or probes until the bound has passed'
+      : `enough operations or probes on other nodes while ${node} is down for longer than the bound, with no other fault (use --schedule)`;
+  return `the ${kind} bound of ${withinS} s was not tested; a test of it needs ${needs}`;
+}
