@@ -52,6 +52,7 @@ describe('a mistake is reported with its line', () => {
     [COUNTER, 'json:', 'conflict: { status: 500 }, json:', /line 6: .*5xx under "conflict"/],
     [COUNTER, 'json:', 'ok: { stauts: 409 }, json:', /line 6: .*did you mean "status"/],
     [COUNTER, 'ports: [80]', 'count: 1', /line 5: .*needs "port"/],
+    [COUNTER, 'run: server', 'run: {dir}/server {port}', /line 1: quote the value/],
     [COUNTER, 'ports:', 'prots:', /line 2: .*did you mean "ports"/],
     [COUNTER, 'run: server', 'run: server {hots}', /line 1: .*did you mean "host"/],
     [COUNTER, 'run: server', 'run: server > log', /line 1: run is not run by a shell/],

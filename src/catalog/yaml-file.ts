@@ -95,6 +95,7 @@ function lastKey(path: Path): string {
 /** Results of pasting text, for which the library's message does not name the cause. */
 const PASTE_MISTAKES: readonly (readonly [RegExp, string])[] = [
   [/^manifests: +-\s*$/m, `quote the dash, as in manifests: '-'`],
+  [/(:|^ *-) +\{[\w.]+\} *[^\s,}\]#]/m, 'quote the value, because YAML reads a leading { as a map'],
   [/^```/m, 'remove the Markdown code fence'],
   [/^ *\t\s*[^\s#]/m, 'the line is indented with a tab; YAML needs spaces'],
   [/(^ *-?|:)\u00a0/m, 'the line has a no-break space (U+00A0) where YAML needs a plain space'],

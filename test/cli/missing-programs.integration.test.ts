@@ -16,6 +16,7 @@ const TARGET = {
 };
 const SCRIPTS = {
   script: '#!/usr/bin/env absent\n',
+  variable: '#!/usr/bin/env -S WORD=given node\nconsole.log("it was", process.env.WORD);',
   'crlf.js': '#!/usr/bin/env node\r\n',
   'crlf.sed': '#!/usr/bin/env sed\r\n',
   'crlf.sh': '#!/bin/sh\r\nnode server.cjs "$@"\r\n',
@@ -74,4 +75,26 @@ it('a simulated program cannot execute a script with CRLF either', async ({ skip
   skip(obstacle !== undefined, `NOT TESTED, ${obstacle?.reason}`);
   const fields = { run: 'env {dir}/crlf.sed', runtime: 'native' };
   expect(await outputOf('test ./target.yaml --on sim', fields)).toMatch(/sed\\r.*No such file/);
+});
+
+it.each([
+  [{ run: '{dir}/variable' }, /it was given/],
+  [{ prepare: ['node {dir}/server.cjs'], run: 'bin/made' }, /if "prepare" creates it, .*runtime: 'native'/],
+  [{ prepare: ['absent'], run: 'bin/made' }, /^faultline: install absent: /m],
+])('the simulator follows %j', async (fields, message) => {
+  expect(await outputOf('test ./target.yaml --on sim', fields)).toMatch(message);
+});
+
+it.each([
+  ['app/target.yaml', 'npm start', /the target's package is \S+app\/package.json; name its directory/],
+  ['app/target.yaml', 'npm --prefix {dir} start', /started app/],
+  ['target.yaml', 'npm start', /started root/],
+])('%s with "%s" runs no other package than its own', async (file, run, message) => {
+  const manifest = (name) => JSON.stringify({ scripts: { start: `echo started ${name}` } });
+  const user = new InProcessUser({
+    [file]: stringify({ ...TARGET, run, environment: { npm_config_update_notifier: 'false' } }),
+    'package.json': manifest('root'),
+    'app/package.json': manifest('app'),
+  });
+  expect((await user.run(`test ./${file} --on local --no-report`)).stdout).toMatch(message);
 });

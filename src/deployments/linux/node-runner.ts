@@ -14,7 +14,7 @@ import { removeResources } from './cleanup/resources.ts';
 import type { Incarnation, ProcessExit } from './incarnation.ts';
 import { NodeProcess } from './node-process.ts';
 import { type ProcessRef, stateOf } from './proc.ts';
-import { checkInstalled } from './server/missing-programs.ts';
+import { checkCommand } from './server/command-check.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
@@ -103,7 +103,7 @@ export class NodeRunner implements ManagedNode {
       await prepareServer(spec, wrapper);
       // An upgrade may bring a program that no earlier start has checked.
       for (const argv of [spec.command.run, ...(spec.command.beside ?? [])]) {
-        if (!this.#checkedPrograms.has(argv[0]!)) checkInstalled(spec, argv);
+        if (!this.#checkedPrograms.has(argv[0]!)) checkCommand(spec, argv);
         this.#checkedPrograms.add(argv[0]!);
       }
     }

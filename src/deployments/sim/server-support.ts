@@ -54,6 +54,8 @@ function whyNotCommand(
       toInstall: packages.join(' and '),
       reason: `its command is "${program}", which is not installed`,
     };
+  if (!isFirst && program.includes('/') && obstacle.isInCommand)
+    return { ...obstacle, reason: `${obstacle.reason}; if "prepare" creates it, ${NATIVE_ADVICE}` };
   // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
   if (program.includes('/') || mentionsNode(words, context)) return obstacle;
   return { ...whyNotFound(program), isInCommand: true };
@@ -107,7 +109,7 @@ function commandLinesOf(
       // Only the run knows the target's own directory and the data directory.
       hasAllFiles: from !== undefined && files === undefined,
     };
-    return [run, ...beside, ...prepare].map(
+    return [...prepare, run, ...beside].map(
       (line) => [line.map(String), context, prepare.length === 0 || line === prepare[0]] as const,
     );
   });

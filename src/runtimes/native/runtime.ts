@@ -99,7 +99,8 @@ export class NativeRuntime implements Launcher {
       if (result !== 0) {
         const code = result instanceof Errno ? result.code : getSystemErrorName(result);
         options.onExecError?.(code);
-        unsupported(`it cannot be executed (${code})`);
+        const hint = code === 'ENOEXEC' ? ': a script needs a #! line that names its interpreter' : '';
+        unsupported(`it cannot be executed (${code})${hint}`);
       }
       machine.scheduler.add(thread!);
     });

@@ -19,7 +19,7 @@ import {
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
-import { type ControlClock, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
+import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
 import type { ClientLauncher } from './client-process.ts';
 import { ClientPrograms } from './client-programs.ts';
@@ -121,7 +121,8 @@ export class ServerAccess {
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       const message = `the clients did not get ready: ${messageOf(error)}`;
       const toInstall = this.#programs?.toInstall();
-      if (toInstall === undefined) throw new FaultlineError('start-timeout', message, error);
+      const code = error instanceof NoResponseError ? 'start-timeout' : 'node-died';
+      if (toInstall === undefined) throw new FaultlineError(code, message, error);
       throw new BadInputError('not-installed', withInstallAdvice(toInstall, message), error);
     });
     void this.#pollRoles();

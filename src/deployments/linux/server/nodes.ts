@@ -1,4 +1,5 @@
 /** The nodes of a server target on the machines of a run: their addresses and specifications. */
+import { dirname } from 'node:path';
 import type { ResolvedTarget } from '../../../clients/resolve-target.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { isServer } from '../../../target/kinds.ts';
@@ -35,6 +36,7 @@ export function serverSpec(spec: BackendSpec, node: ServerNode, dataDirectory: s
     dataDirectory,
     listen: { host: node.host, port },
     command: target.command(node),
+    projectDirectory: node.installFolder || dirname(spec.targetPath),
     // Released target modules may rely on any variable of the shell.
     inherits: (target as Partial<ResolvedTarget>).resolvedFrom ? 'needed-to-run' : 'all',
     startTimeoutMs: startTimeoutS * 1000,

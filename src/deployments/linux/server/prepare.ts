@@ -10,9 +10,9 @@ import type { NodeId } from '../../../core/node.ts';
 import { StartError } from '../../server/start-error.ts';
 import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
+import { checkCommand } from './command-check.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
-import { checkInstalled } from './missing-programs.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -54,7 +54,7 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
 
 /** Throws with the last line of the command's standard error. */
 async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: readonly string[]): Promise<void> {
-  checkInstalled(spec, argv);
+  checkCommand(spec, argv);
   let diagnostic = '';
   const onStderr = (line: string): void => {
     diagnostic = line.trim() || diagnostic;

@@ -18,6 +18,8 @@ export interface ServerSpec {
   /** The node has started when this address accepts connections. */
   readonly listen: Address;
   readonly command: ServerCommand;
+  /** The directory of the user's own files. A remote machine has it only if it was installed there. */
+  readonly projectDirectory?: string;
   /** Which variables the programs inherit from the process that starts them. */
   readonly inherits: 'all' | 'needed-to-run';
   readonly startTimeoutMs: number;

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { shebangOf } from '../../shebang.ts';
 import type { Disk, Job, JobContext } from './job.ts';
 import { isRunner, LaunchError, parseNodeCommand, UnsupportedError } from './node-command.ts';
+import { nearest, packageManagerName, parseRunArguments } from './package-command.ts';
 import { runShell } from './shell.ts';
 import { ASSIGNMENT } from './shell-words.ts';
 
@@ -21,10 +22,7 @@ interface Manifest {
 
 const DEPTH_MAX = 24;
 const EXECUTABLE = 0o111;
-const PACKAGE_MANAGER = /^(npm(?=(-cli\.js)?$)|(yarn|pnpm)$)/;
 const SHELL = /^(ba|da|a)?sh$/;
-const DIRECTORY_OPTION = /^(--prefix|--cwd|--dir|-C)(?:=(.*))?$/;
-const QUIET_OPTION = /^(-s|--silent|-q|--quiet|--loglevel=\w+)$/;
 const INTERPRETER = /^(node|tsx|ts-node|(?:ba|da|a)?sh)\b/;
 /** pnpm installs a shell script where npm installs a link. */
 const PNPM_SHIM = /^ *exec node +"\$basedir\/([^"$]+)" "\$@"$/m;
@@ -39,7 +37,7 @@ export function* jobOf(words: readonly string[], outer: JobContext): Job {
   const context = { ...outer, depth: outer.depth + 1 };
   const [program = '', ...rest] = words;
   const name = path.basename(program);
-  const manager = PACKAGE_MANAGER.exec(name)?.[1];
+  const manager = packageManagerName(program);
   if (isRunner(program)) {
     const { environment, cwd, projects, onStdout, onStderr } = context;
     return yield { command: parseNodeCommand(words), environment, cwd, projects, onStdout, onStderr };
@@ -71,20 +69,24 @@ function interpreted([program = '', ...args]: readonly string[], context: JobCon
     : nearest(path.join('node_modules/.bin', program), [cwd, ...projects], disk);
   const shebang = file === undefined ? undefined : shebangOf(file, disk);
   if (shebang?.mistake !== undefined) throw new NoProgramError(shebang.mistake);
-  const [named = '', ...options] = shebang?.envArgs.length === 0 ? shebang.interpreter : [];
+  const [named = '', ...options] = shebang?.interpreter ?? [];
   const runner = INTERPRETER.exec(path.basename(named))?.[1];
   if (runner === undefined) {
-    const Failure = file === undefined && /^[^/]+\/.*\.sh$/.test(program) ? NotInProjectError : LaunchError;
     const name = path.basename(program);
-    if (context.depth === 1 && program.includes('/') && Failure === LaunchError)
-      checkProgram(program, file, disk);
-    throw new Failure(
+    const message =
       context.depth === 1
         ? `its command is "${name}", not "node SCRIPT" or an installed native program`
-        : `its command runs "${name}", which is not a Node program of the project`,
-    );
+        : `its command runs "${name}", which is not a Node program of the project`;
+    if (file === undefined && /^[^/]+\/.*\.sh$/.test(program)) throw new NotInProjectError(message);
+    if (context.depth > 1) throw new UnsupportedError(message);
+    if (program.includes('/')) checkProgram(program, file, disk);
+    throw new LaunchError(message);
   }
-  const interpreter = [runner, ...options];
+  const { envArgs } = shebang!;
+  const unsupported = envArgs.find((word) => !ASSIGNMENT.test(word) || word.includes('$'));
+  if (unsupported !== undefined)
+    throw new UnsupportedError(`${unsupported} in the #! line of ${file} is not simulated`);
+  const interpreter = [...(envArgs.length > 0 ? ['env', ...envArgs] : []), runner, ...options];
   if (!SHELL.test(runner)) return [...interpreter, disk.realpathSync(file!), ...args];
   const [, target] = PNPM_SHIM.exec(disk.readFileSync(file!, 'utf8')) ?? [];
   if (target === undefined) return [...interpreter, file!, ...args];
@@ -139,32 +141,6 @@ function* packageScript(manager: string, words: readonly string[], context: JobC
   return 0;
 }
 
-function parseRunArguments(
-  manager: string,
-  words: readonly string[],
-): { readonly prefix: string | undefined; readonly name: string; readonly args: readonly string[] } {
-  const operands: string[] = [];
-  let prefix: string | undefined;
-  const nameAt = () => (/^run(-script)?$/.test(operands[0] ?? '') ? 1 : 0);
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at]!;
-    const [, option, inline] = DIRECTORY_OPTION.exec(word) ?? [];
-    // Only npm takes options of its own after the script's name.
-    if (word === '--' || (manager !== 'npm' && operands.length > nameAt())) {
-      operands.push(...words.slice(word === '--' ? at + 1 : at));
-      break;
-    }
-    if (option !== undefined) prefix = inline ?? words[++at];
-    else if (!word.startsWith('-')) operands.push(word);
-    else if (!QUIET_OPTION.test(word))
-      throw new UnsupportedError(`the option ${word} of ${manager} is not simulated`);
-  }
-  const [name, ...args] = operands.slice(nameAt());
-  if (name === undefined || (manager === 'npm' && nameAt() === 0 && !/^(start|test)$/.test(name)))
-    throw new LaunchError(`"${[manager, ...words].join(' ')}" runs no package script`);
-  return { prefix, name, args };
-}
-
 function readManifest(file: string, disk: Disk): Manifest {
   try {
     return Object(JSON.parse(disk.readFileSync(file, 'utf8').replace(/^\uFEFF/, '')));
@@ -184,12 +160,4 @@ function checkProgram(program: string, file: string | undefined, disk: Disk): vo
   const where = path.isAbsolute(program) ? '' : " in the node's data directory or the target's directory";
   if (file === undefined) throw new NoProgramError(`there is no program ${program}${where}`);
   if ((disk.statSync(file).mode & EXECUTABLE) === 0) throw new NoProgramError(`${program} is not executable`);
-}
-
-/** The first file of this name in or above one of the directories. */
-function nearest(name: string, directories: readonly string[], disk: Disk): string | undefined {
-  for (let directory of directories)
-    for (; directory !== path.dirname(directory); directory = path.dirname(directory))
-      if (disk.existsSync(path.join(directory, name))) return path.join(directory, name);
-  return undefined;
 }

@@ -39,7 +39,9 @@ export function startUp(host: ProgramHost): string[] {
   const scripts = directories.map((each) => path.resolve(each, command.script));
   const main = find(scripts, [cwd], 'require');
   if (main === undefined) {
-    const where = path.isAbsolute(command.script) ? 'on this machine' : `in ${directories.join(' or ')}`;
+    const where = path.isAbsolute(command.script)
+      ? 'on this machine'
+      : `in ${[...new Set(directories)].join(' or ')}`;
     throw new LaunchError(`there is no script ${command.script} ${where}`);
   }
   loader.setMain(main);
