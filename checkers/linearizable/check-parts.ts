@@ -4,19 +4,26 @@
  * in each round. One hard part therefore cannot hide violations in the others, and easy parts stay cheap.
  */
 import { assert } from '../../src/index.ts';
-import type { Call } from './calls.ts';
+import { type Call, isMandatory } from './calls.ts';
 import { decide } from './decide.ts';
 import { earliestContradiction } from './fast/earliest.ts';
 import { checkFast, settleParts } from './fast/index.ts';
 import { type KeyCalls, type Part, partsOf } from './parts.ts';
 import { problemOf } from './problem.ts';
+import { type Excerpt, illegalExcerpt, illegalExcerptAfterStall } from './ranges/excerpt.ts';
+import { Projection } from './ranges/projection.ts';
+import { RangeSearch } from './ranges/search.ts';
 
 /** Used instead of a procedure name for the general search. */
 export const SEARCH = 'search';
+/** The procedure name of the search across keys that range reads join. */
+const RANGE_SEARCH = 'range-search';
 /** Steps per part in the first round. */
 const FIRST_ROUND_STEPS = 50_000;
 /** Steps per call that an easy part needs, so that a long one is not restarted. */
 const STEPS_OF_CALL = 4;
+/** The search across keys has stalled once one such share of a round has brought no progress. */
+const STALLS_PER_ROUND = 4;
 
 /** A part and its result so far. */
 export interface PartState {
@@ -36,6 +43,14 @@ export interface PartState {
   reachedRatio: number;
   /** The exhausted resource, if the outcome is unknown. */
   spent: 'steps' | 'memory' | undefined;
+  /** The remaining fields are for keys that range reads join, and are dropped if the part is legal. */
+  projection?: Projection | undefined;
+  search?: RangeSearch | undefined;
+  /** Each key by itself, once the search has stalled. */
+  singleKeys?: readonly PartState[] | undefined;
+  /** The proof that the part is illegal, and the number of keys that the proof needs. */
+  excerpt?: Excerpt;
+  blamedKeys?: number;
 }
 
 /**
@@ -71,6 +86,10 @@ export function checkAll(parts: readonly PartState[], { stepsMax, fast }: CheckO
   for (let round = FIRST_ROUND_STEPS; open.length > 0 && steps < stepsMax; round *= 8) {
     for (const part of open) {
       if (steps >= stepsMax) break;
+      if (fast && part.part.semantics.model.joinedByReads) {
+        steps += checkJoined(part, round, stepsMax - steps);
+        continue;
+      }
       const enough = STEPS_OF_CALL * part.part.calls.length;
       steps += check(part, Math.min(Math.max(round, enough), stepsMax - steps));
     }
@@ -78,6 +97,72 @@ export function checkAll(parts: readonly PartState[], { stepsMax, fast }: CheckO
     open = open.filter(({ outcome, spent }) => outcome === 'unknown' && spent !== 'memory');
   }
   return steps;
+}
+
+/**
+ * One round for keys that range reads join. The search continues for as long as it makes progress. If it
+ * stalls, a violation is likely, and single keys and excerpts prove one much sooner than the search can.
+ */
+function checkJoined(state: PartState, round: number, stepsMax: number): number {
+  const { part, whole } = state;
+  const before = state.search?.steps ?? 0;
+  state.projection ??= new Projection(part);
+  state.search ??= new RangeSearch(state.projection, part);
+  const { projection, search } = state;
+  const stallMax = round / STALLS_PER_ROUND;
+  // Half of the steps are held back, so that a slow search cannot hide a violation of a single key.
+  const outcome = search.run(before + stepsMax / 2, stallMax);
+  let steps = search.steps - before;
+  state.procedure = RANGE_SEARCH;
+  state.reachedRatio = search.reachedRatio;
+  settle(state, outcome);
+  if (outcome === 'legal') {
+    state.projection = state.search = state.singleKeys = undefined;
+    return steps;
+  }
+  state.singleKeys ??= projection.singleKeyParts().map((each) => unchecked(whole, each));
+  const share = Math.min(round * state.singleKeys.length, Math.floor((stepsMax - steps) / 2));
+  steps += checkAll(state.singleKeys, { stepsMax: share, fast: true });
+  for (const key of failingParts(state.singleKeys)) {
+    settle(state, 'illegal');
+    // Without an excerpt, a witness that a key was present would need every earlier delete.
+    if (key.procedure !== SEARCH) continue;
+    key.projection = new Projection(key.part);
+    const found = illegalExcerpt(key.projection, observersUpToLast(key), Math.min(round, stepsMax - steps));
+    steps += found.steps;
+    if (found.excerpt !== undefined) settleByExcerpt(key, found.excerpt);
+  }
+  if (state.singleKeys.some((key) => key.outcome === 'illegal')) return steps;
+  const budget = {
+    stepsMax: Math.min(STALLS_PER_ROUND * round, Math.floor((stepsMax - steps) / 2)),
+    stallMax,
+  };
+  const found = illegalExcerptAfterStall(projection, search, budget);
+  steps += found.steps;
+  if (found.excerpt !== undefined) settleByExcerpt(state, found.excerpt);
+  else if (outcome === 'illegal')
+    settleByExcerpt(state, { calls: part.calls, keys: new Set(search.conflictKeys), barriers: [] });
+  return steps;
+}
+
+/** The calls that observe the state, backwards from the one that cannot be linearized. */
+function observersUpToLast({ part: { calls, semantics }, last }: PartState): Call[] {
+  const observers = calls.filter(({ ret, cls }) => ret <= last!.ret && semantics.kindOf(cls) !== 'blind');
+  return observers.sort((a, b) => b.ret - a.ret);
+}
+
+function settleByExcerpt(state: PartState, excerpt: Excerpt): void {
+  settle(state, 'illegal');
+  state.excerpt = excerpt;
+  state.last = excerpt.calls.filter(isMandatory).reduce((a, b) => (a.ret > b.ret ? a : b));
+  state.blamedKeys = excerpt.keys.size;
+}
+
+/** The illegal parts. Joined keys that fail by themselves stand for their part, being simpler to explain. */
+export function failingParts(parts: readonly PartState[]): PartState[] {
+  return parts
+    .filter(({ outcome }) => outcome === 'illegal')
+    .flatMap((state) => (state.singleKeys && !state.excerpt ? failingParts(state.singleKeys) : state));
 }
 
 function isCheckedFast(state: PartState): boolean {

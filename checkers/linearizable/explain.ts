@@ -141,12 +141,23 @@ class Explainer {
       case 'passed':
         return `${this.#claim()}, but ${this.#passed(shape)}`;
       case 'contradiction':
+        if (this.#isTornRead())
+          return `${this.#claim()}, but these values never held together during that read`;
         return fitting(
           ...[NAMED_MAX, 2, 1].map((named) => this.#contradiction(named) + this.#soleSource()),
           this.#contradiction(1),
           this.#contradiction(0),
         );
     }
+  }
+
+  /** True if the witness needs several keys, and the last call is its only read apart from barriers. */
+  #isTornRead(): boolean {
+    const { calls, last, minimal, barriers } = this.#witness;
+    const isSoleRead = calls.every(
+      (call) => barriers?.includes(call) || this.#semantics.isPure(call.cls) === (call === last),
+    );
+    return this.#witness.sources !== undefined && minimal && this.#input.part.names!.size > 1 && isSoleRead;
   }
 
   /** Why the state cannot have been the needed one, from the fullest version to the shortest. */
@@ -267,6 +278,7 @@ class Explainer {
   }
 
   #argument(shape: Shape): string[] {
+    if (shape.kind === 'contradiction') return this.#outsideFacts();
     if (shape.kind !== 'returned') return [];
     const { away, back, setters, unable, fromStart } = shape;
     const needed = this.#state(shape.needs);
@@ -286,6 +298,19 @@ class Explainer {
       `So the state was not ${needed} at ${this.#ended(proof)}, and ${this.#lastCall()} began ${this.#beganAfter(proof)}.`,
       ...this.#seenAgain(shape),
     ];
+  }
+
+  /** What a reader needs, besides the witness's calls, to verify the contradiction. */
+  #outsideFacts(): string[] {
+    const { sources = [], barriers = [] } = this.#witness;
+    const steps = sources
+      .slice(-CALLS_LISTED_MAX)
+      .map(
+        (call) => `${this.#whose(call)} cannot have taken effect before it began at ${this.#began(call)}.`,
+      );
+    for (const call of barriers.slice(-CALLS_LISTED_MAX))
+      steps.push(`${this.#whose(call)} determines the key's value, whatever had completed before it began.`);
+    return steps;
   }
 
   /** When the last call began. A simulated client may begin a call in the instant in which another ends. */
@@ -364,7 +389,7 @@ class Explainer {
 
   /** For reports: the longest valid linearization, and why it cannot be extended. */
   detail(shape: Shape) {
-    const { order, from, state, optional, minimal, last, calls, since } = this.#witness;
+    const { order, from, state, optional, minimal, last, calls, since, barriers = [] } = this.#witness;
     const applied = new Set(order.map((call) => call.call));
     const open = [...calls, ...optional].filter((call) => !applied.has(call.call));
     const next = open.slice(-CALLS_LISTED_MAX).map((call) => ({ op: call.call, why: this.#whyNot(call) }));
@@ -397,6 +422,8 @@ class Explainer {
       size: calls.length,
       /** The calls contradict each other from this index on, whatever the earlier state. */
       ...(since === undefined ? {} : { since }),
+      /** Writes that completed before one of these began, on its key, cannot take effect after it. */
+      ...(barriers.length > 0 && { barriers: barriers.map(({ call }) => call) }),
       /** Each with its resulting state. */
       linearized: linearized.slice(-LISTED_MAX),
       ...(this.#isRelaxed() && { note: RELAXED }),
@@ -424,6 +451,8 @@ class Explainer {
 
   /** Without it, the value would seem to come from nowhere. */
   #soleSource(): string {
+    const [only, ...others] = this.#witness.sources ?? [];
+    if (only && others.length === 0) return `; ${this.#whose(only)} began only at ${this.#began(only)}`;
     const source = this.#source();
     if (source === undefined || this.#setters().length > 1) return '';
     return `; ${this.#whose(source)} sets ${this.#state(this.#semantics.setsOf(source.cls))}`;

@@ -37,7 +37,10 @@ class UnionFind {
 export function componentsOf(footprints: readonly Footprint[]): Components {
   const sets = new UnionFind();
   const nodes = new Map<string, number>();
-  for (const footprint of footprints) if ('names' in footprint) tie(footprint.names, nodes, sets);
+  for (const footprint of footprints) {
+    if ('names' in footprint) tie(footprint.names, nodes, sets);
+    else for (const name of footprint.found ?? []) if (!nodes.has(name)) nodes.set(name, sets.add());
+  }
   const sorted = [...nodes.keys()].sort();
   const rangeNodes = tieRanges(footprints, { sorted, nodes, sets });
   return numbered(footprints, { nodes, sets, rangeNodes });
@@ -77,6 +80,15 @@ function tieRanges(footprints: readonly Footprint[], { sorted, nodes, sets }: Ty
     if (covers > 0) sets.union(nodes.get(sorted[i]!)!, nodes.get(sorted[i + 1]!)!);
   }
   return first;
+}
+
+/** The positions in `sorted` of the names that the footprint covers. `sorted` has all that it lists. */
+export function coveredPositions(sorted: readonly string[], footprint: Footprint): number[] {
+  if ('names' in footprint) return footprint.names.map((name) => firstAtOrAfter(sorted, name));
+  const to = footprint.to === undefined ? sorted.length : firstAtOrAfter(sorted, footprint.to);
+  const positions: number[] = [];
+  for (let i = firstAtOrAfter(sorted, footprint.from); i < to; i++) positions.push(i);
+  return positions;
 }
 
 function firstAtOrAfter(sorted: readonly string[], text: string): number {

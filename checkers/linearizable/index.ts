@@ -19,9 +19,10 @@ import { modelByName } from '../lib/models/by-name.ts';
 import type { Model } from '../lib/models/model.ts';
 import { booleanOption, choiceOption, onlyOptions, textOption } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
-import { checkAll, type PartState, SEARCH, statesOf } from './check-parts.ts';
+import { checkAll, failingParts, type PartState, SEARCH, statesOf } from './check-parts.ts';
 import { explain } from './explain.ts';
 import { callsByKey, type KeyCalls, type PartitionOptions } from './parts.ts';
+import { excerptWitness } from './ranges/witness.ts';
 import { registerVariant } from './register-variants.ts';
 import { Semantics } from './semantics.ts';
 import { bySimplicity, hasShape, withoutFailures } from './simplest.ts';
@@ -138,10 +139,17 @@ function check({ history, context, model, partition, fast }: CheckInput): CheckR
   if ('unknownAt' in keys) return unknown(unknownOperation(history, model, keys.unknownAt));
   const parts = keys.flatMap((whole) => statesOf(whole, fast));
   const steps = checkAll(parts, { stepsMax: context.stepsMax, fast });
-  const failing = parts.filter(({ outcome }) => outcome === 'illegal');
+  const failing = failingParts(parts);
   failing.sort((a, b) => a.last!.ret - b.last!.ret);
   let stepsLeft = context.stepsMax;
-  const anomalies = failing.slice(0, EXPLAINED_MAX).map(({ part, procedure, culprits, last }, i): Anomaly => {
+  const anomalies = failing.slice(0, EXPLAINED_MAX).map((state, i): Anomaly => {
+    const { part, procedure, culprits, last, excerpt } = state;
+    if (excerpt !== undefined) {
+      const found = excerptWitness(state.projection!, excerpt, stepsLeft);
+      stepsLeft -= found.witness.steps;
+      state.blamedKeys = found.part.names!.size;
+      return explain({ history, model, part: found.part, witness: found.witness });
+    }
     const { semantics } = part;
     // Later parts get less, but a hard part must leave some for them.
     const workMax = context.stepsMax / (i + 1);
@@ -178,7 +186,11 @@ function unknown(summary: string): CheckResult {
 
 function unknownOperation(history: History, model: Model, index: number): string {
   const value = JSON.stringify(history.valueAt(index)) ?? 'nothing';
-  return `the model ${model.name} does not support operation ${index}: ${history.fAt(index)} of ${value}`;
+  const f = history.fAt(index);
+  const known = model.operations?.find((each) => each.f === f);
+  const form =
+    known === undefined ? '' : ` (expected argument: ${known.takes}; expected result: ${known.gives})`;
+  return `the model ${model.name} does not support operation ${index}: ${f} of ${value}${form}`;
 }
 
 interface Checked {
@@ -188,31 +200,44 @@ interface Checked {
 }
 
 function verdictOf({ keys, parts, steps }: Checked): Omit<CheckResult, 'anomalies'> {
-  const keysWith = (outcome: PartState['outcome']) =>
-    new Set(parts.filter((part) => part.outcome === outcome).map(({ whole }) => whole)).size;
+  // A key whose operations all failed may have no part.
+  const total = keyCount(parts) + keys.length - new Set(parts.map(({ whole }) => whole)).size;
+  const violations = failingParts(parts);
   const operations = keys.reduce((sum, key) => sum + key.operations, 0);
-  const failing = keysWith('illegal');
-  const open = keysWith('unknown');
+  const failing = keyCount(violations, ({ blamedKeys }) => blamedKeys);
+  const open = keyCount(parts.filter(({ outcome }) => outcome === 'unknown'));
   const stats = {
-    keys: keys.length,
+    keys: total,
     parts: parts.length,
     operations,
     failingKeys: failing,
+    ...(violations.length < failing && { anomalyCounts: { nonlinearizable: violations.length } }),
     unknownKeys: open,
     procedures: proceduresOf(parts),
     steps,
   };
-  const all = `${counted(keys.length, 'key')} with ${counted(operations, 'operation')}`;
+  const all = `${counted(total, 'key')} with ${counted(operations, 'operation')}`;
   if (failing > 0) {
     const summary = `${failing} of ${all} ${failing === 1 ? 'is' : 'are'} not linearizable`;
     return { checker: NAME, valid: false, summary, stats };
   }
   if (open === 0) {
-    const summary = `${all} ${keys.length === 1 ? 'is' : 'are'} linearizable`;
+    const summary = `${all} ${total === 1 ? 'is' : 'are'} linearizable`;
     return { checker: NAME, valid: true, summary, stats };
   }
   const summary = `no violation found, but the search ran out of ${openText(parts)} of ${all}`;
   return { checker: NAME, valid: 'unknown', summary, stats };
+}
+
+/** The number of keys in these parts: the model's own keys if it has any, otherwise those of the history. */
+function keyCount(parts: readonly PartState[], narrowed?: (state: PartState) => number | undefined): number {
+  const counts = new Map<KeyCalls, number>();
+  for (const state of parts) {
+    const { whole, part } = state;
+    const own = whole.semantics.model.partsAreKeys ? (narrowed?.(state) ?? part.names?.size ?? 0) : 0;
+    counts.set(whole, (counts.get(whole) ?? 0) + own);
+  }
+  return [...counts.values()].reduce((sum, count) => sum + Math.max(1, count), 0);
 }
 
 /** Number of parts decided by each procedure. */

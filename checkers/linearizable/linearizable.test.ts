@@ -290,7 +290,10 @@ describe('linearizable', () => {
     );
     const mismatched = check([[1, 'cas 1', 0, 10]]);
     expect(mismatched.valid).toBe('unknown');
-    expect(mismatched.summary).toBe('the model cas-register does not support operation 0: cas of [1]');
+    expect(mismatched.summary).toBe(
+      'the model cas-register does not support operation 0: cas of [1] ' +
+        '(expected argument: [expected, next]; expected result: the same)',
+    );
   });
 
   it('is built by name and model, and rejects models that do not exist', () => {
@@ -325,7 +328,7 @@ describe('linearizable', () => {
     });
     const right = [put(0, 'a', 'x', 0), put(1, 'b', 'y', 0), get(2, 'a', 'x', 10), get(3, 'b', 'y', 10)];
     const checked = linearizable({ model: 'kv' }).check(historyOf(right), contextOf());
-    expect(checked).toMatchObject({ valid: true, stats: { keys: 1, parts: 2 } });
+    expect(checked).toMatchObject({ valid: true, stats: { keys: 2, parts: 2 } });
     const failed = put(5, 'b', 'z', 0, { outcome: 'fail', error: 'unavailable' });
     const wrong = linearizable({ model: 'kv' }).check(
       historyOf([...right, failed, get(4, 'a', 'z', 20)]),

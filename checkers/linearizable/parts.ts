@@ -95,7 +95,12 @@ export function partsOf(whole: Part): readonly Part[] {
   return parts.filter((_, i) => callsOf[i]!.length > 0);
 }
 
-type Meaning = Required<Pick<Part, 'semantics' | 'calls' | 'names'>>;
+/** The same calls, in the model that is restricted to `names`. */
+export function restrictedPart(whole: Part, names: readonly string[]): Part {
+  return new PartOfMany(whole, names);
+}
+
+type Meaning = Pick<Part, 'semantics' | 'calls'>;
 
 /**
  * One of possibly millions of parts of an object, few of which are examined twice. Its semantics are computed
@@ -115,7 +120,7 @@ class PartOfMany implements Part {
   }
 
   get names(): ReadonlySet<string> {
-    return this.#made().names;
+    return new Set(this.#names);
   }
 
   get semantics(): Semantics {
@@ -130,19 +135,16 @@ class PartOfMany implements Part {
     if (this.#own !== undefined) return this.#own;
     const { semantics: whole, calls } = this.#whole;
     const semantics = new Semantics(whole.model.part!(this.#names));
-    const own = calls.map((call) => ({ ...call, cls: classIn(semantics, whole, call.cls) }));
-    this.#own = { semantics, calls: own, names: new Set(this.#names) };
+    const classes = new Map<number, number>();
+    const own = calls.map(({ call, ret, cls }) => {
+      if (!classes.has(cls)) classes.set(cls, semantics.addClass(whole.opOf(cls)));
+      return { call, ret, cls: classes.get(cls)! };
+    });
+    this.#own = { semantics, calls: own };
     return this.#own;
   }
 
   forget(): void {
     this.#own = undefined;
   }
-}
-
-function classIn(part: Semantics, whole: Semantics, cls: number): number {
-  const own = part.classOf(whole.opOf(cls));
-  if (own === undefined)
-    throw new Error(`a part of ${whole.model.name} does not know an operation of the whole`);
-  return own;
 }

@@ -52,6 +52,14 @@ export class Semantics {
     return cls === UNKNOWN ? undefined : cls;
   }
 
+  /** A new class for an operation of the whole object, whose semantics have already merged equal ones. */
+  addClass(op: ModelOp): number {
+    const cls = this.#newClass(op);
+    if (cls === UNKNOWN)
+      throw new Error(`a part of ${this.model.name} does not know an operation of the whole`);
+    return cls;
+  }
+
   #keyOf({ f, value, output, outcome, process = -1 }: ModelOp): number {
     let fCode = this.#fCodes.get(f);
     if (fCode === undefined) {

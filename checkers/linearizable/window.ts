@@ -48,7 +48,7 @@ export function windowBefore(options: WindowOptions, size: number): Window | und
   return { calls: inside, states: statesOf(semantics, inside), since };
 }
 
-function firstInvokedAfter(calls: readonly Call[], index: number): number {
+export function firstInvokedAfter(calls: readonly Call[], index: number): number {
   let low = 0;
   let high = calls.length;
   while (low < high) {

@@ -9,6 +9,7 @@ import { type Call, isMandatory, optional } from './calls.ts';
 import { search } from './engine.ts';
 import { checkFast } from './fast/index.ts';
 import { problemOf } from './problem.ts';
+import type { Outcome } from './search-result.ts';
 import type { Semantics } from './semantics.ts';
 import { refute, searchFromAny, WINDOW_SIZES, type Window } from './window.ts';
 
@@ -30,6 +31,10 @@ export interface Witness {
   readonly state: number;
   /** History index from which the calls are contradictory in any state; defaults to the start. */
   readonly since?: number;
+  /** Some of `calls`. The writes to their keys that completed before they began are not optional. */
+  readonly barriers?: readonly Call[];
+  /** Set for keys that range reads join: optional writes that began during a call that saw them. */
+  readonly sources?: readonly Call[];
   /** Steps spent on minimization. */
   readonly steps: number;
 }
@@ -66,10 +71,12 @@ export function witnessOf(options: WitnessOptions): Witness {
   const { window, last, steps } = windowOf(options);
   const stepsMax = options.stepsMax - steps;
   const workLimit = semantics.work + (options.workMax ?? options.stepsMax);
-  const shrinking = new Shrinking(semantics, window, { stepsMax, workLimit, fast: options.fast ?? false });
+  const trials = new Trials(semantics, window, { stepsMax, workLimit, fast: options.fast ?? false });
+  const culprits = trials.minimalCulprits(window.calls);
+  const shrinking = new Shrinking(culprits ?? window.calls, (calls) => trials.outcome(calls));
   const removable = (pure: boolean) => (call: Call) =>
     isMandatory(call) && call.call !== last.call && semantics.isPure(call.cls) === pure;
-  if (!shrinking.takeCulprits()) {
+  if (culprits === undefined) {
     shrinking.giveUp(removable(true), () => undefined);
     shrinking.giveUp(removable(false), optional);
   }
@@ -80,12 +87,12 @@ export function witnessOf(options: WitnessOptions): Witness {
     calls: shrinking.calls.filter(isMandatory),
     optional: shrinking.calls.filter((call) => !isMandatory(call)),
     last,
-    minimal: shrinking.minimal,
+    minimal: trials.minimal,
     order,
     from,
     state: order.reduce((state, { cls }) => semantics.step(state, cls), from),
     ...(window.since === undefined ? {} : { since: window.since }),
-    steps: steps + shrinking.steps,
+    steps: steps + trials.steps,
   };
 }
 
@@ -111,45 +118,18 @@ function firstImpossible({ semantics, calls, last, stepsMax }: WitnessOptions): 
   return calls.find((each) => each.call === call)!;
 }
 
+/** Checks weakened calls. `spent` means that the budget allows no further check. */
+type Trial = (calls: readonly Call[]) => Outcome | 'spent';
+
 /** Calls that stay illegal while they are weakened one by one. */
-class Shrinking {
+export class Shrinking {
   calls: readonly Call[];
-  minimal = true;
-  steps = 0;
-  readonly #semantics: Semantics;
-  readonly #stepsMax: number;
-  readonly #workLimit: number;
+  readonly #trial: Trial;
   #isSpent = false;
-  readonly #states: readonly number[];
-  readonly #fast: boolean;
 
-  constructor(
-    semantics: Semantics,
-    { calls, states, since }: Window,
-    { stepsMax, workLimit, fast }: Record<'stepsMax' | 'workLimit', number> & { readonly fast: boolean },
-  ) {
-    this.#semantics = semantics;
+  constructor(calls: readonly Call[], trial: Trial) {
     this.calls = calls;
-    this.#states = states;
-    this.#stepsMax = stepsMax;
-    this.#workLimit = workLimit;
-    // Fast procedures support only the initial state.
-    this.#fast = fast && since === undefined;
-  }
-
-  /**
-   * Weakens everything except a procedure's own minimal witness in one step. Going call by call is too slow
-   * if, say, a hundred thousand increments are needed to show that a total is too small.
-   */
-  takeCulprits(): boolean {
-    const verdict = this.#fast ? checkFast(this.#semantics, this.calls) : undefined;
-    if (!verdict?.isMinimal) return false;
-    const culprits = new Set(verdict.culprits);
-    this.calls = this.calls.flatMap((call, i) => {
-      if (culprits.has(i)) return call;
-      return this.#semantics.isPure(call.cls) ? [] : optional(call);
-    });
-    return true;
+    this.#trial = trial;
   }
 
   /** Weakens (or deletes) as many of the chosen calls as possible, the oldest first. */
@@ -170,7 +150,9 @@ class Shrinking {
       const kept = isChosen ? weaken(call) : call;
       if (kept !== undefined) weaker.push(kept);
     }
-    const isIllegal = this.#isIllegal(weaker);
+    const outcome = this.#trial(weaker);
+    this.#isSpent = outcome === 'spent';
+    const isIllegal = outcome === 'illegal';
     if (isIllegal) this.calls = weaker;
     else this.#split(block, weaken);
     return isIllegal;
@@ -183,23 +165,60 @@ class Shrinking {
     if (this.#try(block.slice(0, half), weaken)) this.#split(block.slice(half), weaken);
     else this.#try(block.slice(half), weaken);
   }
+}
+
+/** Checks weakened versions of a window, within one budget. */
+class Trials {
+  minimal = true;
+  steps = 0;
+  readonly #semantics: Semantics;
+  readonly #stepsMax: number;
+  readonly #workLimit: number;
+  readonly #states: readonly number[];
+  readonly #fast: boolean;
+
+  constructor(
+    semantics: Semantics,
+    { states, since }: Window,
+    { stepsMax, workLimit, fast }: Record<'stepsMax' | 'workLimit', number> & { readonly fast: boolean },
+  ) {
+    this.#semantics = semantics;
+    this.#states = states;
+    this.#stepsMax = stepsMax;
+    this.#workLimit = workLimit;
+    // Fast procedures support only the initial state.
+    this.#fast = fast && since === undefined;
+  }
+
+  /**
+   * Weakens everything except a procedure's own minimal witness in one step. Going call by call is too slow
+   * if, say, a hundred thousand increments are needed to show that a total is too small.
+   */
+  minimalCulprits(calls: readonly Call[]): Call[] | undefined {
+    const verdict = this.#fast ? checkFast(this.#semantics, calls) : undefined;
+    if (!verdict?.isMinimal) return undefined;
+    const culprits = new Set(verdict.culprits);
+    return calls.flatMap((call, i) => {
+      if (culprits.has(i)) return call;
+      return this.#semantics.isPure(call.cls) ? [] : optional(call);
+    });
+  }
 
   /** Laying out the problem also costs one step per call. */
-  #isIllegal(calls: readonly Call[]): boolean {
+  outcome(calls: readonly Call[]): Outcome | 'spent' {
     const stepsMax = this.#stepsMax - this.steps - calls.length;
     const workLimit = this.#workLimit;
     if (stepsMax < 0 || this.#semantics.work > workLimit) {
-      this.#isSpent = true;
       this.minimal = false;
-      return false;
+      return 'spent';
     }
     this.steps += calls.length;
     const verdict = this.#fast ? checkFast(this.#semantics, calls) : undefined;
-    if (verdict !== undefined) return !verdict.legal;
+    if (verdict !== undefined) return verdict.legal ? 'legal' : 'illegal';
     const problem = problemOf(this.#semantics, calls);
     const { outcome, steps } = searchFromAny(problem, this.#states, { stepsMax, workLimit });
     this.steps += steps;
     if (outcome === 'unknown') this.minimal = false;
-    return outcome === 'illegal';
+    return outcome;
   }
 }

@@ -1,10 +1,21 @@
 /**
- * A map of strings, with the operations of Porcupine's key-value model plus range reads. A missing key reads
- * as the empty string. Keys are checked independently unless a range read covers them together. If the
- * history gives each operation its own key, the inner key is omitted: `put "x"`, `get null`.
+ * A map of strings, with the operations of Porcupine's key-value model plus compare-and-set and range reads.
+ * A missing key reads as the empty string. Keys are checked independently unless a range read covers them
+ * together. If the history gives each operation its own key, the inner key is omitted: `put "x"`, `get null`.
  */
-import { sameValue } from '../canonical.ts';
-import { type Effect, formatValue, type Model, type ModelOp, type OpKind, stepByEffect } from './model.ts';
+import { listed } from '../wording.ts';
+import {
+  type Effect,
+  type Footprint,
+  formatValue,
+  isRejection,
+  kindOfEffect,
+  type Model,
+  type ModelOp,
+  type OpKind,
+  stepByEffect,
+  type Wording,
+} from './model.ts';
 
 type Entries = Readonly<Record<string, string>>;
 
@@ -12,10 +23,12 @@ type Entries = Readonly<Record<string, string>>;
 const CELL = '';
 
 interface Access {
-  readonly f: 'get' | 'put' | 'append' | 'delete';
+  readonly f: 'get' | 'put' | 'append' | 'delete' | 'cas';
   readonly key: string;
   /** The string put or appended, or the result of a get (undefined if the get did not complete). */
   readonly text: string | undefined;
+  /** The string that a cas compares with. */
+  readonly expected?: string;
 }
 
 function keyOf(value: unknown): string | undefined {
@@ -37,119 +50,198 @@ function accessOf(op: ModelOp): Access | undefined {
     const isRead = f === 'get' && outcome === 'ok';
     return key === undefined || (isRead && text === undefined) ? undefined : { f, key, text };
   }
+  if (f === 'cas') return parsedCas(op);
   if (f !== 'put' && f !== 'append') return undefined;
   const [key, text] = Array.isArray(value) ? [keyOf(value[0]), textOf(value[1])] : [CELL, textOf(value)];
   return key === undefined || text === undefined ? undefined : { f, key, text };
 }
 
+/** A cas that did not match must be recorded as a failure, so the result `false` is malformed. */
+function parsedCas({ value, output }: ModelOp): Access | undefined {
+  if (!Array.isArray(value) || value.length < 2 || value.length > 3 || output === false) return undefined;
+  const key = value.length === 3 ? keyOf(value[0]) : CELL;
+  const [expected, text] = value.slice(-2).map(textOf);
+  if (key === undefined || expected === undefined || text === undefined) return undefined;
+  return { f: 'cas', key, text, expected };
+}
+
 interface Range {
   readonly from: string;
   readonly to: string | undefined;
-  readonly entries: Entries | undefined;
+  readonly limit: number | undefined;
+  /** Undefined if the read did not complete. */
+  readonly entries: ReadonlyMap<string, string> | undefined;
+  /** Where the observed keys end: at `to`, or just after the last key of a result that reached its limit. */
+  readonly end: string | undefined;
+  /** Why no state can give this result. */
+  readonly defect: string | undefined;
 }
 
-function rangeOf(op: ModelOp): Range | undefined {
-  if (op.f !== 'range') return undefined;
-  const [from, to] = Array.isArray(op.value) ? op.value : [op.value, undefined];
-  const ends = [from, to].every((end) => end === null || end === undefined || typeof end === 'string');
-  const entries = op.outcome === 'ok' ? entriesOf(op.output) : undefined;
-  if (!ends || (op.outcome === 'ok' && entries === undefined)) return undefined;
-  return { from: (from as string) ?? '', to: (to as string) ?? undefined, entries };
+type RangeParser = (op: ModelOp) => Range | undefined;
+
+/** The model of each key in a range consults it, so parsing it each time would be quadratic in its width. */
+function cachingParser(): RangeParser {
+  const ranges = new WeakMap<ModelOp, Range | undefined>();
+  return (op) => {
+    if (op.f !== 'range') return undefined;
+    if (!ranges.has(op)) ranges.set(op, rangeOf(op));
+    return ranges.get(op);
+  };
 }
 
-function entriesOf(output: unknown): Entries | undefined {
+/** Both bounds must be given. A missing bound may be in a field that was not read, so it is not unbounded. */
+function rangeOf({ f, value, output, outcome }: ModelOp): Range | undefined {
+  if (f !== 'range' || !Array.isArray(value) || value.length < 2 || value.length > 3) return undefined;
+  const from = value[0] ?? '';
+  const to = value[1] ?? undefined;
+  const limit = value[2] ?? undefined;
+  if (typeof from !== 'string' || (to !== undefined && typeof to !== 'string')) return undefined;
+  if (limit !== undefined && !(Number.isInteger(limit) && limit > 0)) return undefined;
+  if (outcome !== 'ok') return { from, to, limit, entries: undefined, end: to, defect: undefined };
   if (typeof output !== 'object' || output === null) return undefined;
-  const pairs: unknown[] = Array.isArray(output) ? output : Object.entries(output);
-  const entries: Record<string, string> = {};
-  for (const pair of pairs) {
-    const text = Array.isArray(pair) && pair.length === 2 ? textOf(pair[1]) : undefined;
-    if (text === undefined) return undefined;
-    if (text !== '') entries[String((pair as unknown[])[0])] = text;
+  const entries = new Map<string, string>();
+  let greatest = from;
+  let defect: string | undefined;
+  for (const pair of Array.isArray(output) ? output : Object.entries(output)) {
+    if (!Array.isArray(pair) || pair.length !== 2) return undefined;
+    const key = keyOf(pair[0]);
+    const text = textOf(pair[1]);
+    if (key === undefined || text === undefined) return undefined;
+    if ((entries.get(key) ?? text) !== text) defect = `two values at ${formatValue(key)}`;
+    if (!isWithin(key, from, to)) {
+      if (text !== '') defect = `the key ${formatValue(key)} outside its bounds`;
+      continue;
+    }
+    entries.set(key, text);
+    if (key > greatest) greatest = key;
   }
-  return entries;
+  if (limit !== undefined && entries.size > limit) defect = `${entries.size} keys`;
+  return { from, to, limit, entries, end: entries.size === limit ? `${greatest}\0` : to, defect };
 }
 
-function within(state: Entries, { from, to }: Range): Entries {
-  return Object.fromEntries(
-    Object.entries(state).filter(([key]) => key >= from && (to === undefined || key < to)),
-  );
+function isWithin(key: string, from: string, to: string | undefined): boolean {
+  return key >= from && (to === undefined || key < to);
 }
 
-function kindOf(op: ModelOp): OpKind | undefined {
-  if (rangeOf(op)) return 'pure';
+/** The string that the range read saw at the key; undefined if the read says nothing about the key. */
+function observedText({ from, end, entries }: Range, key: string): string | undefined {
+  return entries !== undefined && isWithin(key, from, end) ? (entries.get(key) ?? '') : undefined;
+}
+
+function storedText(state: Entries, key: string): string {
+  return Object.hasOwn(state, key) ? state[key]! : '';
+}
+
+function kindOf(op: ModelOp, range: Range | undefined): OpKind | undefined {
+  if (range) return 'pure';
   const access = accessOf(op);
   if (!access) return undefined;
+  if (access.f === 'cas') return kindOfEffect(effectOf(access, op)!);
   return access.f === 'get' ? 'pure' : 'blind';
 }
 
-function stepOf(state: Entries, op: ModelOp): Entries | undefined {
+function touchedKeys(op: ModelOp, range: Range | undefined): Footprint {
+  if (!range) return { names: [accessOf(op)?.key ?? CELL] };
+  // Such a read is legal in every state or in none, so it depends on no key.
+  if (range.entries === undefined || range.defect !== undefined) return { names: [] };
+  return { from: range.from, to: range.end, found: [...range.entries.keys()] };
+}
+
+/** A range read is compared on `names`; by default, on every key. */
+function stepOf(state: Entries, op: ModelOp, names?: readonly string[]): Entries | undefined {
   const range = rangeOf(op);
   if (range) {
-    const { entries } = range;
-    return entries === undefined || sameValue(within(state, range), entries) ? state : undefined;
+    const keys = names ?? [...Object.keys(state), ...(range.entries?.keys() ?? [])];
+    const agrees = (key: string) => [undefined, storedText(state, key)].includes(observedText(range, key));
+    return range.defect === undefined && keys.every(agrees) ? state : undefined;
   }
   const access = accessOf(op);
   if (!access) return undefined;
-  const text = stepOfCell(state[access.key] ?? '', access);
+  const text = stepOfCell(storedText(state, access.key), access, op);
   if (text === undefined) return undefined;
   const { [access.key]: _, ...others } = state;
   return text === '' ? others : { ...others, [access.key]: text };
 }
 
-function stepOfCell(state: string, { f, text }: Access): string | undefined {
-  if (f === 'append') return state + text!;
-  if (f === 'put') return text!;
-  if (f === 'delete') return '';
-  return text === undefined || text === state ? state : undefined;
+function stepOfCell(state: string, access: Access, op: ModelOp): string | undefined {
+  const effect = effectOf(access, op);
+  return effect ? (stepByEffect(state, effect) as string | undefined) : state + access.text!;
 }
 
-function effectOf(access: Access): Effect | undefined {
-  if (access.f === 'append') return undefined;
-  if (access.f === 'get') return access.text === undefined ? {} : { needs: access.text };
-  return { sets: access.f === 'put' ? access.text! : '' };
+function effectOf({ f, text, expected }: Access, { outcome }: ModelOp): Effect | undefined {
+  if (f === 'append') return undefined;
+  if (f === 'get') return text === undefined ? {} : { needs: text };
+  if (f !== 'cas') return { sets: text ?? '' };
+  if (outcome === 'fail') return { denies: expected };
+  return expected === text ? { needs: expected } : { needs: expected, sets: text };
 }
 
 /** The model restricted to one key, whose state is that key's string. */
-function cellModel(name: string): Model {
+function cellModel(name: string, parse: RangeParser): Model {
   const meaning = (op: ModelOp): Effect | undefined => {
-    const range = rangeOf(op);
-    if (range) return effectOfRange(name, range);
+    const range = parse(op);
+    if (range) return range.defect === undefined ? { needs: observedText(range, name) } : undefined;
     const access = accessOf(op);
-    return access && effectOf(access);
+    return access && effectOf(access, op);
   };
   return {
     ...kv,
     init: '',
+    kind: (op) => kindOf(op, parse(op)),
     step(state, op) {
       const effect = meaning(op);
       if (effect) return stepByEffect(state, effect);
       const access = accessOf(op);
-      return access && stepOfCell(state as string, access);
+      return access && stepOfCell(state as string, access, op);
     },
     effect: meaning,
     growthText: (state) => state as string,
-    describeState: formatValue,
+    describe: (op) => describe(op, [name]),
   };
 }
 
-/** Undefined if the read returned a key that no operation touched, which is never legal. */
-function effectOfRange(name: string, range: Range): Effect | undefined {
-  const { entries } = range;
-  if (entries === undefined) return {};
-  const covers = Object.hasOwn(within({ [name]: 'x' }, range), name);
-  if (Object.keys(entries).some((key) => key !== name || !covers)) return undefined;
-  return covers ? { needs: entries[name] ?? '' } : {};
+/** The model restricted to some keys. It ignores what a range read saw at the others. */
+function restrictedModel(names: readonly string[], shared?: RangeParser): Model {
+  if (names.length === 0) return kv;
+  if (names.length === 1) return cellModel(names[0]!, shared ?? rangeOf);
+  const parse = shared ?? cachingParser();
+  return {
+    ...kv,
+    joinedByReads: true,
+    kind: (op) => kindOf(op, parse(op)),
+    footprint: (op) => touchedKeys(op, parse(op)),
+    part: (some) => restrictedModel(some, parse),
+    step: (state, op) => stepOf(state as Entries, op, names),
+    describe: (op) => describe(op, names),
+  };
 }
 
-function describe(op: ModelOp) {
+/** Describes the result at `names`; by default, all of it. */
+function resultText(range: Range, names: readonly string[] | undefined): string {
+  if (range.entries === undefined) return '';
+  if (range.defect !== undefined) return ` with ${range.defect}`;
+  const seen = (names ?? []).flatMap((key) => {
+    const text = observedText(range, key);
+    return text === undefined ? [] : `${text === '' ? 'nothing' : formatValue(text)} at ${formatValue(key)}`;
+  });
+  return seen.length > 0 ? ` with ${listed(seen)}` : ` as ${formatValue(Object.fromEntries(range.entries))}`;
+}
+
+function describe(op: ModelOp, names?: readonly string[]): Wording {
   const range = rangeOf(op);
   if (range) {
     const span = `${formatValue(range.from)} to ${range.to === undefined ? 'the end' : formatValue(range.to)}`;
-    const output = range.entries === undefined ? '' : ` as ${formatValue(range.entries)}`;
-    return { noun: `range from ${span}${output}`, did: `read the range from ${span}${output}` };
+    const limit = range.limit === undefined ? '' : ` (limit ${range.limit})`;
+    const noun = `range from ${span}${limit}${resultText(range, names)}`;
+    return { noun, did: `read the ${noun}` };
   }
-  const { f, key, text } = accessOf(op) ?? { f: 'get', key: CELL, text: undefined };
+  const { f, key, text, expected }: Access = accessOf(op) ?? { f: 'get', key: CELL, text: undefined };
   const at = key === CELL ? '' : ` at ${formatValue(key)}`;
+  if (f === 'cas') {
+    const change = `${formatValue(expected)} to ${formatValue(text)}${at}`;
+    if (op.outcome !== 'fail') return { noun: `cas from ${change}`, did: `changed ${change}` };
+    return { noun: `failed cas from ${change}`, did: `did not find ${formatValue(expected)}${at}` };
+  }
   if (f === 'delete') return { noun: `delete${at}`, did: `deleted what was there${at}` };
   const what = text === undefined ? '' : ` ${formatValue(text)}`;
   const did = { get: 'got', put: 'put', append: 'appended' }[f];
@@ -158,7 +250,7 @@ function describe(op: ModelOp) {
 
 export const kv: Model = {
   name: 'kv',
-  summary: 'a map of strings with get, put, append, delete and range reads; initially empty',
+  summary: 'a map of strings with get, put, append, delete, cas and range reads; initially empty',
   operations: [
     {
       f: 'get',
@@ -175,21 +267,25 @@ export const kv: Model = {
     },
     { f: 'delete', takes: 'key', gives: 'anything', doc: 'Removes the key.' },
     {
+      f: 'cas',
+      takes: '[key, expected, next], where null means absent',
+      gives: 'the same',
+      doc: 'Replaces the value if it is `expected`, and otherwise fails with `precondition-failed`.',
+    },
+    {
       f: 'range',
-      takes: '[from, to], two strings; null is unbounded',
+      takes: '[from, to] or [from, to, limit], where a bound is a string or null for none',
       gives: 'a map from key to string, or a list of pairs',
-      doc: 'Returns all keys from `from` up to, but not including, `to`, with their values.',
+      doc: 'Returns the entries from `from` up to, but not including, `to`; at most the first `limit`.',
     },
   ],
   init: {},
-  kind: kindOf,
+  kind: (op) => kindOf(op, rangeOf(op)),
   step: (state, op) => stepOf(state as Entries, op),
-  footprint(op) {
-    const range = rangeOf(op);
-    if (range) return range.to === undefined ? { from: range.from } : { from: range.from, to: range.to };
-    return { names: [accessOf(op)?.key ?? CELL] };
-  },
-  part: (names) => (names.length === 1 ? cellModel(names[0]!) : kv),
-  describe,
+  footprint: (op) => touchedKeys(op, rangeOf(op)),
+  part: (names) => restrictedModel(names),
+  partsAreKeys: true,
+  observesFailure: (op) => op.f === 'cas' && isRejection(op),
+  describe: (op) => describe(op),
   describeState: formatValue,
 };

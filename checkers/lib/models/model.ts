@@ -53,8 +53,8 @@ export interface ModelOperation {
 /** The parts that an operation touches: a list of names, or the range [`from`, `to`). */
 export type Footprint =
   | { readonly names: readonly string[] }
-  /** The range is unbounded if `to` is omitted. */
-  | { readonly from: string; readonly to?: string };
+  /** The range is unbounded if `to` is omitted. `found` lists the names in it that the result has. */
+  | { readonly from: string; readonly to?: string | undefined; readonly found?: readonly string[] };
 
 /** What an operation did to a collection. Equal values are indistinguishable. */
 export type Role =
@@ -99,6 +99,14 @@ export interface Model {
   footprint?(op: ModelOp): Footprint;
   /** The model restricted to these parts. */
   part?(names: readonly string[]): Model;
+  /** True if the parts are what users call keys, so that the summary counts them. */
+  readonly partsAreKeys?: true;
+  /**
+   * Set on a result of `part` if only pure operations touch several of its names, and an operation is legal
+   * exactly if it is legal in `part([name])` for each name that it touches. Those models must give every
+   * operation an `effect`, or have `growthText`. The joined state maps names to their states.
+   */
+  readonly joinedByReads?: true;
   /**
    * The same model with another initial state; undefined if `init` is invalid. If omitted, any state is
    * valid.

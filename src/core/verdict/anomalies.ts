@@ -51,7 +51,7 @@ export interface AnomalyCount {
 /** How often a checker found a type of anomaly, including those for which it lists no witness. */
 export function anomalyCount({ anomalies, stats = {} }: CheckResult, type: string): AnomalyCount {
   const counts = (stats.anomalies ?? stats.anomalyCounts) as Readonly<Record<string, unknown>> | undefined;
-  const total = type === 'nonlinearizable' ? stats.failingKeys : counts?.[type];
+  const total = counts?.[type] ?? (type === 'nonlinearizable' ? stats.failingKeys : undefined);
   const listed = anomalies.filter((each) => each.type === type).length;
   return {
     count: typeof total === 'number' ? Math.max(total, listed) : listed,
