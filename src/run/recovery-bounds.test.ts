@@ -86,6 +86,12 @@ describe('a recovery bound', () => {
       false,
     ],
     ['sends every write to a former primary', failing(10, 30, 'write', 'not-leader'), false],
+    [
+      'holds its first writes until the run ends',
+      ({ atS, f }) =>
+        f === 'write' && atS >= 10 && (atS < 13 ? { error: 'run-ended', latencyS: 60 - atS } : null),
+      'untested',
+    ],
     ['has a follower', failing(10, 60, 'api-2', 'not-leader'), true],
     ['has an empty queue', failing(10, 60, 'read', 'empty'), true],
     ['rejects writes because of its data', failing(10, 60, 'write', 'txn-conflict'), true],
@@ -137,7 +143,7 @@ describe('a failover bound', () => {
     const run = runWith(FAILOVER, [kill(20, 40, 'db-1')], failing(20, 30, 'write', 'timeout'));
     const [{ message, ops }] = boundResults(run)[0].anomalies;
     expect(message).toBe(
-      'write was unavailable for 10.51 s while db-1 was down, but the failover bound is 5 s',
+      'write had no successful response for 10.51 s while db-1 was down, but the failover bound is 5 s',
     );
     expect(ops.map((op) => run.history.timeNsAt(op) / 1e9)).toEqual([25.5, 25.75, 26.5, 26.75, 27.5, 27.75]);
   });

@@ -119,7 +119,8 @@ function boundsResult(tested: readonly JudgedBound[], liveness: Liveness): Check
     .slice(0, ANOMALIES_MAX);
   const kept = tested.map(({ bound: { kind, role, withinS }, decided }) => {
     const slowest = seconds(decided.reduce((ns, { keptNs = 0 }) => Math.max(ns, keptNs), 0));
-    return `the slowest ${kind}${role === undefined ? '' : ` of ${role}`} took ${slowest} (bound: ${withinS} s)`;
+    const event = role === undefined ? kind : `${kind} of ${role}`;
+    return `the slowest ${event} took ${slowest} (bound: ${withinS} s)`;
   });
   return {
     checker: RECOVERY_BOUNDS,
@@ -144,18 +145,23 @@ function missAnomaly(
     'node' in period
       ? [
           `while ${period.node} was down`,
-          `The nemesis ${period.nemesis} took ${period.node} down at ${begin}. That was the only fault until ${end}.`,
+          `The nemesis ${period.nemesis} took ${period.node} down at ${begin}. ` +
+            `That was the only fault until ${end}.`,
         ]
       : [`after ${PERIOD_BEGINNINGS[period.after]}`, `No fault was active from ${begin} to ${end}.`];
   const deadline = seconds(sinceNs + withinS * NS_PER_S);
   const error = liveness.commonestError(failed);
   return {
     type: kind === 'recovery' ? 'late-recovery' : 'late-failover',
-    message: `${part} was unavailable for ${length} ${situation}, but the ${kind} bound is ${withinS} s`,
+    message:
+      `${part} had no successful response for ${length} ${situation}, ` +
+      `but the ${kind} bound is ${withinS} s`,
     steps: [
       premise,
-      `${isRecovery ? 'The' : `Requests began to fail at ${seconds(sinceNs)}, so the`} bound required ${part} to work again by ${deadline}.`,
-      `After that deadline, ${late.length} of its requests failed or still waited. The most common error was: ${error}`,
+      `${isRecovery ? 'The' : `Requests began to fail at ${seconds(sinceNs)}, so the`} ` +
+        `bound required ${part} to work again by ${deadline}.`,
+      `After that deadline, ${late.length} of its requests failed or still waited. ` +
+        `The most common error was: ${error}`,
       hasEnded(outage)
         ? `Its next successful response came at ${seconds(outage.recoveredNs)}.`
         : `No request to it succeeded from ${seconds(sinceNs)} to ${end}.`,

@@ -28,7 +28,10 @@ export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }
       ? `a run that waited no longer failed with ${quoted}`
       : `${part} was unavailable with no fault active, and its most common error was ${quoted}`;
   const advice = part === null ? '' : ' Declare recoverWithinS in the target to set a limit.';
-  return `the slowest recovery that was excused took ${length}, in seed ${seed}: ${symptom}.${advice} To see it as a failure, run:`;
+  return (
+    `the slowest recovery that was excused took ${length}, in seed ${seed}: ` +
+    `${symptom}.${advice} To see it as a failure, run:`
+  );
 }
 
 function untestedWarning({ kind, role, withinS }: DeclaredBound): string {
@@ -36,6 +39,7 @@ function untestedWarning({ kind, role, withinS }: DeclaredBound): string {
   const needs =
     kind === 'recovery'
       ? 'a fault, and then enough operations or probes until the bound has passed'
-      : `enough operations or probes on other nodes while ${node} is down for longer than the bound, with no other fault (use --schedule)`;
+      : `enough operations or probes on other nodes while ${node} is down ` +
+        'for longer than the bound, with no other fault (use --schedule)';
   return `the ${kind} bound of ${withinS} s was not tested; a test of it needs ${needs}`;
 }

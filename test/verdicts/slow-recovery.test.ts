@@ -82,6 +82,16 @@ it('does not excuse a declared bound, and checks the stored run by it', async ()
   }
 });
 
+it('shrinks a missed bound to a run that still misses it', async () => {
+  const user = userWith('recoverWithinS: 12,');
+  await user.run(`test ${LOAD} -s 1 --no-report`);
+  const shrunk = await user.run('shrink latest --json');
+  const { stdout } = await user.run(
+    `test ${JSON.parse(shrunk.stdout).file} --module ./target.mjs --no-report`,
+  );
+  expect(stdout, shrunk.stdout).toContain('late-recovery');
+});
+
 it('allows what the target declares, and says which bound no seed has tested', async () => {
   const user = userWith('recoverWithinS: 20, failoverWithinS: 3,');
   const { valid, warnings, untestedBounds, slowestRecovery } = JSON.parse(

@@ -151,7 +151,6 @@ function hasFailed(request: ClientRequest, { part, period }: Outage): boolean {
 
 /** Whether the outage is more than a pause in the load, or a stray error of a part that had recovered. */
 function isSuspect(outage: Outage): boolean {
-  return (
-    outage.failed.filter((each) => hasFailed(each, outage)).length >= (outage.isRecovery ? 1 : REQUESTS_MIN)
-  );
+  const failures = outage.failed.filter((each) => hasFailed(each, outage)).length;
+  return outage.isRecovery ? failures > 0 || outage.waiting.length >= REQUESTS_MIN : failures >= REQUESTS_MIN;
 }
