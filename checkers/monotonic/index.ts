@@ -114,6 +114,7 @@ function conclusion(
   const examined: Examined = {
     count: observations.compared + tables.reads + (snapshots.count > 1 ? snapshots.count : 0),
     unit: 'observations',
+    ...(observations.count > 0 && { isSituational: true }),
     ifNone:
       snapshots.count === 1
         ? 'only one operation returned a map, so there is nothing to compare'

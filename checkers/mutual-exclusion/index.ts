@@ -22,7 +22,7 @@ import {
   type Examined,
   type History,
 } from '../../src/index.ts';
-import { clientFs } from '../lib/client-ops.ts';
+import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
@@ -114,7 +114,11 @@ function check(
     tokens: tokens.acquired,
     effects: tokens.accepted,
   };
-  return conclusion(findings, stats, { permits, realtime });
+  let refusals = 0;
+  eachClientOp(history, ({ index, outcome }) => {
+    if (outcome === 'fail' && history.fAt(index) === 'acquire') refusals++;
+  });
+  return conclusion(findings, stats, { permits, realtime, refusals });
 }
 
 type Stats = {
@@ -129,15 +133,19 @@ type Stats = {
 function conclusion(
   findings: Findings,
   stats: Stats,
-  { permits, realtime }: { readonly permits: number; readonly realtime: boolean },
+  {
+    permits,
+    realtime,
+    refusals,
+  }: { readonly refusals: number; readonly permits: number; readonly realtime: boolean },
 ): CheckResult {
   const { locks, acquires, holds, tokens, effects } = stats;
   const ofLocks = `${counted(acquires, 'acquire')} of ${counted(locks, 'lock')}`;
   const ofEffects = counted(effects, 'fenced effect');
   const scope = listed([...(acquires > 0 ? [ofLocks] : []), ...(effects > 0 ? [ofEffects] : [])]);
   const examined: Examined = {
-    // Every anomaly needs two operations.
-    count: acquires + effects > 1 ? holds + tokens + effects : 0,
+    // Every anomaly needs two operations. A refused acquire is one that the lock could have granted.
+    count: acquires + refusals + effects > 1 ? holds + tokens + effects : 0,
     unit: 'holds, tokens and effects',
     ifNone:
       holds + tokens + effects > 0

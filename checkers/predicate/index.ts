@@ -28,6 +28,7 @@ import {
   type CheckResult,
   configurable,
   type History,
+  TYPE,
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
@@ -120,7 +121,8 @@ function check(history: History, context: CheckContext, models: readonly string[
     models,
     ambiguity: ambiguityOf(predicates),
     examined: {
-      count: graphed.dataEdges + pairs.contested,
+      // An indeterminate insert and its indeterminate delete have a dependency, which proves nothing.
+      count: (table.outcome.includes(TYPE.ok) ? graphed.dataEdges : 0) + pairs.contested,
       unit: 'dependencies',
       ifNone:
         pairs.inserts > 0

@@ -3,15 +3,19 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from './in-process.ts';
-import { EDN, INVOKE, LOG, lines, OK, op, READ } from './op-lines.ts';
+import { EDN, INVOKE, lines, OK, op, pair, READ, LOG as WRITE_LOG } from './op-lines.ts';
+
+/** A history is valid only if something has observed its write. */
+const SEEN = pair({ f: 'read', time: 5 });
+const LOG = WRITE_LOG + WRITE_LOG.replaceAll(':write', ':read');
 
 describe.concurrent('a history is read', () => {
   it.each(
     Object.entries({
-      'with a byte order mark, and lines of Windows': `\ufeff${lines(INVOKE, OK).replaceAll('\n', '\r\n')}`,
-      'with an operation that never ended': lines(INVOKE, OK, READ),
-      'with blank lines between': `\n${INVOKE}\n\n  \n${OK}`,
-      'without times': lines(INVOKE, OK).replace(/,"time":\d/g, ''),
+      'with a byte order mark, and lines of Windows': `\ufeff${(lines(INVOKE, OK) + SEEN).replaceAll('\n', '\r\n')}`,
+      'with an operation that never ended': lines(INVOKE, OK, READ) + SEEN,
+      'with blank lines between': `\n${INVOKE}\n\n  \n${OK}\n${SEEN.trim()}`,
+      'without times': (lines(INVOKE, OK) + SEEN).replace(/,"time":\d/g, ''),
     }),
   )('%s', async (_, text) => {
     const { exitCode, stdout } = await new InProcessUser({ 'a.jsonl': text }).run(
@@ -33,10 +37,10 @@ describe.concurrent('a history is read', () => {
   });
 
   it('with its timestamps, or in line order', async () => {
-    const text = lines(op({ type: 'invoke', time: 9 }), OK);
+    const text = lines(op({ type: 'invoke', time: 9 }), OK) + SEEN;
     const user = new InProcessUser({ 'a.jsonl': text });
     const answer = await user.runJson('check a.jsonl --ignore-times --no-report');
-    expect(answer).toMatchObject({ valid: true, lines: 2, report: null });
+    expect(answer).toMatchObject({ valid: true, lines: 4, report: null });
     expect(answer.notes).toContain(
       'recorded times are ignored: the order of the operations is taken as time, 1 ms each',
     );
@@ -66,7 +70,14 @@ describe.concurrent('a path that is not a history file', () => {
 
 describe('a failed cas in a log', () => {
   it('is an observation only on request', async () => {
-    const text = ['invoke :write 6', 'ok :write 6', 'invoke :cas [6 7]', 'fail :cas [6 7]'];
+    const text = [
+      'invoke :write 6',
+      'ok :write 6',
+      'invoke :cas [6 7]',
+      'fail :cas [6 7]',
+      'invoke :read nil',
+      'ok :read 6',
+    ];
     const user = new InProcessUser({ 'a.log': text.map((line) => `0 :${line}\n`).join('') });
     expect((await user.run('check a.log --no-report')).exitCode).toBe(0);
     expect((await user.run('check a.log --no-report -o failObserves=true')).exitCode).toBe(1);
@@ -106,11 +117,11 @@ describe('an assumption about the input', () => {
     const said = [
       "read as Jepsen's log (jepsen-log)",
       'there are no times: the order of the operations is taken as time, 1 ms each',
-      'the operations (write) suggest: linearizable (model cas-register); --checker and --model choose others',
+      'the operations (write, read) suggest: linearizable (model cas-register); --checker and --model choose others',
     ];
     expect((await user.run('check a.log --no-report')).stderr.split('\n')).toEqual(said);
     const answer = await user.runJson('check a.log');
-    expect(answer).toMatchObject({ valid: true, format: 'jepsen-log', notes: said, run: null, lines: 2 });
+    expect(answer).toMatchObject({ valid: true, format: 'jepsen-log', notes: said, run: null, lines: 4 });
     const page = user.read('runs', path.basename(String(answer.report)));
     for (const sentence of said) expect(page).toContain(sentence.replaceAll("'", '&#x27;'));
   });

@@ -190,12 +190,17 @@ describe('without options', () => {
     ],
     [
       'composed names of times',
-      jsonLines({ session: 1, kind: 'write', value: 1, invoke_ts: 1, returnedAt: 2 }),
+      jsonLines(
+        { session: 1, kind: 'write', value: 1, invoke_ts: 1, returnedAt: 2 },
+        { session: 1, kind: 'read', value: 1, invoke_ts: 3, returnedAt: 4 },
+      ),
     ],
     [
       'composed names of events',
       jsonLines(
-        ...['InvokeOperation', 'ResponseOperation'].map((kind) => ({ kind, proc: 1, op: 'write', value: 1 })),
+        ...['write', 'read'].flatMap((op) =>
+          ['InvokeOperation', 'ResponseOperation'].map((kind) => ({ kind, proc: 1, op, value: 1 })),
+        ),
       ),
     ],
   ])('%s is valid', async (_, text) => expect(await check(text)).toMatchObject({ valid: true }));
@@ -239,7 +244,7 @@ describe('without options', () => {
     ['a write skew in sessions', 'r(1,0,0,0)\nw(2,1,0,0)\nr(2,0,1,1)\nw(1,1,1,1)\n'],
     [
       'a cas that fails without a mismatch',
-      '1 call write 4\n1 return write\n1 call cas 4 5\n1 return cas false\n',
+      '1 call write 4\n1 return write\n1 call cas 4 5\n1 return cas false\n1 call read\n1 return read 4\n',
     ],
     ['points in times', csv('1.100', '1.200')],
     [
@@ -265,7 +270,7 @@ describe('without options', () => {
 
   it.each(['write', 'add'])('a %s whose reads have all failed is unknown', async (f) => {
     const { exitCode, reasons } = await check(serial([f, 1], ['read', 'nil', 'nil', 'fail']));
-    expect(reasons).toEqual([expect.stringContaining('no read succeeded')]);
+    expect(reasons).toEqual([expect.stringMatching(/no (read succeeded|operation observed)/)]);
     expect(exitCode).toBe(2);
   });
 

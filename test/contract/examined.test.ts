@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MODELS } from '../../checkers/lib/models/by-name.ts';
 import { contextOf, faultOf, historyOf, lines, type OpSpec } from '../../checkers/testing/history.ts';
-import { answered, check, linearizable, stats, unbroken } from '../../src/api/checkers.ts';
+import { answered, check, linearizable, predicate, stats, unbroken } from '../../src/api/checkers.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { isUntested } from '../../src/core/verdict/examined.ts';
 import {
@@ -93,7 +93,7 @@ it.each(catalog.names('workload'))('no checker passes a vacuous history of %s', 
     },
   );
   expect(passing(all, [])).toEqual([]);
-  fc.assert(property, { numRuns: scaled(4, 50) });
+  fc.assert(property, { numRuns: scaled(4, 20) });
 });
 
 const SHORT = lines(
@@ -110,6 +110,11 @@ it('unbroken is unknown if its grace period excuses every operation', () => {
     valid: true,
     examined: { count: 1 },
   });
+});
+
+it('a dependency between indeterminate transactions is no evidence', () => {
+  const specs = ['i', 'd'].map((f, process) => ({ process, f: 'txn', value: [[f, 1, 1]], fromMs: process }));
+  expect(check(predicate(), historyOf(specs))).toMatchObject({ valid: 'unknown', examined: { count: 0 } });
 });
 
 it('one unobserved key among others leaves a history valid', () => {

@@ -51,7 +51,7 @@ export interface AnalysisInput {
   readonly models: readonly string[];
   /** Why some keys could not be checked; no final period. */
   readonly ambiguity: string | undefined;
-  readonly examined: Examined;
+  readonly examined: Examined & { readonly ifNone: string };
   readonly txnCount: number;
   readonly stats: Readonly<Record<string, unknown>>;
 }
@@ -88,8 +88,14 @@ export function conclude(input: AnalysisInput): CheckResult {
       })),
     },
   };
+  const ifNone = summaryOf(input, {
+    valid: 'unknown',
+    deciding,
+    allowed,
+    unknownReasons: [input.examined.ifNone],
+  });
   // An ambiguous key yields no dependencies, so the ambiguity is the cause to report.
-  return valid === 'unknown' ? result : withExamined(result, input.examined);
+  return valid === 'unknown' ? result : withExamined(result, { ...input.examined, ifNone });
 }
 
 function countsOf(findings: Findings, types: readonly string[]): Record<string, number> {

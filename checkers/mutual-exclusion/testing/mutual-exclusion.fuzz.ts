@@ -109,9 +109,8 @@ function definition(history: History, kind: LockKind, realtime: boolean) {
   if (acquires.filter((b) => !isSecond(b)).some(isInverted(acquires))) found.add('token-not-increasing');
   if (effects.some(isInverted(effects))) found.add('stale-token-accepted');
   isChecked ||= acquires.length + effects.length > 0;
-  const counts = ({ type, f, value }: Op) =>
-    type === 'ok' && (f === 'acquire' || (f === 'effect' && typeof Object(value).token === 'number'));
-  const hasPair = [...history].filter(counts).length > 1;
+  const counts = ({ type, f }: Op) => f === 'acquire' && (type === 'ok' || type === 'fail');
+  const hasPair = [...history].filter(counts).length + effects.length > 1;
   return {
     found: [...found].sort(),
     crowds: overlaps,

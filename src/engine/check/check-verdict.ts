@@ -5,6 +5,7 @@ import { type FaultRecord, faultsOf } from '../../core/faults/faults.ts';
 import type { History } from '../../core/history/history.ts';
 import { invalidBySeverity, withServingNodes } from '../../core/verdict/anomalies.ts';
 import type { CheckContext } from '../../core/verdict/checker.ts';
+import { asAuxiliary } from '../../core/verdict/examined.ts';
 import type { Reason } from '../../core/verdict/reason.ts';
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict/verdict.ts';
 import { checkSafely, STEPS_MAX } from '../../run/analysis.ts';
@@ -80,11 +81,18 @@ function nothingToCheck(faults: readonly FaultRecord[]): CheckVerdict {
   return { valid: 'unknown', results: [], reasons: [reason], faults };
 }
 
-function checkWith({ choices, note }: Choices, history: History, context: CheckContext): CheckVerdict {
+function checkWith(
+  { choices, note, areSuggested }: Choices,
+  history: History,
+  context: CheckContext,
+): CheckVerdict {
   const { faults } = context;
-  const results = choices.map(({ checker }) =>
+  const own = choices.map(({ checker }) =>
     checkSafely(checker, () => withServingNodes(checker.check(history, context), history)),
   );
+  // The user has not asked for a suggested checker, so an idle one leaves the verdict to the others.
+  const isOptional = areSuggested && own.some(({ valid }) => valid === true);
+  const results = isOptional ? own.map((result) => asAuxiliary(result)) : own;
   const valid = mergeVerdicts(results.map(({ valid }) => valid));
   const at = choices.findIndex((choice, i) => isInvalidRegister(choice, results[i]!));
   const register = choices[at];

@@ -43,6 +43,8 @@ export interface Choices {
   readonly choices: readonly Choice[];
   /** How they were chosen, one message; undefined where the user named them. */
   readonly note?: string;
+  /** The user has not named the checkers. */
+  readonly areSuggested?: boolean;
 }
 
 /** The checker that `--model` is for, and those that `--consistency-models` is for. */
@@ -106,7 +108,7 @@ export async function choicesFor(
   });
   const weak =
     '. These are weak isolation levels; --consistency-models checks one such as snapshot-isolation';
-  return { choices, note: noteOf(choices, history) + (isWeak ? weak : '') };
+  return { choices, areSuggested: true, note: noteOf(choices, history) + (isWeak ? weak : '') };
 }
 
 async function suggestionsFor(

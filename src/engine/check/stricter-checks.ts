@@ -4,7 +4,6 @@ import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
 import { type CheckedReading, disputed, undecided, withWarnings } from './checked-reading.ts';
 import type { CheckerRequest } from './checker-selection.ts';
-import { FAILED_READS, hasOnlyFailedReads } from './failed-reads.ts';
 import { stricterChoices } from './stricter-choices.ts';
 
 /** A stricter check counts only if it finds an anomaly, so it gets a tenth of the usual budget. */
@@ -24,11 +23,6 @@ export async function confirmed(
         'the quoted operations show no anomaly, but they are only an excerpt',
         'check the whole history of the test',
       ),
-    };
-  if ((request.checkers ?? request.model) === undefined && hasOnlyFailedReads(subject.history))
-    return {
-      subject,
-      found: undecided(found, FAILED_READS, 'look at the errors of the reads, and repeat the test'),
     };
   const { choices = [] } = found;
   const warnings: string[] = [];
