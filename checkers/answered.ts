@@ -15,6 +15,7 @@ import {
   isRefusal,
   NONE,
   responseKind,
+  TRAITS,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
@@ -39,6 +40,7 @@ export interface AnsweredOptions {
 export function answered(options: AnsweredOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: { unanswered: TRAITS.unserved, refused: TRAITS.unserved },
     curableByWaiting: ['unanswered', 'refused'],
     needsFaultFreeRuns: true,
     isAuxiliary: true,

@@ -14,6 +14,7 @@ import {
   type MalformedAssertion,
   mergeAssertions,
   parseAssertionLine,
+  TRAITS,
   withExamined,
 } from '../src/index.ts';
 import { formatValue, nothingExamined } from './lib/findings.ts';
@@ -28,6 +29,7 @@ const DETAILS_CHARS_MAX = 2000;
 export function assertions(): Checker {
   return {
     name: NAME,
+    anomalyTraits: { 'always-violated': TRAITS.assertion, 'unreachable-reached': TRAITS.assertion },
     curableByWaiting: ['always-violated', 'unreachable-reached'],
     readsLogs: true,
     check: (_history, context) => check(context),

@@ -20,6 +20,7 @@ import {
   NONE,
   OPERATION_ERRORS,
   responseKind,
+  TRAITS,
   TYPE,
   withExamined,
 } from '../src/index.ts';
@@ -50,6 +51,7 @@ export function clientErrors(options: ClientErrorsOptions = {}): Checker {
   const { strict = true, recoveryMs = DEFAULT_BOUND_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: { 'unexpected-error': TRAITS.error },
     curableByWaiting: ['unexpected-error'],
     isAuxiliary: true,
     ...configurable(clientErrors, options),

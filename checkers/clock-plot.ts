@@ -16,6 +16,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
   TYPE,
   withExamined,
 } from '../src/index.ts';
@@ -38,6 +39,7 @@ export function clockPlot(options: ClockPlotOptions = {}): Checker {
   const { toleranceMs = TOLERANCE_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: { 'clock-not-healed': TRAITS.inconsistent },
     curableByWaiting: ['clock-not-healed'],
     ...configurable(clockPlot, options),
     check: (history, context) => check(history, context, toleranceMs),

@@ -6,7 +6,16 @@
  * Each final read is checked on its own, so a single replica that never catches up is found. `set-full`
  * calls an element lost only if the very last read lacks it.
  */
-import type { Anomaly, Checker, CheckerPlugin, CheckResult, Examined, History } from '../src/index.ts';
+import {
+  type Anomaly,
+  type AnomalyTable,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  TRAITS,
+} from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { completionsOf, timesOf } from './lib/describe-op.ts';
 import { someValues } from './lib/difference.ts';
@@ -25,13 +34,24 @@ import { subsetSumsOf } from './lib/subset-sum.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'convergence';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'lost-element': TRAITS.lost,
+  'wrong-sum': TRAITS.inconsistent,
+};
+
 /** The value with which a final read is invoked. */
 export const FINAL = 'final';
 /** A witness lists every add if there are no more than this. */
 const LISTED_ADDS_MAX = 12;
 
 export function convergence(): Checker {
-  return { name: NAME, curableByWaiting: ['lost-element', 'wrong-sum'], check };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: ['lost-element', 'wrong-sum'],
+    check,
+  };
 }
 
 const plugin: CheckerPlugin = {
@@ -83,7 +103,7 @@ function check(history: History): CheckResult {
 
 function checkReads(history: History, operations: Operations, isSet: boolean): CheckResult {
   const { acknowledged, indeterminate, finalReads } = operations;
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const outcome = (isSet ? checkSet : checkCounter)(history, operations, findings);
   if (typeof outcome === 'string') return unknownResult(NAME, outcome);
   const stats = {

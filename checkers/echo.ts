@@ -3,6 +3,7 @@
  * other than a partition explains it: clients can reach every node.
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -10,6 +11,7 @@ import {
   type Examined,
   type History,
   isFaultOfKind,
+  TRAITS,
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
@@ -19,8 +21,13 @@ import { counted } from './lib/wording.ts';
 
 const NAME = 'echo';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  'wrong-echo': TRAITS.inconsistent,
+  'no-echo': TRAITS.unserved,
+};
+
 export function echo(): Checker {
-  return { name: NAME, curableByWaiting: ['no-echo'], check };
+  return { name: NAME, anomalyTraits: ANOMALY_TRAITS, curableByWaiting: ['no-echo'], check };
 }
 
 const plugin: CheckerPlugin = {
@@ -48,7 +55,7 @@ function payloadOf(value: unknown): unknown {
 }
 
 function check(history: History, { faults }: CheckContext): CheckResult {
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   let [attempted, echoed] = [0, 0];
   let hasFaults = faults.some((fault) => !isFaultOfKind(fault, 'partition'));
   // A foreign history has nemesis operations, but no fault records.

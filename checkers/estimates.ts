@@ -44,6 +44,10 @@ export interface EstimatesOptions {
 export function estimates(options: EstimatesOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: {
+      'too-low': { symptom: 'too-low', severity: 'inconsistency' },
+      'too-high': { symptom: 'too-high', severity: 'inconsistency' },
+    },
     curableByWaiting: [],
     ...configurable(estimates, options),
     check: skippingMalformed(isMalformed, (history) => check(history, options)),

@@ -12,6 +12,7 @@
  */
 import {
   type Anomaly,
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -22,6 +23,7 @@ import {
   isFaultOfKind,
   NONE,
   type Plot,
+  TRAITS,
   withExamined,
 } from '../src/index.ts';
 import { clientFs, eachClientOp } from './lib/client-ops.ts';
@@ -40,6 +42,13 @@ import { countStalled } from './lib/stalled-queries.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'goodput';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'work-in-vain': TRAITS.inconsistent,
+  'turned-away-without-need': TRAITS.inconsistent,
+  'urgent-turned-away': TRAITS.inconsistent,
+};
+
 const QUERY = 'query';
 const WASTED_RATIO = 0.1;
 /** Fewer wasted requests than this prove nothing. */
@@ -62,6 +71,7 @@ export function goodput(options: GoodputOptions = {}): Checker {
   const { vainRatio = WASTED_RATIO } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['work-in-vain', 'turned-away-without-need', 'urgent-turned-away'],
     ...configurable(goodput, options),
     check: (history, context) => check(history, context, vainRatio),

@@ -12,6 +12,7 @@
  * On Kubernetes the clients' Service is such a load balancer, so there no request may fail.
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -33,6 +34,13 @@ import { onlyOptions, positiveOption } from './lib/options.ts';
 import { counted } from './lib/wording.ts';
 
 const NAME = 'graceful-shutdown';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'lost-in-flight': { symptom: 'error', severity: 'loss' },
+  'dropped-request': { symptom: 'error', severity: 'inconsistency' },
+  'killed-after-grace': { symptom: 'error', severity: 'inconsistency' },
+};
+
 const SEND_MS = 1;
 const GRACE_MS = 3000;
 const SHOWN_OPS = 3;
@@ -73,6 +81,7 @@ interface Stop {
 export function gracefulShutdown(options: GracefulShutdownOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(gracefulShutdown, options),
     check: (history, context) => check(history, context, options),
@@ -104,7 +113,7 @@ function check(history: History, { faults }: CheckContext, options: GracefulShut
   const stops = faults.flatMap(stopOf);
   const afterSends = stops.filter(({ fault }) => fault.evidence.clientsBusy !== true);
   collectInFlight(history, { stops: afterSends, faults }, options);
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const stats = { stops: stops.length, inFlight: 0, undecided: 0 };
   let readCount = 0;
   for (const stop of stops) {

@@ -14,6 +14,7 @@ import {
   type Examined,
   type History,
   type LogLine,
+  TRAITS,
 } from '../src/index.ts';
 import { Findings, nothingExamined, validResult } from './lib/findings.ts';
 import { onlyOptions, textOption } from './lib/options.ts';
@@ -50,6 +51,7 @@ export function logFilePattern(options: LogFilePatternOptions = {}): Checker {
   };
   return {
     name: NAME,
+    anomalyTraits: { 'log-pattern': TRAITS.assertion },
     curableByWaiting: [],
     ...configurable(logFilePattern, options),
     readsLogs: true,

@@ -5,7 +5,15 @@
  * increment shows up in the counts.
  */
 
-import type { Checker, CheckerPlugin, CheckResult, Examined, History } from '../src/index.ts';
+import {
+  type AnomalyTable,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  TRAITS,
+} from '../src/index.ts';
 import { clientFs } from './lib/client-ops.ts';
 import { Findings, malformed, unknownResult, validResult } from './lib/findings.ts';
 import { type Response, skippingMalformed } from './lib/malformed-responses.ts';
@@ -15,8 +23,19 @@ import { observationOf } from './rollout/index.ts';
 
 const NAME = 'migration';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  'half-migrated': TRAITS.inconsistent,
+  'wrong-count': TRAITS.inconsistent,
+  'version-gone': TRAITS.inconsistent,
+};
+
 export function migration(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -20,6 +20,7 @@ import {
   type Outage,
   outageExcuse,
   partName,
+  TRAITS,
   withoutAbandoned,
   withSlowStart,
 } from '../src/index.ts';
@@ -40,6 +41,7 @@ export function partialOutages(options: PartialOutagesOptions = {}): Checker {
   const { boundMs = DEFAULT_BOUND_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: { 'partial-outage': TRAITS.outage },
     curableByWaiting: ['partial-outage'],
     ...configurable(partialOutages, options),
     check: (history, context) => check(history, context, boundMs * 1e6),

@@ -10,6 +10,7 @@ import {
   isRejection,
   NEMESIS_PROCESS,
   NONE,
+  operationAccess,
   TYPE,
   withExamined,
 } from '../src/index.ts';
@@ -20,8 +21,6 @@ const NAME = 'stats';
 
 /** Writes alone, or reads alone, test nothing. */
 const REMAINING_FUNCTIONS_MIN = 2;
-/** Without it, a system that acknowledges every update and stores none would pass. */
-const OBSERVER = 'read';
 
 /** Options of `stats`. */
 export interface StatsOptions {
@@ -30,7 +29,12 @@ export interface StatsOptions {
 }
 
 export function stats({ allowsUnsupported = false }: StatsOptions = {}): Checker {
-  return { name: NAME, curableByWaiting: [], check: (history) => check(history, allowsUnsupported) };
+  return {
+    name: NAME,
+    anomalyTraits: {},
+    curableByWaiting: [],
+    check: (history) => check(history, allowsUnsupported),
+  };
 }
 
 const plugin: CheckerPlugin = {
@@ -117,7 +121,12 @@ function check(history: History, allowsUnsupported: boolean): CheckResult {
   );
   const never = [...tallies].filter(([, tally]) => tally.ok === 0).map(([f]) => f);
   const mayOmit = allowsUnsupported && tallies.size - never.length >= REMAINING_FUNCTIONS_MIN;
-  const omitted = mayOmit ? never.filter((f) => f !== OBSERVER && isUnsupported(tallies.get(f)!)) : [];
+  // Without a read, a system that acknowledges every update and stores none would pass.
+  const reads = [...tallies.keys()].filter(
+    (f) => operationAccess(history.accesses, f, () => null) === 'read',
+  );
+  const required = reads.every((f) => never.includes(f)) ? reads : [];
+  const omitted = mayOmit ? never.filter((f) => !required.includes(f) && isUnsupported(tallies.get(f)!)) : [];
   const untested = never.filter((f) => !omitted.includes(f));
   const note = omitted.length === 0 ? '' : `; not supported, and so not tested: ${listed(omitted)}`;
   const result: CheckResult = {

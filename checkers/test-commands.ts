@@ -15,6 +15,7 @@ import {
   type LogLine,
   parseAssertionLine,
   type TestCommand,
+  TRAITS,
 } from '../src/index.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions } from './lib/options.ts';
@@ -30,7 +31,13 @@ const NOTHING_TESTED =
 const NO_DATA_CHECKED = `${LIVENESS_ONLY}, so wrong responses and lost data would go unnoticed; ${ADD_COMMAND}`;
 
 export function testCommands(): Checker {
-  return { name: NAME, curableByWaiting: ['command-failed'], readsLogs: true, check };
+  return {
+    name: NAME,
+    anomalyTraits: { 'command-failed': TRAITS.inconsistent },
+    curableByWaiting: ['command-failed'],
+    readsLogs: true,
+    check,
+  };
 }
 
 const plugin: CheckerPlugin = {

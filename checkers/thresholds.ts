@@ -10,6 +10,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
@@ -34,6 +35,7 @@ export interface ThresholdsOptions {
 export function thresholds(options: ThresholdsOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: { 'low-availability': TRAITS.unserved, 'high-latency': TRAITS.unserved },
     curableByWaiting: ['low-availability', 'high-latency'],
     ...configurable(thresholds, options),
     check: (history, context) => check(history, context, options),

@@ -12,6 +12,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
 import { describeOp } from './lib/describe-op.ts';
@@ -34,6 +35,7 @@ export interface UnbrokenOptions {
 export function unbroken(options: UnbrokenOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: { interrupted: TRAITS.unserved },
     curableByWaiting: ['interrupted'],
     ...configurable(unbroken, options),
     check: (history, context) => check(history, context, options),

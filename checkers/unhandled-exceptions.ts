@@ -16,6 +16,7 @@ import {
   type History,
   NONE,
   OPERATION_ERRORS,
+  TRAITS,
   TYPE,
 } from '../src/index.ts';
 import { eachClientOp } from './lib/client-ops.ts';
@@ -39,6 +40,7 @@ export function unhandledExceptions(options: UnhandledExceptionsOptions = {}): C
   const { strict = false } = options;
   return {
     name: NAME,
+    anomalyTraits: { 'unhandled-exception': TRAITS.error },
     curableByWaiting: ['unhandled-exception'],
     ...configurable(unhandledExceptions, options),
     check: (history) => check(history, strict),

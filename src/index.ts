@@ -162,7 +162,7 @@ export { stagger } from './core/generators/stagger.ts';
 export { synchronize } from './core/generators/synchronize.ts';
 export { timeLimit } from './core/generators/time-limit.ts';
 export { untilOk } from './core/generators/until-ok.ts';
-export type { Access } from './core/history/access.ts';
+export { type Access, operationAccess } from './core/history/access.ts';
 export {
   History,
   NEMESIS_PROCESS,
@@ -280,6 +280,15 @@ export {
   isLiveness,
   withServingNodes,
 } from './core/verdict/anomalies.ts';
+export {
+  type AnomalySeverity,
+  type AnomalySymptom,
+  type AnomalyTable,
+  type AnomalyTraits,
+  anomalyTraits,
+  sameTraits,
+  TRAITS,
+} from './core/verdict/anomaly-traits.ts';
 export {
   type CheckContext,
   type Checker,

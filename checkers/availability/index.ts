@@ -23,6 +23,7 @@ import {
   type QuietPeriod,
   seemsHung,
   showsProgress,
+  TRAITS,
   withExamined,
   withoutAbandoned,
   withSlowStart,
@@ -52,6 +53,7 @@ export function availability(options: AvailabilityOptions = {}): Checker {
   };
   return {
     name: NAME,
+    anomalyTraits: { unavailable: TRAITS.outage, 'partly-unavailable': TRAITS.outage },
     curableByWaiting: ['unavailable', 'partly-unavailable'],
     ...configurable(availability, options),
     check: (history, context) => check(history, context, limits),

@@ -7,13 +7,15 @@
  * after the first restore is invoked belongs to a separate history and is checked only against the backups.
  */
 
-import type {
-  CheckContext,
-  Checker,
-  CheckerPlugin,
-  CheckResult,
-  Examined,
-  History,
+import {
+  type AnomalyTable,
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -28,8 +30,22 @@ import { checkRestores } from './restores.ts';
 
 const NAME = 'backup';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  'stale-state': TRAITS.inconsistent,
+  'wrong-state': TRAITS.inconsistent,
+  'wrong-restore': TRAITS.inconsistent,
+  'phantom-change': TRAITS.inconsistent,
+  'split-history': TRAITS.inconsistent,
+  'revision-order': TRAITS.inconsistent,
+};
+
 export function backup(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -17,7 +17,7 @@ import {
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { nothingExamined, unknownResult, validResult, withSkippedResponses } from '../lib/findings.ts';
 import { booleanOption, namesOption, onlyOptions, optionalNumberOption } from '../lib/options.ts';
-import { type BankOptions, ReadChecker } from './read-checker.ts';
+import { ANOMALY_TRAITS, type BankOptions, ReadChecker } from './read-checker.ts';
 
 const NAME = 'bank';
 
@@ -26,6 +26,7 @@ export type { BankOptions };
 export function bank(options: BankOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(bank, options),
     check: (history) => check(history, options),

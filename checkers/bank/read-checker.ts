@@ -2,7 +2,7 @@
  * Checks each read against the invariants: the set of accounts, the total, and no negative balances. If no
  * total is configured, the first read sets it, and a violation is a conflict between two reads.
  */
-import { type History, type Key, NONE } from '../../src/index.ts';
+import { type AnomalyTable, type History, type Key, NONE, TRAITS } from '../../src/index.ts';
 import type { ClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed } from '../lib/findings.ts';
 import { TimeBuckets } from '../lib/time-buckets.ts';
@@ -18,6 +18,13 @@ import {
 } from './balances.ts';
 import { readText, wrongTotal } from './wrong-total.ts';
 
+export const ANOMALY_TRAITS: AnomalyTable = {
+  'wrong-total': { symptom: 'partial', severity: 'loss' },
+  'negative-balance': { symptom: 'overdrawn', severity: 'inconsistency' },
+  'missing-account': { symptom: 'partial', severity: 'loss' },
+  'unexpected-account': TRAITS.unexpected,
+};
+
 /** What is known about the bank in advance. */
 export interface BankOptions {
   /** Sum of all balances. Default: the first read's sum. */
@@ -31,7 +38,7 @@ export interface BankOptions {
 const ACCOUNTS_SHOWN_MAX = 12;
 
 export class ReadChecker {
-  readonly findings = new Findings();
+  readonly findings = new Findings(ANOMALY_TRAITS);
   reads = 0;
   /** A read from which the total is inferred cannot contradict it. */
   comparedReads = 0;

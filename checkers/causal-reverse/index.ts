@@ -8,13 +8,14 @@
  * of the reads; see `KeyWrites.reversalOf`.
  */
 
-import type {
-  CheckContext,
-  Checker,
-  CheckerPlugin,
-  CheckResult,
-  Examined,
-  History,
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { unknownResult, validResult } from '../lib/findings.ts';
@@ -26,7 +27,12 @@ import { ReadChecker } from './read-checker.ts';
 const NAME = 'causal-reverse';
 
 export function causalReverse(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: { 'causal-reverse': TRAITS.inconsistent, 'unwritten-value': TRAITS.inconsistent },
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -15,24 +15,35 @@
  * Real-time order across processes is ignored.
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { choiceOption, onlyOptions } from '../lib/options.ts';
 import { type Analysis, analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { causalCommitOrder } from '../lib/weak-isolation/causal-convergence.ts';
 import type { CausalOrder } from '../lib/weak-isolation/causal-order.ts';
-import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import { READ_FAULT_DOCS, READ_FAULT_TRAITS } from '../lib/weak-isolation/read-faults.ts';
 import { looksLikeSessions } from '../lib/weak-isolation/suggestion.ts';
 import { byCausality } from '../lib/weak-isolation/visibility.ts';
 import { checkMemory } from './memory.ts';
 import { checkWeak } from './weak.ts';
 
 const NAME = 'causal';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  ...READ_FAULT_TRAITS,
+  'causality-cycle': TRAITS.inconsistent,
+  'causal-violation': TRAITS.inconsistent,
+  'conflict-cycle': TRAITS.inconsistent,
+  'happens-before-cycle': TRAITS.inconsistent,
+};
+
 const LEVELS = ['cc', 'ccv', 'cm'] as const;
 export type CausalLevel = (typeof LEVELS)[number];
 
@@ -46,6 +57,7 @@ export function causal(options: CausalOptions = {}): Checker {
   const { level = 'ccv' } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(causal, options),
     check: (history, context) => check(history, context, level),

@@ -13,6 +13,7 @@
  * value for a key before its first add.
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -20,6 +21,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
   TYPE,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
@@ -35,6 +37,13 @@ import { explainInterval } from './explain.ts';
 import { ReadChecker, type ReadScope } from './read-checker.ts';
 
 const NAME = 'counter';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'read-too-low': { symptom: 'too-low', severity: 'inconsistency' },
+  'read-too-high': { symptom: 'too-high', severity: 'inconsistency' },
+  'impossible-read': TRAITS.inconsistent,
+};
+
 const READS: readonly ReadScope[] = ['every', 'final'];
 
 /** Selects the reads to check. */
@@ -57,6 +66,7 @@ export function counter(options: CounterOptions = {}): Checker {
   const { reads = 'every', fromIndex = 0, compareReads = false } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: reads === 'final' ? Object.keys(plugin.anomalies) : [],
     ...configurable(counter, options),
     check(history, context) {

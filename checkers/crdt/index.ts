@@ -24,12 +24,14 @@
  * they disagree but might still converge, the verdict is unknown and the summary names a difference.
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, withSkippedResponses } from '../lib/findings.ts';
 import { choiceOption, onlyOptions, positiveOption } from '../lib/options.ts';
@@ -41,6 +43,18 @@ import { CRDT_TYPES, type CrdtType, type TypeOfKey, typesByKey } from './types.t
 export { CRDT_TYPES, type CrdtType } from './types.ts';
 
 const NAME = 'crdt';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'unwritten-value': TRAITS.inconsistent,
+  'lost-update': TRAITS.lost,
+  resurrected: TRAITS.inconsistent,
+  'counter-out-of-bounds': TRAITS.inconsistent,
+  'impossible-count': TRAITS.inconsistent,
+  'non-monotonic-read': TRAITS.inconsistent,
+  divergent: TRAITS.inconsistent,
+  'strong-convergence': TRAITS.inconsistent,
+};
+
 const CONVERGENCE_MS = 10_000;
 
 /** Options of `crdt`. */
@@ -56,6 +70,7 @@ export interface CrdtOptions {
 export function crdt(options: CrdtOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [
       'lost-update',
       'resurrected',
@@ -108,7 +123,7 @@ function check(
   const types = typesByKey(history, options.type);
   if (typeof types === 'string') return unknownResult(NAME, types);
   const { convergenceMs = CONVERGENCE_MS } = options;
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const sweep = new Sweep({ history, types, findings, faults, convergenceMs });
   const inputError = sweep.run();
   if (inputError !== undefined) return unknownResult(NAME, inputError);

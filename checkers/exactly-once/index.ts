@@ -15,12 +15,14 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
   type CheckResult,
   type Examined,
   type History,
+  TRAITS,
   withExamined,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
@@ -35,8 +37,21 @@ import { type Ledger, ledgersOf } from './ledgers.ts';
 
 const NAME = 'exactly-once';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  'lost-effect': TRAITS.lost,
+  'duplicated-effect': TRAITS.duplicated,
+  'aborted-effect': TRAITS.unexpected,
+  'unexpected-effect': TRAITS.unexpected,
+  'stale-effect': TRAITS.inconsistent,
+};
+
 export function exactlyOnce(): Checker {
-  return { name: NAME, curableByWaiting: ['lost-effect'], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: ['lost-effect'],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {
@@ -64,7 +79,7 @@ export default plugin;
 function check(history: History, { realtime = true }: CheckContext, skipped: Skipped): CheckResult {
   const ledgers = ledgersOf(history);
   if (typeof ledgers === 'string') return unknownResult(NAME, ledgers);
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const unknownReasons: string[] = [];
   const tally = { ledgers: ledgers.length, submitted: 0, acknowledged: 0, effects: 0, recovered: 0 };
   for (const ledger of ledgers) {

@@ -19,6 +19,7 @@ import {
   type FaultRecord,
   type History,
   type Plot,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
@@ -46,6 +47,7 @@ export function fairShare(options: FairShareOptions = {}): Checker {
   const { boundMs = BOUND_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: { 'unfair-share': TRAITS.inconsistent },
     curableByWaiting: ['unfair-share'],
     ...configurable(fairShare, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, boundMs)),

@@ -9,6 +9,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -17,6 +18,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
   withExamined,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
@@ -31,6 +33,24 @@ import { isMalformed, type Requests, requestsOf } from './requests.ts';
 import { checkRunners, dated } from './runners.ts';
 
 const NAME = 'jobs';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'lost-job': TRAITS.lost,
+  'unfinished-job': TRAITS.overdue,
+  'double-effect': TRAITS.duplicated,
+  'unasked-job': TRAITS.inconsistent,
+  'refused-again': TRAITS.inconsistent,
+  'unwanted-effect': TRAITS.inconsistent,
+  'wrong-end': TRAITS.inconsistent,
+  'two-leases': TRAITS.inconsistent,
+  'two-runners': TRAITS.inconsistent,
+  'dependency-ignored': TRAITS.inconsistent,
+  'priority-ignored': TRAITS.inconsistent,
+  'drain-ignored': TRAITS.inconsistent,
+  'over-quota': TRAITS.inconsistent,
+  'wrong-account': TRAITS.inconsistent,
+};
+
 const BOUND_MS = 10_000;
 const NS_PER_MS = 1e6;
 /** A later ledger may refute these anomalies. */
@@ -46,6 +66,7 @@ export function jobs(options: JobsOptions = {}): Checker {
   const { boundMs = BOUND_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: CURABLE,
     ...configurable(jobs, options),
     readsLogs: true,
@@ -138,7 +159,7 @@ function check(
   if (typeof requests === 'string') return unknownResult(NAME, requests);
   const { last: read } = requests;
   if (read === null) return nothingExamined(NAME, 'jobs', 'no read of the ledger succeeded');
-  const findings = new Findings(skipped.follows(read.op) ? CURABLE : []);
+  const findings = new Findings(ANOMALY_TRAITS, skipped.follows(read.op) ? CURABLE : []);
   const endedByNs = stillSinceNs(history, requests, healingOf(history, faults).healedNs, boundMs * NS_PER_MS);
   const outcomes = new OutcomeChecker({ history, requests, read, findings, endedByNs });
   outcomes.check();

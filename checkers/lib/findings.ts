@@ -2,7 +2,15 @@
  * Collects anomalies during a scan. The first few of each type are explained and the rest only counted, so a
  * million violations still give a readable report.
  */
-import { type Anomaly, bySeverity, type CheckResult, type Examined, withExamined } from '../../src/index.ts';
+import {
+  type Anomaly,
+  type AnomalyTable,
+  bySeverity,
+  type CheckResult,
+  type Examined,
+  TRAITS,
+  withExamined,
+} from '../../src/index.ts';
 import { counted } from './wording.ts';
 
 /** Number of anomalies explained per type. */
@@ -21,9 +29,14 @@ export class Findings {
   /** Types whose count is only a lower bound. */
   readonly #lowerBounds = new Set<string>();
   readonly #undecidable: readonly string[];
+  readonly #traits: AnomalyTable;
 
-  /** Anomalies of the `undecidable` types are dropped, because a skipped response may refute them. */
-  constructor(undecidable: readonly string[] = []) {
+  /**
+   * A checker whose anomalies differ in severity passes their `traits`, which order the result. Anomalies of
+   * the `undecidable` types are dropped, because a skipped response may refute them.
+   */
+  constructor(traits: AnomalyTable = {}, undecidable: readonly string[] = []) {
+    this.#traits = traits;
     this.#undecidable = undecidable;
   }
 
@@ -47,7 +60,16 @@ export class Findings {
 
   /** The explained anomalies: most severe first, then in order of discovery. */
   get anomalies(): readonly Anomaly[] {
-    return bySeverity(this.#anomalies);
+    return this.#ranked(this.#anomalies);
+  }
+
+  #ranked<T extends Pick<Anomaly, 'type'>>(items: readonly T[]): T[] {
+    const declared = items.map((item) => ({
+      item,
+      type: item.type,
+      ...(this.#traits[item.type] ?? TRAITS.inconsistent),
+    }));
+    return bySeverity(declared).map(({ item }) => item);
   }
 
   get count(): number {
@@ -63,7 +85,7 @@ export class Findings {
 
   /** `2 wrong-total, 1 negative-balance`. */
   summary(): string {
-    const types = bySeverity([...this.#counts].map(([type, count]) => ({ type, count })));
+    const types = this.#ranked([...this.#counts].map(([type, count]) => ({ type, count })));
     const atLeast = (type: string) => (this.#lowerBounds.has(type) ? 'at least ' : '');
     return types.map(({ type, count }) => `${atLeast(type)}${count} ${type}`).join(', ');
   }

@@ -67,6 +67,7 @@ export function linearizable(options: LinearizableOptions): Checker {
   const { fast = true } = options;
   return {
     name: NAME,
+    anomalyTraits: { nonlinearizable: { symptom: 'nonlinearizable', severity: 'inconsistency' } },
     curableByWaiting: [],
     ...configurable(linearizable, options),
     check: (history, context) => check({ history, context, model, partition, fast }),

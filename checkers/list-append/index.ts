@@ -18,6 +18,7 @@ import {
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
@@ -26,7 +27,7 @@ import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { findCycles } from '../lib/transactions/cycles.ts';
 import { dataEdgeCount } from '../lib/transactions/dependency-graph.ts';
 import { cycleAnomaly } from '../lib/transactions/evidence.ts';
-import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
 import { modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findBadElements } from './bad-elements.ts';
@@ -52,6 +53,11 @@ export function listAppend(options: ListAppendOptions = {}): Checker {
   const models = modelsOption(NAME, { ...options });
   return {
     name: NAME,
+    anomalyTraits: {
+      ...TRANSACTION_TRAITS,
+      'dirty-update': TRAITS.inconsistent,
+      'incompatible-order': TRAITS.inconsistent,
+    },
     curableByWaiting: [],
     ...configurable(listAppend, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, models)),

@@ -8,7 +8,15 @@
  * has one position in the list, so no read may contain it twice.
  */
 
-import type { Checker, CheckerPlugin, CheckResult, Examined, History, Key } from '../../src/index.ts';
+import {
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  type Key,
+  TRAITS,
+} from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -21,7 +29,12 @@ import { Precedence } from './precedence.ts';
 const NAME = 'list-order';
 
 export function listOrder(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: { 'order-cycle': TRAITS.inconsistent, 'shown-twice': TRAITS.inconsistent },
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -33,7 +33,7 @@ import { counted } from '../lib/wording.ts';
 import { checkCycles } from './cycles.ts';
 import { Explainer } from './explainer.ts';
 import { Finder } from './finder.ts';
-import { LogFindings } from './log-findings.ts';
+import { ANOMALY_TRAITS, LogFindings } from './log-findings.ts';
 import { checkLosses } from './losses.ts';
 import { checkOffsets } from './offsets.ts';
 import { checkPollOrder } from './poll-order.ts';
@@ -89,6 +89,7 @@ export interface LogOptions {
 export function log(options: LogOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost-write', 'unseen'],
     ...configurable(log, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>

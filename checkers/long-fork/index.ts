@@ -18,6 +18,7 @@ import {
   type History,
   type Key,
   NONE,
+  TRAITS,
 } from '../../src/index.ts';
 import { onNode } from '../lib/describe-op.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -32,7 +33,12 @@ export { isOfLongFork } from './suggestion.ts';
 const NAME = 'long-fork';
 
 export function longFork(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: { 'long-fork': TRAITS.inconsistent, 'unwritten-value': TRAITS.inconsistent },
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -16,6 +16,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -23,6 +24,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -35,6 +37,16 @@ import { suggestedOrder } from './suggestion.ts';
 import { Tables } from './tables.ts';
 
 const NAME = 'monotonic';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'nonmonotonic-read': TRAITS.inconsistent,
+  'stale-read': TRAITS.stale,
+  'nonmonotonic-cycle': TRAITS.inconsistent,
+  'timestamp-inversion': TRAITS.inconsistent,
+  'duplicate-row': TRAITS.duplicated,
+  'lost-row': TRAITS.lost,
+};
+
 const ORDERS: readonly OrderScope[] = ['process', 'realtime'];
 
 /** Selects the order in which counters must be monotonic. */
@@ -47,6 +59,7 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
   const { order = 'process' } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost-row'],
     ...configurable(monotonic, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -86,7 +99,7 @@ function check(
   if (order === 'realtime' && !realtime) {
     return unknownResult(NAME, 'the history has no order across processes, which the option order requires');
   }
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const observations = new Observations({ history, findings, order });
   const tables = new Tables({ history, findings, realtime });
   const snapshots = new Snapshots({ history, findings, order });

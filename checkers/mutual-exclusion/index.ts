@@ -14,6 +14,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -21,6 +22,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -33,6 +35,13 @@ import { givesTokens, isMalformed, scan } from './scan.ts';
 import { Tokens } from './tokens.ts';
 
 const NAME = 'mutual-exclusion';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'too-many-holders': TRAITS.inconsistent,
+  'duplicate-token': TRAITS.inconsistent,
+  'token-not-increasing': TRAITS.inconsistent,
+  'stale-token-accepted': TRAITS.inconsistent,
+};
 
 /** The kind of lock. Default: a non-reentrant lock with one holder, held until released. */
 export interface MutualExclusionOptions {
@@ -47,6 +56,7 @@ export interface MutualExclusionOptions {
 export function mutualExclusion(options: MutualExclusionOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(mutualExclusion, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>

@@ -22,19 +22,21 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
   TYPE,
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
-import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
 import { modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns, type TxnTable } from '../lib/transactions/txn-table.ts';
 import { findBadRecords } from './bad-records.ts';
@@ -60,6 +62,20 @@ const PREDICATE_CYCLE_DOCS: Readonly<Record<string, string>> = {
 
 const NAME = 'predicate';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  ...TRANSACTION_TRAITS,
+  'G-single': TRAITS.inconsistent,
+  'G-nonadjacent': TRAITS.inconsistent,
+  G2: TRAITS.inconsistent,
+  'G-single-process': TRAITS.inconsistent,
+  'G-nonadjacent-process': TRAITS.inconsistent,
+  'G2-process': TRAITS.inconsistent,
+  'G-single-realtime': TRAITS.inconsistent,
+  'G-nonadjacent-realtime': TRAITS.inconsistent,
+  'G2-realtime': TRAITS.inconsistent,
+  phantom: TRAITS.inconsistent,
+};
+
 /** Options of `predicate`. */
 export interface PredicateOptions {
   /** Models that must hold. Default: strict serializability. */
@@ -70,6 +86,7 @@ export function predicate(options: PredicateOptions = {}): Checker {
   const models = modelsOption(NAME, { ...options });
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(predicate, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, models)),

@@ -9,6 +9,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -16,6 +17,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -28,6 +30,12 @@ import { explainOvertaking } from './explain.ts';
 import { overtakings } from './reorderings.ts';
 
 const NAME = 'queue';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  unexpected: TRAITS.unexpected,
+  duplicated: TRAITS.duplicated,
+  overtaken: TRAITS.inconsistent,
+};
 
 export type QueueOrder = 'any' | 'fifo';
 
@@ -43,6 +51,7 @@ export function queue(options: QueueOptions = {}): Checker {
   const { order = 'any', duplicates = false } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(queue, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -86,7 +95,7 @@ function check(
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
   const takes = parts.reduce((sum, part) => sum + part.takes.length, 0);
-  const [findings, allowed] = [new Findings(), new Findings()];
+  const [findings, allowed] = [new Findings(ANOMALY_TRAITS), new Findings(ANOMALY_TRAITS)];
   for (const part of parts) {
     findWrongTakes({ history, part, realtime }, (type) =>
       type === 'duplicated' && duplicates ? allowed : findings,

@@ -12,6 +12,7 @@
  */
 
 import {
+  type AnomalyTable,
   BadInputError,
   type CheckContext,
   type Checker,
@@ -21,6 +22,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, nothingExamined, unknownResult, validResult } from '../lib/findings.ts';
@@ -35,6 +37,12 @@ import { isMalformed, type Requests, requestsOf } from './requests.ts';
 import { wrongDenials } from './wrong-denials.ts';
 
 const NAME = 'rate-bound';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'over-granted': TRAITS.inconsistent,
+  'wrongly-denied': TRAITS.inconsistent,
+  'more-than-asked': TRAITS.inconsistent,
+};
 
 export type { Bound };
 
@@ -51,6 +59,7 @@ export interface RateBoundOptions {
 export function rateBound(options: RateBoundOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(rateBound, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, options)),

@@ -8,18 +8,37 @@
  *
  * O(n^1.5) for n micro-operations (AWDIT, PLDI 2025). Real-time order across processes is ignored.
  */
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import {
+  type AnomalyTable,
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type History,
+  TRAITS,
+} from '../../src/index.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { readAtomicOrder } from '../lib/weak-isolation/read-atomic.ts';
-import { nonRepeatableAnomaly, READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import {
+  nonRepeatableAnomaly,
+  READ_FAULT_DOCS,
+  READ_FAULT_TRAITS,
+} from '../lib/weak-isolation/read-faults.ts';
 import { looksLikeSessions } from '../lib/weak-isolation/suggestion.ts';
 import { byReadOrSession } from '../lib/weak-isolation/visibility.ts';
 
 const NAME = 'read-atomic';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  ...READ_FAULT_TRAITS,
+  'causality-cycle': TRAITS.inconsistent,
+  'non-repeatable-read': TRAITS.inconsistent,
+  'fractured-read': TRAITS.inconsistent,
+};
+
 export function readAtomic(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, anomalyTraits: ANOMALY_TRAITS, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {

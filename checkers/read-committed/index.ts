@@ -9,18 +9,34 @@
  *
  * O(n^1.5) for n micro-operations (AWDIT, PLDI 2025). Real-time order across processes is ignored.
  */
-import type { CheckContext, Checker, CheckerPlugin, CheckResult, History } from '../../src/index.ts';
+import {
+  type CheckContext,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type History,
+  TRAITS,
+} from '../../src/index.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { analyze, CAUSALITY_CYCLE_DOC } from '../lib/weak-isolation/analysis.ts';
 import { readCommittedOrder } from '../lib/weak-isolation/read-committed.ts';
-import { READ_FAULT_DOCS } from '../lib/weak-isolation/read-faults.ts';
+import { READ_FAULT_DOCS, READ_FAULT_TRAITS } from '../lib/weak-isolation/read-faults.ts';
 import { looksLikeSessions } from '../lib/weak-isolation/suggestion.ts';
 import { bySomeReadBefore } from '../lib/weak-isolation/visibility.ts';
 
 const NAME = 'read-committed';
 
 export function readCommitted(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return {
+    name: NAME,
+    anomalyTraits: {
+      ...READ_FAULT_TRAITS,
+      'causality-cycle': TRAITS.inconsistent,
+      'non-monotonic-read': TRAITS.inconsistent,
+    },
+    curableByWaiting: [],
+    check,
+  };
 }
 
 const plugin: CheckerPlugin = {

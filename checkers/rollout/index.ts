@@ -6,6 +6,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -14,6 +15,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
   withExamined,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
@@ -30,6 +32,17 @@ export type { Step } from './actions.ts';
 export { BROKEN, type Observation, observationOf, type SeenMember } from './observation.ts';
 
 const NAME = 'rollout';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'not-settled': TRAITS.overdue,
+  'untrue-status': TRAITS.inconsistent,
+  'untrue-event': TRAITS.inconsistent,
+  'below-quorum': TRAITS.inconsistent,
+  'doubled-member': TRAITS.inconsistent,
+  'lost-volume': TRAITS.lost,
+  'two-operators': TRAITS.inconsistent,
+};
+
 const CONVERGENCE_MS = 20_000;
 
 /** Options of `rollout`. */
@@ -42,6 +55,7 @@ export function rollout(options: RolloutOptions = {}): Checker {
   const { convergenceMs = CONVERGENCE_MS } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['not-settled', 'untrue-status'],
     ...configurable(rollout, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -136,7 +150,7 @@ function check(
   const { seen, declarations, trail } = scanned;
   const last = seen.at(-1);
   if (last === undefined) return nothingExamined(NAME, 'observations', 'the cluster was never observed');
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   checkStatusClaims(history, seen, findings);
   const steps = checkActions(history, scanned, findings);
   const { healedNs } = healingOf(history, context.faults);

@@ -21,13 +21,14 @@ import {
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { nothingExamined, unknownResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { booleanOption, onlyOptions } from '../lib/options.ts';
 import { CYCLE_DOCS } from '../lib/transactions/anomaly-types.ts';
 import { EDGE } from '../lib/transactions/edge-types.ts';
-import { conclude, Findings } from '../lib/transactions/findings.ts';
+import { conclude, Findings, TRANSACTION_TRAITS } from '../lib/transactions/findings.ts';
 import { modelsOption } from '../lib/transactions/model-option.ts';
 import { readTxns } from '../lib/transactions/txn-table.ts';
 import { findCyclesOf } from './cycles-of-layers.ts';
@@ -92,6 +93,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
   const settings = settingsOf(options);
   return {
     name: NAME,
+    anomalyTraits: { ...TRANSACTION_TRAITS, 'cyclic-versions': TRAITS.inconsistent },
     curableByWaiting: [],
     ...configurable(rwRegister, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, settings)),

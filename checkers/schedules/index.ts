@@ -9,6 +9,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -17,6 +18,7 @@ import {
   type Examined,
   type History,
   isFaultOfKind,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { inOrder } from '../lib/describe-op.ts';
@@ -28,6 +30,15 @@ import { counted } from '../lib/wording.ts';
 import { isMalformed, type Parsed, type PlanOp, parse, type RunsOp } from './plans.ts';
 
 const NAME = 'schedules';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'doubled-run': TRAITS.duplicated,
+  'skipped-run': TRAITS.lost,
+  'unplanned-run': TRAITS.inconsistent,
+  'early-run': TRAITS.inconsistent,
+  'late-run': TRAITS.overdue,
+};
+
 const BOUND_S = 10;
 /** Maximum offset of a correct clock. */
 const EARLY_S = 2;
@@ -43,6 +54,7 @@ export function schedules(options: SchedulesOptions = {}): Checker {
   const { nodeCount = 1 } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['skipped-run', 'late-run'],
     ...configurable(schedules, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, nodeCount)),
@@ -75,7 +87,7 @@ export default plugin;
 function check(history: History, { faults }: CheckContext, nodeCount: number): CheckResult {
   const parsed = parse(history);
   if (typeof parsed === 'string') return unknownResult(NAME, parsed);
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const known = new Set<string>();
   const clock = clockOf(history, parsed);
   if (clock === null) return nothingExamined(NAME, 'final reads', 'no schedule was created');

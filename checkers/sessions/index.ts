@@ -19,12 +19,14 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
   type CheckResult,
   configurable,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
@@ -45,6 +47,16 @@ import { GUARANTEES, type Guarantee, guaranteesOption } from './guarantees.ts';
 
 const NAME = 'sessions';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  'thin-air-read': TRAITS.inconsistent,
+  'aborted-read': TRAITS.unexpected,
+  'causality-cycle': TRAITS.inconsistent,
+  'read-your-writes-violation': TRAITS.inconsistent,
+  'monotonic-reads-violation': TRAITS.inconsistent,
+  'monotonic-writes-violation': TRAITS.inconsistent,
+  'writes-follow-reads-violation': TRAITS.inconsistent,
+};
+
 /** Options of `sessions`. */
 export interface SessionsOptions {
   /** Guarantees that must hold. Default: all four. */
@@ -55,6 +67,7 @@ export function sessions(options: SessionsOptions = {}): Checker {
   const { guarantees = GUARANTEES } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(sessions, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, new Set(guarantees))),

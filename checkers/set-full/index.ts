@@ -10,6 +10,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -17,6 +18,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { type Skipped, skippingMalformed } from '../lib/malformed-responses.ts';
@@ -31,6 +33,13 @@ import { type ElementResult, Timelines } from './timelines.ts';
 
 const NAME = 'set-full';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  lost: TRAITS.lost,
+  stale: TRAITS.stale,
+  unexpected: TRAITS.unexpected,
+  duplicated: TRAITS.duplicated,
+};
+
 /** Options of `setFull`. */
 export interface SetFullOptions {
   /** Require every read invoked after an element was known to contain it. */
@@ -41,6 +50,7 @@ export function setFull(options: SetFullOptions = {}): Checker {
   const { linearizable = false } = options;
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: linearizable ? [] : ['lost'],
     ...configurable(setFull, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -90,7 +100,7 @@ function check({ history, context, linearizable, skipped }: CheckInput): CheckRe
   const lost = elementResults.filter(
     ({ kind, absent }) => kind === 'lost' && (linearizable || !skipped.follows(absent)),
   );
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   for (const elementResult of lost) findings.add('lost', () => lostElement(history, elementResult));
   for (const { unexpected, duplicated } of timelines) {
     for (const each of unexpected) findings.add('unexpected', () => unexpectedElement(history, each));

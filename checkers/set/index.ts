@@ -8,6 +8,7 @@
 
 import {
   type Anomaly,
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -15,6 +16,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
   withExamined,
 } from '../../src/index.ts';
 import { completionsOf, inOrder, keyPrefix, timesOf } from '../lib/describe-op.ts';
@@ -28,8 +30,19 @@ import { counted } from '../lib/wording.ts';
 
 const NAME = 'set';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  lost: TRAITS.lost,
+  unexpected: TRAITS.unexpected,
+  duplicated: TRAITS.duplicated,
+};
+
 export function set(): Checker {
-  return { name: NAME, curableByWaiting: ['lost'], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: ['lost'],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {
@@ -67,7 +80,7 @@ interface FinalRead {
 
 class FinalReads {
   readonly #history: History;
-  readonly #findings = new Findings();
+  readonly #findings = new Findings(ANOMALY_TRAITS);
   readonly #tally = { judgedSets: 0, attempted: 0, acknowledged: 0, shown: 0, recovered: 0 };
   /** Reasons why some sets cannot be checked; the first is reported. */
   readonly #unknownReasons: string[] = [];

@@ -16,6 +16,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
@@ -40,6 +41,7 @@ export function sharedLoads(options: SharedLoadsOptions = {}): Checker {
   const { loadsMax = LOADS_MAX } = options;
   return {
     name: NAME,
+    anomalyTraits: { stampede: TRAITS.inconsistent, 'nothing-kept': TRAITS.inconsistent },
     curableByWaiting: ['nothing-kept'],
     ...configurable(sharedLoads, options),
     check: skippingMalformed(isMalformed, (history, _context, skipped) => check(history, loadsMax, skipped)),

@@ -14,6 +14,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -22,6 +23,7 @@ import {
   type Examined,
   type History,
   type Key,
+  TRAITS,
 } from '../../src/index.ts';
 import type { Settling } from '../lib/facts.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -34,6 +36,15 @@ import { Explainer } from './explain.ts';
 import { type Read, ReadChecker } from './read-checker.ts';
 
 const NAME = 'siblings';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'unwritten-value': TRAITS.inconsistent,
+  duplicated: TRAITS.duplicated,
+  'false-sibling': TRAITS.inconsistent,
+  'lost-update': TRAITS.lost,
+  resurrected: TRAITS.inconsistent,
+};
+
 const CONVERGENCE_MS = 10_000;
 const NS_PER_MS = 1e6;
 
@@ -50,6 +61,7 @@ export interface SiblingsOptions {
 export function siblings(options: SiblingsOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost-update', 'resurrected'],
     ...configurable(siblings, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -105,7 +117,7 @@ function check(
   }
   const keys = changesOf(history);
   if (typeof keys === 'string') return unknownResult(NAME, keys);
-  const findings = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
   const report = { findings, explainer: new Explainer(history) };
   const settling = settlingOf(history, context, options);
   // After a malformed read, the values that such a change replaces are unknown.

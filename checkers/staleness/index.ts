@@ -9,6 +9,7 @@
  * concurrent writes. Exact verification is an open problem for k above 2 (Golab, Li and Hurwitz, ICDCS 2013).
  */
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -17,6 +18,7 @@ import {
   type Examined,
   type History,
   NONE,
+  TRAITS,
 } from '../../src/index.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { integerOption, onlyOptions, optionalPositiveOption } from '../lib/options.ts';
@@ -28,6 +30,13 @@ import { type Register, registersOf } from './versions.ts';
 import { conflictOf } from './zones.ts';
 
 const NAME = 'staleness';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'stale-read': TRAITS.stale,
+  'too-many-versions': TRAITS.inconsistent,
+  'unwritten-value': TRAITS.inconsistent,
+};
+
 const NS_PER_MS = 1e6;
 
 /** Options of `staleness`. */
@@ -41,6 +50,7 @@ export interface StalenessOptions {
 export function staleness(options: StalenessOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: [],
     ...configurable(staleness, options),
     check: (history, context) => check(history, context, options),

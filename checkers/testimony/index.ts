@@ -3,7 +3,15 @@
  * system under test, which knows whether it misbehaved, and with other runs of the same experiment. A report
  * must also remain available later.
  */
-import type { Checker, CheckerPlugin, CheckResult, Examined, History } from '../../src/index.ts';
+import {
+  type AnomalyTable,
+  type Checker,
+  type CheckerPlugin,
+  type CheckResult,
+  type Examined,
+  type History,
+  TRAITS,
+} from '../../src/index.ts';
 import { eachClientOp } from '../lib/client-ops.ts';
 import { Findings, validResult } from '../lib/findings.ts';
 import { onlyOptions } from '../lib/options.ts';
@@ -15,8 +23,21 @@ export { CUT, type Experiment, type ObservedFault, type Report, type SeenRequest
 
 const NAME = 'testimony';
 
+const ANOMALY_TRAITS: AnomalyTable = {
+  unrecorded: TRAITS.inconsistent,
+  'wrong-outcome': TRAITS.inconsistent,
+  'wrong-time': TRAITS.inconsistent,
+  'process-reused': TRAITS.inconsistent,
+  'wrong-fault': TRAITS.inconsistent,
+  'not-healed': TRAITS.inconsistent,
+  'wrong-verdict': TRAITS.inconsistent,
+  'not-reproducible': TRAITS.inconsistent,
+  'record-lost': TRAITS.lost,
+  'no-report': TRAITS.inconsistent,
+};
+
 export function testimony(): Checker {
-  return { name: NAME, curableByWaiting: [], check };
+  return { name: NAME, anomalyTraits: ANOMALY_TRAITS, curableByWaiting: [], check };
 }
 
 const plugin: CheckerPlugin = {
@@ -43,7 +64,7 @@ export default plugin;
 
 /** All reports so far. */
 class Archive {
-  readonly findings = new Findings();
+  readonly findings = new Findings(ANOMALY_TRAITS);
   readonly #byExperiment = new Map<string, { readonly text: string; readonly index: number }>();
   /** `completion` is the position in the history at which the report was acknowledged. */
   readonly #byLocation = new Map<string, Readonly<{ text: string; index: number; completion: number }>>();

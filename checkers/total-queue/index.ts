@@ -13,6 +13,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -21,6 +22,7 @@ import {
   type Examined,
   type History,
   lastHealMs,
+  TRAITS,
   withExamined,
 } from '../../src/index.ts';
 import { withExcused } from '../lib/excused.ts';
@@ -37,6 +39,13 @@ import { tallyOf } from './tally.ts';
 
 const NS_PER_MS = 1e6;
 const NAME = 'total-queue';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  lost: TRAITS.lost,
+  unexpected: TRAITS.unexpected,
+  duplicated: TRAITS.duplicated,
+};
+
 const ADVICE =
   'if such a dequeue never removes a value, --checker-option unknownDequeues=take-nothing reports missing values as lost; ' +
   'otherwise, a run with a large --backlog dequeues only after the faults';
@@ -59,6 +68,7 @@ export function totalQueue(options: TotalQueueOptions = {}): Checker {
   const rules = { duplicates, unknownDequeues };
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['lost'],
     ...configurable(totalQueue, options),
     check: skippingMalformed(isMalformed, (history, context, skipped) =>
@@ -100,8 +110,8 @@ function check(
 ): CheckResult {
   const parts = queuesOf(history);
   if (typeof parts === 'string') return unknownResult(NAME, parts);
-  const findings = new Findings();
-  const allowed = new Findings();
+  const findings = new Findings(ANOMALY_TRAITS);
+  const allowed = new Findings(ANOMALY_TRAITS);
   const unknownReasons: string[] = [];
   let lost = 0;
   let tolerated = 0;

@@ -14,6 +14,7 @@ import {
   type History,
   type Key,
   NONE,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, keyPrefix, timesOf } from '../lib/describe-op.ts';
@@ -26,7 +27,12 @@ import { counted, listed } from '../lib/wording.ts';
 const NAME = 'unique-ids';
 
 export function uniqueIds(): Checker {
-  return { name: NAME, curableByWaiting: [], check: skippingMalformed(isMalformed, check) };
+  return {
+    name: NAME,
+    anomalyTraits: { 'duplicate-id': TRAITS.inconsistent },
+    curableByWaiting: [],
+    check: skippingMalformed(isMalformed, check),
+  };
 }
 
 const plugin: CheckerPlugin = {

@@ -9,6 +9,7 @@
  */
 
 import {
+  type AnomalyTable,
   type CheckContext,
   type Checker,
   type CheckerPlugin,
@@ -16,6 +17,7 @@ import {
   configurable,
   type Examined,
   type History,
+  TRAITS,
 } from '../../src/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { Findings, unknownResult, validResult } from '../lib/findings.ts';
@@ -30,6 +32,21 @@ import { counted } from '../lib/wording.ts';
 import { checkProgress, checkRejected, checkWatch } from './watches.ts';
 
 const NAME = 'watch';
+
+const ANOMALY_TRAITS: AnomalyTable = {
+  'lost-event': TRAITS.lost,
+  'duplicate-event': TRAITS.duplicated,
+  'unordered-events': TRAITS.inconsistent,
+  'unasked-event': TRAITS.inconsistent,
+  'stalled-watch': TRAITS.overdue,
+  'false-compaction': TRAITS.inconsistent,
+  'phantom-change': TRAITS.inconsistent,
+  'split-history': TRAITS.inconsistent,
+  'revision-order': TRAITS.inconsistent,
+  'stale-state': TRAITS.inconsistent,
+  'wrong-state': TRAITS.inconsistent,
+};
+
 const CONVERGENCE_MS = 10_000;
 const NS_PER_MS = 1e6;
 
@@ -44,6 +61,7 @@ export interface WatchOptions {
 export function watch(options: WatchOptions = {}): Checker {
   return {
     name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
     curableByWaiting: ['stalled-watch'],
     ...configurable(watch, options),
     check: skippingMalformed(isMalformed, (history, context) => check(history, context, options)),
@@ -80,7 +98,7 @@ export default plugin;
 function check(history: History, context: CheckContext, options: WatchOptions): CheckResult {
   const operations = operationsOf(history);
   if (typeof operations === 'string') return unknownResult(NAME, operations);
-  const changes = new KnownChanges(history, new Findings());
+  const changes = new KnownChanges(history, new Findings(ANOMALY_TRAITS));
   const inputError = changes.learn(operations);
   if (inputError !== undefined) return unknownResult(NAME, inputError);
   for (const each of operations.watches) checkWatch(each, changes);

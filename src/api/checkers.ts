@@ -10,6 +10,7 @@ import {
   linearizable as baseLinearizable,
 } from '../../checkers/linearizable/index.ts';
 import { BadInputError } from '../core/errors.ts';
+import { withDeclaredTraits } from '../core/verdict/anomalies.ts';
 import type { CheckContext, Checker } from '../core/verdict/checker.ts';
 import { unknownIfVacuous } from '../core/verdict/examined.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
@@ -109,7 +110,8 @@ export function check(
     );
   const isFromFile = typeof operations === 'object' && operations !== null && 'history' in operations;
   const { history, realtime } = isFromFile ? operations : { history: toHistory(operations), realtime: true };
-  return unknownIfVacuous(checker.check(history, { faults: [], stepsMax: STEPS_MAX, realtime, ...context }));
+  const result = checker.check(history, { faults: [], stepsMax: STEPS_MAX, realtime, ...context });
+  return unknownIfVacuous(withDeclaredTraits(result, checker.anomalyTraits));
 }
 
 /**

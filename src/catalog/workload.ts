@@ -6,6 +6,7 @@ import * as v from 'valibot';
 import { BadInputError } from '../core/errors.ts';
 import { ACCESSES } from '../core/history/access.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
+import { SEVERITIES, SYMPTOMS } from '../core/verdict/anomaly-traits.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
 import { declaration, pluginFields, withGuards } from './plugin-fields.ts';
@@ -30,8 +31,21 @@ const FIELDS = {
   simplifiers: v.optional(listOf(v.unknown())),
 } satisfies Record<keyof Workload, v.GenericSchema>;
 
+const ANOMALY_TRAITS = v.object({
+  symptom: declaration('symptom', SYMPTOMS),
+  severity: declaration('severity', SEVERITIES),
+});
+
 const CHECKERS = listOf(
-  v.object({ name: text, check: fn, curableByWaiting: v.optional(listOf(text)) }, 'a checker'),
+  v.object(
+    {
+      name: text,
+      check: fn,
+      curableByWaiting: v.optional(listOf(text)),
+      anomalyTraits: v.optional(v.record(text, ANOMALY_TRAITS)),
+    },
+    'a checker',
+  ),
   'a list of checkers',
 );
 

@@ -5,7 +5,7 @@ import { messageOf } from '../core/errors.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
 import type { History } from '../core/history/history.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
-import { withServingNodes } from '../core/verdict/anomalies.ts';
+import { withDeclaredTraits, withServingNodes } from '../core/verdict/anomalies.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import { asAuxiliary, unknownIfVacuous } from '../core/verdict/examined.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
@@ -64,7 +64,7 @@ export function isCheckable({ notReady, isAborted, isExternal }: RunEvidence, co
 /** A checker that throws yields "unknown", with the error as the reason. So does a vacuous check. */
 export function checkSafely(checker: Checker, check: () => CheckResult): CheckResult {
   try {
-    return unknownIfVacuous(check());
+    return unknownIfVacuous(withDeclaredTraits(check(), checker.anomalyTraits));
   } catch (error) {
     const summary = `the checker itself failed: ${messageOf(error)}`;
     return { checker: checker.name, valid: 'unknown', summary, anomalies: [] };

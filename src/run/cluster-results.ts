@@ -1,8 +1,10 @@
 /** The results of what the cluster observed, and the history does not show: crashes, health, a standstill. */
+
 import type { NodeExit, NodeHealth } from '../core/cluster.ts';
 import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
+import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { type TargetKind, traitsOf } from '../target/kinds.ts';
 
@@ -85,6 +87,7 @@ function doubtAbout(
 function exitAnomaly({ node, timeNs, reason }: NodeExit, noun: string): Anomaly {
   return {
     type: 'node-exit',
+    ...TRAITS.exit,
     atNs: timeNs,
     message: `${noun} ${node} exited unexpectedly at ${(timeNs / 1e9).toFixed(3)} s: ${reason}`,
     ops: [],
@@ -100,7 +103,7 @@ export function healthResult(nodes: readonly NodeHealth[], atNs: number, noun = 
       failedDeploy === undefined
         ? `at the end of the run, with no fault active, ${noun} ${node} ${problem}`
         : `${noun} ${node} ${failedDeploy}`;
-    return [{ type: 'unhealthy', message, ops: [], detail: { node, atMs: atNs / 1e6 } }];
+    return [{ type: 'unhealthy', ...TRAITS.unhealthy, message, ops: [], detail: { node, atMs: atNs / 1e6 } }];
   });
   const open = nodes.flatMap(({ node, inconclusive }) =>
     inconclusive ? `${noun} ${node} ${inconclusive}` : [],
@@ -122,10 +125,10 @@ export function healthResult(nodes: readonly NodeHealth[], atNs: number, noun = 
 export function standstillResult(error: FaultlineError): CheckResult {
   const { message } = error;
   if (!(error instanceof HangError))
-    return failure('livelock', message, { type: 'livelock', message, ops: [] });
+    return failure('livelock', message, { type: 'livelock', ...TRAITS.unserved, message, ops: [] });
   const { atNs, frames } = error;
   const steps = frames.map((frame) => `at ${frame}`);
-  const anomaly = { type: HANG, message, steps, ops: [], atNs, detail: { stack: frames } };
+  const anomaly = { type: HANG, ...TRAITS.error, message, steps, ops: [], atNs, detail: { stack: frames } };
   return failure(HANG, 'virtual time stood still', anomaly);
 }
 

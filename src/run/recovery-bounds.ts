@@ -1,4 +1,5 @@
 /** Checks the bounds that a target declares. For a target without one, it finds the slowest recovery. */
+
 import { Deadlines, type Judgement, type MissedDeadline, servingParts } from '../core/liveness/deadlines.ts';
 import {
   type DeclaredBound,
@@ -13,6 +14,7 @@ import { PERIOD_BEGINNINGS } from '../core/liveness/periods.ts';
 import type { ClientRequest } from '../core/liveness/requests.ts';
 import { isShrunk, nodeIds, type Scenario } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
+import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { runCheckers } from './analysis.ts';
@@ -153,6 +155,7 @@ function missAnomaly(
   const error = liveness.commonestError(failed);
   return {
     type: kind === 'recovery' ? 'late-recovery' : 'late-failover',
+    ...TRAITS.outage,
     message:
       `${part} had no successful response for ${length} ${situation}, ` +
       `but the ${kind} bound is ${withinS} s`,

@@ -9,6 +9,7 @@ import { Liveness } from '../core/liveness/liveness.ts';
 import { findOutages } from '../core/liveness/outages.ts';
 import type { Scenario } from '../core/scenario.ts';
 import type { CommandListing } from '../core/test-command.ts';
+import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import type { CheckInput } from './analysis.ts';
 
@@ -102,6 +103,7 @@ function hasRestarted(
 function anomalyOf(outage: ProbeOutage, limitS: number): Anomaly {
   return {
     type: 'unhealthy',
+    ...TRAITS.unhealthy,
     message: `${described(outage)}; the limit is ${limitS} s (if it is only slow, raise --start-timeout)`,
     ops: outage.ops,
     detail: { node: outage.service, atMs: outage.toMs },

@@ -1,4 +1,5 @@
 /** Runs a target's invariant monitors in a simulated world, and turns what they report into a result. */
+
 import { messageOf } from '../core/errors.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
 import { type HookName, type Hooks, hooksOf } from '../core/monitor-hooks.ts';
@@ -11,6 +12,7 @@ import {
   STATE_INVARIANTS,
   type StateInvariants,
 } from '../core/state-invariant.ts';
+import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import { datedText, invariantTime } from '../core/verdict/invariant-message.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import type { LogEvent } from '../env/env.ts';
@@ -195,6 +197,7 @@ export class InvariantChecker implements WorldObserver {
     const involved = [...new Set(nodes)];
     this.#violations.set(invariant, {
       type: invariant,
+      ...TRAITS.inconsistent,
       message: `${invariant} violated ${datedText({ text: message, time: invariantTime(atNs), nodes: involved })}`,
       ops: [],
       atNs,

@@ -3,7 +3,7 @@
  * work. If the attempts are too few to blame the node, the verdict stays unknown.
  */
 import { stats } from '../../checkers/stats.ts';
-import { type Anomaly, type Checker, type History, isRejection } from '../../src/index.ts';
+import { type Anomaly, type Checker, type History, isRejection, TRAITS } from '../../src/index.ts';
 import { finalSilence } from './silence.ts';
 
 /** A correct node rejects many a cas. */
@@ -15,6 +15,7 @@ export function strictStats({ isLossy }: { readonly isLossy: boolean }): Checker
   const plain = stats();
   return {
     name: plain.name,
+    anomalyTraits: { 'never-succeeded': TRAITS.error, unavailable: TRAITS.outage },
     check(history, context) {
       const result = plain.check(history, context);
       const anomalies = result.valid === true ? [] : history.fs.flatMap((f) => neverSucceeded(history, f));

@@ -2,16 +2,33 @@
  * Collects transactional anomalies and evaluates them against the requested consistency models. An anomaly
  * makes the history invalid only if one of those models forbids it; otherwise it is just mentioned.
  */
+
 import {
   type Anomaly,
+  type AnomalyTable,
   bySeverity,
   type CheckResult,
   type Examined,
+  sameTraits,
+  TRAITS,
   type Verdict,
   withExamined,
 } from '../../../src/index.ts';
 import { counted, listed } from '../wording.ts';
+import { CYCLE_DOCS } from './anomaly-types.ts';
 import { anomaliesRuledOut, boundaryOf } from './consistency-models.ts';
+
+/** The anomalies that several transactional checkers report. */
+export const TRANSACTION_TRAITS: AnomalyTable = {
+  ...sameTraits(CYCLE_DOCS, TRAITS.inconsistent),
+  G1a: TRAITS.inconsistent,
+  G1b: TRAITS.inconsistent,
+  'future-read': TRAITS.inconsistent,
+  'garbage-read': TRAITS.inconsistent,
+  internal: TRAITS.inconsistent,
+  'lost-update': TRAITS.lost,
+  'duplicate-elements': TRAITS.duplicated,
+};
 
 /** Further anomalies of one type are counted but not explained. */
 const EXPLAINED_MAX = 8;
@@ -66,7 +83,9 @@ export function conclude(input: AnalysisInput): CheckResult {
   ];
   const types = findings.types();
   const forbidden = types.filter((type) => ruledOut.has(type));
-  const deciding = bySeverity(forbidden.map((type) => ({ type }))).map(({ type }) => type);
+  const deciding = bySeverity(
+    forbidden.map((type) => ({ type, ...TRAITS.inconsistent, ...TRANSACTION_TRAITS[type] })),
+  ).map(({ type }) => type);
   const allowed = types.filter((type) => !ruledOut.has(type));
   const valid: Verdict = deciding.length > 0 ? false : unknownReasons.length > 0 ? 'unknown' : true;
   const result: CheckResult = {

@@ -1,10 +1,19 @@
 /** Explains individually invalid reads. */
-import { type Anomaly, type History, NONE } from '../../../src/index.ts';
+import { type Anomaly, type AnomalyTable, type History, NONE, TRAITS } from '../../../src/index.ts';
 import { ExplanationBuilder } from './explanation-builder.ts';
 import { modelsRuledOutBy } from './models.ts';
 import type { ReadFault, ReadFaultType } from './observations.ts';
 import type { NonRepeatableRead } from './read-atomic.ts';
 import type { Recorded } from './recorded.ts';
+
+export const READ_FAULT_TRAITS: AnomalyTable = {
+  'thin-air-read': TRAITS.inconsistent,
+  'aborted-read': TRAITS.unexpected,
+  'future-read': TRAITS.inconsistent,
+  'not-my-own-write': TRAITS.inconsistent,
+  'not-my-last-write': TRAITS.inconsistent,
+  'intermediate-read': TRAITS.inconsistent,
+};
 
 /** A one-line description of each, for the checker catalog. */
 export const READ_FAULT_DOCS: Readonly<Record<ReadFaultType, string>> = {

@@ -1,5 +1,6 @@
 /** Chooses what the first screen shows: a conclusion, and the witness and node states of the same run. */
 import {
+  anomalyTraits,
   bySeverity,
   type ExplainedRun,
   type NodeSpan,
@@ -50,7 +51,9 @@ export function spansOfRun(run: ExplainedRun, endMs: number): NodeSpan[] {
 function explainedWitness(run: ExplainedRun, message: string | undefined, explain: Explain): Witness | null {
   const found = run.results
     .filter(({ valid }) => valid === false)
-    .flatMap((check) => check.anomalies.map((anomaly) => ({ check, anomaly, type: anomaly.type })));
+    .flatMap((check) =>
+      check.anomalies.map((anomaly) => ({ check, anomaly, type: anomaly.type, ...anomalyTraits(anomaly) })),
+    );
   const chosen = found.find(({ anomaly }) => anomaly.message === message) ?? bySeverity(found)[0];
   return chosen === undefined ? null : witnessOf(chosen.anomaly, { ...run, check: chosen.check, explain });
 }

@@ -2,7 +2,7 @@
  * A node exit has no witness operations; its context is the earlier faults on the node and its last log
  * lines.
  */
-import type { Anomaly, FaultRecord, LogLine } from '../../../src/index.ts';
+import { type Anomaly, anomalyTraits, type FaultRecord, type LogLine } from '../../../src/index.ts';
 import { logText } from '../format.ts';
 import { faultText } from './active-faults.ts';
 
@@ -22,9 +22,11 @@ interface Sources {
 }
 
 /** Null for all other anomalies. */
-export function exitOf({ type, detail }: Anomaly): Pick<NodeEnd, 'node' | 'atMs'> | null {
-  const { node, atMs } = (detail ?? {}) as Partial<NodeEnd>;
-  return !['node-exit', 'unhealthy'].includes(type) || node === undefined || atMs === undefined
+export function exitOf(anomaly: Anomaly): Pick<NodeEnd, 'node' | 'atMs'> | null {
+  const { node, atMs } = (anomaly.detail ?? {}) as Partial<NodeEnd>;
+  return !['exit', 'unhealthy'].includes(anomalyTraits(anomaly).symptom) ||
+    node === undefined ||
+    atMs === undefined
     ? null
     : { node, atMs };
 }

@@ -2,8 +2,17 @@
  * An anomaly for a reader: its message, its pictures, its argument, and a table of its operations, each
  * with a bar from invocation to completion. The bars are spaced by event order.
  */
-import type { Anomaly, CheckResult, FaultRecord, History, LogLine } from '../../../src/index.ts';
-import { anomalyCount, NONE } from '../../../src/index.ts';
+import {
+  type Anomaly,
+  type AnomalySeverity,
+  anomalyCount,
+  anomalyTraits,
+  type CheckResult,
+  type FaultRecord,
+  type History,
+  type LogLine,
+  NONE,
+} from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import {
   capitalised,
@@ -55,6 +64,7 @@ interface WitnessRow {
 export interface Witness {
   readonly checker: string;
   readonly type: string;
+  readonly severity: AnomalySeverity;
   /** What broke, in a few words. */
   readonly headline: string;
   /** How many anomalies of this type the checker found: `at least 71`. Null if this is the only one. */
@@ -132,6 +142,7 @@ export function witnessOf(
   return {
     checker: check.checker,
     type: anomaly.type,
+    severity: anomalyTraits(anomaly).severity,
     headline,
     pictures,
     total: count > 1 || isLowerBound ? `${isLowerBound ? 'at least ' : ''}${countText(count)}` : null,

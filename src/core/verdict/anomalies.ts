@@ -1,29 +1,31 @@
 /** How anomalies are ranked, counted and attributed to nodes, the same way in every output. */
+
 import type { History } from '../history/history.ts';
+import { type AnomalyTable, anomalyTraits, SEVERITIES } from './anomaly-traits.ts';
 import type { Anomaly, CheckResult, ServedOp } from './verdict.ts';
 
-/** From the most severe down. A type that matches nothing is a consistency violation. */
-const CRASH = /^node-exit$/;
-const LOSS = /^lost(-|$)|-lost$|^(unseen|wrong-total|missing-account|skipped-run)$/;
-const DUPLICATION = /^(duplicated?|doubled?)(-(effect|event|elements|row|run))?$/;
-const INTERNAL = /^(always-violated|unreachable-reached|hang|log-pattern|unexpected-error)$/;
-const LIVENESS = new RegExp(
-  '^((partly-)?unavailable|partial-outage|unanswered|unhealthy|interrupted|livelock|' +
-    'stalled-watch|unfinished-job|late-(run|recovery|failover))$',
-);
-const RANKS: readonly (RegExp | null)[] = [CRASH, LOSS, null, DUPLICATION, INTERNAL, LIVENESS];
+type Ranked = Pick<Anomaly, 'type' | 'severity'>;
 
 /** Operations of one witness whose nodes are recorded in the result. */
 const SERVED_MAX = 30;
 
-/** Whether an anomaly of this type is a lack of progress, such as `unavailable`, and not a wrong result. */
-export function isLiveness(type: string): boolean {
-  return LIVENESS.test(type);
+/**
+ * Whether an anomaly is a lack of progress, such as `unavailable`, and not a wrong result. Given only a type,
+ * the function has to guess from that name.
+ */
+export function isLiveness(anomaly: string | Ranked): boolean {
+  return anomalyTraits(typeof anomaly === 'string' ? { type: anomaly } : anomaly).severity === 'liveness';
 }
 
-function rankOf(type: string): number {
-  const rank = RANKS.findIndex((pattern) => pattern?.test(type));
-  return rank < 0 ? RANKS.indexOf(null) : rank;
+function rankOf(anomaly: Ranked): number {
+  return SEVERITIES.indexOf(anomalyTraits(anomaly).severity);
+}
+
+/** Copies what a checker has declared into its anomalies, which are stored and read without the checker. */
+export function withDeclaredTraits(result: CheckResult, declared: AnomalyTable | undefined): CheckResult {
+  if (declared === undefined || result.anomalies.length === 0) return result;
+  const anomalies = result.anomalies.map(({ type, ...rest }) => ({ type, ...declared[type], ...rest }));
+  return { ...result, anomalies };
 }
 
 /**
@@ -31,13 +33,13 @@ function rankOf(type: string): number {
  * duplicates, failed assertions, unavailability. The order within a class is preserved.
  */
 export function bySeverity<T extends Pick<Anomaly, 'type'>>(anomalies: readonly T[]): T[] {
-  return anomalies.toSorted((a, b) => rankOf(a.type) - rankOf(b.type));
+  return anomalies.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** The invalid results, ordered by their most severe anomalies. */
 export function invalidBySeverity(results: readonly CheckResult[]): CheckResult[] {
   const worst = ({ anomalies }: CheckResult) =>
-    anomalies.reduce((least, { type }) => Math.min(least, rankOf(type)), RANKS.length);
+    anomalies.reduce((least, each) => Math.min(least, rankOf(each)), SEVERITIES.length as number);
   return results.filter(({ valid }) => valid === false).sort((a, b) => worst(a) - worst(b));
 }
 
@@ -51,7 +53,7 @@ export interface AnomalyCount {
 /** How often a checker found a type of anomaly, including those for which it lists no witness. */
 export function anomalyCount({ anomalies, stats = {} }: CheckResult, type: string): AnomalyCount {
   const counts = (stats.anomalies ?? stats.anomalyCounts) as Readonly<Record<string, unknown>> | undefined;
-  const total = counts?.[type] ?? (type === 'nonlinearizable' ? stats.failingKeys : undefined);
+  const total = counts?.[type] ?? stats.failingKeys;
   const listed = anomalies.filter((each) => each.type === type).length;
   return {
     count: typeof total === 'number' ? Math.max(total, listed) : listed,

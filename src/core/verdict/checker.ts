@@ -5,6 +5,7 @@ import type { FaultRecord } from '../faults/fault-record.ts';
 import type { History } from '../history/history.ts';
 import type { LogLine } from '../log-line.ts';
 import { parseDuration, timeUnitOf } from '../quantity.ts';
+import type { AnomalyTraits } from './anomaly-traits.ts';
 import type { CheckResult } from './verdict.ts';
 
 /** What a checker gets besides the history. */
@@ -36,6 +37,8 @@ export interface Checker {
    * lacks. A soak reports any other type at once. Default: every type, so a slow system gets no false alarm.
    */
   readonly curableByWaiting?: readonly string[];
+  /** The symptom and the severity of each type of its anomalies. Default: a guess from the type's name. */
+  readonly anomalyTraits?: Readonly<Record<string, AnomalyTraits>>;
   /** Lets `--checker-option` change the options that a workload chose. Use `configurable` to set it. */
   readonly configuration?: {
     readonly options: CheckerOptions;

@@ -2,8 +2,10 @@
  * Verdicts and anomalies. `false` beats `"unknown"` beats `true`: no other check outweighs a proven
  * violation.
  */
+
 import type { AssertionSummary } from '../assertion.ts';
 import type { Key, ProcessId } from '../history/op.ts';
+import type { AnomalyTraits } from './anomaly-traits.ts';
 
 /** Valid, invalid, or unknown if the evidence does not decide. */
 export type Verdict = true | false | 'unknown';
@@ -30,7 +32,7 @@ export interface ServedOp {
 }
 
 /** A violation with a witness that a person can verify by hand. */
-export interface Anomaly {
+export interface Anomaly extends AnomalyTraits {
   /** Its standard name, such as `nonlinearizable`, `lost-update` or `unavailable`. */
   readonly type: string;
   /** One sentence that states the contradiction, with the values. */

@@ -1,8 +1,10 @@
 /**
  * What a run of Maelstrom nodes has on every deployment: the network model, the traffic counts and the logs.
  */
+
 import type { NodeId } from '../../core/node.ts';
 import { NodeFailure } from '../../core/node-failure.ts';
+import { TRAITS } from '../../core/verdict/anomaly-traits.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import { withExamined } from '../../core/verdict/examined.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -47,6 +49,7 @@ export class Session {
     const stderr = this.logOf(node).takeTail();
     return new NodeFailure({
       type,
+      ...(type === 'node-exit' ? TRAITS.exit : TRAITS.error),
       message: `node ${node} ${what}`,
       steps: stderr.length === 0 ? ['It wrote nothing to stderr.'] : stderr.map((line) => `stderr: ${line}`),
       ops: [],

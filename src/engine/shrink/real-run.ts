@@ -46,7 +46,8 @@ export async function shrinkRealRun(
   }
   const nemeses = await nemesesOf(scenario, context.catalog);
   const original = scheduleOfRun({ scenario, history, faults }, nemeses);
-  const { fromMs, untilMs } = periodOf(history, anomaliesLike(failure, results)[0]!);
+  const found = anomaliesLike(failure, results)[0]!;
+  const { fromMs, untilMs } = periodOf(history, found);
   const isLed = scenario.nodes > 1 && (await hasLeader(scenario, context.catalog));
   const measure = new TimeBudget(budgetMs - spentMs, context);
   const budgets = { search: measure.part(SEARCH_SHARE), measure };
@@ -61,7 +62,7 @@ export async function shrinkRealRun(
       original,
       witness: { fromS: fromMs / 1000, untilS: untilMs / 1000 },
       loadS: loadMsOf(scenario) / 1000,
-      isLiveness: isLiveness(failure.type),
+      isLiveness: isLiveness(found),
       nodes: nodesOfScenario(scenario),
       reruns,
       canAimAtLeader: (fault) => isLed && 'leader' in nemesisFor(fault, nemeses).targets,

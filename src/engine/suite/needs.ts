@@ -64,8 +64,13 @@ export async function attribute(
 ): Promise<Attribution> {
   const { scenario } = lead;
   const outcome = await run({ ...lead, catalog, signal });
-  const symptoms = symptomsOf(scenario, anomaliesOf(outcome.results));
-  const [first] = symptoms;
+  const anomalies = anomaliesOf(outcome.results);
+  const [first] = symptomsOf(scenario, anomalies);
+  // One bug often causes an outage too.
+  const symptoms = symptomsOf(
+    scenario,
+    anomalies.filter((each) => !isLiveness(each)),
+  );
   const candidates = known.filter((each) => first !== undefined && kindOf(each) === kindOf(first));
   if (first === undefined || candidates.length === 0) return { cause: undefined, rest: lead };
 
@@ -102,10 +107,9 @@ export async function attribute(
   return { cause: undefined, rest: lead };
 }
 
-/** One bug often causes an outage too, or several anomaly types of one checker. */
+/** One bug often causes several anomaly types of one checker. */
 function isSeparate(symptom: Symptom, first: Symptom, known: readonly Cause[]): boolean {
-  if (isLiveness(symptom.type) || (symptom.checker === first.checker && markerOf(symptom) === ''))
-    return false;
+  if (symptom.checker === first.checker && markerOf(symptom) === '') return false;
   return !known.some((each) => [kindOf(each), ...(each.kinds ?? [])].includes(kindOf(symptom)));
 }
 

@@ -23,7 +23,7 @@ export function decisiveUpdate(
   { history, anomaly }: ConclusionInput,
   scope: Scope,
 ): OperationFact | undefined {
-  if (isLiveness(anomaly.type) || scope.ops.length > WITNESS_OPS_MAX) return undefined;
+  if (isLiveness(anomaly) || scope.ops.length > WITNESS_OPS_MAX) return undefined;
   const updates = scope.ops.filter(
     (op) => isUpdate(history, op) && history.pairOf(op) !== NONE && endMsOf(history, op) < scope.untilMs,
   );
@@ -40,7 +40,7 @@ export function decisiveUpdate(
 
 /** Two operations of the witness, not both reads, that were in flight together. */
 export function overlapIn({ history, anomaly }: ConclusionInput, { ops }: Scope): Overlap | undefined {
-  if (isLiveness(anomaly.type) || ops.length > WITNESS_OPS_MAX) return undefined;
+  if (isLiveness(anomaly) || ops.length > WITNESS_OPS_MAX) return undefined;
   for (const first of ops) {
     const second = ops.find(
       (op) => op > first && op < history.pairOf(first) && (isUpdate(history, first) || isUpdate(history, op)),
@@ -54,8 +54,7 @@ export function overlapIn({ history, anomaly }: ConclusionInput, { ops }: Scope)
 export function lastResponse(input: ConclusionInput, scope: Scope): LastResponse | undefined {
   const { history, anomaly, messages = [] } = input;
   const op = scope.ops.findLast((each) => history.outcomeOf(each) !== 'info');
-  if (op === undefined || isLiveness(anomaly.type) || endMsOf(history, op) !== scope.untilMs)
-    return undefined;
+  if (op === undefined || isLiveness(anomaly) || endMsOf(history, op) !== scope.untilMs) return undefined;
   const node = history.nodeOf(op);
   if (node === undefined || history.outcomeOf(op) !== 'ok') return undefined;
   const [fromNs, untilNs] = [history.timeNsAt(op), history.timeNsAt(history.pairOf(op))];

@@ -1,4 +1,5 @@
 /** Selects the few facts that tell how a run came to fail. */
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import type { ConclusionInput, Story } from './facts.ts';
 import { faultFacts } from './fault-facts.ts';
 import { Leadership } from './leadership.ts';
@@ -28,7 +29,7 @@ export function storyOf(input: ConclusionInput): Story {
   // In all other cases, a clause about the update would only repeat the checker's message.
   const isUpdateRelevant =
     first?.kind === 'fault' ||
-    input.anomaly.type === 'nonlinearizable' ||
+    anomalyTraits(input.anomaly).symptom === 'nonlinearizable' ||
     traced?.missed ||
     traced?.isRetried ||
     traced?.retry;

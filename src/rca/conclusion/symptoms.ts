@@ -1,6 +1,8 @@
 /** The first sign inside the system that something was wrong. It is usually close to the bug. */
+
 import { logEventName } from '../../core/log-event-name.ts';
 import type { LogLine } from '../../core/log-line.ts';
+import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
 import type { ConclusionInput, LogFact, ViolationFact } from './facts.ts';
@@ -13,7 +15,6 @@ const ALARMING = /\b(error|fatal|panic|exception|failed|corrupt|damaged|truncate
 const ROUTINE = /\b(became|voted|recovered|ready|start(ed|ing)|listening)\b/i;
 /** faultline logs the errors of clients and the assertions of nodes, and reports both in other ways. */
 const OF_HARNESS = /client-error|antithesis_|faultline/;
-const OUTAGES = ['unavailable', 'partly-unavailable', 'partial-outage', 'late-recovery', 'late-failover'];
 
 /** The lines of one kind differ only in their values. */
 interface LineKind {
@@ -21,8 +22,8 @@ interface LineKind {
   count: number;
 }
 
-export function isOutage({ type }: Anomaly): boolean {
-  return OUTAGES.includes(type);
+export function isOutage(anomaly: Anomaly): boolean {
+  return anomalyTraits(anomaly).symptom === 'outage';
 }
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */

@@ -1,6 +1,7 @@
 /** Numbers and counts the messages of a run, and reports the counts as Maelstrom's `net` result. */
 
 import type { History } from '../../core/history/history.ts';
+import { TRAITS } from '../../core/verdict/anomaly-traits.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import { withExamined } from '../../core/verdict/examined.ts';
 import type { CheckResult } from '../../core/verdict/verdict.ts';
@@ -79,7 +80,7 @@ export class Traffic implements Checker {
       checker: NAME,
       valid: false,
       summary,
-      anomalies: [{ type: 'too-many-messages', message, ops: [] }],
+      anomalies: [{ type: 'too-many-messages', ...TRAITS.error, message, ops: [] }],
       examined,
       stats,
     };

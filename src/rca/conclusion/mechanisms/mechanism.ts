@@ -1,5 +1,7 @@
 /** Names the step at which a simulated service went wrong, from what its programs were recorded to do. */
+
 import type { ProgramAction } from '../../../core/program-action.ts';
+import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { Evidence, StepReference } from '../../steps/key-steps.ts';
 import { isOutage } from '../symptoms.ts';
@@ -72,7 +74,7 @@ const PATTERNS: readonly ((suspect: Suspect) => Sentences)[] = [
   lateReply,
 ];
 /** What became of a write does not explain these anomalies. */
-const NOT_ABOUT_DATA = /unavailable|unhealthy|unanswered|outage|threshold|in-flight|error|exception/;
+const WITHOUT_PATTERNS: readonly AnomalySymptom[] = ['unhealthy', 'error'];
 
 /** One or two sentences, or null if the recorded steps show nothing. */
 export function mechanismOf(input: MechanismInput): Sentences {
@@ -108,12 +110,12 @@ function mainOf(run: Recording, cited: readonly StepReference[]): StepReference 
 
 function recordingOf({ actions = [], anomaly, ...input }: MechanismInput): Recording | null {
   const isService = actions.some(({ kind }) => kind === 'connect');
-  const hasPatterns = isOutage(anomaly) || !NOT_ABOUT_DATA.test(anomaly.type);
+  const hasPatterns = !WITHOUT_PATTERNS.includes(anomalyTraits(anomaly).symptom);
   return isService && hasPatterns ? new Recording({ ...input, actions }) : null;
 }
 
 function explain(run: Recording, anomaly: Anomaly): Sentences {
-  if (anomaly.type === 'node-exit') return damagedAtStart(run);
+  if (anomalyTraits(anomaly).symptom === 'exit') return damagedAtStart(run);
   if (isOutage(anomaly)) return abandonedPeer(run, anomaly);
   const suspects = suspectsOf(run, anomaly);
   return (

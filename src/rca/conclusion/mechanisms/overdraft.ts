@@ -1,4 +1,5 @@
 /** Names the last debit of an overdrawn account, and the balance that its transfer had read. */
+import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { fieldsOf } from '../facts.ts';
 import { appliedAt, type Call, isApplied, isSameData } from './calls.ts';
@@ -16,10 +17,12 @@ interface Debit {
 const LOCKING_READ = /\bFOR (NO KEY )?(UPDATE|SHARE)\b/i;
 
 /** The witness of an overdraft is a single read, so this pattern finds the transfers by their account. */
-export function overdraft(run: Recording, { type, ops, detail }: Anomaly): Sentences {
+export function overdraft(run: Recording, anomaly: Anomaly): Sentences {
+  if (anomalyTraits(anomaly).symptom !== 'overdrawn') return null;
+  const { ops, detail } = anomaly;
   const { accounts } = fieldsOf(detail);
   const observer = run.requestOf({ operation: ops.at(-1) });
-  if (type !== 'negative-balance' || observer === undefined || !Array.isArray(accounts)) return null;
+  if (observer === undefined || !Array.isArray(accounts)) return null;
   return firstOf(accounts.filter(Array.isArray), ([account]) => {
     const [last, rival] = debitsOf(run, String(account), observer);
     if (last === undefined) return null;

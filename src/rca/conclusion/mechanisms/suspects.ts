@@ -1,4 +1,5 @@
 /** Selects the requests that an anomaly is about, and follows each of them into background work. */
+import { type AnomalySymptom, anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { citedOperations } from '../../../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import { type Call, isApplied, isSameData } from './calls.ts';
@@ -43,7 +44,8 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
   );
   const id = idOf(anomaly);
   const attempts = writes.filter(({ value }) => id !== undefined && value === id);
-  const common = { run, observer, symptom: symptomOf(anomaly.type, writes) };
+  const { symptom } = anomalyTraits(anomaly);
+  const common = { run, observer, symptom: symptomOfWrites(symptom, writes) };
   const isInTime = ({ sent }: Call) => sent < observer.responded;
   const cited = citedOperations(anomaly);
   const named = writes.filter(({ index }) => cited.includes(index));
@@ -70,7 +72,7 @@ export function suspectsOf(run: Recording, anomaly: Anomaly): Suspect[] {
     const before = writes
       .filter(({ responded }) => crash !== undefined && responded < crash.at)
       // The loss of a decrement would make the read higher.
-      .filter(({ value }) => anomaly.type !== 'read-too-low' || !(Number(value) < 0));
+      .filter(({ value }) => symptom !== 'too-low' || !(Number(value) < 0));
     if (before.length > 0) return before.slice(-SUSPECTS_MAX).reverse().map(single);
   }
   const includesOthers = common.symptom === 'partial' || writes.length <= FEW_WRITES;
@@ -83,16 +85,14 @@ function idOf({ detail }: Anomaly): unknown {
   return id ?? element ?? value ?? (Array.isArray(lost) ? lost[0] : undefined);
 }
 
-function symptomOf(type: string, writes: readonly Request[]): Symptom {
-  if (type === 'wrong-total') return 'partial';
-  // A counter is also too high if a decrement is missing.
+function symptomOfWrites(symptom: AnomalySymptom, writes: readonly Request[]): Symptom {
+  if (symptom === 'missing' || symptom === 'extra' || symptom === 'partial') return symptom;
+  if (symptom !== 'too-low' && symptom !== 'too-high') return 'inconsistent';
   const decrements = writes.filter(({ value }) => Number(value) < 0);
-  if (type.startsWith('read-too-') && decrements.length > 0) {
-    if (decrements.length < writes.length) return 'inconsistent';
-    return type === 'read-too-low' ? 'extra' : 'missing';
-  }
-  if (/^(lost|stale$|stale-read|read-too-low)/.test(type)) return 'missing';
-  return /^(duplicate(?!-id|-token)|unexpected|aborted|read-too-high)/.test(type) ? 'extra' : 'inconsistent';
+  if (decrements.length === 0) return symptom === 'too-low' ? 'missing' : 'extra';
+  if (decrements.length < writes.length) return 'inconsistent';
+  // A counter is also too high if a decrement is missing.
+  return symptom === 'too-low' ? 'extra' : 'missing';
 }
 
 function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: boolean): Call[] {

@@ -1,6 +1,8 @@
 /** Words each fact as a clause. */
+
 import { type FaultKind, isFaultOfKind } from '../../../core/faults/fault-kind.ts';
 import type { History } from '../../../core/history/history.ts';
+import { anomalyTraits } from '../../../core/verdict/anomaly-traits.ts';
 import { invariantParts } from '../../../core/verdict/invariant-message.ts';
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import {
@@ -79,7 +81,9 @@ function abridged(json: string): string {
 function isUnrelated(fact: Fact, previous: Fact | undefined, { history, anomaly }: ConclusionInput): boolean {
   if (fact.kind !== 'fault' || previous?.kind !== 'operation') return false;
   const isOnNode = fact.record.effectCount > 0 && fact.victims.includes(history.nodeOf(previous.op) ?? '');
-  return !isOnNode || !isFaultOfKind(fact.record, ...CRASHES) || anomaly.type.startsWith('duplicate');
+  return (
+    !isOnNode || !isFaultOfKind(fact.record, ...CRASHES) || anomalyTraits(anomaly).severity === 'duplication'
+  );
 }
 
 function whenText(fact: Fact, previous: Fact | undefined): string {
