@@ -262,11 +262,12 @@ async function withAllNodes(run: Reproduction, catalog: Catalog): Promise<Reprod
 /**
  * Drops the nemeses that the plan no longer uses, and the victim selectors, which the plan has resolved.
  * A heal needs its nemesis too, and may outlast its faults if the budget has ended the search.
+ * `all` is in the order of the scenario, which names a user's nemesis by its file and not by its own name.
  */
 export function withUsedNemeses(smallest: Reproduction, all: readonly Nemesis[]): Reproduction {
   const used = new Set(smallest.plan.ops.map(({ f }) => f));
-  const nemeses = all
-    .filter(({ faults }) => faults.some(({ begin, end }) => used.has(begin) || used.has(end)))
-    .map(({ name }) => name);
+  const nemeses = smallest.scenario.nemeses.filter((_, i) =>
+    all[i]!.faults.some(({ begin, end }) => used.has(begin) || used.has(end)),
+  );
   return { ...smallest, scenario: { ...smallest.scenario, nemeses, nemesisTargets: [] } };
 }

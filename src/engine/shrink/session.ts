@@ -32,7 +32,7 @@ export async function withStrictDisk(
   { pool, budget, tracker, isOfServer, nemeses }: ShrinkSession,
 ): Promise<Shrinking> {
   const { fingerprint, scenario } = shrinking.smallest;
-  const used = nemeses.filter(({ name }) => scenario.nemeses.includes(name));
+  const used = nemeses.filter((_, i) => scenario.nemeses.includes(shrinking.original.scenario.nemeses[i]!));
   const losesPower = isOfServer && used.some(mayCutPower);
   if (fingerprint === undefined && !losesPower) return shrinking;
   tracker.phase('comparing disk models');

@@ -78,7 +78,7 @@ export async function attribute(
   const nemeses = await nemesesOf(scenario, catalog);
   const pairs = nemeses.flatMap(({ faults }) => faults);
   const without = (isRemoved: (nemesis: string) => boolean): Plan => {
-    const starts = nemeses.flatMap(({ name, faults }) => (isRemoved(name) ? faults : []));
+    const starts = nemeses.flatMap(({ faults }, i) => (isRemoved(scenario.nemeses[i]!) ? faults : []));
     const gone = whole.ops.filter(
       ({ thread, f }) => thread === NEMESIS_THREAD && starts.some(({ begin }) => begin === f),
     );
@@ -99,7 +99,7 @@ export async function attribute(
   }
   for (const cause of candidates) {
     const { faults } = cause.needs!;
-    if (!faults.every((name) => nemeses.some((each) => each.name === name))) continue;
+    if (!faults.every((name) => scenario.nemeses.includes(name))) continue;
     if (!(await fails(without((name) => !faults.includes(name))))) continue;
     const symptom = isStrict ? symptoms.find((each) => isSeparate(each, first, known)) : undefined;
     return { cause, rest: symptom && { ...lead, symptom } };
