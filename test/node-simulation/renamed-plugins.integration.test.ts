@@ -1,9 +1,14 @@
 /** A user's workload, checker and nemesis get the same explanation under fitting and misleading names. */
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { Catalog } from '../../src/catalog.ts';
+import { observe } from '../../src/engine/explain/observed-replay.ts';
+import { causeOfReplay } from '../../src/engine/explain/replay-cause.ts';
 import { conclusionOfRun } from '../../src/rca/conclusion/conclusion.ts';
-import { readExplainedRun } from '../../src/store/explained-run.ts';
+import { NOT_MEASURED } from '../../src/rca/explain.ts';
+import { readExplainedRun, writeExplainedRun } from '../../src/store/explained-run.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
@@ -73,16 +78,22 @@ async function storedFacts(names: Names) {
   const tested = await user.run(`test ./target.mjs --nemesis ./nemesis.mjs ${load}`);
   expect(tested.exitCode, tested.stdout + tested.stderr).toBe(1);
   const [name] = user.runs();
-  const explained = await user.runHere(`explain ${name} --budget 60`, { jobMs: 500 });
+  const shrunk = await user.runHere(`shrink ${name} --budget 60`, { jobMs: 10_000 });
+  expect(shrunk.stdout, shrunk.stderr).toContain('waits for the next reply to "POST"');
   const stored = readRun(join(user.dir, 'runs', name));
-  expect(stored.cause, explained.stdout + explained.stderr).toBeDefined();
+  // These are the first steps of `explain`. Its search for suspect functions would take most of a minute.
+  const file = user.read('runs', name, 'shrunk.json');
+  const smallest = JSON.parse(file.replaceAll('"./', `"${user.dir}/`));
+  const catalog = new Catalog();
+  const replay = await observe(smallest, catalog, { hasActions: true });
+  const cause = await causeOfReplay({ smallest, pairs: [], isMinimal: false }, replay, NOT_MEASURED, catalog);
+  writeExplainedRun(stored.dir, { ...replay, logs: [] });
   const facts = {
     accesses: [stored, readExplainedRun(stored.dir)].map(({ history }) => history.accesses),
     faults: stored.result.faults,
     conclusion: conclusionOfRun(stored),
-    cause: stored.cause.conclusion,
-    findings: stored.cause.findings,
-    steps: stored.cause.steps.steps,
+    cause: cause.conclusion,
+    steps: cause.steps.steps,
   };
   const text = Object.entries(names).reduce(
     (all, [role, each]) => all.replaceAll(each, `<${role}>`),
@@ -93,8 +104,8 @@ async function storedFacts(names: Names) {
 
 it('renaming declared operations, anomalies and nemeses changes no stored fact and no explanation', async () => {
   const facts = await storedFacts(MISLEADING);
-  console.log(facts.conclusion, facts.cause, facts.findings);
   expect(facts.accesses).toEqual(Array(2).fill({ '<add>': 'write', '<read>': 'read' }));
   expect(facts.conclusion.join(' ')).toContain('was lost in a connection reset');
+  expect(facts.cause.join(' ')).toContain('store-1 executed both attempts');
   expect(facts).toEqual(await storedFacts(FITTING));
 });
