@@ -13,8 +13,6 @@ import { anomaliesOf, type CheckerAnomaly } from '../../views/seed.ts';
 const ALWAYS_FINAL: readonly string[] = ['node-exits', 'node-protocol', 'livelock', HANG];
 /** The system defines these conditions. One that is checked after the load may only have come too early. */
 const FINAL_UNDER_LOAD: readonly string[] = ['assertions', STATE_INVARIANTS];
-/** The default recovery period exceeds a declared bound, so these outages exceed that bound too. */
-const OF_OUTAGES: readonly string[] = ['availability', 'partial-outages'];
 const NS_PER_MS = 1e6;
 
 export async function finalAnomaliesOf(outcome: RunOutcome, catalog: Catalog): Promise<CheckerAnomaly[]> {
@@ -22,9 +20,10 @@ export async function finalAnomaliesOf(outcome: RunOutcome, catalog: Catalog): P
   const checkers = await checkersOf(scenario, catalog);
   const loadEndMs = Math.min(loadMsOf(scenario), durationMs, shortRecoveryEndNs / NS_PER_MS);
   const loadEndNs = Math.floor(loadEndMs) * NS_PER_MS;
-  return anomaliesOf(results).filter(({ checker, type, atNs = Infinity }) => {
+  return anomaliesOf(results).filter(({ checker, type, symptom, atNs = Infinity }) => {
     if (ALWAYS_FINAL.includes(checker) || checker === RECOVERY_BOUNDS) return true;
-    if (scenario.recoverWithinS !== undefined && OF_OUTAGES.includes(checker)) return true;
+    // The default recovery period exceeds a declared bound, so an outage of that length misses the bound.
+    if (scenario.recoverWithinS !== undefined && symptom === 'outage') return true;
     if (FINAL_UNDER_LOAD.includes(checker)) return atNs < loadEndNs;
     const namesakes = checkers.filter(({ name }) => name === checker);
     return namesakes.length > 0 && namesakes.every((each) => each.curableByWaiting?.includes(type) === false);

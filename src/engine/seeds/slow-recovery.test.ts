@@ -72,3 +72,13 @@ it('names a delay that only a checker of the data saw, with the run that failed'
     },
   });
 });
+
+it.each([
+  ['outage', false],
+  ['missing', true],
+])('with a recovery bound, the symptom %s may pass later: %s', async (symptom, expected) => {
+  const scenario = await resolveScenario({ target: 'raft', nemeses: ['kill'], recoverWithinS: 5 }, catalog);
+  const results = [{ checker: 'of-the-user', anomalies: [{ type: 'late', symptom }] }];
+  const outcome = { scenario, results, causes: [{ code: 'anomaly' }], valid: false, evidence: {} };
+  expect(await mayPassLater(outcome, catalog)).toBe(expected);
+});
