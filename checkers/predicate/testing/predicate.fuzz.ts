@@ -62,7 +62,7 @@ export default fuzzer<Case>({
     const result = predicate({ consistencyModels: [model] }).check(history, contextOf({ realtime }));
     const wrong =
       wrongGraphs(history, reference, realtime) ??
-      wrongVerdict(result, reference, model) ??
+      wrongVerdict(result, history, reference, model) ??
       wrongWithSmallBudgets(predicate, history, { realtime }) ??
       wrongTruth(history, store) ??
       wrongBlame(history, store);
@@ -124,11 +124,18 @@ function provenBy(reference: Naive): string[] {
   });
 }
 
-function wrongVerdict(result: CheckResult, reference: Naive, model: string): string | undefined {
+function wrongVerdict(
+  result: CheckResult,
+  history: History,
+  reference: Naive,
+  model: string,
+): string | undefined {
   const ruledOut = anomaliesRuledOut([model]);
   const isWrong = [...reference.anomalies(), ...provenBy(reference)].some((type) => ruledOut.has(type));
   const isInconclusive =
-    reference.isAmbiguous || !reference.edges('realtime').some(([, , type]) => type <= 4);
+    reference.isAmbiguous ||
+    !history.columns().type.includes(TYPE.ok) ||
+    !reference.edges('realtime').some(([, , type]) => type <= 4);
   const expected = isWrong ? false : isInconclusive ? 'unknown' : true;
   if (result.valid !== expected)
     return `${result.valid} of ${model}, and it should be ${expected}: ${result.summary}`;
