@@ -18,6 +18,7 @@ import {
   Liveness,
   lastingOutage,
   type Outage,
+  outageEndNs,
   outageExcuse,
   partName,
   TRAITS,
@@ -93,11 +94,13 @@ function check(history: History, context: CheckContext, boundNs: number): CheckR
   return excuses.includes('slow-start') ? withSlowStart(unproven) : unproven;
 }
 
-function outageAnomaly({ part, sinceNs, failed }: Outage, liveness: Liveness, boundNs: number): Anomaly {
+function outageAnomaly(outage: Outage, liveness: Liveness, boundNs: number): Anomaly {
+  const { part, sinceNs, failed } = outage;
   const name = partName(part);
   const message =
     `${name} worked before, but failed from ${seconds(sinceNs)} to the end, with no fault active ` +
     `(${counted(failed.length, 'operation')}); the last error: ${liveness.errorText(failed.at(-1)!)}`;
   const detail = { part: name, sinceMs: msOf(sinceNs), boundMs: msOf(boundNs), asked: failed.length };
-  return { type: 'partial-outage', message, ops: witnessOf(failed), detail };
+  const span = { fromNs: sinceNs, untilNs: outageEndNs(outage) };
+  return { type: 'partial-outage', message, ops: witnessOf(failed), span, detail };
 }

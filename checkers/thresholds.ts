@@ -77,6 +77,7 @@ function check(history: History, context: CheckContext, options: ThresholdsOptio
           `The first that did not is ${describeOp(history, firstFailure)}, which ended with: ${error}.`,
         ],
         ops: [firstFailure],
+        span: { fromNs: 0, untilNs: history.timeNsAt(history.length - 1) },
       };
     });
   const hasLatencyLimit = medianLatencyMs !== undefined || maxLatencyMs !== undefined;

@@ -57,6 +57,7 @@ import { observedRecoveryNotes } from './run/recovery-bounds.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
+import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
 import { traitsOf } from './target/kinds.ts';
@@ -215,6 +216,7 @@ async function runAssembled(
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
+  const { starved = [] } = cluster;
   const evidence: RunEvidence = {
     historyLines: history.length,
     logLines: logs.length === 0 ? 0 : logLines,
@@ -224,6 +226,7 @@ async function runAssembled(
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
+    ...(starved.length > 0 && { starved }),
     ...(lastWords.length > 0 && { lastWords }),
     ...request.inherited,
   };
@@ -247,7 +250,8 @@ async function runAssembled(
   const isInvalid = results.some(({ valid }) => valid === false);
   const caveat = isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();
   if (caveat !== undefined) results.push(caveat);
-  const record = { scenario, history, faults, ...mask.messages({ results, evidence }) };
+  const weighed = results.map((result) => unknownIfStarved(result, history, starved));
+  const record = { scenario, history, faults, ...mask.messages({ results: weighed, evidence }) };
   const code = cluster.codeCoverage?.() ?? [];
   const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];
   const ran = {
@@ -474,7 +478,10 @@ async function afterLoad(stage: Stage): Promise<CheckResult[]> {
     const nodes = await cluster.health?.();
     if (nodes === undefined) return [];
     const health = healthAfterEarlyExits(nodes, cluster.exits, testStartNs(stage));
-    const result = healthResult(health, endNs, nounOf(parts.target.plugin));
+    // The heal of the last fault has already waited for the nodes.
+    const lastFault = faultsOf(stage.history, parts.nemeses).at(-1);
+    const span = { fromNs: lastFault ? lastFault.atMs * 1e6 : endNs, untilNs: cluster.time.nowNs() };
+    const result = healthResult(health, endNs, nounOf(parts.target.plugin), span);
     return result.valid === true && !traitsOf(parts.target.plugin).isExternal ? [] : [result];
   } catch (error) {
     if (isStandstill(error)) return [standstillResult(error)];

@@ -9,16 +9,24 @@ export function recoveryAnomaly(outage: Outage, boundNs: number, after: string):
   const observedNs = Math.min(boundNs, period.endNs - sinceNs);
   const silence = `no successful response within ${seconds(observedNs)} of ${after} at ${seconds(sinceNs)}`;
   const times = { healMs: msOf(sinceNs), boundMs: msOf(observedNs) };
+  const span = { fromNs: sinceNs, untilNs: Math.max(sinceNs + observedNs, outageEndNs(outage)) };
   if (part.kind === 'system') {
     const due = waiting.filter(({ invokedNs }) => invokedNs <= sinceNs + boundNs);
     const message = `${silence} (${counted(due.length, 'operation')} invoked)`;
-    return { type: 'unavailable', message, ops: witnessOf(due), detail: { ...times, asked: due.length } };
+    return {
+      type: 'unavailable',
+      message,
+      ops: witnessOf(due),
+      span,
+      detail: { ...times, asked: due.length },
+    };
   }
   const early = earlyRequests(outage, boundNs);
   return {
     type: 'partly-unavailable',
     message: `${part.name} got ${silence}, although it worked before and other operations succeed again`,
     ops: witnessOf(early),
+    span,
     detail: { ...times, f: part.name, asked: early.length },
   };
 }
@@ -26,8 +34,9 @@ export function recoveryAnomaly(outage: Outage, boundNs: number, after: string):
 export function stallAnomaly(outage: Outage, boundNs: number): Anomaly {
   const { part, sinceNs, failed } = outage;
   const untilNs = outageEndNs(outage);
-  const span = `for ${seconds(untilNs - sinceNs)} from ${seconds(sinceNs)} on`;
-  const silence = `no successful response ${span}, with no fault active`;
+  const span = { fromNs: sinceNs, untilNs };
+  const when = `for ${seconds(untilNs - sinceNs)} from ${seconds(sinceNs)} on`;
+  const silence = `no successful response ${when}, with no fault active`;
   const [ops, asked] = [witnessOf(failed), failed.length];
   const detail = { sinceMs: msOf(sinceNs), untilMs: msOf(untilNs), boundMs: msOf(boundNs), asked };
   if (part.kind === 'system')
@@ -35,8 +44,9 @@ export function stallAnomaly(outage: Outage, boundNs: number): Anomaly {
       type: 'unavailable',
       message: `${silence} (${counted(asked, 'operation')} invoked)`,
       ops,
+      span,
       detail,
     };
   const message = `${part.name} got ${silence}, while other operations succeeded`;
-  return { type: 'partly-unavailable', message, ops, detail: { ...detail, f: part.name } };
+  return { type: 'partly-unavailable', message, ops, span, detail: { ...detail, f: part.name } };
 }

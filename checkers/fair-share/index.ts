@@ -83,7 +83,8 @@ function check(history: History, { faults }: CheckContext, boundMs: number): Che
   for (const stretch of shortStretches(samples, faults)) {
     const lengthMs = (stretch.last.atNs - stretch.first.atNs) / NS_PER_MS;
     longestMs = Math.max(longestMs, lengthMs);
-    if (lengthMs > boundMs) findings.add('unfair-share', () => explained(stretch, lengthMs));
+    const span = { fromNs: stretch.first.atNs, untilNs: stretch.last.atNs };
+    if (lengthMs > boundMs) findings.add('unfair-share', () => ({ ...explained(stretch, lengthMs), span }));
   }
   const fairness = indicesOf(samples);
   const scope = `${counted(samples.length, 'sample')} of ${counted(samples.at(-1)!.shares.length, 'tenant')}`;

@@ -18,7 +18,7 @@ import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
 import type { Checker } from './verdict/checker.ts';
-import type { CheckResult } from './verdict/verdict.ts';
+import type { CheckResult, TimeSpan } from './verdict/verdict.ts';
 
 /**
  * What a nemesis needs. `membership`, `disk.loss` and failpoints come from the target, the others from the
@@ -452,6 +452,8 @@ export interface Cluster {
   lastWords?(): readonly string[];
   /** Set if the deployment itself has kept a node down while no fault was active: how it did. */
   readonly heldUp?: string | undefined;
+  /** The periods in which other programs starved a real run of CPU. Complete once the cluster is closed. */
+  readonly starved?: readonly TimeSpan[];
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */

@@ -18,6 +18,7 @@ import { assertionResults } from '../run/assertions.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { freeCheckResults } from '../run/free-checks.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
+import { unknownIfStarved } from '../run/starvation.ts';
 import { type RunRecord, verdictOfRun } from '../run/verdict.ts';
 import { FILES } from '../store/run-directory.ts';
 import type { StoredRun } from '../store/stored-run.ts';
@@ -51,7 +52,8 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
   const kept = recorded
     .filter(({ valid }) => valid !== true || evidence.incomplete === undefined)
     .filter(({ checker }) => !fresh.some((each) => each.checker === checker));
-  const results = [...fresh.map((each) => (stands(each) ? recordedOf(each)! : each)), ...kept];
+  const found = [...fresh.map((each) => (stands(each) ? recordedOf(each)! : each)), ...kept];
+  const results = found.map((each) => unknownIfStarved(each, history, evidence.starved));
   const record = { scenario, history, faults, results, evidence };
   return { ...record, ...verdictOfRun(record) };
 }

@@ -1,4 +1,4 @@
-/** Verdicts of real runs that start slowly. The simulator poses as `local`, so no real time passes. */
+/** Verdicts of real runs on a busy machine. The simulator poses as `local`, so no real time passes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -89,6 +89,49 @@ it.each([
   const { valid, causes } = await storedRun(input, silent(isSilentAt));
   expect(valid).toBe(false);
   expect(causes[0]).toMatchObject({ code: 'anomaly', subject: 'availability' });
+});
+
+/** Pretends that the machine has starved the run between these seconds. */
+const starved = (fromS, untilS, alter) => (cluster) => {
+  cluster.starved = [{ fromNs: fromS * 1e9, untilNs: untilS * 1e9 }];
+  alter?.(cluster);
+};
+const stalls = silent((s) => s > 2);
+const endsUnhealthy = (cluster) => {
+  cluster.health = async () => [{ node: 'n1', probe: 'port', problem: 'does not accept connections' }];
+};
+const KILLS = { nemeses: ['kill'], nemesisIntervalS: 1 };
+
+it.each([
+  ['stops responding', {}, stalls],
+  ['does not recover from a fault', KILLS, stalls],
+  ['is unhealthy at the end', KILLS, endsUnhealthy],
+])('a starved system that %s is unknown', async (_, input, alter) => {
+  const { valid, reasons } = await storedRun(input, starved(3, 60, alter));
+  expect(valid).toBe('unknown');
+  expect(reasons[0]).toMatch(/other programs starved the run of CPU for \d+% of the time from/);
+});
+
+it.each([
+  ['before the outage', 0, 2],
+  ['only at the start of the outage', 2, 3.5],
+])('starvation %s is no excuse', async (_, fromS, untilS) => {
+  expect((await storedRun({}, starved(fromS, untilS, stalls))).valid).toBe(false);
+});
+
+it('starvation leaves a crash and a wrong result invalid, and a correct run valid', async () => {
+  const crashes = (cluster) =>
+    Object.defineProperty(cluster, 'exits', { value: [{ node: 'n1', timeNs: 1e9, reason: 'exit code 1' }] });
+  const misreads = (cluster) => {
+    cluster.client = () => ({
+      invoke: ({ f, value }, done) => done({ type: 'ok', value: f === 'read' ? 99 : value }),
+      close() {},
+    });
+  };
+  const verdicts = [];
+  for (const alter of [crashes, misreads, undefined])
+    verdicts.push((await storedRun({ rate: 50 }, starved(0, 60, alter))).valid);
+  expect(verdicts).toEqual([false, false, true]);
 });
 
 it('a node that exceeds --start-timeout gives an unknown verdict, which is stored', async () => {

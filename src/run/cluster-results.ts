@@ -5,7 +5,7 @@ import type { FaultlineError } from '../core/errors.ts';
 import { HANG, HangError } from '../core/hang-error.ts';
 import type { NodeFailure } from '../core/node-failure.ts';
 import { TRAITS } from '../core/verdict/anomaly-traits.ts';
-import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import type { Anomaly, CheckResult, TimeSpan } from '../core/verdict/verdict.ts';
 import { type TargetKind, traitsOf } from '../target/kinds.ts';
 
 export const NODE_HEALTH = 'node-health';
@@ -96,14 +96,20 @@ function exitAnomaly({ node, timeNs, reason }: NodeExit, noun: string): Anomaly 
 }
 
 /** A passing result says what each node was probed with, because that is all that it covers. */
-export function healthResult(nodes: readonly NodeHealth[], atNs: number, noun = 'node'): CheckResult {
+export function healthResult(
+  nodes: readonly NodeHealth[],
+  atNs: number,
+  noun = 'node',
+  span?: TimeSpan,
+): CheckResult {
   const anomalies = nodes.flatMap(({ node, problem, failedDeploy }): Anomaly[] => {
     if (problem === undefined && failedDeploy === undefined) return [];
     const message =
       failedDeploy === undefined
         ? `at the end of the run, with no fault active, ${noun} ${node} ${problem}`
         : `${noun} ${node} ${failedDeploy}`;
-    return [{ type: 'unhealthy', ...TRAITS.unhealthy, message, ops: [], detail: { node, atMs: atNs / 1e6 } }];
+    const detail = { node, atMs: atNs / 1e6 };
+    return [{ type: 'unhealthy', ...TRAITS.unhealthy, message, ops: [], detail, ...(span && { span }) }];
   });
   const open = nodes.flatMap(({ node, inconclusive }) =>
     inconclusive ? `${noun} ${node} ${inconclusive}` : [],

@@ -170,6 +170,7 @@ function missAnomaly(
         : `No request to it succeeded from ${seconds(sinceNs)} to ${end}.`,
     ],
     ops: late.slice(0, WITNESS_OPS_MAX).map(({ index }) => index),
+    span: { fromNs: sinceNs, untilNs: outageEndNs(outage) },
     detail: {
       part,
       sinceMs: sinceNs / 1e6,

@@ -219,6 +219,7 @@ const evidence = v.object({
   recordedReasons: v.optional(strings),
   lastWords: v.optional(strings),
   heldUp: v.optional(v.string()),
+  starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });
 
 export const RECOVERY_NOTES = {

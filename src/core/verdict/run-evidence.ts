@@ -1,5 +1,6 @@
 /** What a verdict needs to know of a run beyond its history and check results. Stored in `result.json`. */
 import type { Accesses } from '../history/access.ts';
+import type { TimeSpan } from './verdict.ts';
 
 /** Stored with the run, so that every command reaches the same verdict. */
 export interface RunEvidence {
@@ -23,6 +24,8 @@ export interface RunEvidence {
   readonly incomplete?: string;
   /** How the deployment itself kept a node down while no fault was active. */
   readonly heldUp?: string;
+  /** The periods in which other programs on the machine starved the run of CPU. */
+  readonly starved?: readonly TimeSpan[];
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */

@@ -31,6 +31,12 @@ export interface ServedOp {
   readonly node: string;
 }
 
+/** A period, in nanoseconds of the run. */
+export interface TimeSpan {
+  readonly fromNs: number;
+  readonly untilNs: number;
+}
+
 /** A violation with a witness that a person can verify by hand. */
 export interface Anomaly extends AnomalyTraits {
   /** Its standard name, such as `nonlinearizable`, `lost-update` or `unavailable`. */
@@ -47,6 +53,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly servedBy?: readonly ServedOp[];
   /** When it happened, in nanoseconds of the run, if no operation shows that. */
   readonly atNs?: number;
+  /** Set if the system was too slow: the period in question. CPU starvation in that period excuses it. */
+  readonly span?: TimeSpan;
   readonly key?: Key;
   /** The edges of the cycle, or of the argument. */
   readonly edges?: readonly AnomalyEdge[];

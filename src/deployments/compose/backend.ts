@@ -276,6 +276,10 @@ export class ComposeBackend implements NodeBackend {
     await this.commands?.idle();
   }
 
+  get containerIds(): readonly string[] {
+    return [...this.#containers.values()].map(({ containerId }) => containerId);
+  }
+
   syncDisks(): Promise<void> {
     return this.#serviceFaults.equipment.syncDisks();
   }

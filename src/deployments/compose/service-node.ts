@@ -115,6 +115,10 @@ export class ServiceNode implements ManagedNode {
     return this.#options.needs;
   }
 
+  get containerId(): string {
+    return this.#options.info.Id;
+  }
+
   get mayFinish(): boolean {
     return this.#options.mayFinish;
   }

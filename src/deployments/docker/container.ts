@@ -47,6 +47,7 @@ export class NodeContainer implements Machine {
   readonly directory = NODE_DIR;
   readonly user = USER;
   readonly installFolder: string | undefined;
+  containerId: string | undefined;
   readonly #engine: Engine;
   readonly #spec: ContainerSpec;
 
@@ -61,6 +62,7 @@ export class NodeContainer implements Machine {
   async startAgent(): Promise<AgentStreams> {
     try {
       const container = await this.#engine.createContainer(optionsOf(this.#spec));
+      this.containerId = container.id;
       const streams = await attach(this.#engine, container);
       await container.start();
       await this.#spec.onStarted(container, this.host);

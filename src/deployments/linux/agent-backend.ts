@@ -123,6 +123,10 @@ export class AgentBackend implements NodeBackend {
     }
   }
 
+  get containerIds(): readonly string[] {
+    return this.#machines.all.flatMap(({ containerId }) => containerId ?? []);
+  }
+
   get programHosts(): ReadonlyMap<NodeId, string> | undefined {
     return this.#machines.programHosts;
   }

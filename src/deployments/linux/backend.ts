@@ -93,6 +93,8 @@ export interface NodeBackend {
   readonly balancerHost?: string | undefined;
   /** The total time for which the backend itself has delayed the starts of nodes. No timeout counts it. */
   excusedMs?(): number;
+  /** The engine's ids of the nodes' containers, whose processes do not descend from the control process. */
+  readonly containerIds?: readonly string[];
   /** See `Cluster.heldUp`. */
   readonly heldUp?: string | undefined;
   /** See `Cluster.checkers`. */

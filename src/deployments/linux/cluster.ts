@@ -14,6 +14,7 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
+import type { TimeSpan } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
 import { isServer } from '../../target/kinds.ts';
@@ -37,6 +38,8 @@ import type {
   OpenBackend,
 } from './backend.ts';
 import { type ClientHost, type LocalClient, makeClient } from './client.ts';
+import { CpuMeter } from './cpu-meter.ts';
+import { CpuWatch } from './cpu-watch.ts';
 import { reportsRefusedWrite, watchedForLateExits } from './late-exits.ts';
 import { loadableModules } from './modules.ts';
 import { NodeProcessFaults } from './process-faults.ts';
@@ -65,6 +68,7 @@ export class RealCluster implements Cluster {
   readonly #state: RunState;
   readonly #signal: AbortSignal | undefined;
   #closed: Promise<void> | null = null;
+  #cpuWatch: CpuWatch | undefined;
   #endWatch: (() => void) | undefined;
 
   private constructor(spec: ClusterSpec, backend: NodeBackend, state: RunState) {
@@ -139,10 +143,17 @@ export class RealCluster implements Cluster {
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
     if (this.#signal?.aborted) throw interruptedError();
+    const meter = new CpuMeter(() => this.#backend.containerIds ?? []);
+    // The meter's first look at the machine's processes is the slowest, and must not delay the load.
+    this.#cpuWatch ??= new CpuWatch(() => meter.measure(), this.#state.nowNs);
     this.#state.begin();
     const { onNodeEvent } = this.#clientHost.spec;
     this.#endWatch ??=
       onNodeEvent && watchProcesses([...this.#backend.nodes.values()], this.time, onNodeEvent);
+  }
+
+  get starved(): readonly TimeSpan[] {
+    return this.#cpuWatch?.starved ?? [];
   }
 
   get heldUp(): string | undefined {
@@ -227,6 +238,7 @@ export class RealCluster implements Cluster {
 
   async #close(): Promise<void> {
     this.#endWatch?.();
+    this.#cpuWatch?.stop();
     this.time.stop();
     this.#state.isClosing = true;
     this.#state.supervisor?.close();

@@ -31,6 +31,8 @@ export interface Machine {
   readonly installFolder?: string | undefined;
   /** The user that runs the node's process. Default: the agent's user. */
   readonly user?: User;
+  /** Set once the agent has started, if the machine is a container. */
+  readonly containerId?: string | undefined;
   /**
    * Starts the agent; called once. On a machine that outlives the run it gets its own mount namespace
    * (`unshare --mount`), so that its mounts disappear with it.
