@@ -145,7 +145,8 @@ describe('faults', () => {
   });
 
   it('without a kind, only the search goes by the first capability', () => {
-    expect(nemesisKind({ faults: [{ begin: 'a', end: 'b' }], needs: ['process.kill'] })).toBe('kill');
+    for (const { needs, faults } of nemeses)
+      expect(nemesisKind({ faults: [{ begin: 'a', end: 'b' }], needs })).toBe(faults[0].kind);
     expect(faultTraits({ nemesis: 'mine', f: 'rollback' })).toEqual({});
   });
 });

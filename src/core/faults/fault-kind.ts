@@ -1,5 +1,4 @@
 /** What a fault does. A nemesis declares it, and the search, the checkers and the reports rely on it. */
-import type { Capability } from '../cluster.ts';
 
 /** Each kind of fault, and the capability with which a deployment injects it. */
 const CAPABILITIES = {
@@ -31,7 +30,7 @@ const CAPABILITIES = {
   api: 'failpoint.api',
   pods: 'failpoint.pods',
   watch: 'failpoint.watch',
-} as const satisfies Record<string, Capability>;
+} as const;
 
 /** A fault of this kind does to its nodes what the bundled nemesis of the same name does. */
 export type FaultKind = keyof typeof CAPABILITIES;
@@ -70,7 +69,7 @@ export function declaredFaultTraits({ kind, variant }: FaultTraits): FaultTraits
 interface KnownFault extends FaultTraits {
   readonly f?: string;
   readonly nemesis?: string;
-  readonly needs?: readonly Capability[];
+  readonly needs?: readonly string[];
 }
 
 /** The operations of earlier releases whose names say more than the names of their nemeses. */
