@@ -4,6 +4,7 @@
  * suggestion.
  */
 import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
+import { isOfReplicas } from '../crdt/suggestion.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { writesOf } from '../rw-register/index.ts';
 
@@ -16,7 +17,7 @@ interface Kind {
 
 const KINDS: readonly Kind[] = [
   { model: 'cas-register', fs: ['read', 'write', 'cas'], needs: ['write', 'cas'] },
-  { model: 'kv', fs: ['get', 'put', 'append', 'delete', 'range'], needs: ['get'] },
+  { model: 'kv', fs: ['get', 'put', 'append', 'delete', 'range'], needs: ['get', 'range'] },
   { model: 'mutex', fs: ['acquire', 'release'], needs: ['acquire'] },
   { model: 'stack', fs: ['push', 'pop'], needs: ['pop'] },
   { model: 'append-list', fs: ['append', 'read'], needs: ['append'] },
@@ -50,8 +51,9 @@ export function suggestedModel(
   )
     return undefined;
   // A read that is invoked with a value in its map names a key there; the map is not one of registers.
-  if (seen.mapsRegisters && seen.readsByRecord) return undefined;
-  if (seen.mapsRegisters) return { model: 'multi-register' };
+  if (seen.writesMaps && seen.readsByRecord) return undefined;
+  if (!seen.writesMaps && isOfReplicas(history)) return undefined;
+  if (seen.writesMaps && !seen.writesNonMaps && !fs.has('cas')) return { model: 'multi-register' };
   return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
 }
 
@@ -85,7 +87,8 @@ function looked(history: History) {
     readsLists: false,
     writesOthers: false,
     readsByKey: false,
-    mapsRegisters: false,
+    writesMaps: false,
+    writesNonMaps: false,
     readsByRecord: false,
     hasTokens: false,
     hasRejections: false,
@@ -101,7 +104,8 @@ function looked(history: History) {
       seen.readsByRecord ||= Object.values(value as object).some((each) => each !== null);
     if (f === 'read' && type === 'invoke' && value !== null) seen.readsByKey = true;
     if (f === 'write' && type === 'invoke' && !Array.isArray(value)) seen.writesOthers = true;
-    if (f === 'write' && isMap(value)) seen.mapsRegisters = true;
+    // The completion of a write may hold a receipt, such as a revision.
+    if (f === 'write' && type === 'invoke') seen[isMap(value) ? 'writesMaps' : 'writesNonMaps'] = true;
     if (f === 'acquire' && type === 'ok' && (typeof value === 'number' || isMap(value)))
       seen.hasTokens = true;
     if (type === 'fail' && history.errorAt(i) === 'precondition-failed') seen.hasRejections = true;

@@ -25,13 +25,13 @@ const READING_OPTIONS = {
   fields: {
     list: true,
     takes: 'FIELD=NAME',
-    doc: "The file's names for type, process, f, value, output, key, time, index, error, start and end",
+    doc: "The file's names for fields such as type, process, f, value, output, key, start, end and duration",
   },
-  'ignore-fields': { list: true, takes: 'NAMES', doc: 'Fields that look like an outcome but are not' },
+  'ignore-fields': { list: true, takes: 'NAMES', doc: 'Fields that bear on no verdict' },
   outcomes: {
     list: true,
     takes: 'WORD=OUTCOME',
-    doc: "What the file's words mean: ok, fail, info, absent, value, invoke or return",
+    doc: "What the file's words mean: ok, fail, info, absent, value, invoke, return or skip",
   },
   'key-tuples': {
     takes: 'auto|yes|no',
@@ -39,6 +39,7 @@ const READING_OPTIONS = {
   },
   'time-unit': { takes: 'ns|us|ms|s', doc: 'The unit of numeric times (default: inferred)' },
   'time-points': { takes: 'MEANING', doc: 'The point in a CSV time such as 1.100: decimal or thousands' },
+  sequential: { takes: 'yes|no', doc: 'Whether calls without a start and an end ran one after another' },
   'ignore-times': { doc: 'Use the order of the operations and ignore their times' },
   'sort-by-time': { doc: 'Use the times of the operations and ignore their order' },
 } as const satisfies OptionSpecs;

@@ -7,15 +7,8 @@ import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import type { OutcomeMapping } from '../formats/outcome-words.ts';
 import type { Clients } from '../formats/processes.ts';
-import {
-  ambiguityNote,
-  FORMATS,
-  type FormatName,
-  formatNamed,
-  literalReading,
-  readingsOf,
-} from '../formats/read.ts';
-import { TIME_POINTS } from '../formats/time-points.ts';
+import { FORMATS, type FormatName, formatNamed, readingsOf } from '../formats/read.ts';
+import { TIME_POINTS } from '../formats/read-options.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
 import { readRun, type StoredRun } from '../store/stored-run.ts';
@@ -47,6 +40,8 @@ export interface LoadedHistory {
   readonly notes: readonly string[];
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
+  /** The file has Jepsen's form, in which registers start as null by convention. */
+  readonly startsAsNull?: boolean;
   /** The clients that a file names. */
   readonly clients?: Clients;
   /** The position of a file's first operation without a key, if others have one. */
@@ -55,9 +50,14 @@ export interface LoadedHistory {
   positionOf?(index: number): string;
   /** For one of several readings of a file: the options that select it. */
   readonly choice?: string;
-  readonly isLiteral?: boolean;
-  /** Why the file has several readings, if its outcomes or its order are in doubt. */
-  readonly ambiguity?: BadInputError | undefined;
+  /** The reading only drops constraints of the others, so it is valid if they are. */
+  readonly isRelaxed?: boolean;
+  /** The reading may lack an update, so an anomaly in it proves nothing. */
+  readonly isLossy?: boolean;
+  /** The first question that the file leaves open. */
+  readonly ambiguity?: string;
+  /** The file's column of results, unless the user has named it. */
+  readonly resultColumn?: string | undefined;
 }
 
 export interface HistoryRequest {
@@ -73,6 +73,9 @@ export interface HistoryRequest {
   readonly outcomes?: Readonly<Record<string, string>> | undefined;
   readonly timeUnit?: string | undefined;
   readonly timePoints?: string | undefined;
+  readonly sequential?: string | undefined;
+  /** The names that the functions will get. */
+  readonly functions?: Readonly<Record<string, string>> | undefined;
   readonly ignoreTimes?: boolean;
   readonly sortByTime?: boolean;
   /** The first of the options above that was given, as the user typed it; a stored run takes none. */
@@ -85,13 +88,13 @@ const KEY_TUPLES: readonly KeyTuplesOption[] = ['auto', 'yes', 'no'];
 export function loadReadings(request: HistoryRequest): LoadedHistory[] {
   const { name, mergedWith = [] } = request;
   const other = [name, ...mergedWith].find((each) => !isHistoryFile(each));
-  return other === undefined ? loadFile(request) : [loadHistory({ ...request, name: other })];
+  return other === undefined ? loadFile(request, 'all') : [loadHistory({ ...request, name: other })];
 }
 
 /** Throws `BadInputError`, also for a file that has no default reading. */
 export function loadHistory(request: HistoryRequest): LoadedHistory {
   const { name, runsDir, fileOption: given } = request;
-  if (isHistoryFile(name)) return defaultReading(loadFile(request));
+  if (isHistoryFile(name)) return loadFile(request, 'literal')[0]!;
   const run = runNamed(name, runsDir);
   if (given !== undefined) {
     const message = `${given} is for history files, and ${displayPath(run.dir)} is a stored run`;
@@ -139,14 +142,7 @@ export function isHistoryFile(name: string): boolean {
   return !isRun && historyFilesIn(name).length > 0;
 }
 
-function defaultReading(readings: readonly LoadedHistory[]): LoadedHistory {
-  const { ambiguity } = readings[0]!;
-  if (ambiguity === undefined) return readings[0]!;
-  const literal = literalReading(readings, ambiguity);
-  return { ...literal, notes: [...literal.notes, ambiguityNote(ambiguity, literal.choice!)] };
-}
-
-function loadFile(request: HistoryRequest): LoadedHistory[] {
+function loadFile(request: HistoryRequest, wanted: 'all' | 'literal'): LoadedHistory[] {
   const {
     name,
     format,
@@ -157,28 +153,33 @@ function loadFile(request: HistoryRequest): LoadedHistory[] {
     keyTuples = 'auto',
     timeUnit,
     timePoints,
+    sequential,
+    functions = {},
     ignoreTimes = false,
     sortByTime = false,
   } = request;
   const paths = [name, ...mergedWith];
-  const { readings, ambiguity } = readingsOf(paths, {
+  const options = {
     ...(format === undefined ? {} : { format: formatNamed(format) }),
     ...(timeUnit === undefined ? {} : { timeUnit: choiceOf('--time-unit', timeUnit, TIME_UNITS) }),
     ...(timePoints === undefined ? {} : { timePoints: choiceOf('--time-points', timePoints, TIME_POINTS) }),
+    ...(sequential === undefined
+      ? {}
+      : { sequential: choiceOf('--sequential', sequential, ['yes', 'no'] as const) }),
+    functions,
     keyTuples: choiceOf('--key-tuples', keyTuples, KEY_TUPLES),
     fields,
     ignoreFields,
     outcomes: outcomes as OutcomeMapping,
     ignoreTimes,
     sortByTime,
-  });
-  return readings.map(({ read, ...reading }) => {
+  };
+  return readingsOf(paths, options, wanted).map(({ read, ...reading }) => {
     const { title, realtime, isExcerpt = false } = FORMATS[read.format];
     const notes = [`read as ${title} (${read.format})`, ...read.notes];
     return {
       ...read,
       ...reading,
-      ambiguity,
       name: paths.join(' + '),
       complete: true,
       notes,

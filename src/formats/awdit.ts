@@ -4,7 +4,7 @@
  */
 import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
-import { type HistoryFormat, UNENDED } from './format.ts';
+import { type HistoryFormat, STANDARD_EVENT, UNENDED } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 
 const MICRO_OP = /^([rw])\s+(\d+)\s+(\d+)$/;
@@ -16,6 +16,7 @@ export const awdit: HistoryFormat = {
   about: "AWDIT's sessions of transactions: r key value, w key value, ----- and =====",
   extensions: [],
   realtime: false,
+  example: STANDARD_EVENT,
 
   detect(head) {
     return /^\s*([rw][ \t]+\d+[ \t]+\d+|-+|=+)[ \t]*\r?(\n|$)/.test(head);

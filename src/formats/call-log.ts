@@ -4,7 +4,7 @@
  */
 import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
-import { type HistoryFormat, UNENDED } from './format.ts';
+import { type HistoryFormat, isComment, UNENDED } from './format.ts';
 import { functionOf, isRead, typeNamed } from './vocabulary.ts';
 
 /** A process ends with a digit, which tells the first line from the header of a table. */
@@ -29,6 +29,7 @@ export const callLog: HistoryFormat = {
 
   read(window, sink) {
     window.eachTrimmedLine((line) => {
+      if (isComment(line)) return sink.skipComment();
       const [, process, type, f, rest] = EVENT.exec(line) ?? [];
       if (process === undefined)
         throw new LineError(`not an event (process, call or return, function and value): ${excerpt(line)}`);

@@ -1,27 +1,16 @@
 /**
- * CSV (RFC 4180) with a header row, separated by commas, semicolons or tabs. A cell is text, unless it is a
- * list, a map, or a number that prints the same again. Rows are split here because the libraries for it
- * neither stream synchronously nor report lines.
+ * CSV (RFC 4180) with a header row, separated by commas, semicolons or tabs. Rows are split here because the
+ * libraries for it neither stream synchronously nor report lines.
  */
-import { exactJson } from '../store/exact-json.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import { TextWindow } from '../store/text-window.ts';
-import { EdnReader, NOTHING } from './edn-reader.ts';
+import type { TextWindow } from '../store/text-window.ts';
 import { fieldNamed } from './field-names.ts';
-import { type HistoryFormat, UNENDED } from './format.ts';
-import type { Lessons } from './lessons.ts';
-import { TimePoints } from './time-points.ts';
+import { type HistoryFormat, isComment, UNENDED } from './format.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'] as const;
 /** A row is the header if it names this many fields of an operation. */
 const KNOWN_COLUMNS_MIN = 2;
 const TITLE_LINES_MAX = 10;
-const WORDS: ReadonlyMap<string, unknown> = new Map([
-  ...['nil', 'null', 'NULL', 'None', '<nil>', '(nil)', 'undefined'].map((word) => [word, null] as const),
-  ...['true', 'True', 'TRUE'].map((word) => [word, true] as const),
-  ...['false', 'False', 'FALSE'].map((word) => [word, false] as const),
-] as [string, unknown][]);
-const WHOLE_FLOAT = /^-?(?:0|[1-9]\d{0,14})\.0$/;
 
 interface Header {
   readonly delimiter: string;
@@ -48,23 +37,30 @@ export const csv: HistoryFormat = {
     for (let line = 0; line <= header.line; line++) nextLine(window);
     const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
     if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
-    const points = new TimePoints(sink.timePoints ?? (delimiter === ',' ? 'decimal' : undefined));
-    const columns = names.map(
-      (name) => new Column(name, sink.lessons, sink.isTime?.(name) ? points : undefined),
+    const readers = names.map((name) => sink.cellReader(name, delimiter !== ','));
+    const empty: Record<string, unknown> = Object.fromEntries(
+      names.filter(Boolean).map((name) => [name, null]),
     );
     for (let row = nextRow(window, delimiter); row !== undefined; row = nextRow(window, delimiter)) {
       if (row.every((cell) => cell === '') || row.every((cell, i) => cell === names[i])) continue;
       if (row.length < names.length || row.slice(names.length).some((cell) => cell !== '')) {
+        // A comment has fewer cells than a row whose first cell happens to start with #.
+        if (isComment(row[0]!) && row.length < names.length) {
+          sink.skipComment();
+          continue;
+        }
+        if (window.isUnended && row.length < names.length) {
+          sink.skipCutLine(row.join(delimiter));
+          continue;
+        }
         const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
         throw new LineError(
           `the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and the header ${names.length}${hint}`,
         );
       }
-      sink.add(
-        Object.fromEntries(
-          names.flatMap((name, i) => (name === '' ? [] : [[name, columns[i]!.valueOf(row[i]!)]])),
-        ),
-      );
+      const record = { ...empty };
+      for (let i = 0; i < names.length; i++) if (names[i] !== '') record[names[i]!] = readers[i]!(row[i]!);
+      sink.add(record);
     }
     if (header.line > 0) sink.note(`lines above the header were skipped: ${header.line}`);
     if (window.text !== '' && !/[\r\n]$/.test(window.text)) sink.note(UNENDED);
@@ -140,85 +136,4 @@ function cellsOf(row: string, delimiter: string): string[] | undefined {
     if (end < 0) return cells;
     at = end;
   }
-}
-
-/** Converts the cells of one column, so that no two different ones become the same value. */
-class Column {
-  readonly #name: string;
-  readonly #lessons: Lessons;
-  /** Times and indices are quantities, however they are written. */
-  readonly #isNumeric: boolean;
-  /** Set for a column of times. */
-  readonly #points: TimePoints | undefined;
-  #hasIntegers = false;
-  #hasWholeFloats = false;
-  #hasJsonStrings = false;
-  #hasBareText = false;
-  /** The first spelling of null, true and false. */
-  readonly #spellings = new Map<unknown, string>();
-
-  constructor(name: string, lessons: Lessons, points: TimePoints | undefined) {
-    this.#points = points;
-    this.#name = name;
-    this.#lessons = lessons;
-    this.#isNumeric = ['time', 'start', 'end', 'index'].includes(fieldNamed(name) ?? '');
-  }
-
-  valueOf(cell: string): unknown {
-    if (cell === '') return null;
-    if (WORDS.has(cell)) return this.#wordOf(cell);
-    if (/^[-\d]/.test(cell)) return this.#numberOf(this.#points?.ungrouped(cell) ?? cell);
-    if (!/^[[{(]/.test(cell)) return this.#textOf(cell);
-    try {
-      return exactJson(cell);
-    } catch (thrown) {
-      if (thrown instanceof LineError) throw thrown;
-      return /^[[(]/.test(cell) ? listOf(cell) : cell;
-    }
-  }
-
-  /** Some programs write every value as JSON. Beside bare text, quotation marks are part of the value. */
-  #textOf(cell: string): unknown {
-    const isJson = cell.length > 1 && cell.startsWith('"') && cell.endsWith('"');
-    this.#hasJsonStrings ||= isJson;
-    this.#hasBareText ||= !isJson;
-    if (this.#hasJsonStrings && this.#hasBareText) this.#lessons.learn('quotes-are-text');
-    if (!isJson || this.#lessons.has('quotes-are-text')) return cell;
-    try {
-      return JSON.parse(cell);
-    } catch {
-      return cell;
-    }
-  }
-
-  /** A program spells each constant in one way, so a column with two spellings holds text. */
-  #wordOf(cell: string): unknown {
-    const value = WORDS.get(cell);
-    if (this.#lessons.has('words-are-text', String(value))) return cell;
-    if (!this.#spellings.has(value)) this.#spellings.set(value, cell);
-    const isData = ['value', 'output', 'key'].includes(fieldNamed(this.#name) ?? 'value');
-    if (isData && this.#spellings.get(value) !== cell) this.#lessons.learn('words-are-text', String(value));
-    return value;
-  }
-
-  /** pandas writes `1.0` for 1 in a column that has empty cells. Beside a `1`, it is another value. */
-  #numberOf(cell: string): unknown {
-    const number = Number(cell);
-    const isExact = Math.abs(number) <= Number.MAX_SAFE_INTEGER;
-    if (this.#isNumeric) return isExact ? number : cell;
-    const isCanonical = isExact && String(number) === cell;
-    const isWholeFloat = WHOLE_FLOAT.test(cell) && cell !== '-0.0';
-    this.#hasIntegers ||= isCanonical && Number.isInteger(number);
-    this.#hasWholeFloats ||= isWholeFloat;
-    if (this.#hasIntegers && this.#hasWholeFloats) this.#lessons.learn('floats-are-text');
-    return isCanonical || (isWholeFloat && !this.#lessons.has('floats-are-text')) ? number : cell;
-  }
-}
-
-/** A list as Clojure or Go prints it: `[1 2]`. */
-function listOf(cell: string): unknown {
-  const reader = new EdnReader(new TextWindow([cell]));
-  const list = reader.next();
-  if (reader.next() === NOTHING && !/\b(?:None|null)\b/.test(cell)) return list;
-  throw new LineError(`a cell is neither JSON nor EDN: ${excerpt(cell)}`);
 }

@@ -5,7 +5,7 @@
 import { exactJson } from '../store/exact-json.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord } from '../store/op-parser.ts';
-import type { HistoryFormat } from './format.ts';
+import { type HistoryFormat, STANDARD_EVENT } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 
 export const dbcop: HistoryFormat = {
@@ -13,6 +13,7 @@ export const dbcop: HistoryFormat = {
   about: "dbcop's sessions of transactions: events that read or write a version of a variable",
   extensions: [],
   realtime: false,
+  example: STANDARD_EVENT,
 
   detect(head) {
     return (

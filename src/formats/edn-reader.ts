@@ -7,7 +7,7 @@
  * lists, sets sorted lists, maps objects; tags and metadata are overlooked. See
  * docs/reference/history-formats.md.
  */
-import { DEPTH_MAX, excerpt, LineError } from '../store/line-error.ts';
+import { CutOffError, DEPTH_MAX, excerpt, LineError } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { characterOf, keyOf, numberOf, sortedSet, unescaped } from './edn-values.ts';
@@ -117,7 +117,7 @@ export class EdnReader {
     if (!this.#window.isWhole) throw CUT_OFF;
     const closing = this.#awaited.map((code) => String.fromCharCode(code)).reverse();
     const awaited = closing.length === 0 ? '' : `; ${closing.join(' ')} is missing`;
-    throw new LineError(`the text ends inside ${what}${awaited}: it was cut off, or brackets do not match`);
+    throw new CutOffError(`the text ends inside ${what}${awaited}: it was cut off, or brackets do not match`);
   }
 
   /** Skips whitespace, comments and `#_` forms; true if nothing else is left. */

@@ -2,12 +2,13 @@
  * Jepsen's history.edn: a sequence of maps, or one vector or list of them, with any line breaks. Porcupine's
  * key-value histories are such maps too, with a `:key`.
  */
-import { excerpt, LineError } from '../store/line-error.ts';
+import { CutOffError, excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { EdnOpReader } from './edn-op-reader.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
-import type { HistoryFormat, RecordSink } from './format.ts';
+import { type HistoryFormat, lastLine, type RecordSink } from './format.ts';
+import { addFirstRecord } from './wrapper.ts';
 
 const CLOSING: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
 const DEFINITION = /^(?:\(def\s+[\w-]+\s+)?(?:\((?:[\w.]+\/)?history\s+)?(?=\[)/;
@@ -55,13 +56,23 @@ function readEdnItems(window: TextWindow, sink: RecordSink): void {
   const closing = CLOSING[reader.peek()];
   if (closing !== undefined) reader.skip();
   const fast = new EdnOpReader(window);
-  for (;;) {
-    while (fast.readInto(sink));
+  for (let isFirst = true; ; isFirst = false) {
+    while (fast.readInto(sink)) isFirst = false;
     const sign = reader.peek();
     if (sign === '' && closing === undefined) return;
     if (sign === closing) break;
     if (sign === '') throw new LineError(`the text ends before the ${closing} of its list: it was cut off`);
-    sink.add(recordOf(reader.next()));
+    try {
+      const record = recordOf(reader.next());
+      if (isFirst) addFirstRecord(record, sink, () => reader.peek() === (closing ?? ''));
+      else sink.add(record);
+    } catch (thrown) {
+      const cut =
+        thrown instanceof CutOffError && !isFirst && closing === undefined ? lastLine(window) : undefined;
+      if (cut === undefined) throw thrown;
+      sink.skipCutLine(cut);
+      return;
+    }
   }
   reader.skip();
   for (let i = 0; i < openForms && reader.peek() === ')'; i++) reader.skip();

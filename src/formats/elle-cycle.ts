@@ -6,7 +6,7 @@ import { LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader } from './edn-reader.ts';
-import type { HistoryFormat } from './format.ts';
+import { type HistoryFormat, STANDARD_EVENT } from './format.ts';
 import { argumentOf } from './vocabulary.ts';
 
 const FIRST_DEFINITION = /(?:^|Let:\\n)[ \t]*T\d+ = (?:#[\w.]+ ?)?\{/m;
@@ -31,6 +31,7 @@ export const elleCycle: HistoryFormat = {
   about: "Elle's explanation of a cycle: T1 = {…}, T2 = {…}",
   extensions: [],
   realtime: true,
+  example: STANDARD_EVENT,
   isExcerpt: true,
 
   detect: (head) => FIRST_DEFINITION.test(head),

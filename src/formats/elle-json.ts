@@ -2,10 +2,12 @@
  * Jepsen operations as JSON, as elle-cli reads them: an array or a sequence of objects. Times are optional,
  * as is `f` for transactions; keywords may keep their colon.
  */
+
 import type { OpFields } from '../store/op-parser.ts';
 import { fieldNamed } from './field-names.ts';
 import type { HistoryFormat } from './format.ts';
 import { firstJsonObject, readJsonItems } from './json-items.ts';
+import { addFirstRecord } from './wrapper.ts';
 
 export const elleJson: HistoryFormat = {
   title: 'Jepsen operations as JSON',
@@ -19,7 +21,12 @@ export const elleJson: HistoryFormat = {
   },
 
   read(window, sink) {
-    readJsonItems(window, (fields) => sink.add(withoutColons(fields)));
+    let isFirst = true;
+    readJsonItems(window, sink, (fields, isLast) => {
+      if (isFirst) addFirstRecord(withoutColons(fields), sink, isLast);
+      else sink.add(withoutColons(fields));
+      isFirst = false;
+    });
   },
 };
 

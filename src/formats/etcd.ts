@@ -24,6 +24,7 @@ export const etcd: HistoryFormat = {
   about: "The client-N/operations.json files in a report of etcd's robustness tests",
   extensions: [],
   realtime: true,
+  example: { process: 0, start: 1, end: 2, type: 'ok', f: 'write', key: 'k', value: 'v' },
 
   detect(head) {
     const input = /^\s*\{[^{]*"Input":\s*\{\s*"Type":\s*"(\w+)"/.exec(head);
@@ -31,7 +32,7 @@ export const etcd: HistoryFormat = {
   },
 
   read(window, sink) {
-    readJsonItems(window, (operation) => {
+    readJsonItems(window, sink, (operation) => {
       const { Call: start, Return: end, ClientId, ClientID } = operation;
       for (const { f, key, value, isCertain } of accessesOf(operation)) {
         const type = isCertain ? 'ok' : 'info';

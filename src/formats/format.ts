@@ -2,11 +2,25 @@
 import type { TxnBuffer } from '../core/history/txn-buffer.ts';
 import type { OpFields, ParsedOp } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
-import type { Lessons } from './lessons.ts';
-import type { TimePointsOption } from './time-points.ts';
+import type { CellReader } from './csv-cells.ts';
 
 /** For formats in which a truncated line can look complete. */
 export const UNENDED = 'the last line has no end: if the file was cut off there, its value may be too';
+
+/** The `example` of the formats that give only Jepsen's fields. */
+export const STANDARD_EVENT: OpFields = { type: 'invoke', process: 0, f: 'read', value: null };
+
+export function isComment(line: string): boolean {
+  return /^\s*(#|\/\/)/.test(line);
+}
+
+/**
+ * The window's remaining text, if it is one line. More lines may be whole operations after a missing bracket.
+ */
+export function lastLine({ text, mark, isWhole }: TextWindow): string | undefined {
+  const rest = text.slice(mark).trim();
+  return isWhole && !rest.includes('\n') ? rest : undefined;
+}
 
 /** A client's transaction whose fields are valid as they are. `timeNs` is an integer in the file's unit. */
 export interface PlainTxn extends ParsedOp {
@@ -28,11 +42,13 @@ export interface RecordSink {
   addPlainTxn(event: PlainTxn, index: number | undefined): void;
   /** The records that follow are final reads, made after the system had time to converge. */
   startFinalPhase(): void;
-  readonly lessons: Lessons;
-  /** What a point in a time means, if the user has said so. */
-  readonly timePoints?: TimePointsOption | undefined;
-  /** Whether the field with this name in the file holds a time. */
-  isTime?(name: string): boolean;
+  /** The other fields of the object that wraps the records. */
+  addMetadata(fields: OpFields): void;
+  skipComment(): void;
+  /** The file ends inside its last line, which has this text. */
+  skipCutLine(text: string): void;
+  /** Converts the cells of a column of text. With `mayGroup`, a point may separate thousands. */
+  cellReader(name: string, mayGroup: boolean): CellReader;
   /** Reports an assumption. */
   note(message: string): void;
 }
@@ -52,6 +68,8 @@ export interface HistoryFormat {
   readonly isJepsenOnly?: boolean;
   /** A file holds only a part of a history, so it can prove an anomaly but not the absence of one. */
   readonly isExcerpt?: boolean;
+  /** A format whose reader names the fields itself is profiled by this record, instead of by a pass. */
+  readonly example?: OpFields;
   /** Whether a text with this prefix has the format. Formats are tried in table order. */
   detect(head: string): boolean;
   /** Passes every operation to the sink. Throws `LineError`; `window.line` is the position. */

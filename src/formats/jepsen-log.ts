@@ -8,7 +8,7 @@ import { excerpt, LineError } from '../store/line-error.ts';
 import { NameTable } from '../store/name-table.ts';
 import { TextWindow } from '../store/text-window.ts';
 import { EdnReader, NOTHING } from './edn-reader.ts';
-import { type HistoryFormat, type RecordSink, UNENDED } from './format.ts';
+import { type HistoryFormat, type RecordSink, STANDARD_EVENT, UNENDED } from './format.ts';
 import { isoTimeNs } from './times.ts';
 import { NO_REASON } from './vocabulary.ts';
 
@@ -49,6 +49,7 @@ export const jepsenLog: HistoryFormat = {
   about: "Jepsen's or Maelstrom's log, console output or history.txt: process, :type, :f and value",
   extensions: ['.log'],
   realtime: true,
+  example: STANDARD_EVENT,
   isInOrder: true,
 
   detect(head) {
@@ -138,7 +139,7 @@ class Log {
     this.#skipped++;
     if (last === undefined) return;
     if (window.isUnended && !this.#hasEnded && (line[0] === last[0] || /^\d/.test(line)))
-      throw new LineError(`the last line was cut off: ${excerpt(line)}`);
+      this.#sink.skipCutLine(line);
     if (ELLIPSIS.test(line))
       this.#gap ??= `operations are missing: line ${window.line} is "${excerpt(line)}"`;
     if (TEST_STARTS.test(line))

@@ -4,12 +4,15 @@
  * a whole.
  */
 import { exactJson, jsonStringEnd } from '../store/exact-json.ts';
-import { excerpt, LineError } from '../store/line-error.ts';
+import { CutOffError, excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import type { TextWindow } from '../store/text-window.ts';
+import { isComment, lastLine, type RecordSink } from './format.ts';
 
 const QUOTE = 34;
+const HASH = 35;
 const COMMA = 44;
+const SLASH = 47;
 const OPEN_LIST = 91;
 const CLOSE_LIST = 93;
 const OPEN_OBJECT = 123;
@@ -17,23 +20,60 @@ const CLOSE_OBJECT = 125;
 const SPACE = 32;
 
 const EXCERPT_CHARS = 100;
+/** This close to the end of the window, a line is probably incomplete, and says nothing about the layout. */
+const LINE_CHARS_USUAL = 4096;
 
 /** Calls `take` with every object. Lists may follow each other, as `cat` joins files. Throws `LineError`. */
-export function readJsonItems(window: TextWindow, take: (fields: OpFields) => void): void {
-  const isList = nextSign(window) === OPEN_LIST;
+export function readJsonItems(
+  window: TextWindow,
+  sink: RecordSink,
+  take: (fields: OpFields, isLast: () => boolean) => void,
+): void {
+  const next = () => nextSignAfterComments(window, sink);
+  const isLast = () => next() === CLOSE_LIST || Number.isNaN(next());
+  const isList = next() === OPEN_LIST;
+  let isOnePerLine = !isList;
   do {
     if (isList) window.at++;
-    let isFirst = true;
-    for (let sign = nextSign(window); isList ? sign !== CLOSE_LIST : !Number.isNaN(sign); isFirst = false) {
-      if (isList && !isFirst) goOver(window, { sign, wanted: COMMA, name: 'a comma or the end of the list' });
-      take(nextObject(window));
-      sign = nextSign(window);
+    for (let isFirst = true; isList ? next() !== CLOSE_LIST : !Number.isNaN(next()); isFirst = false) {
+      if (isList && !isFirst) {
+        goOver(window, { sign: next(), wanted: COMMA, name: 'a comma or the end of the list' });
+        next();
+      }
+      try {
+        const object: OpFields | undefined = isOnePerLine ? objectOfLine(window) : undefined;
+        isOnePerLine =
+          object !== undefined || (isOnePerLine && window.text.length - window.at < LINE_CHARS_USUAL);
+        take(object ?? nextObject(window), isLast);
+      } catch (thrown) {
+        // A list is written at once, so any number of operations may be missing from one that is cut off.
+        const cut = thrown instanceof CutOffError && !isFirst && !isList ? lastLine(window) : undefined;
+        if (cut === undefined) throw thrown;
+        sink.skipCutLine(cut);
+        return;
+      }
     }
     if (isList) window.at++;
-  } while (nextSign(window) === OPEN_LIST);
-  if (!Number.isNaN(nextSign(window))) {
+  } while (next() === OPEN_LIST);
+  if (!Number.isNaN(next())) {
     throw new LineError(`there is more text after the end of the list: ${upcomingText(window)}`);
   }
+}
+
+function nextSignAfterComments(window: TextWindow, sink: RecordSink): number {
+  for (;;) {
+    const sign = nextSign(window);
+    if (sign !== HASH && sign !== SLASH) return sign;
+    const end = window.lineEnd();
+    if (!isComment(window.text.slice(window.at, end))) return sign;
+    sink.skipComment();
+    window.at = end;
+  }
+}
+
+/** Whether the line starts an object that it does not close. */
+export function isCutObject(line: string): boolean {
+  return line.startsWith('{') && objectEnd(line, 0) < 0;
 }
 
 /** The first object of a possibly truncated text; undefined if it does not start with one. */
@@ -64,7 +104,21 @@ function goOver(window: TextWindow, { sign, wanted, name }: { sign: number; want
   if (Number.isNaN(sign)) throw cutOff('the list');
   if (sign !== wanted) throw new LineError(`${name} should stand before ${upcomingText(window)}`);
   window.at++;
-  nextSign(window);
+}
+
+/** Takes an object that fills the rest of its line, which saves matching its brackets. */
+function objectOfLine(window: TextWindow): OpFields | undefined {
+  const { text, at } = window;
+  const end = text.indexOf('\n', at);
+  if (end < 0) return undefined;
+  try {
+    const object = parsed(text.slice(at, end));
+    window.at = end;
+    return object;
+  } catch {
+    // The general path finds the end of the object, or reports the error.
+    return undefined;
+  }
 }
 
 function nextObject(window: TextWindow): OpFields {
@@ -113,5 +167,5 @@ function upcomingText(window: TextWindow): string {
 }
 
 function cutOff(what: string): LineError {
-  return new LineError(`the text ends inside ${what}: it was cut off, or brackets do not match`);
+  return new CutOffError(`the text ends inside ${what}: it was cut off, or brackets do not match`);
 }

@@ -2,10 +2,12 @@
  * JSON Lines, the format of faultline's own histories: one object per line, with `time` in nanoseconds. Lines
  * written by other tools may omit some fields.
  */
+
 import { readOpLines } from '../store/history-file.ts';
 import { objectOf } from '../store/op-parser.ts';
-import type { HistoryFormat } from './format.ts';
-import { firstJsonObject } from './json-items.ts';
+import { type HistoryFormat, isComment } from './format.ts';
+import { firstJsonObject, isCutObject } from './json-items.ts';
+import { wrappingField } from './wrapper.ts';
 
 export const jsonl: HistoryFormat = {
   title: 'JSON Lines',
@@ -18,6 +20,7 @@ export const jsonl: HistoryFormat = {
     const first = firstJsonObject(head);
     return (
       first?.time !== undefined &&
+      wrappingField(first, () => true) === undefined &&
       !String(first.type).startsWith(':') &&
       /^\s*\{.*\}[ \t\r]*(\n|$)/.test(head)
     );
@@ -28,7 +31,11 @@ export const jsonl: HistoryFormat = {
       window,
       ({ index, type, process, f, value, key, error, node, timeNs }) =>
         sink.addStandard({ index, type, process, f, value, key, error, node, time: timeNs }),
-      (line) => sink.add(objectOf(line)),
+      (line) => {
+        if (isComment(line)) sink.skipComment();
+        else if (window.isUnended && window.line > 1 && isCutObject(line)) sink.skipCutLine(line);
+        else sink.add(objectOf(line));
+      },
     );
   },
 };

@@ -5,11 +5,13 @@
  * pair with a list, as in `[key [old new]]`. The user can override this. A cas may also be `[key old new]`,
  * and any value a record `{key, value}`.
  */
+
 import { History, NONE } from '../core/history/history.ts';
 import type { Key } from '../core/history/op.ts';
 import type { HistoryBuilder } from '../store/history-builder.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields, type ParsedOp } from '../store/op-parser.ts';
+import { fieldNamed } from './field-names.ts';
 import { isRead } from './vocabulary.ts';
 
 export type KeyTuplesOption = 'auto' | 'yes' | 'no';
@@ -151,10 +153,11 @@ function tupleOf(f: string, value: unknown): Tuple | undefined {
 
 /** `{key, value}` as a pair, and `{key, from, to}` as a triple. */
 function partsOf(record: OpFields): unknown[] | undefined {
-  const { key, ...rest } = record;
-  if (key === undefined) return undefined;
+  const keyName = Object.keys(record).find((name) => fieldNamed(name) === 'key');
+  if (keyName === undefined) return undefined;
+  const { [keyName]: key, ...rest } = record;
   const names = Object.keys(rest).sort().join();
-  if (names === '' || names === 'value' || names === 'val') return [key, Object.values(rest)[0] ?? null];
+  if (names === '' || fieldNamed(names) === 'value') return [key, Object.values(rest)[0] ?? null];
   if (names === 'from,to') return [key, rest.from, rest.to];
   return names === 'new,old' ? [key, rest.old, rest.new] : undefined;
 }

@@ -1,8 +1,9 @@
 /**
  * Compares the order of a file's lines with its times and indices. Where they disagree, one of them must be
- * shown to be the order of events; otherwise the file is rejected.
+ * shown to be the order of events; otherwise the order is an open question.
  */
 import { LineError } from '../store/line-error.ts';
+import type { Question } from './mapping/question.ts';
 import type { Times } from './times.ts';
 
 /** Jepsen takes a timestamp slightly before it records the operation. */
@@ -17,9 +18,6 @@ export class EarlierLineError extends LineError {
     this.line = line;
   }
 }
-
-/** The lines and the times give different orders, and the format does not say which counts. */
-export class OrderConflictError extends EarlierLineError {}
 
 interface Inversion {
   readonly time: number;
@@ -109,7 +107,7 @@ export class LineOrder {
    * written together, so their order says nothing about concurrency. But Jepsen too writes such lines if only
    * invocations lag, and there the lines count.
    */
-  needsSorting({ isJepsen, isJepsenOnly }: LineRule): boolean {
+  #needsSorting({ isJepsen, isJepsenOnly }: LineRule): boolean {
     const followsLines = isJepsenOnly || (isJepsen && this.#isIndexed);
     return this.#hasPairedLines && !(followsLines && this.#worstCompletion === undefined);
   }
@@ -122,19 +120,32 @@ export class LineOrder {
     return this.#run !== undefined && this.#firstFall === undefined;
   }
 
-  /** Accepts the order of the lines and returns what to report, or throws `LineError`. */
-  accept({ isJepsen }: LineRule, unitNs: number, times: Pick<Times, 'textOf'>): string[] {
-    const notes = this.#acceptIndices();
-    if (this.#worst === undefined) return notes;
+  /** Undefined if the lines are in the order of the events. */
+  question(rule: LineRule, unitNs: number, times: Pick<Times, 'textOf'>): Question | undefined {
+    const { isJepsen } = rule;
+    const byTimes = { options: { sortByTime: true } };
+    if (this.#needsSorting(rule))
+      return {
+        message: 'the lines of each operation were written together',
+        answers: [{ ...byTimes, isLiteral: true }],
+      };
     // In an indexed Jepsen history, an invocation has the time for which the generator scheduled it.
     const decisive =
       isJepsen && (this.#isIndexed || this.#hasPairedLines) ? this.#worstCompletion : this.#worst;
-    if (decisive !== undefined && (!isJepsen || lagOf(decisive) * unitNs > LAG_NS_MAX)) {
-      const choice = '--ignore-times takes the order of the lines, --sort-by-time that of the times';
-      const [time, after] = [times.textOf(decisive.time), times.textOf(decisive.after)];
-      const message = `time runs backwards: ${time} comes after ${after} (${choice})`;
-      throw new OrderConflictError(message, decisive.line);
-    }
+    if (decisive === undefined || (isJepsen && lagOf(decisive) * unitNs <= LAG_NS_MAX)) return undefined;
+    const choice = '--ignore-times takes the order of the lines, --sort-by-time that of the times';
+    return {
+      message: `time runs backwards: ${times.textOf(decisive.time)} comes after ${times.textOf(decisive.after)} (${choice})`,
+      line: decisive.line,
+      answers: [{ options: { ignoreTimes: true } }, byTimes],
+      needsAllAnswers: true,
+    };
+  }
+
+  /** Accepts the order of the lines and returns what to report, or throws `LineError`. */
+  accept(unitNs: number): string[] {
+    const notes = this.#acceptIndices();
+    if (this.#worst === undefined) return notes;
     const lagMs = ((lagOf(this.#worst) * unitNs) / 1e6).toFixed(3);
     const lag = `times earlier than the line above: ${this.#inversions}, by at most ${lagMs} ms`;
     const other = this.#hasPairedLines ? ' (--sort-by-time takes that of the times)' : '';

@@ -1,26 +1,23 @@
-/**
- * Takes the request and the response of an operation from a record, which may be flat or have them in
- * structures, as Porcupine's `Input` and `Output`. Porcupine leaves those to the user, so only their common
- * shapes are understood. Every field that is not data goes to `Outcomes`, which uses or reports it.
- */
+/** Takes the request and the response of an operation from a record, as the file's mapping prescribes. */
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
-import { type Cell, type FieldNames, fieldNamed, missingField, type ResolvedRecord } from './field-names.ts';
-import { KeyCandidates } from './key-candidates.ts';
-import type { Lessons } from './lessons.ts';
-import { isStrongWord, meaningOfWord, roleOfName, wordOf } from './outcome-words.ts';
-import type { Outcomes } from './outcomes.ts';
-import { checkSuccess, functionOf, isRead, typeNamed } from './vocabulary.ts';
+import { accessesIn } from './accesses.ts';
+import { missingField } from './field-names.ts';
+import type { Mapping } from './mapping/mapping.ts';
+import { isBlank } from './mapping/profile.ts';
+import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conventions.ts';
+import { isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
+import type { Cell, Outcomes } from './outcomes.ts';
+import { rangeEntries } from './ranges.ts';
+import { argumentOf, checkSuccess, isRead } from './vocabulary.ts';
 
 export interface Request {
   readonly f: unknown;
+  /** The function that checkers know, and that `f` stands for. */
+  readonly kind: unknown;
   readonly key: unknown;
   readonly argument: unknown;
-  /** The function and its arguments were in one structure, so `value` holds no result. */
-  readonly isStructure: boolean;
-  /** The record's fields that are not part of the request. */
-  readonly rest: readonly Cell[];
 }
 
 export interface Response {
@@ -30,313 +27,266 @@ export interface Response {
   readonly error: unknown;
 }
 
-const EXPECTED = /^(old|expected|expect|from|prev)(_?val(ue)?)?$/i;
-const REPLACEMENT = /^(new|to|next)(_?val(ue)?)?$/i;
-const ERROR_PREFIX = /^err(or)?\b/i;
-const KEY_VALUE_SYNONYMS: ReadonlyMap<unknown, string> = new Map([
-  ['set', 'put'],
-  ['del', 'delete'],
-]);
-/** These complete with their argument; what else they return, such as the previous value, is not checked. */
+/** These complete with their argument; what else they return, such as a revision, is not checked. */
 const WRITES: readonly unknown[] = ['write', 'put', 'append', 'delete', 'cas'];
 /** A store may refuse these by returning 0 or null, as Redis does. */
 const CONDITIONAL: readonly unknown[] = ['cas', 'acquire', 'release'];
-
-/** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
-const ADD_RESULT = 'addresult';
-/** These functions return the new total by convention, as in Redis. */
-const COUNTER_STEP = /^(inc|dec)(r|rement)?([-_]?by)?$/i;
+const NO_RESPONSE: Response = { type: 'info', result: undefined, error: undefined };
 
 export class Operations {
-  readonly keyCandidates = new KeyCandidates();
-  /** A field of a read's output that may be its result under an unknown name. */
-  resultCandidate: string | undefined;
-  readonly #names: FieldNames;
+  readonly #mapping: Mapping;
   readonly #outcomes: Outcomes;
-  readonly #lessons: Lessons;
-  /** Outcome words that occur as arguments, and as results. One that is both is data. */
-  readonly #written = new Set<unknown>();
-  readonly #returned = new Set<unknown>();
-  #hasTextResults = false;
-  /** Increments or decrements have been read as `add-and-get`. */
-  #hasSteps = false;
-  /** Conditional updates that have returned null, and something else. */
-  readonly #withNull = new Set<unknown>();
-  readonly #withResult = new Set<unknown>();
-  readonly #casNumbers = new Set<'flag' | 'other'>();
-  /** Of `add` and `read`, those that have returned a number. */
-  readonly #withNumbers = new Set<'add' | 'read'>();
   /** Updates with a result that no checker looks at. */
   readonly #unchecked = new Set<unknown>();
+  /** The value column holds results too, and not only arguments. */
+  readonly #isValueShared: boolean;
 
-  constructor(names: FieldNames, outcomes: Outcomes, lessons: Lessons) {
-    this.#names = names;
+  constructor(mapping: Mapping, outcomes: Outcomes) {
+    this.#mapping = mapping;
     this.#outcomes = outcomes;
-    this.#lessons = lessons;
+    const { columns, shape, argumentForm } = mapping;
+    const isInput = shape !== 'events' && mapping.has('output') && columns.value[0]?.parent !== undefined;
+    this.#isValueShared = !isInput && argumentForm !== 'key-first' && argumentForm !== 'list';
   }
 
-  /** The request of a call/return record. Throws `LineError`. */
-  callOf(fields: ResolvedRecord, record: OpFields): Request {
-    const request = this.requestOf(fields);
-    const f = functionNamed(request.f, record);
-    return { ...request, f, argument: isRead(f) || f === 'delete' ? null : (request.argument ?? null) };
+  /** Both halves of a record that holds a whole call. Throws `LineError`. */
+  call(record: OpFields, hasEnded: boolean): readonly [Request, Response] {
+    const own = this.request(record);
+    const { kind, key } = own;
+    const isTxn = kind === 'txn' || (own.f === undefined && Array.isArray(own.argument));
+    const f = isTxn ? (own.f ?? 'txn') : callName(own.f, record);
+    // Without a key, the argument of a read or a delete may say what it is about.
+    const mayNameObject = () =>
+      key === undefined &&
+      Boolean(own.argument) &&
+      this.#mapping.results.readsHaveOutput &&
+      JSON.stringify(own.argument) !== JSON.stringify(this.#mapping.get('output', record));
+    const argument = (isRead(kind) || kind === 'delete') && !mayNameObject() ? null : (own.argument ?? null);
+    const request = { f, kind, key, argument };
+    const response = hasEnded ? this.response(record, request) : NO_RESPONSE;
+    if (isTxn) return [{ f, kind, key, argument: argumentOf(f, argument) }, response];
+    const isWrite = (kind === 'write' || kind === 'put') && response.type === 'ok';
+    if (!isWrite || this.#mapping.words.get(WRITE_RESULT) !== 'value') return [request, response];
+    const swap = [this.#output(record, request).returned ?? null, argument];
+    this.#unchecked.delete(f);
+    return [
+      { f: 'cas', kind: 'cas', key, argument: swap },
+      { ...response, result: swap },
+    ];
   }
 
-  /** The request of an invocation. */
-  requestOf(fields: ResolvedRecord): Request {
-    let { f, key, value } = fields;
-    let rest = fields.rest;
-    const isStructure = isRecord(value) && !this.#names.isGiven('value') && holdsRequest(fields, value);
-    if (isStructure) {
-      const cells: Cell[] = [];
-      const input = value as OpFields;
-      value = undefined;
-      for (const name in input) {
-        const [part, path] = [partOf(name), `${fields.names.value}.${name}`];
-        if (this.#names.isTaken(path)) continue;
-        if (part === 'f' && f === undefined) f = input[name];
-        else if (part === 'key' && key === undefined) key = input[name];
-        else if (part === 'value' && value === undefined) value = input[name];
-        else cells.push({ path, value: input[name], role: 'label' });
-      }
-      rest = [...rest, ...cells];
+  /** The request of a record. A completion takes what it omits from its invocation. Throws `LineError`. */
+  request(record: OpFields, invoked?: Request): Request {
+    const mapping = this.#mapping;
+    const named = mapping.functionIn(record);
+    const f = isBlank(named) && invoked !== undefined ? invoked.f : named;
+    const kind = mapping.kindOf(f);
+    let key = mapping.get('key', record);
+    let argument = this.#value(record);
+    if (invoked !== undefined && key === '') key = undefined;
+    if (kind === 'range')
+      return { f, kind, key, argument: invoked?.argument ?? this.#bounds(record, key, argument) };
+    if (mapping.argumentForm === 'list' || mapping.argumentForm === 'key-first') {
+      const list = Array.isArray(argument) ? [...argument] : [argument];
+      if (mapping.argumentForm === 'key-first') key = list.shift();
+      argument = list.length > 1 ? list : list[0];
     }
-    f = functionOf(f);
-    if (f === 'add' && this.#outcomes.isValue(ADD_RESULT)) f = 'add-and-get';
-    if (typeof f === 'string' && this.#lessons.has('returns-totals', f)) {
-      this.#hasSteps = true;
-      const amount = value ?? 1;
-      value = typeof amount === 'number' && /^dec/i.test(f) ? -amount : amount;
-      f = 'add-and-get';
+    if (mapping.results.withTotals.has(f)) {
+      const amount = argument ?? 1;
+      const change = typeof amount === 'number' && kind === 'decrement' ? -amount : amount;
+      return { f: 'add-and-get', kind: 'add-and-get', key, argument: change };
     }
-    if (!Array.isArray(value) && !this.#names.isGiven('key')) this.keyCandidates.see(f, key, fields);
-    const [expected, replacement] = [EXPECTED, REPLACEMENT].map((pattern) =>
-      rest.find(({ path }) => pattern.test(path.slice(path.lastIndexOf('.') + 1))),
-    );
-    if (f === 'cas' && expected !== undefined && !Array.isArray(value)) {
-      value = [expected.value, replacement?.value ?? value ?? null];
-      for (const cell of [expected, replacement]) if (cell !== undefined) this.#names.take(cell.path);
-    }
+    if (kind === 'cas' && invoked !== undefined && typeof argument === 'boolean') argument = invoked.argument;
+    else if (kind === 'cas' && mapping.has('old') && !Array.isArray(argument))
+      argument = invoked?.argument ?? [
+        mapping.get('old', record) ?? null,
+        mapping.get('new', record) ?? argument ?? null,
+      ];
     // A table with the columns `old` and `new` has the value of a write in the second.
-    if (f !== 'cas' && WRITES.includes(f) && (value ?? null) === null && replacement !== undefined) {
-      value = replacement.value;
-      this.#names.take(replacement.path);
-    }
-    if (expected !== undefined || replacement !== undefined)
-      rest = rest.filter((cell) => cell !== expected && cell !== replacement);
-    for (const cell of [expected, replacement]) if (cell !== undefined) this.#names.ignore(cell.path);
-    if (!isRead(f))
-      for (const each of Array.isArray(value) ? value : [value])
-        if (this.#looksLikeOutcome(each)) this.#written.add(each);
-    return { f, key, argument: value, isStructure, rest };
+    else if (mapping.has('new') && WRITES.includes(kind)) argument ??= mapping.get('new', record);
+    return { f, kind, key, argument: argument ?? invoked?.argument ?? argument };
+  }
+
+  #value(record: OpFields): unknown {
+    const value = this.#mapping.get('value', record);
+    if (this.#mapping.argumentForm !== 'accesses' || isBlank(value)) return value;
+    const accesses = accessesIn(value);
+    if (accesses !== undefined) return accesses;
+    throw new LineError(
+      `not a list of reads and writes, like those above: ${excerpt(JSON.stringify(value))}`,
+    );
+  }
+
+  #bounds(record: OpFields, key: unknown, value: unknown): unknown {
+    const mapping = this.#mapping;
+    const own = rangeEntries(value) === undefined ? value : undefined;
+    const isInclusive = mapping.has('last');
+    const hasUpper = isInclusive || mapping.has('upper') || mapping.isGiven('upper');
+    const lower = mapping.get('lower', record) ?? key;
+    if (!hasUpper && !mapping.has('limit') && isBlank(lower))
+      return mapping.has('output') || mapping.shape === 'events' ? value : own;
+    if (!hasUpper && !isBlank(lower) && typeof own !== typeof lower && !Array.isArray(own))
+      throw new LineError(
+        'the range has a first key and no end; pass --fields upper=NAME, or --fields upper= if it reads all later keys',
+      );
+    const upper = hasUpper ? mapping.get(isInclusive ? 'last' : 'upper', record) : own;
+    const bounds = Array.isArray(own) ? own : [lower ?? null, upper ?? null];
+    const limit = mapping.get('limit', record);
+    return isInclusive || limit ? [bounds[0], bounds[1], { limit, isInclusive }] : bounds;
   }
 
   /** The response of a record whose fields decide the outcome. Throws `LineError`. */
-  responseOf(fields: ResolvedRecord, request: Request): Response {
-    const { f, argument } = request;
-    const { returned, cells } = this.#outputOf(fields, request);
-    const { type, error, names } = fields;
-    if (type !== undefined && typeNamed(type) !== 'return')
-      cells.push({
-        path: names.type!,
-        value: type,
-        role: 'status',
-        isType: true,
-        isEventType: fields.start === undefined,
-      });
-    if (error !== undefined) cells.push({ path: names.error!, value: error, role: 'error' });
-    let outcome = this.#outcomes.of(f, [...request.rest, ...cells]);
-    if (f === 'cas' && outcome.isAssumed && this.#isThirdValue(returned, argument)) {
+  response(record: OpFields, request: Request): Response {
+    const mapping = this.#mapping;
+    const { kind, argument } = request;
+    const { returned, cells } = this.#output(record, request);
+    const [status, error] = [mapping.get('type', record), mapping.get('error', record)];
+    if (status !== undefined && mapping.eventType(status) !== 'return')
+      cells.push({ path: mapping.path('type'), value: status, role: 'status', isType: true });
+    if (error !== undefined) cells.push({ path: mapping.path('error'), value: error, role: 'error' });
+    const result = this.#result(record, request, returned);
+    let outcome = this.#outcomes.of(kind, cells, result);
+    if (kind === 'cas' && outcome.isAssumed && this.#isThirdValue(returned, argument)) {
       const value = `cas returned ${JSON.stringify(returned)}`;
-      outcome = this.#outcomes.of(f, [{ path: names.output!, value, role: 'error' }]);
+      outcome = this.#outcomes.of(kind, [{ path: mapping.path('output'), value, role: 'error' }]);
     }
-    const isPlain = outcome.isAssumed || !isRecord(fields.output);
-    if (outcome.type === 'ok' && isPlain) outcome = { ...outcome, type: this.typeOfSuccess(fields, f) };
-    if (outcome.type === 'ok') this.#inspectResult(fields, request, returned);
-    const response = (result: unknown): Response => ({ type: outcome.type, result, error: outcome.error });
-    if (outcome.type !== 'ok' || WRITES.includes(f)) return response(argument);
-    if (outcome.isAbsent) return response(null);
-    if (this.#ignoresTotals && (f === 'add' || COUNTER_STEP.test(String(f)))) return response(argument);
-    if (!isRead(f)) return response(returned ?? argument);
-    // A flat record has one value column, for what is written and for what is read.
-    return response(returned === undefined && !request.isStructure ? fields.value : returned);
+    const isPlain = outcome.isAssumed || mapping.columns.output[0]?.parent === undefined;
+    const type = outcome.type === 'ok' && isPlain ? this.#typeOfSuccess(record, kind) : outcome.type;
+    if (type === 'ok') this.#noteUnchecked(request, returned);
+    if (type !== 'ok' || WRITES.includes(kind)) return { type, result: argument, error: outcome.error };
+    return { type, result: outcome.isAbsent ? null : result, error: outcome.error };
   }
 
-  /**
-   * A cas may return the value that it found, or something else, such as a version. 0 and 1 are a flag,
-   * unless another cas returns a larger number.
-   */
+  /** The response of an event of type `ok`. Throws `LineError` if its result contradicts that type. */
+  success(record: OpFields, request: Request): Response {
+    const mapping = this.#mapping;
+    const { kind, argument } = request;
+    const { returned, cells } = this.#output(record, request);
+    if (typeof kind === 'string' && kind !== 'cas')
+      checkSuccess(kind, argument, mapping.get('output', record));
+    // `ok` may say only that the call returned, and another field whether it swapped or found its key.
+    if (this.#outcomes.qualifySuccess(kind, cells)) return this.response(record, request);
+    this.#noteUnchecked(request, returned);
+    const isJepsen = mapping.path('value') === 'value' && this.#isValueShared && !mapping.isGiven('output');
+    const value = isJepsen ? this.#value(record) : undefined;
+    let result = this.#result(record, request, returned);
+    // Jepsen has the result in the value, and tests attach the raw response under other names.
+    if (
+      isJepsen &&
+      !isRead(kind) &&
+      kind !== 'range' &&
+      kind !== 'add-and-get' &&
+      (kind !== 'txn' || !accessesIn(mapping.get('output', record)))
+    )
+      result =
+        returned === undefined && !(kind === 'cas' && mapping.has('old')) ? value : (argument ?? returned);
+    else if (WRITES.includes(kind)) result = argument;
+    const type = this.#typeOfSuccess(record, kind);
+    return { type, result, error: mapping.get('error', record) };
+  }
+
+  #result(record: OpFields, { kind, argument }: Request, returned: unknown): unknown {
+    const { words, results, columns } = this.#mapping;
+    if (isRead(kind) || kind === 'range') {
+      const isInOutput = returned !== undefined && (!isBlank(returned) || results.readsHaveOutput);
+      if (isInOutput || !this.#isValueShared) return returned;
+      const isPartOfValue = columns.value.some((each) => each === columns.output[0]?.parent);
+      const value = this.#mapping.get('value', record);
+      if (isPartOfValue && isRecord(value)) return null;
+      return value === undefined ? returned : value;
+    }
+    if (words.has(ADD_RESULT) && (kind === 'add' || isCounterStep(kind))) return argument;
+    if (kind === 'txn') return Array.isArray(returned) ? (accessesIn(returned) ?? returned) : argument;
+    return returned ?? argument;
+  }
+
+  /** A cas may return the value that it found, or something else, such as a version. */
   #isThirdValue(returned: unknown, argument: unknown): boolean {
-    const isFlag = returned === 0 || returned === 1;
-    if (typeof returned === 'number') this.#casNumbers.add(isFlag ? 'flag' : 'other');
-    if (isFlag && !this.#lessons.has('cas-returns-values')) return false;
+    if ((returned === 0 || returned === 1) && !this.#mapping.results.casReturnsValues) return false;
     const isValue = typeof returned === 'number' || (typeof returned === 'string' && returned !== '');
     return isValue && Array.isArray(argument) && !argument.includes(returned);
   }
 
   /** The type of an operation that nothing but its output may show to have been refused. */
-  typeOfSuccess({ output, names }: ResolvedRecord, f: unknown): CompletionType {
-    if (!CONDITIONAL.includes(f) || output === undefined) return 'ok';
-    (output === null ? this.#withNull : this.#withResult).add(f);
-    if (output !== 0 && (output !== null || !this.#lessons.has('sometimes-null', String(f)))) return 'ok';
-    const cell = { path: names.output!, value: output };
-    this.#names.use(cell.path);
-    const meaning = this.#outcomes.choose(`result${output}`, cell, ['fail', 'ok']);
+  #typeOfSuccess(record: OpFields, kind: unknown): CompletionType {
+    if (!CONDITIONAL.includes(kind)) return 'ok';
+    const mapping = this.#mapping;
+    const value = mapping.get('output', record);
+    if (value !== 0 && (value !== null || !mapping.results.withResults.has(kind))) return 'ok';
+    const meaning = this.#outcomes.choose(`result${value}`, { path: mapping.path('output'), value }, [
+      'fail',
+      'ok',
+    ]);
     return meaning === 'fail' || meaning === 'info' ? meaning : 'ok';
   }
 
-  #inspectResult({ value, names }: ResolvedRecord, { f, argument }: Request, returned: unknown): void {
-    if (isRead(f) && typeof (returned ?? value) === 'number') this.#withNumbers.add('read');
-    if (f === 'add' && typeof returned === 'number') {
-      this.#withNumbers.add('add');
-      if (this.#lessons.has('add-returns-numbers'))
-        this.#outcomes.choose(ADD_RESULT, { path: names.output!, value: returned }, ['value', 'ok']);
-    }
-    if (typeof argument === 'number' && typeof returned === 'number' && !this.#ignoresTotals) {
-      if (COUNTER_STEP.test(String(f))) this.#lessons.learn('returns-totals', String(f));
-      // An increment that returns 0 may return the previous total, or a status code.
-      if (f === 'add-and-get' && this.#hasSteps && argument > 0 && returned === 0)
-        this.#outcomes.choose(ADD_RESULT, { path: names.output!, value: returned }, ['value', 'ok']);
-    }
-    const isData = Boolean(returned) && returned !== true && f !== 'cas';
-    if (isData && (f === 'add' || (WRITES.includes(f) && returned !== argument))) this.#unchecked.add(f);
-  }
-
-  get #ignoresTotals(): boolean {
-    return this.#outcomes.isDefined(ADD_RESULT) && !this.#outcomes.isValue(ADD_RESULT);
+  #noteUnchecked({ f, kind, argument }: Request, returned: unknown): void {
+    const isData = Boolean(returned) && returned !== true && kind !== 'cas';
+    if (isData && (kind === 'add' || (WRITES.includes(kind) && returned !== argument)))
+      this.#unchecked.add(f);
   }
 
   notes(): string[] {
-    const notes: string[] = [];
-    if (this.#hasSteps)
-      notes.push(
-        `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
-      );
-    if (this.#unchecked.size > 0)
-      notes.push(`results that are not checked: of ${[...this.#unchecked].join(', ')}`);
-    return notes;
+    return this.#unchecked.size === 0
+      ? []
+      : [`results that are not checked: of ${[...this.#unchecked].join(', ')}`];
   }
 
-  /** The value of an event of type `ok`. Throws `LineError` if another field contradicts that type. */
-  resultOf(fields: ResolvedRecord, request: Request): unknown {
-    const { f } = request;
-    const { value, output, names } = fields;
-    if (typeof f === 'string' && output !== undefined) checkSuccess(f, request.argument, output);
-    const { returned, cells } = this.#outputOf(fields, request);
-    if (this.#outcomes.confirm(f, [...request.rest, ...cells]) && isRead(f)) return null;
-    this.#inspectResult(fields, request, returned);
-    if (request.isStructure) return WRITES.includes(f) ? request.argument : (returned ?? request.argument);
-    if (returned === undefined) return value;
-    if (this.#names.isGiven('output') || isRead(f))
-      return returned ?? (names.value === 'value' ? value : null) ?? null;
-    if (f === 'add-and-get') return returned;
-    if (!WRITES.includes(f) && (f !== 'txn' || Array.isArray(returned)) && names.value !== 'value')
-      return returned;
-    if ((value ?? request.argument ?? null) === null) return returned;
-    this.#names.ignore(names.output!);
-    return value ?? request.argument;
-  }
-
-  /** Splits the output into the returned value and the fields that may hold the outcome. */
-  #outputOf(fields: ResolvedRecord, request: Request): { returned: unknown; cells: Cell[] } {
-    const { f, isStructure } = request;
-    const { output } = fields;
-    const path = fields.names.output!;
-    if (output === undefined || this.#names.isGiven('output')) return { returned: output, cells: [] };
-    if (isRecord(output) && (fields.start !== undefined || isStructure || holdsResponse(output)))
-      return this.#partsOf(output, path, f);
-    const hasValue = !isStructure && (fields.value ?? '') !== '' && typeof fields.value !== 'boolean';
-    const cell = { path, value: output, isOutput: true };
+  /** Splits a response into the returned value and the cells that may hold the outcome. */
+  #output(record: OpFields, { kind, argument }: Request): { returned: unknown; cells: Cell[] } {
+    const mapping = this.#mapping;
+    const cells: Cell[] = [];
+    for (const { column, role, isOutput, isForCas, expectedFor } of mapping.outcomeColumns) {
+      const value = column.in(record);
+      if (isBlank(value) && expectedFor?.has(kind) && (kind === 'cas' || !mapping.has('type')))
+        cells.push({ path: column.path, value: null, role: 'success', isOmitted: true });
+      if (value !== undefined && (!isForCas || kind === 'cas'))
+        cells.push({ path: column.path, value, role, isOutput });
+    }
+    const value = this.#isValueShared ? mapping.get('value', record) : undefined;
+    let output = mapping.get('output', record);
+    if (kind === 'range') output ??= mapping.columns.output.at(-1)?.in(record);
+    if (kind === 'cas' && typeof value === 'boolean' && mapping.shape === 'events') output ??= value;
+    if (output === undefined || (mapping.isGiven('output') && kind !== 'cas'))
+      return { returned: output, cells };
+    const path = mapping.path('output');
+    const hasValue = !isBlank(value) && typeof value !== 'boolean' && value !== output;
     if (
       typeof output === 'boolean' &&
-      f !== 'contains' &&
-      (isRead(f) ? hasValue : request.argument !== output)
-    )
-      return { returned: isRead(f) || !output ? undefined : output, cells: [{ ...cell, role: 'success' }] };
-    const mayBeData = !(isRead(f) && hasValue) && !WRITES.includes(f);
-    if (!this.#looksLikeOutcome(output) || (mayBeData && this.#isData(f, cell))) {
-      this.#hasTextResults ||= isRead(f) && typeof output === 'string' && output !== '';
-      return { returned: output, cells: [] };
+      kind !== 'contains' &&
+      (isRead(kind) ? hasValue : argument !== output)
+    ) {
+      cells.push({ path, value: output, role: 'success', isOutput: true });
+      return { returned: isRead(kind) || !output ? undefined : output, cells };
     }
-    if (mayBeData) this.#returned.add(output);
-    return { returned: undefined, cells: [{ ...cell, role: 'status' }] };
+    if (!looksLikeOutcome(output, mapping.words) || output === argument) return { returned: output, cells };
+    const cell: Cell = { path, value: output, role: 'status', isOutput: true };
+    const mayBeData = !(isRead(kind) && hasValue) && !WRITES.includes(kind);
+    if (mayBeData && this.#isData(kind, cell)) return { returned: output, cells };
+    cells.push(cell);
+    return { returned: undefined, cells };
   }
 
   /** Among reads that return text, a word such as `pending` may be a value that was never written. */
-  #isData(f: unknown, cell: Cell): boolean {
+  #isData(kind: unknown, cell: Cell): boolean {
+    const { results, words } = this.#mapping;
     const word = wordOf(cell.value);
-    if (this.#lessons.has('written-word', cell.value as string) || this.#outcomes.isValue(word)) return true;
+    if (results.writtenWords.has(cell.value) || words.get(word) === 'value') return true;
     const meaning = meaningOfWord(word);
     const isEveryday = meaning !== undefined && (meaning === 'failed' || !isStrongWord(word));
-    if (isEveryday && isRead(f) && this.#lessons.has('text-results'))
+    if (isEveryday && isRead(kind) && results.readsReturnText)
       this.#outcomes.choose(word, cell, [meaning === 'absent' ? meaning : 'info', 'value']);
     return false;
   }
-
-  #partsOf(output: OpFields, path: string, f: unknown): { returned: unknown; cells: Cell[] } {
-    const cells: Cell[] = [];
-    const names = Object.keys(output).filter((name) => !this.#names.isTaken(`${path}.${name}`));
-    const isResult = (name: string) =>
-      fieldNamed(name) === 'output' &&
-      !this.#outcomes.isWord(output[name]) &&
-      (f !== 'cas' || typeof output[name] !== 'boolean');
-    const valueName = names.find((name) => fieldNamed(name) === 'value') ?? names.find(isResult);
-    for (const name of names) {
-      const [value, own] = [output[name], `${path}.${name}`];
-      if (name === valueName) continue;
-      if (f === 'cas' && fieldNamed(name) === 'output' && typeof value === 'boolean')
-        cells.push({ path: own, value, role: 'swapped', isOutput: true });
-      else this.#names.addCells(cells, own, value, true, 2);
-    }
-    // Go omits an empty value, so an output without one is suspect only if no read has a result.
-    if (valueName === undefined && isRead(f))
-      this.resultCandidate ??= cells.find((cell) => this.#outcomes.isData(cell) && cell.value !== null)?.path;
-    return { returned: valueName === undefined ? undefined : output[valueName], cells };
-  }
-
-  #looksLikeOutcome(value: unknown): boolean {
-    return this.#outcomes.isWord(value) || (typeof value === 'string' && ERROR_PREFIX.test(value));
-  }
-
-  /** Draws the conclusions that need the whole file. */
-  learn(): void {
-    for (const word of this.#returned)
-      if (this.#written.has(word)) this.#lessons.learn('written-word', word as string);
-    if (this.#hasTextResults && this.#returned.size > 0) this.#lessons.learn('text-results');
-    if (this.#withNumbers.size === 2) this.#lessons.learn('add-returns-numbers');
-    if (this.#casNumbers.size === 2) this.#lessons.learn('cas-returns-values');
-    for (const f of this.#withNull)
-      if (this.#withResult.has(f)) this.#lessons.learn('sometimes-null', String(f));
-  }
 }
 
-function partOf(name: string): 'f' | 'key' | 'value' | undefined {
-  const field = /^(type|kind)$/i.test(name) ? 'f' : fieldNamed(name);
-  return field === 'f' || field === 'key' || field === 'value' ? field : undefined;
-}
-
-/** A value may itself be a map, so one beside a function is a structure only under a name such as `input`. */
-function holdsRequest({ f, names, start }: ResolvedRecord, input: OpFields): boolean {
-  const parts = Object.keys(input).map(partOf);
-  if (f === undefined) return start !== undefined || parts.includes('f');
-  return !/^v/i.test(names.value!) && (parts.includes('key') || parts.includes('value'));
-}
-
-function holdsResponse(output: OpFields): boolean {
-  const names = Object.keys(output);
-  return (
-    names.every((name) => fieldNamed(name) === 'value') ||
-    names.some((name) => roleOfName(name) !== undefined)
-  );
-}
-
-function functionNamed(name: unknown, record: OpFields): unknown {
+function callName(name: unknown, record: OpFields): string {
   if (name === undefined) throw missingField('f', 'the name of a function', record);
-  if (name === null || name === '')
-    throw new LineError('the operation is empty; write a name such as "get" or "put"');
-  if (typeof name === 'string') return KEY_VALUE_SYNONYMS.get(name.toLowerCase()) ?? name;
-  const why = 'the numbers of operations differ between programs';
+  if (name === '') throw new LineError('the operation is empty; write a name such as "get" or "put"');
+  if (typeof name === 'string') return /^set$/i.test(name) ? 'put' : /^del$/i.test(name) ? 'delete' : name;
+  const choice =
+    'so write a name such as "get" or "put", or pass one to check, as in --functions 0=get,1=put';
   throw new LineError(
-    `the operation is ${excerpt(JSON.stringify(name))}; ${why}, so write a name such as "get" or "put"`,
+    `the operation is ${excerpt(JSON.stringify(name))}; the numbers of operations differ between programs, ${choice}`,
   );
 }

@@ -2,11 +2,12 @@
 import { BadInputError } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 
-const OUTCOMES = ['ok', 'fail', 'info', 'absent', 'value', 'invoke', 'return'] as const;
+const OUTCOMES = ['ok', 'fail', 'info', 'absent', 'value', 'invoke', 'return', 'skip'] as const;
 
 /**
  * `absent`: the key does not exist. `value`: the word is what a read returned, and not an outcome. `invoke`
- * and `return`: the word is the type of the event that starts or ends an operation.
+ * and `return`: the word is the type of the event that starts or ends an operation. `skip`: a record with
+ * this type or function is not an operation.
  */
 export type OutcomeName = (typeof OUTCOMES)[number];
 
@@ -17,7 +18,11 @@ export type OutcomeMapping = Readonly<Record<string, OutcomeName>>;
  * An `error` is indefinite, so it is `info`. `refused` is a false flag such as `swapped`: `fail`, unless
  * there is also an error. `failed` is used for definite and indefinite errors alike.
  */
-export type Meaning = Exclude<OutcomeName, 'value' | 'invoke' | 'return'> | 'error' | 'refused' | 'failed';
+export type Meaning =
+  | Exclude<OutcomeName, 'value' | 'invoke' | 'return' | 'skip'>
+  | 'error'
+  | 'refused'
+  | 'failed';
 
 const WORDS: { readonly [meaning in Meaning]?: string } = {
   ok: 'ok okay success successful succeeded found commit committed applied done completed ack acked swapped',
@@ -47,13 +52,23 @@ const WORD_CHARS_MAX = 200;
 
 /** Lower case, without punctuation: `NOT_FOUND` and `NotFound` are one word. */
 export function wordOf(value: unknown): string {
-  const text = String(value).slice(0, WORD_CHARS_MAX).toLowerCase();
+  if (typeof value === 'string' && MEANINGS.has(value)) return value;
+  const text = (typeof value === 'object' ? JSON.stringify(value) : String(value))
+    .slice(0, WORD_CHARS_MAX)
+    .toLowerCase();
   return typeof value === 'number' || /^-\d+$/.test(text) ? text : text.replace(/[^\p{L}\p{N}]/gu, '');
 }
 
 /** Undefined for an unknown word. `ErrNoKey` means what `NoKey` does. */
 export function meaningOfWord(word: string): Meaning | undefined {
   return MEANINGS.get(word) ?? MEANINGS.get(word.replace(/^(error|err|status)/, ''));
+}
+
+/** Whether the value is a known outcome, one of the user's words, or the text of an error. */
+export function looksLikeOutcome(value: unknown, given: ReadonlyMap<string, OutcomeName>): boolean {
+  if (typeof value !== 'string') return false;
+  const word = wordOf(value);
+  return given.has(word) || meaningOfWord(word) !== undefined || /^err(or)?\b/i.test(value);
 }
 
 export function isStrongWord(word: string): boolean {

@@ -1,29 +1,40 @@
 /**
- * Decides how an operation ended, from every field that is not its data. A field counts by its name
- * (`status`, `found`) or by its values (`ok`, `timeout`). One that may hold the outcome but cannot be
+ * Decides how an operation ended, from the cells that its mapping has for the outcome. One that cannot be
  * interpreted makes the file rejected: dropping it would turn failures into successes.
  */
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import type { Cell, FieldNames } from './field-names.ts';
-import type { Lessons } from './lessons.ts';
 import { EarlierLineError } from './line-order.ts';
+import type { Mapping } from './mapping/mapping.ts';
+import type { Question } from './mapping/question.ts';
 import {
   flagOf,
-  isStrongWord,
   looksLikeError,
+  looksLikeOutcome,
   type Meaning,
   meaningOfHttpStatus,
   meaningOfWord,
   type OutcomeName,
   type Role,
-  roleOfName,
   saysInterrupted,
   saysNoKey,
   wordOf,
 } from './outcome-words.ts';
-import { isError, isRead, NO_REASON, notApplied } from './vocabulary.ts';
+import { isError, isPlaceholder, isRead, NO_REASON } from './vocabulary.ts';
+
+/** A value that may say how an operation ended. */
+export interface Cell {
+  /** As in `Output.Err`. */
+  readonly path: string;
+  readonly value: unknown;
+  readonly role?: Role | undefined;
+  /** The cell is the record's explicit status. */
+  readonly isType?: boolean;
+  readonly isOutput?: boolean;
+  /** The record lacks a flag that other successes of its function have. */
+  readonly isOmitted?: boolean;
+}
 
 export interface Outcome {
   readonly type: CompletionType;
@@ -35,7 +46,7 @@ export interface Outcome {
 }
 
 /** A word such as `failed`, which does not say whether the operation may have taken effect. */
-export interface UnclearWord {
+interface UnclearWord {
   readonly word: string;
   readonly message: string;
   /** The options that decide, if they are not those of a failure. */
@@ -53,7 +64,6 @@ interface Signal {
 
 /** What a field has held so far. */
 interface Column {
-  readonly role: Role | undefined;
   saysOk?: true;
   /** The first record that passed as `ok` although this field was empty, or looked like a failure. */
   blankLine?: number;
@@ -62,59 +72,58 @@ interface Column {
   count: number;
   first?: unknown;
   varies?: true;
-  /** The functions for which this flag was true, and false. */
-  readonly trueFor: Set<unknown>;
-  readonly falseFor: Set<unknown>;
 }
 
 /** Where fields disagree, the first of these counts. */
 const PRECEDENCE: readonly Meaning[] = ['info', 'absent', 'fail', 'error', 'refused', 'failed', 'ok'];
-/** A file may use data as field names; the table must not grow with it. */
-const COLUMNS_MAX = 1000;
 const MISMATCH = /mismatch|casfailed|preconditionfailed|^412$/;
 
-export interface OutcomeOptions {
-  readonly words: ReadonlyMap<string, OutcomeName>;
-  readonly names: FieldNames;
-  readonly lessons: Lessons;
-  line(): number;
-}
-
 export class Outcomes {
-  readonly #options: OutcomeOptions;
+  readonly #mapping: Mapping;
+  readonly #line: () => number;
   readonly #columns = new Map<string, Column>();
   readonly #unclear = new Map<string, UnclearWord>();
-  readonly #used = new Set<string>();
+  #conflict: Question | undefined;
   /** Operations that pass as `ok` only because nothing says otherwise. */
   #unstated = 0;
   #errors = 0;
   #readErrors = 0;
   #firstError: unknown;
 
-  constructor(options: OutcomeOptions) {
-    this.#options = options;
+  constructor(mapping: Mapping, line: () => number) {
+    this.#mapping = mapping;
+    this.#line = line;
   }
 
-  get unclear(): readonly UnclearWord[] {
-    return [...this.#unclear.values()];
+  /** What the outcomes leave open. */
+  questions(): Question[] {
+    if (this.#conflict !== undefined) return [this.#conflict];
+    return [...this.#unclear.values()].map(({ word, message, choice, line, meanings, literal }) => {
+      const absent = meanings.has('absent') ? `, ${word}=absent if the key did not exist` : '';
+      const ofFailure = `--outcomes ${word}=fail if it had no effect${absent}, or ${word}=info if that is unknown`;
+      const answers = [...meanings].map((each) => ({
+        options: { outcomes: { [word]: each } },
+        isLiteral: each === literal,
+      }));
+      return { message: `${message}; pass ${choice ?? ofFailure}`, line, answers, needsAllAnswers: true };
+    });
   }
 
-  /** Whether this value is an outcome wherever it stands. */
-  isWord(value: unknown): boolean {
-    if (typeof value !== 'string') return false;
-    const word = wordOf(value);
-    return this.#options.words.has(word) || meaningOfWord(word) !== undefined;
-  }
-
-  /** The outcome of an operation that has ended. Throws `LineError`. */
-  of(f: unknown, cells: readonly Cell[]): Outcome {
-    const signals = cells.flatMap((cell) => this.#signalOf(f, cell) ?? []);
-    const error = cells.find((cell) => this.#roleOf(cell) === 'error' && isError(cell.value))?.value;
+  /** The outcome of an operation that has ended with this result. Throws `LineError`. */
+  of(f: unknown, cells: readonly Cell[], result?: unknown): Outcome {
+    const signals: Signal[] = [];
+    for (const cell of cells) {
+      const meaning = this.#meaningOf(f, cell);
+      if (meaning !== undefined) signals.push({ meaning, cell });
+      if (meaning === 'ok') this.#column(cell).saysOk = true;
+    }
+    const error = cells.find((cell) => cell.role === 'error' && isError(cell.value))?.value;
     // Some programs record a warning, or the last error before a retry, beside an explicit ok.
     const isDeclared = signals.some(({ meaning, cell }) => meaning === 'ok' && cell.isType);
-    const counted = isDeclared ? signals.filter(({ cell }) => this.#roleOf(cell) !== 'error') : signals;
+    const counted = isDeclared ? signals.filter(({ cell }) => cell.role !== 'error') : signals;
     const noKey = signals.find(({ meaning }) => meaning === 'absent' && isRead(f));
-    const signal = this.#decisive(noKey === undefined ? counted : [...counted, noKey], error);
+    const decisive = this.#decisive(noKey === undefined ? counted : [...counted, noKey], error);
+    const signal = decisive && this.#uncontested(f, decisive, counted, result);
     const meaning = signal?.meaning ?? 'ok';
     if (meaning === 'ok') this.#inspectSuccess(f, cells, signal !== undefined);
     if (meaning === 'error') this.#countError(f, error ?? signal!.cell.value);
@@ -133,42 +142,69 @@ export class Outcomes {
     };
   }
 
+  /**
+   * A column that contradicts an explicit status may be about something else, so it counts only if the user
+   * says so.
+   */
+  #uncontested(f: unknown, signal: Signal, signals: readonly Signal[], result: unknown): Signal {
+    const { meaning, cell } = signal;
+    if (meaning === 'ok' || cell.isType || cell.role === 'error') return signal;
+    const stated = signals.find((each) => each.cell.isType) ?? signals.find((each) => each.meaning === 'ok');
+    const isFailure = meaning === 'fail' || meaning === 'refused' || meaning === 'failed';
+    // A call that succeeds may still find no key, or fail to swap.
+    const isDetail =
+      (meaning === 'absent' && (f === 'delete' || isRead(f))) ||
+      (f === 'cas' && (isFailure || meaning === 'absent'));
+    const isAlone = signals.every((each) => each === signal || each.meaning === 'ok');
+    const deniesResult = isRead(f) && isAlone && this.#isData(result);
+    const deniesStatus =
+      stated?.meaning === 'ok' ? !isDetail : stated?.meaning === 'fail' && meaning === 'info';
+    const isResponse = cell.path === this.#mapping.path('output');
+    if (isResponse || !(deniesStatus || deniesResult)) return signal;
+    const deciding = this.#mapping.paths('outcome');
+    if (deciding.includes(cell.path)) return signal;
+    if (stated !== undefined && deciding.includes(stated.cell.path)) return stated;
+    const other = deniesStatus ? described(stated!.cell) : 'the read has a result';
+    const choice = `pass --ignore-fields ${excerpt(cell.path)}, or --fields outcome=${excerpt(cell.path)} if it decides`;
+    this.#conflict ??= {
+      message: `${described(cell)}, but ${other}; ${choice}`,
+      line: this.#line(),
+      answers: [
+        { options: { ignoreFields: [cell.path] } },
+        { options: { fields: { outcome: [...deciding, cell.path].join('+') } }, isLiteral: true },
+      ],
+    };
+    return signal;
+  }
+
+  /** False for what programs record as the result of a read that has failed, or has found nothing. */
+  #isData(result: unknown): boolean {
+    if (typeof result === 'string')
+      return (
+        !isPlaceholder(result) && !looksLikeError(result) && !looksLikeOutcome(result, this.#mapping.words)
+      );
+    return typeof result === 'number' && !isPlaceholder(result);
+  }
+
   #decisive(signals: readonly Signal[], error: unknown): Signal | undefined {
     // `found` is also false if the operation did not get as far as looking.
-    const others = signals.filter(({ cell }) => this.#roleOf(cell) !== 'found');
+    const others = signals.filter(({ cell }) => cell.role !== 'found');
     const signal = strongest(others.some(({ meaning }) => meaning !== 'ok') ? others : signals);
     if (signal?.meaning !== 'fail' || signal.cell.path === 'type' || !saysInterrupted(error)) return signal;
     // Some programs write `fail` for every error, and an operation that timed out may have taken effect.
     const word = wordOf(signal.cell.value);
-    const isVague = /^(fail|abort|aborted)$/.test(word) && !this.#options.words.has(word);
+    const isVague = /^(fail|abort|aborted)$/.test(word) && !this.#mapping.words.has(word);
     return isVague ? { ...signal, meaning: 'failed' } : signal;
   }
 
-  /**
-   * For an event of type `ok`: whether it found no key. Throws `LineError` if a field says that it failed.
-   */
-  confirm(f: unknown, cells: readonly Cell[]): boolean {
-    let isAbsent = false;
-    for (const cell of cells) {
-      const role = this.#roleOf(cell);
+  /** For an event of type `ok`: whether these cells say more than that it succeeded. */
+  qualifySuccess(f: unknown, cells: readonly Cell[]): boolean {
+    return cells.some((cell) => {
+      const { role, isOutput, path } = cell;
       // Anything may be nested in the debugging data of a Jepsen operation.
-      const isRelevant = role !== 'error' && role !== 'code' && (cell.isOutput || !cell.path.includes('.'));
-      const meaning = isRelevant ? this.#signalOf(f, cell)?.meaning : undefined;
-      if (meaning === undefined) this.#options.names.ignore(cell.path);
-      else if (meaning === 'absent' && (isRead(f) || f === 'delete')) isAbsent = true;
-      else if (meaning !== 'ok') throw notApplied(f, described(cell));
-    }
-    return isAbsent;
-  }
-
-  /** For fields that cannot change an outcome, such as those of an invocation. */
-  skip(cells: readonly Cell[]): void {
-    for (const cell of cells) this.#options.names.ignore(cell.path);
-  }
-
-  /** Whether the field holds neither the outcome nor a label. */
-  isData(cell: Cell): boolean {
-    return this.#roleOf(cell) === undefined;
+      const isRelevant = role !== 'error' && role !== 'code' && (isOutput || !path.includes('.'));
+      return isRelevant && (this.#meaningOf(f, cell) ?? 'ok') !== 'ok';
+    });
   }
 
   /**
@@ -176,7 +212,7 @@ export class Outcomes {
    * unclear. The second is the literal one.
    */
   choose(word: string, cell: Cell, meanings: readonly [OutcomeName, OutcomeName]): OutcomeName {
-    const given = this.#options.words.get(word);
+    const given = this.#mapping.words.get(word);
     if (given !== undefined) return given;
     const choice = `--outcomes ${meanings.map((meaning) => `${word}=${meaning}`).join(' or ')}`;
     const message = `${described(cell)}, which is ambiguous`;
@@ -185,62 +221,30 @@ export class Outcomes {
         word,
         message,
         choice,
-        line: this.#options.line(),
+        line: this.#line(),
         meanings: new Set(meanings),
         literal: meanings[1],
       });
     return meanings[0];
   }
 
-  isDefined(word: string): boolean {
-    return this.#options.words.has(word);
-  }
-
-  isValue(word: string): boolean {
-    return this.#options.words.get(word) === 'value';
-  }
-
   #given(word: string): Meaning | undefined {
-    const given = this.#options.words.get(word);
-    return given === 'value' || given === 'invoke' || given === 'return' ? undefined : given;
+    const given = this.#mapping.words.get(word);
+    return given === 'value' || given === 'invoke' || given === 'return' || given === 'skip'
+      ? undefined
+      : given;
   }
 
   #column({ path }: Cell): Column {
-    const known = this.#columns.get(path);
-    if (known !== undefined) return known;
-    const name = path.slice(path.lastIndexOf('.') + 1);
-    const role = this.#options.lessons.has('outcome-field', path) ? 'status' : roleOfName(name);
-    const column = { role, count: 0, trueFor: new Set(), falseFor: new Set() };
-    if (this.#columns.size < COLUMNS_MAX) this.#columns.set(path, column);
-    return column;
+    if (!this.#columns.has(path)) this.#columns.set(path, { count: 0 });
+    return this.#columns.get(path)!;
   }
 
-  #roleOf(cell: Cell): Role | undefined {
-    return cell.role ?? this.#column(cell).role;
-  }
-
-  #signalOf(f: unknown, cell: Cell): Signal | undefined {
-    const { names, lessons } = this.#options;
-    const role = this.#roleOf(cell);
-    const meaning = role === undefined ? undefined : this.#meaningOf(f, cell, role);
-    if (role === undefined && typeof cell.value === 'string' && this.#columns.has(cell.path)) {
-      const word = wordOf(cell.value);
-      if (isStrongWord(word) || this.#options.words.has(word)) lessons.learn('outcome-field', cell.path);
-    }
-    const isUsed = meaning !== undefined || (role !== undefined && role !== 'label' && isNeutral(cell.value));
-    if (!isUsed) names.ignore(cell.path);
-    else if (!this.#used.has(cell.path) && this.#used.size < COLUMNS_MAX) {
-      this.#used.add(cell.path);
-      names.use(cell.path);
-    }
-    if (meaning === 'ok') this.#column(cell).saysOk = true;
-    return meaning === undefined ? undefined : { meaning, cell };
-  }
-
-  #meaningOf(f: unknown, cell: Cell, role: Role): Meaning | undefined {
-    const { value } = cell;
-    if (role === 'label' || value === null || value === '') return undefined;
-    const word = wordOf(typeof value === 'object' ? JSON.stringify(value) : value);
+  #meaningOf(f: unknown, cell: Cell): Meaning | undefined {
+    const { value, role } = cell;
+    if (cell.isOmitted) return this.#given('null') ?? 'failed';
+    if (role === undefined || value === null || value === '') return undefined;
+    const word = wordOf(value);
     const given = this.#given(word);
     if (role === 'error')
       return isError(value) ? (given ?? (saysNoKey(word) ? 'absent' : 'error')) : undefined;
@@ -257,10 +261,7 @@ export class Outcomes {
     // Go writes every field of a structure, also for the functions that do not set it.
     if (role === 'found' || role === 'missing')
       return isRead(f) && flag === (role === 'missing') ? 'absent' : undefined;
-    if (f !== 'cas' && (role === 'swapped' || this.#options.lessons.has('cas-flag', cell.path)))
-      return undefined;
-    const column = this.#column(cell);
-    (flag ? column.trueFor : column.falseFor).add(isRead(f) ? 'read' : f === 'cas' ? f : 'update');
+    if (f !== 'cas' && role === 'swapped') return undefined;
     if (flag) return 'ok';
     const isRefusal = role === 'swapped' || role === 'committed' || (f === 'cas' && cell.isOutput);
     if (isRefusal) return 'refused';
@@ -271,20 +272,20 @@ export class Outcomes {
   #inspectSuccess(f: unknown, cells: readonly Cell[], isStated: boolean): void {
     if (!isStated) this.#unstated++;
     for (const cell of cells) {
-      const { value } = cell;
-      const role = this.#roleOf(cell);
+      const { value, role } = cell;
       const column = this.#column(cell);
       const isBlank = value === null || value === '';
       if (role === 'status' || role === 'code') {
-        if (!isBlank && this.#meaningOf(f, cell, role) === undefined) throw unknownWord(cell);
+        if (!isBlank && this.#meaningOf(f, cell) === undefined)
+          throw cell.isType && this.#mapping.shape !== 'calls' ? unknownEventType(cell) : unknownWord(cell);
       } else if (role === 'success' && !isBlank && flagOf(value) === undefined) throw unknownWord(cell);
       if (isStated) continue;
-      if (isBlank && cell.isType) column.blankLine ??= this.#options.line();
+      if (isBlank && cell.isType) column.blankLine ??= this.#line();
       if (role !== undefined) continue;
       column.first ??= value ?? '';
       if (column.first !== (value ?? '')) column.varies = true;
       if (typeof value === 'boolean' || (typeof value === 'string' && looksLikeError(value)))
-        column.suspect ??= { cell, line: this.#options.line() };
+        column.suspect ??= { cell, line: this.#line() };
       column.count++;
     }
   }
@@ -300,22 +301,13 @@ export class Outcomes {
     const unclear = this.#unclear.get(word) ?? {
       word,
       message: `${described(cell)}, which is ambiguous`,
-      line: this.#options.line(),
+      line: this.#line(),
       meanings: new Set(['info', 'fail']),
-      literal: meaningOfWord(word) === 'fail' ? 'fail' : undefined,
+      literal: meaningOfWord(word) === 'fail' ? 'fail' : cell.isOmitted ? 'info' : undefined,
     };
     // In Go, `value, ok` says whether the key exists.
     if (isRead(f) && word === 'false') unclear.meanings.add('absent');
     this.#unclear.set(word, unclear);
-  }
-
-  /** Draws the conclusions that need the whole file. */
-  learn(): void {
-    for (const [path, { trueFor, falseFor }] of this.#columns) {
-      const isForCas = trueFor.size === 1 && trueFor.has('cas');
-      if (isForCas && falseFor.has('read') && falseFor.has('update'))
-        this.#options.lessons.learn('cas-flag', path);
-    }
   }
 
   /** Returns what to report. Throws `LineError`. */
@@ -325,7 +317,7 @@ export class Outcomes {
       if (saysOk && blankLine !== undefined)
         throw new EarlierLineError(`"${name}" is empty; it must be ok, fail, or info if unknown`, blankLine);
       if (suspect === undefined || (!varies && count === this.#unstated)) continue;
-      const field = typeof suspect.cell.value === 'boolean' ? 'type' : 'error';
+      const field = typeof suspect.cell.value === 'boolean' ? 'outcome' : 'error';
       const choice = `pass --fields ${field}=${name} if it does, or --ignore-fields ${name}`;
       throw new EarlierLineError(
         `${described(suspect.cell)}, and may hold the outcome; ${choice}`,
@@ -346,23 +338,19 @@ function strongest(signals: readonly Signal[]): Signal | undefined {
   return signals.length < 2 ? signals[0] : signals.toSorted((a, b) => rankOf(a) - rankOf(b))[0];
 }
 
-/** A value with which a flag or an error field says that nothing happened. */
-function isNeutral(value: unknown): boolean {
-  return !isError(value) || flagOf(value) !== undefined;
-}
-
 function described({ path, value }: Cell): string {
   return `"${excerpt(path)}" is ${excerpt(JSON.stringify(value))}`;
 }
 
 export function unknownEventType(cell: Cell): LineError {
   const word = quoted(excerpt(String(cell.value)));
-  const choice = `pass --outcomes ${word}=invoke if it starts an operation, or ${word}=return, ok, fail or info if it ends one`;
+  const choice =
+    `pass --outcomes ${word}=invoke if it starts an operation, ` +
+    `${word}=return, ok, fail or info if it ends one, or ${word}=skip`;
   return new LineError(`${described(cell)}; it must be one of invoke, ok, fail, info; ${choice}`);
 }
 
 function unknownWord(cell: Cell): LineError {
-  if (cell.isEventType) return unknownEventType(cell);
   const word = quoted(excerpt(String(cell.value)));
   const choice = `pass --outcomes ${word}=ok, fail, info or absent, or --ignore-fields ${excerpt(cell.path)}`;
   return new LineError(`${described(cell)}, which is not a known outcome; ${choice}`);

@@ -6,7 +6,7 @@
 import type { Key } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { wholeNumber } from './edn-values.ts';
-import type { HistoryFormat, RecordSink } from './format.ts';
+import { type HistoryFormat, type RecordSink, STANDARD_EVENT } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 
 const MICRO_OP = /^([rw])\(\s*(\d+)\s*,\s*(\d+)\s*,\s*(\d+)\s*,\s*(-1|\d+)\s*\)$/;
@@ -18,6 +18,7 @@ export const plume: HistoryFormat = {
   about: "Plume's and IsoVista's sessions of transactions: r(key,value,session,transaction)",
   extensions: [],
   realtime: false,
+  example: STANDARD_EVENT,
 
   detect(head) {
     return /^\s*[rw]\(\s*\d+\s*,\s*\d+\s*,\s*\d+\s*,\s*-?\d+\s*\)/.test(head);

@@ -29,6 +29,10 @@ export class Processes {
   readonly #numbers = new Map<string, number>();
   readonly #names = new Map<number, string>();
 
+  constructor({ areNames }: { readonly areNames: boolean }) {
+    if (areNames) this.#style = 'name';
+  }
+
   get areAbsent(): boolean {
     return this.#style === 'absent';
   }
@@ -40,6 +44,8 @@ export class Processes {
   /** Throws `LineError`. */
   idOf(process: unknown, type: OpType): ProcessId {
     if (typeof process === 'string' && !/^\d+$/.test(process)) return this.#named(process, type);
+    if (this.#style === 'name' && (typeof process === 'string' || typeof process === 'number'))
+      return this.#named(String(process), type);
     if (process === undefined && this.#adopt('absent')) return this.#named('', type);
     const id = processField(typeof process === 'string' ? Number(process) : process) as number;
     if (!this.#adopt('number')) throw this.#mixed(process);

@@ -48,10 +48,10 @@ describe('field names', () => {
   });
 
   it.each(['type', 'process', 'f', 'value'])(
-    'an unknown name for %s is rejected with the option that maps it',
+    'an unknown name for %s is inferred from the values, or mapped by the user',
     (field) => {
       const records = renamed(field, 'other');
-      expect(errorOf(records)).toMatch(new RegExp(`"other".*--fields ${field}=NAME`));
+      expect(events(records)).toEqual(EVENTS);
       expect(events(records, { fields: { [field]: 'other' } })).toEqual(EVENTS);
     },
   );
@@ -62,7 +62,9 @@ describe('field names', () => {
       { ...RECORDS[3], value: undefined, [name]: 1 },
     ];
     expect(events(withResult('result'))).toEqual(EVENTS);
-    expect(errorOf(withResult('got'))).toMatch(/no read has a result.*"got".*--fields output=NAME/);
+    expect(events(withResult('got'))).toEqual(EVENTS);
+    const unwritten = withResult('got').with(3, { ...RECORDS[3], value: undefined, got: 9 });
+    expect(errorOf(unwritten)).toMatch(/no read has a result.*"got".*--fields output=NAME/);
     expect(events(withResult('got'), { fields: { output: 'got' } })).toEqual(EVENTS);
   });
 
@@ -92,11 +94,16 @@ describe('field names', () => {
 describe('an ok that says it failed', () => {
   const cas = { type: 'invoke', process: 0, f: 'cas', value: [1, 2] };
 
-  it.each([{ value: false }, { value: { swapped: false } }, { success: false }, { result: false }])(
-    'is rejected: %j',
+  it.each([{ value: false }, { swapped: false }, { result: false }])('is a cas that failed: %j', (fields) => {
+    expect(events([cas, { ...cas, type: 'ok', ...fields }])[1]).toBe('0 fail cas [1,2] error no-reason');
+  });
+
+  it.each([{ value: false }, { value: { applied: false } }, { result: false }])(
+    'is rejected for a write: %j',
     (fields) => {
-      expect(errorOf([cas, { ...cas, type: 'ok', ...fields }])).toMatch(
-        /^line 2: cas completes with type ok.*type fail$/,
+      const write = { ...cas, f: 'write', value: 1 };
+      expect(errorOf([write, { ...write, type: 'ok', ...fields }])).toMatch(
+        /^line 2: write completes with type ok.*type fail$/,
       );
     },
   );

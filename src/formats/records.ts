@@ -1,50 +1,47 @@
 /**
- * Turns the records of a file into well-formed events, whatever its format. A record is an event (an
- * invocation or a completion), a completion without its invocation, or a whole call with its two times. Each
- * assumption is reported, and a record that could mean two things is rejected.
+ * Turns the records of a file into well-formed events, strictly under its mapping. A record that does not fit
+ * the mapping is rejected, and each assumption is reported.
  */
 import type { History } from '../core/history/history.ts';
 import type { OpType, ProcessId } from '../core/history/op.ts';
 import { TxnBuffer } from '../core/history/txn-buffer.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { indexField, isRecord, type OpFields, typeField } from '../store/op-parser.ts';
-import {
-  type FieldMapping,
-  FieldNames,
-  missingField,
-  type NamedFields,
-  type ResolvedRecord,
-} from './field-names.ts';
-import type { PlainTxn, RecordSink } from './format.ts';
+import { type CellReader, likelyValue, quantityReader, type Spellings } from './csv-cells.ts';
+import { missingField, quotedNames } from './field-names.ts';
+import type { HistoryFormat, PlainTxn, RecordSink } from './format.ts';
 import { Intake } from './intake.ts';
-import type { KeyCandidate } from './key-candidates.ts';
-import type { KeyTuplesOption } from './key-tuples.ts';
-import type { Lessons } from './lessons.ts';
-import { EarlierLineError, LineOrder, type LineRule } from './line-order.ts';
+import { EarlierLineError, LineOrder } from './line-order.ts';
+import { mapLateColumns } from './mapping/derive.ts';
+import type { Mapping } from './mapping/mapping.ts';
+import { isBlank, type Profile } from './mapping/profile.ts';
+import type { Question } from './mapping/question.ts';
 import { Operations, type Request } from './operations.ts';
-import { type OutcomeName, wordOf } from './outcome-words.ts';
-import { Outcomes, type UnclearWord, unknownEventType } from './outcomes.ts';
+import { looksLikeOutcome } from './outcome-words.ts';
+import { Outcomes, unknownEventType } from './outcomes.ts';
 import { type Clients, Processes } from './processes.ts';
+import { withKeysInValues } from './ranges.ts';
+import { SkippedLines } from './skipped-lines.ts';
 import { inTimeOrder, separateFiles } from './time-order.ts';
-import type { TimePointsOption } from './time-points.ts';
-import { type Durations, rescale, Times, type TimeUnit, unitNs } from './times.ts';
-import { argumentOf, checkSuccess, functionOf, isKnownFunction, isRead, typeNamed } from './vocabulary.ts';
+import { type Durations, isOpenEnd, numericTime, rescale, Times, unitNs } from './times.ts';
+import {
+  argumentOf,
+  checkSuccess,
+  functionOf,
+  isKnownFunction,
+  isNemesis,
+  isOpType,
+  isRead,
+} from './vocabulary.ts';
 
-export interface RecordOptions extends LineRule {
-  readonly fields: FieldMapping;
-  readonly ignoreFields: readonly string[];
-  readonly outcomes: ReadonlyMap<string, OutcomeName>;
-  readonly keyTuples: KeyTuplesOption;
-  /** What decides the order of events: the lines and their times together, only the lines, or only times. */
-  readonly order: 'both' | 'lines' | 'times';
-  readonly timeUnit: TimeUnit | undefined;
-  readonly timePoints?: TimePointsOption | undefined;
+export interface RecordOptions {
+  readonly format: HistoryFormat;
+  readonly profile: Profile;
+  readonly spellings: Spellings;
   /** Receives the index in the history and the line of each event. */
   readonly onEvent?: ((index: number, line: number) => void) | undefined;
-  readonly realtime: boolean;
   /** The records are those of several files. */
   readonly isMerged: boolean;
-  readonly lessons: Lessons;
   /** The line of the current record, counted over all files. */
   line(): number;
 }
@@ -58,11 +55,8 @@ export interface RecordedHistory {
   readonly clients: Clients;
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
-  /** Outcome words that were taken as `info`, but may mean something else. */
-  readonly unclear: readonly UnclearWord[];
-  /** The values were not split, but may be [key value] tuples. */
-  readonly mayHaveTuples: boolean;
-  readonly keyCandidate: KeyCandidate | undefined;
+  /** What only the whole history shows to be open, such as its order. */
+  readonly questions: readonly Question[];
   /** The first operation without a key, if others have one. */
   readonly keylessLine: number | undefined;
 }
@@ -72,6 +66,8 @@ interface Event {
   process: ProcessId;
   readonly f: unknown;
   readonly value: unknown;
+  /** The argument of a completion that has no invocation in the file. */
+  readonly argument?: unknown;
   readonly key: unknown;
   readonly error: unknown;
   readonly node?: unknown;
@@ -82,18 +78,17 @@ interface Event {
   readonly isFinal?: boolean;
 }
 
-/** A record that only wraps the history has one of these fields. */
-const WRAPPERS: readonly string[] = ['history', 'operations', 'ops', 'events'];
 const INITIAL_STATE = /^init(ial)?[-_]?(val|values?|state)?$/i;
-/** Go programs give an operation that never returned the largest int64 as its end. */
-const NEVER = 9e18;
-const NO_RESPONSE = { type: 'info', result: undefined, error: undefined } as const;
 
 export class Records implements RecordSink {
   readonly #options: RecordOptions;
-  readonly #names: FieldNames;
-  readonly #processes = new Processes();
-  readonly #times: Times;
+  readonly #mapping: Mapping;
+  /** What decides the order of events: the lines and their times together, only the lines, or only times. */
+  readonly #orderedBy: 'both' | 'lines' | 'times';
+  readonly #keepsStandardRecords: boolean;
+  readonly #skipped: SkippedLines;
+  readonly #processes: Processes;
+  readonly #times = new Times();
   readonly #order: LineOrder;
   readonly #intake: Intake;
   readonly #outcomes: Outcomes;
@@ -120,31 +115,43 @@ export class Records implements RecordSink {
   #readsWithResult = 0;
   #readsWithoutResult = 0;
 
-  constructor(options: RecordOptions) {
+  constructor(mapping: Mapping, options: RecordOptions) {
+    const { ignoreTimes, sortByTime, keyTuples = 'auto' } = mapping.options;
     this.#options = options;
-    this.#names = new FieldNames(options.fields, options.ignoreFields);
-    const { outcomes: words, lessons, line } = options;
-    this.#times = new Times(lessons);
-    this.#outcomes = new Outcomes({ words, names: this.#names, lessons, line });
-    this.#operations = new Operations(this.#names, this.#outcomes, lessons);
+    this.#mapping = mapping;
+    this.#orderedBy = ignoreTimes ? 'lines' : sortByTime || options.isMerged ? 'times' : 'both';
+    this.#keepsStandardRecords = mapping.keepsStandardRecords;
+    this.#processes = new Processes({ areNames: mapping.areProcessesNames });
+    this.#skipped = new SkippedLines(mapping, options.line);
+    this.#outcomes = new Outcomes(mapping, options.line);
+    this.#operations = new Operations(mapping, this.#outcomes);
     this.#order = new LineOrder(options.line);
-    this.#intake = new Intake({ keyTuples: options.keyTuples, mayReuseProcesses: true });
+    this.#intake = new Intake({ keyTuples, mayReuseProcesses: true });
   }
 
   note(message: string): void {
     if (!this.#notes.includes(message)) this.#notes.push(message);
   }
 
-  get lessons(): Lessons {
-    return this.#options.lessons;
+  skipComment(): void {
+    this.#skipped.add();
   }
 
-  get timePoints(): TimePointsOption | undefined {
-    return this.#options.timePoints;
+  skipCutLine(text: string): void {
+    this.#skipped.addCut(text);
   }
 
-  isTime(name: string): boolean {
-    return this.#names.isTime(name);
+  cellReader(name: string): CellReader {
+    const mapping = this.#mapping;
+    if (mapping.paths('time', 'start', 'end').includes(name))
+      return quantityReader(mapping.options.timePoints);
+    if (mapping.paths('index', 'duration').includes(name)) return quantityReader('decimal');
+    const groups = [
+      mapping.paths('value', 'output', 'old', 'new'),
+      mapping.paths('key', 'lower', 'upper', 'last'),
+    ];
+    const compared = groups.find((names) => names.includes(name));
+    return compared === undefined ? likelyValue : this.#options.spellings.dataReader(compared);
   }
 
   /** The records that follow are those of another file. */
@@ -161,17 +168,21 @@ export class Records implements RecordSink {
 
   /** Not while events are held back, or while their values are still being inspected. */
   get takesTxnBuffers(): boolean {
-    const isDirect = this.#shape === 'events' && this.#options.order !== 'times' && !this.#names.isMapped;
+    const isDirect = this.#shape === 'events' && this.#orderedBy !== 'times' && this.#keepsStandardRecords;
     return isDirect && this.#intake.ignoresValues;
   }
 
   addStandard(fields: OpFields): void {
-    const { type } = fields;
-    const isPlain = type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
-    if (isPlain && !this.#names.isMapped && this.#shape !== 'calls') {
+    const { type, process, f, value } = fields;
+    const isPlain =
+      process !== undefined &&
+      f !== 'nemesis' &&
+      value !== false &&
+      (f !== 'range' || fields.key === undefined);
+    if (isOpType(type) && isPlain && this.#keepsStandardRecords) {
       if (this.#requests.size > 0) this.#requests.delete(fields.process);
       this.#addEvent(type, fields, undefined);
-    } else this.add(withoutAbsent(fields));
+    } else this.add(fields);
   }
 
   get takesPlainTxns(): boolean {
@@ -193,88 +204,122 @@ export class Records implements RecordSink {
   }
 
   add(record: OpFields): void {
-    const fields = this.#names.resolve(record);
-    const { outcomes } = this.#options;
-    const givenType = outcomes.size === 0 ? undefined : outcomes.get(wordOf(fields.type));
-    if (givenType === 'invoke' || givenType === 'return') fields.type = givenType;
-    if (this.#shape === undefined && fields.type === undefined && fields.start === undefined) {
-      const wrapped = wrappedRecords(record);
-      if (wrapped !== undefined) {
-        this.#names.forget();
-        for (const name in record) if (record[name] !== wrapped) this.#addWrapperField(name, record[name]);
-        for (const each of wrapped) this.add(each);
-        return;
-      }
+    const mapping = this.#mapping;
+    if (!this.#options.profile.isComplete) mapLateColumns(mapping, this.#options.profile, record);
+    if (isNemesis(mapping.get('process', record)) || mapping.get('f', record) === 'nemesis')
+      this.#addFault(record);
+    else if (this.#skipped.isMarker(record)) this.#skipped.add();
+    else if (mapping.shape === 'events') this.#addRecord(record);
+    else if (this.#hasIntervals) this.#addCall(record);
+    else this.#addListed(record);
+  }
+
+  /** The timestamp of a call that ran on its own serves as its start and its end. */
+  get #hasIntervals(): boolean {
+    const mapping = this.#mapping;
+    return (
+      mapping.shape === 'calls' ||
+      (mapping.isSequential && mapping.has('time') && this.#orderedBy !== 'lines')
+    );
+  }
+
+  addMetadata(fields: OpFields): void {
+    for (const [name, value] of Object.entries(fields)) {
+      if (INITIAL_STATE.test(name) && !this.#mapping.options.ignoreFields?.includes(name)) {
+        this.#initial = value;
+        this.note(
+          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which only check applies`,
+        );
+      } else this.#mapping.ignored.add(name);
     }
-    if (this.#shape === undefined && isCall(fields)) this.#shape = 'calls';
-    if (this.#shape === 'calls') this.#addCall(fields, record);
-    else this.#addRecord(fields, record);
   }
 
-  #addWrapperField(name: string, value: unknown): void {
-    if (INITIAL_STATE.test(name) && !this.#options.ignoreFields.includes(name)) {
-      this.#initial = value;
-      this.note(
-        `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which only check applies`,
-      );
-    } else this.#names.ignore(name);
+  #addFault(record: OpFields): void {
+    const mapping = this.#mapping;
+    const [f, value] = [mapping.get('f', record) ?? record.f, mapping.get('value', record)];
+    const [index, time] = [mapping.get('index', record), mapping.get('time', record)];
+    if (mapping.shape === 'events') {
+      const named = mapping.eventType(mapping.get('type', record));
+      // The faults of several clients may overlap, which only events of type info can express.
+      const type = isOpType(named) && (f !== 'nemesis' || named === 'invoke') ? named : 'info';
+      const [key, error] = [mapping.get('key', record), mapping.get('error', record)];
+      this.#addEvent(type, { index, process: 'nemesis', time, f, key, value, error }, record);
+    } else if (this.#hasIntervals && f !== undefined && !isBlank(mapping.get('start', record) ?? time)) {
+      const [start, end = start] = this.#interval(record);
+      const fault = {
+        process: 'nemesis',
+        f: faultName(f),
+        value,
+        key: undefined,
+        error: undefined,
+        line: this.#options.line(),
+      } as const;
+      this.#calls.push([
+        { ...fault, type: 'invoke', time: start },
+        { ...fault, type: 'info', time: end },
+      ]);
+    } else this.#skipped.add();
   }
 
-  /** An event with any field names. */
-  #addRecord(fields: ResolvedRecord, record: OpFields): void {
-    if (fields.type === undefined)
+  /** An invocation or a completion. */
+  #addRecord(record: OpFields): void {
+    const mapping = this.#mapping;
+    const [word, process] = [mapping.get('type', record), mapping.get('process', record)];
+    if (
+      word === undefined &&
+      !mapping.outcomeColumns.some(({ column, role }) => role === 'status' && column.in(record))
+    )
       throw missingField('type', 'one of invoke, ok, fail, info, unless there are "start" and "end"', record);
-    const named = typeNamed(fields.type);
-    if (named === undefined && fields.names.type === 'type' && !this.#outcomes.isWord(String(fields.type))) {
-      if (typeof fields.type === 'object' || fields.type === '') typeField(fields.type);
-      throw unknownEventType({ path: 'type', value: fields.type });
+    const named = mapping.eventType(word);
+    if (named === undefined && word !== undefined && mapping.path('type') === 'type') {
+      if (typeof word === 'object' || word === '') typeField(word);
+      if (!looksLikeOutcome(String(word), mapping.words))
+        throw unknownEventType({ path: 'type', value: word });
     }
-    const invoked = named === 'invoke' ? undefined : this.#takeRequest(fields.process);
-    if (/nemesis/i.test(String(fields.process))) {
-      this.#outcomes.skip(fields.rest);
-      this.#addEvent(named === 'return' ? 'info' : (named ?? 'info'), fields, record);
-      return;
-    }
-    const own = this.#operations.requestOf(fields);
-    if (named === 'invoke') this.#requests.set(fields.process, own);
-    const { f = invoked?.f, key, isStructure } = own;
-    const request = { ...own, f, argument: own.argument ?? invoked?.argument };
-    // Porcupine's events have the input, and then the output, in the same field.
-    const isOutput = invoked?.isStructure === true && !isStructure && fields.output === undefined;
-    const [returned, asked] = isOutput
-      ? [asOutput(fields), { ...request, argument: invoked.argument, isStructure: true }]
-      : [fields, request];
-    let [type, value, error] = [named as OpType, own.argument, fields.error];
-    if (named === 'ok') {
-      value = this.#operations.resultOf(returned, asked);
-      type = this.#operations.typeOfSuccess(returned, f);
-    } else if (named === 'return' || named === undefined)
-      ({ type, result: value, error } = this.#operations.responseOf(returned, asked));
-    else this.#outcomes.skip(own.rest);
+    const request = this.#operations.request(
+      record,
+      named === 'invoke' ? undefined : this.#takeRequest(process),
+    );
+    if (named === 'invoke') this.#requests.set(process, request);
+    const { f, key } = request;
+    let [type, value, error] = [named as OpType, request.argument, mapping.get('error', record)];
+    if (named === 'ok') ({ type, result: value, error } = this.#operations.success(record, request));
+    else if (named === 'return' || named === undefined)
+      ({ type, result: value, error } = this.#operations.response(record, request));
+    else if (named !== 'invoke' && isBlank(mapping.get('value', record)))
+      value = mapping.get('value', record);
     // Jepsen's Kafka workload keeps this argument beside the value.
     if (record['seek-to-beginning?'] === true && Array.isArray(value))
       value = { keys: value, seek: 'beginning' };
-    // Adding fields to a spread copy would give every record its own hidden class in V8, which is very slow.
-    const { index, process, time } = fields;
+    const [index, time] = [mapping.get('index', record), mapping.get('time', record)];
     this.#addEvent(type, { index, process, time, f, key, value, error }, record);
   }
 
+  /** A call without an interval. */
+  #addListed(record: OpFields): void {
+    const mapping = this.#mapping;
+    const [{ f, key, argument }, { type, result, error }] = this.#operations.call(record, true);
+    const [index, process] = [mapping.get('index', record), mapping.get('process', record)];
+    const time = this.#orderedBy === 'times' ? mapping.get('time', record) : undefined;
+    this.#inspectKey(f, key);
+    this.#addEvent(type, { index, process, time, f, key, argument, value: result, error }, record);
+  }
+
   /** The invocation that a completion belongs to, which may have taken a fast path. */
-  #takeRequest(process: unknown): Pick<Request, 'f' | 'argument' | 'isStructure'> | undefined {
+  #takeRequest(process: unknown): Request | undefined {
     const request = this.#requests.get(process);
     this.#requests.delete(process);
     if (request !== undefined || typeof process !== 'number') return request;
     const pending = this.#intake.pending(process);
-    return pending && { f: pending.f, argument: pending.value, isStructure: false };
+    return pending && { f: pending.f, kind: pending.f, key: pending.key, argument: pending.value };
   }
 
   /** `record` is the original, unless that has only standard names. */
-  #addEvent(type: OpType, fields: NamedFields, record: OpFields | undefined): void {
+  #addEvent(type: OpType, fields: OpFields, record: OpFields | undefined): void {
     const index = fields.index === null || fields.index === -1 ? undefined : indexField(fields.index);
     const isSession = this.#shape === 'completions' || (this.#shape === undefined && type !== 'invoke');
-    if (index !== undefined && this.#options.order !== 'times') {
-      if (!isSession || (typeof fields.process === 'string' && /nemesis/i.test(fields.process)))
-        this.#order.addIndex(index);
+    if (index !== undefined && this.#orderedBy !== 'times') {
+      if (!isSession || isNemesis(fields.process)) this.#order.addIndex(index);
       else if (fields.process !== undefined) this.#order.addSessionIndex(fields.process, index);
     }
     // In Jepsen, only operations with a numeric process are client operations.
@@ -296,14 +341,15 @@ export class Records implements RecordSink {
       process,
       f,
       value: fields.value,
+      argument: fields.argument,
       key: fields.key,
       error: fields.error,
-      node: (record ?? (fields as OpFields)).node,
+      node: (record ?? fields).node,
       time: this.#timeOf(fields.time),
       isFinal: record?.['final?'] === true || this.#isFinalPhase,
     };
     if (isClient) this.#inspect(event, fields, record);
-    if (this.#options.order === 'times') {
+    if (this.#orderedBy === 'times') {
       event.line = this.#options.line();
       event.file = this.#file;
       this.#unsorted.push(event);
@@ -311,8 +357,8 @@ export class Records implements RecordSink {
   }
 
   /** Older Jepsen tests let a client log a step of the set-up as an `info` that completes nothing. */
-  #isRemark(process: ProcessId, f: unknown, { value, error }: NamedFields): f is string {
-    if (this.#shape === 'completions' || this.#options.order === 'times') return false;
+  #isRemark(process: ProcessId, f: unknown, { value, error }: OpFields): f is string {
+    if (this.#shape === 'completions' || this.#orderedBy === 'times') return false;
     const isBare = typeof f === 'string' && (value ?? error ?? null) === null;
     return (
       isBare &&
@@ -323,8 +369,8 @@ export class Records implements RecordSink {
   }
 
   /** Looks for signs that a client's record does not mean what it seems to. */
-  #inspect({ type, process, f, key, value }: Event, fields: NamedFields, record: OpFields | undefined): void {
-    const isSorted = this.#options.order === 'times';
+  #inspect({ type, process, f, key, value }: Event, fields: OpFields, record: OpFields | undefined): void {
+    const isSorted = this.#orderedBy === 'times';
     if (this.#shape === undefined) {
       this.#shape = type === 'invoke' || isSorted ? 'events' : 'completions';
       const message = `process ${process} ends ${excerpt(String(f ?? 'txn'))} (${type}), which it never invoked`;
@@ -348,7 +394,7 @@ export class Records implements RecordSink {
   }
 
   #timeOf(time: unknown): number {
-    const { order } = this.#options;
+    const order = this.#orderedBy;
     const parsed = order === 'lines' || this.#hasTimes === false ? undefined : this.#times.parse(time);
     this.#hasTimes ??= parsed !== undefined || order === 'times';
     if (parsed !== undefined || !this.#hasTimes) return parsed ?? Number.NaN;
@@ -375,9 +421,15 @@ export class Records implements RecordSink {
 
   /** Without invocations, times order nothing. */
   #acceptCompletion(event: Event): void {
-    const own = this.#processes.areAbsent ? this.#processes.fresh() : event.process;
+    const own =
+      this.#processes.areAbsent && !this.#mapping.isSequential ? this.#processes.fresh() : event.process;
     const whole = { ...event, process: own, time: Number.NaN };
-    this.#accept({ ...whole, type: 'invoke', value: argumentOf(event.f, event.value), error: undefined });
+    this.#accept({
+      ...whole,
+      type: 'invoke',
+      value: event.argument === undefined ? argumentOf(event.f, event.value) : event.argument,
+      error: undefined,
+    });
     this.#accept(whole);
   }
 
@@ -394,29 +446,44 @@ export class Records implements RecordSink {
     if (intake.tuples.hasMisfit) this.#misfitLine ??= event.line ?? this.#options.line();
   }
 
-  #addCall(fields: ResolvedRecord, record: OpFields): void {
-    if (this.#options.order === 'lines')
+  /** The start of a call, and its end if it has one. */
+  #interval(record: OpFields): [start: number, end: number | undefined] {
+    const mapping = this.#mapping;
+    const anchor = mapping.has('start') ? 'start' : mapping.has('end') ? 'end' : 'time';
+    const time = this.#times.parse(mapping.get(anchor, record), anchor);
+    if (time === undefined) throw missingField(anchor, 'the time of the call', record);
+    if (anchor === 'time') return [time, time];
+    if (mapping.has('duration')) {
+      const duration = mapping.get('duration', record);
+      if ((isBlank(duration) || duration === -1) && anchor === 'start') return [time, undefined];
+      const { unit, slack } = mapping.durationScale;
+      const length = (numericTime(duration) ?? Number.NaN) * unit;
+      if (!Number.isFinite(length))
+        throw new LineError(
+          `"duration" is ${excerpt(JSON.stringify(duration ?? null))}; it must be a number from 0`,
+        );
+      return anchor === 'start' ? [time, time + length + slack] : [time - length, time + slack];
+    }
+    const given = mapping.get('end', record);
+    const end = given === '' || isOpenEnd(given, time) ? undefined : this.#times.parse(given, 'end');
+    if (end !== undefined && end < time)
+      throw new LineError(`the call starts at ${mapping.get('start', record)} and ends earlier, at ${given}`);
+    return [time, end];
+  }
+
+  #addCall(record: OpFields): void {
+    if (this.#orderedBy === 'lines')
       throw new LineError(
         'call/return records are ordered only by their times, so --ignore-times does not apply',
       );
-    const start = this.#times.parse(fields.start, 'start');
-    if (start === undefined) throw missingField('start', 'the time of the call', record);
-    const isOpen = fields.end === 0 ? start > 0 : Number(fields.end) >= NEVER;
-    const end = isOpen ? undefined : this.#times.parse(fields.end, 'end');
-    if (end !== undefined && end < start)
-      throw new LineError(`the call starts at ${fields.start} and ends earlier, at ${fields.end}`);
-    if (typeNamed(fields.type) === 'invoke')
-      throw new LineError('a call/return record cannot have the type invoke');
-    const request = this.#operations.callOf(fields, record);
-    const { f, key, argument } = request;
-    if (end === undefined) this.#outcomes.skip(request.rest);
-    const {
-      type: outcome,
-      result,
-      error,
-    } = end !== undefined ? this.#operations.responseOf(fields, request) : NO_RESPONSE;
+    this.#shape = 'calls';
+    const [start, end] = this.#interval(record);
+    const [{ f, key, argument }, { type: outcome, result, error }] = this.#operations.call(
+      record,
+      end !== undefined,
+    );
     this.#inspectKey(f, key);
-    const process = this.#processes.idOf(fields.process ?? undefined, 'invoke');
+    const process = this.#processes.idOf(this.#mapping.get('process', record) ?? undefined, 'invoke');
     const line = this.#options.line();
     const invocation: Event = {
       type: 'invoke',
@@ -436,13 +503,6 @@ export class Records implements RecordSink {
       result === undefined ? this.#readsWithoutResult++ : this.#readsWithResult++;
   }
 
-  /** Draws the conclusions that need the whole file. Call it before `finish`. */
-  learn(): void {
-    if (this.#order.needsSorting(this.#options)) this.lessons.learn('sort-by-time');
-    this.#outcomes.learn();
-    this.#operations.learn();
-  }
-
   /** Throws `LineError`. */
   finish(): RecordedHistory {
     const clients = this.#processes.clients();
@@ -452,17 +512,36 @@ export class Records implements RecordSink {
     this.#addSorted();
     const { problem } = this.#intake.tuples;
     if (problem !== undefined) throw new EarlierLineError(problem, this.#misfitLine!);
-    const { order, timeUnit } = this.#options;
+    const [mapping, order, { format }] = [this.#mapping, this.#orderedBy, this.#options];
     const hasOnlyCompletions = this.#shape === 'completions';
-    const realtime = this.#options.realtime && !hasOnlyCompletions;
-    const times = hasOnlyCompletions ? new Times(this.lessons) : this.#times;
-    const scale = times.scale(timeUnit ?? (this.#names.timeUnit as TimeUnit | undefined));
-    const orderNotes = order === 'times' ? [] : this.#order.accept(this.#options, unitNs(scale.unit), times);
-    const hasKeyFields = this.#intake.hasKeys && this.#options.keyTuples !== 'yes';
-    const { history, notes, mayHaveTuples } = this.#intake.finish();
+    const realtime = format.realtime && (!hasOnlyCompletions || mapping.isSequential);
+    const times = hasOnlyCompletions ? new Times() : this.#times;
+    const scale = times.scale(mapping.timeUnit);
+    // Jepsen's allowance for late timestamps does not extend to other recorders of JSON.
+    const isJepsen = format.isInOrder === true && mapping.hasJepsenForm;
+    const rule = { isJepsen, isJepsenOnly: format.isJepsenOnly === true };
+    const orderQuestion = this.#order.question(rule, unitNs(scale.unit), times);
+    const orderNotes = order === 'times' || orderQuestion ? [] : this.#order.accept(unitNs(scale.unit));
+    const { history: keyed, notes, mayHaveTuples } = this.#intake.finish();
+    const joined = withKeysInValues(keyed, (f) => mapping.kindOf(f));
+    if (!joined && (mapping.has('limit') || mapping.has('last')))
+      throw new EarlierLineError(
+        'limits and inclusive bounds need a column of keys; map it with --fields key=NAME',
+        1,
+      );
+    const history = joined ?? keyed;
+    if (joined) notes.push('ranges span keys, so all keys are checked as one store');
+    const hasKeyFields = this.#intake.hasKeys && mapping.options.keyTuples !== 'yes' && !joined;
+    const questions = [
+      orderQuestion,
+      ...this.#outcomes.questions(),
+      mayHaveTuples ? tupleQuestion(hasOnlyCompletions) : undefined,
+      this.#skipped.question(this.#shape === 'events' && order !== 'times'),
+    ].filter((each) => each !== undefined);
     const assumed = [
       ...this.#notes,
-      ...this.#names.notes(),
+      ...this.#skipped.notes(),
+      ...mapping.notes(),
       ...outcomeNotes,
       ...this.#operations.notes(),
       ...this.#processes.notes(),
@@ -481,9 +560,7 @@ export class Records implements RecordSink {
       finalReadsFrom: this.#finalReadsFrom,
       clients,
       initial: this.#initial,
-      unclear: this.#outcomes.unclear,
-      mayHaveTuples,
-      keyCandidate: this.#operations.keyCandidates.first,
+      questions,
       keylessLine: hasKeyFields ? this.#keylessLine : undefined,
     };
   }
@@ -491,23 +568,14 @@ export class Records implements RecordSink {
   /** A value under an unknown name would be read as null, and a history of nulls is valid. */
   #checkFields(): void {
     if (this.#shape === undefined) return;
-    this.#names.checkAllSeen();
-    const { ignored } = this.#names;
+    const ignored = quotedNames([...this.#mapping.ignored]);
     const reject = (what: string, field: string) => {
       const others = ignored === '' ? '' : `; the other fields are ${ignored}`;
       throw new EarlierLineError(`${what}${others}: map one with --fields ${field}=NAME`, 1);
     };
     if (this.#shape === 'calls' && this.#calls.every(([, completion]) => completion === undefined))
       reject('no call/return record has an "end"', 'end');
-    const candidate = this.#operations.resultCandidate;
-    if (candidate !== undefined && this.#readsWithResult === 0) {
-      const choice = `name it, as in --fields output=${excerpt(candidate)}, or pass --ignore-fields ${excerpt(candidate)}`;
-      throw new EarlierLineError(
-        `no read has a "value" in its output; if another field is the result, ${choice}`,
-        1,
-      );
-    }
-    if (ignored === '' || this.#names.isGiven('value')) return;
+    if (ignored === '' || this.#mapping.isGiven('value')) return;
     if (!this.#hasValues)
       reject('no operation has a "value" (if that is right, pass --fields value=)', 'value');
     if (this.#readsWithoutResult > 0 && this.#readsWithResult === 0) reject('no read has a result', 'output');
@@ -526,14 +594,18 @@ export class Records implements RecordSink {
     const clients = new Map<ProcessId, { readonly id: ProcessId; readonly idleFrom: number }>();
     for (const [invocation, completion] of this.#calls.sort(([a], [b]) => a.time - b.time)) {
       const { process, time } = invocation;
-      const client = clients.get(process) ?? { id: process, idleFrom: 0 };
+      const client = clients.get(process) ?? { id: process, idleFrom: time };
       const isIdle = client.idleFrom <= time && !this.#processes.areAbsent;
       const id = isIdle || process === 'nemesis' ? client.id : fresh();
       const isDefinite = completion !== undefined && completion.type !== 'info';
       clients.set(process, { id, idleFrom: isDefinite ? completion.time : Number.POSITIVE_INFINITY });
       for (const event of [invocation, completion]) if (event) this.#unsorted.push({ ...event, process: id });
     }
-    for (const event of inTimeOrder(this.#unsorted, fresh)) {
+    const sorted = inTimeOrder(this.#unsorted, fresh);
+    // A call may start before the origin, which the first record has set.
+    const earliest = Math.min(0, sorted[0]?.time ?? 0);
+    for (const event of sorted) {
+      event.time -= earliest;
       try {
         if (this.#shape !== 'completions') this.#accept(event);
         else if (event.process === 'nemesis') this.#accept({ ...event, time: Number.NaN });
@@ -546,11 +618,12 @@ export class Records implements RecordSink {
 
   #shapeNotes(): string[] {
     const notes: string[] = [];
-    if (this.#shape === 'completions')
+    if (this.#mapping.isSequential) notes.push('the calls are taken to have run one after another');
+    else if (this.#shape === 'completions')
       notes.push('there are only completions, so there is no real-time order between processes');
     else if (this.#shape === 'calls')
       notes.push('each record is a call with its start and end; calls that touch are concurrent');
-    else if (this.#options.order === 'times') notes.push('the lines are sorted by their times');
+    else if (this.#orderedBy === 'times') notes.push('the lines are sorted by their times');
     if (this.#shape === 'events' && this.#processes.areAbsent && !this.#options.isMerged)
       notes.push('there are no processes, and no operations overlap: they are taken as those of one client');
     if (this.#withoutProcess > 0)
@@ -559,23 +632,16 @@ export class Records implements RecordSink {
   }
 }
 
-function withoutAbsent(fields: OpFields): OpFields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-}
-
-function asOutput(fields: ResolvedRecord): ResolvedRecord {
-  const { value: name = 'value' } = fields.names;
-  return { ...fields, value: undefined, output: fields.value, names: { ...fields.names, output: name } };
-}
-
-function isCall({ type, start, time, end }: NamedFields): boolean {
-  if (typeNamed(type) === 'invoke') return false;
-  return start !== undefined && (time === undefined || end !== undefined);
-}
-
-function wrappedRecords(record: OpFields): readonly OpFields[] | undefined {
-  const [, list] = Object.entries(record).find(([name]) => WRAPPERS.includes(name.toLowerCase())) ?? [];
-  return Array.isArray(list) && list.every(isRecord) ? list : undefined;
+/**
+ * The doubt comes from reads that are invoked without a key, and a file of completions has no invocations.
+ */
+function tupleQuestion(hasOnlyCompletions: boolean): Question {
+  const whole = { options: { keyTuples: 'no' }, isLiteral: true, isAssumed: true } as const;
+  const split = { options: { keyTuples: 'yes' }, isLiteral: hasOnlyCompletions } as const;
+  return {
+    message: 'every value is a pair, which may be a key and its value',
+    answers: hasOnlyCompletions ? [split] : [whole, split],
+  };
 }
 
 /** A composed nemesis has a vector as its function, such as `[:db :pause]`. */

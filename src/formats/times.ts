@@ -4,7 +4,6 @@
  */
 import type { History } from '../core/history/history.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
-import type { Lessons } from './lessons.ts';
 
 const UNITS = {
   ns: { ns: 1, name: 'nanoseconds' },
@@ -51,8 +50,18 @@ function timeOf(text: string): number | bigint | undefined {
   return number > Number.MAX_SAFE_INTEGER && number < Infinity && INTEGER.test(text) ? BigInt(text) : number;
 }
 
+/** A time as a number, which may be rounded; undefined for a value that is no time. */
+export function numericTime(value: unknown): number | undefined {
+  const time = typeof value === 'string' ? Number(timeOf(value)) : value;
+  return typeof time === 'number' && time >= 0 ? time : undefined;
+}
+
+/** Go programs give an operation that never returned the end 0, or the largest int64. */
+export function isOpenEnd(end: unknown, start: number): boolean {
+  return end === 0 ? start > 0 : Number(end) >= 9e18;
+}
+
 export class Times {
-  readonly #lessons: Lessons;
   /** Subtracted from every time. As numbers, nanoseconds since 1970 would be rounded to 256. */
   #origin = 0n;
   #kind: 'number' | 'date' | undefined;
@@ -64,10 +73,6 @@ export class Times {
   #lastTime = 0;
   /** The unit of the earlier files, if their times look like Unix time. */
   #epochUnit: TimeUnit | undefined;
-
-  constructor(lessons: Lessons) {
-    this.#lessons = lessons;
-  }
 
   /** The time since the origin, in the unit of the file; undefined if there is none. Throws `LineError`. */
   parse(time: unknown, field = 'time'): number | undefined {
@@ -91,11 +96,8 @@ export class Times {
 
   #sinceOrigin(time: number | bigint): number {
     if (typeof time === 'number' && this.#origin === 0n) return time;
-    if (this.#count === 0 && time > EXACT_SPAN && !this.#lessons.has('times-are-far-apart'))
-      this.#origin = BigInt(time) - EXACT_SPAN;
-    const offset = typeof time === 'bigint' ? Number(time - this.#origin) : time - Number(this.#origin);
-    if (offset < 0) this.#lessons.learn('times-are-far-apart');
-    return Math.max(0, offset);
+    if (this.#count === 0 && time > EXACT_SPAN) this.#origin = BigInt(time) - EXACT_SPAN;
+    return typeof time === 'bigint' ? Number(time - this.#origin) : time - Number(this.#origin);
   }
 
   /** A result of `parse` as the file has it, or as nanoseconds since 1970 if the file has dates. */
@@ -153,7 +155,7 @@ export class Times {
   }
 }
 
-function epochUnitOf(time: number): TimeUnit | undefined {
+export function epochUnitOf(time: number): TimeUnit | undefined {
   return TIME_UNITS.find((unit) => {
     const seconds = (time * UNITS[unit].ns) / 1e9;
     return seconds >= EPOCH_S.min && seconds <= EPOCH_S.max;

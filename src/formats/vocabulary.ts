@@ -1,7 +1,9 @@
 /** Other tools' spellings of operation types, function names and results. */
+
 import type { OpType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord } from '../store/op-parser.ts';
+import { wordOf } from './outcome-words.ts';
 
 /** `return` says only that the call ended, not how. */
 export type EventType = OpType | 'return';
@@ -18,6 +20,38 @@ const TYPES: ReadonlyMap<string, EventType> = new Map([
 const FUNCTIONS: ReadonlySet<string> = new Set([
   ...['read', 'write', 'cas', 'get', 'put', 'append', 'delete', 'add', 'txn'],
   ...['enqueue', 'dequeue', 'push', 'pop', 'acquire', 'release'],
+]);
+
+/** For each kind of object, the other names of its functions. A history must fit one kind entirely. */
+export const VOCABULARIES: readonly Readonly<Record<string, readonly string[]>>[] = [
+  {
+    read: ['get', 'r', 'load'],
+    write: ['put', 'set', 'w', 'store', 'delete', 'del'],
+    cas: ['compareandset', 'compareandswap'],
+  },
+  { get: ['read'], put: ['write', 'set'], append: [], delete: ['del', 'remove'] },
+  {
+    read: ['get', 'finalread'],
+    add: [],
+    'add-and-get': ['addandget'],
+    increment: ['inc', 'incr', 'incrby'],
+    decrement: ['dec', 'decr', 'decrby'],
+  },
+  { read: ['get', 'finalread', 'readall'], add: ['insert'] },
+  { enqueue: ['enq', 'offer'], dequeue: ['deq', 'poll'], drain: [] },
+  { acquire: ['lock'], release: ['unlock'] },
+  { transfer: [], read: ['readall'] },
+];
+
+/** A name that several vocabularies have means what the first says, unless it is a usual name itself. */
+const USUAL_NAMES: ReadonlyMap<string, string> = new Map([
+  ...VOCABULARIES.toReversed()
+    .flatMap((vocabulary) => Object.entries(vocabulary))
+    .flatMap(([usual, others]) => [usual, ...others].map((name) => [name, usual] as const))
+    // These have an argument in other workloads: a set's element, or a log's keys.
+    .filter(([name]) => name !== 'remove' && name !== 'poll'),
+  ...[...FUNCTIONS, 'range'].map((name) => [name, name] as const),
+  ['del', 'delete'],
 ]);
 
 /** Functions for which `false` cannot be a result, only a way to say that they failed. */
@@ -43,10 +77,33 @@ export function isError(error: unknown): boolean {
   return Boolean(error) && !(typeof error === 'string' && NO_ERROR.test(error));
 }
 
+/** Programs write 0, -1, "" or "nil" for no value, much as they do for no error. */
+export function isPlaceholder(value: unknown): boolean {
+  return value === -1 || value === '0' || !isError(value);
+}
+
 export function functionOf(f: unknown): unknown {
   if (f === 'txn' || typeof f !== 'string' || FUNCTIONS.has(f)) return f;
   const plain = f.toLowerCase().replace(/^:/, '');
   return FUNCTIONS.has(plain) ? plain : f;
+}
+
+/** `read-operation` and `ReadOp` mean `read`. */
+export function stemOf(f: string): string {
+  return wordOf(f).replace(/(?<=.{3})(operation|op|request)$/, '');
+}
+
+/** The usual name of the function that a word stands for; undefined if it is no known function. */
+export function usualFunction(word: unknown): string | undefined {
+  return typeof word === 'string' ? (USUAL_NAMES.get(word) ?? USUAL_NAMES.get(stemOf(word))) : undefined;
+}
+
+export function isOpType(type: unknown): type is OpType {
+  return type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info';
+}
+
+export function isNemesis(name: unknown): boolean {
+  return typeof name === 'string' && /nemesis/i.test(name);
 }
 
 export function isKnownFunction(f: unknown): boolean {
@@ -68,12 +125,10 @@ function falseFlagOf(record: unknown): string | undefined {
 export function checkSuccess(f: string, argument: unknown, result: unknown): void {
   if (!UPDATES.has(f) || (result !== false && falseFlagOf(result) === undefined)) return;
   if (JSON.stringify(argument) === JSON.stringify(result)) return;
-  throw notApplied(f, `its result is ${excerpt(JSON.stringify(result))}`);
-}
-
-export function notApplied(f: unknown, sign: string): LineError {
   const rule = 'record an operation that did not take effect with type fail';
-  return new LineError(`${excerpt(String(f))} completes with type ok, but ${sign}; ${rule}`);
+  throw new LineError(
+    `${excerpt(f)} completes with type ok, but its result is ${excerpt(JSON.stringify(result))}; ${rule}`,
+  );
 }
 
 /** What the invocation of a completion had as its value. */

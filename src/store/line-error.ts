@@ -14,6 +14,9 @@ export class LineError extends Error {
 /** Invalid JSON: the only error that is tolerated in a torn last line. */
 export class NotJsonError extends LineError {}
 
+/** The text ends inside a value. */
+export class CutOffError extends LineError {}
+
 /** Nesting limit for values, low enough for any recursive walk over them. */
 export const DEPTH_MAX = 200;
 

@@ -28,18 +28,17 @@ const UTF_16 = Buffer.from(INVOKE, 'utf16le');
 const REFUSED: Readonly<Record<string, Wrong>> = {
   'cut off in a map': {
     ...edn,
-    text: `${EDN}{:type :ok`,
+    text: `[${EDN}{:type :ok`,
     says: /line 2: the text ends inside .*; } is missing/,
   },
   'cut off in a string': {
     ...edn,
-    text: `${EDN}{:e "time`,
+    text: `[${EDN}{:e "time`,
     says: /line 2: the text ends inside a string; }/,
   },
   'cut off in a vector': { ...edn, text: `[${EDN}`, says: /line 1: the text ends before the ] of its list/ },
   'cut off in a list': { text: `[${INVOKE},`, says: /line 1: the text ends inside the list: it was cut off/ },
-  'cut off in a character': { text: HALF_CHARACTER, says: /line 2: not JSON: / },
-  'cut off in a log': { text: `${LOG}INFO  jepsen.ut`, says: /line 3: the last line was cut off: INFO / },
+  'cut off above the last line': { text: lines(INVOKE, OK.slice(0, -5), READ), says: /line 2: not JSON: / },
   'cut off in a session': { text: 'w(1,2,3,4)\nr(1,2', says: /line 2: not w\(key,value,.*\): r\(1,2/ },
   'in another order': {
     text: lines(OK, INVOKE),
@@ -70,7 +69,10 @@ const REFUSED: Readonly<Record<string, Wrong>> = {
     text: op({ type: 'invok' }),
     says: /line 1: "type" is "invok"; it must be one of invoke,/,
   },
-  'of no type': { text: op({}), says: /line 1: "type" is missing; it must be one of invoke, ok, fail, info/ },
+  'of no type': {
+    text: lines(INVOKE, op({})),
+    says: /line 2: "type" is missing; it must be one of invoke, ok, fail, info/,
+  },
   'of an odd process': {
     text: op({ type: 'invoke', process: 1.5 }),
     says: /line 1: "process" is 1.5; it must be/,
@@ -189,6 +191,7 @@ const UNKNOWN: Readonly<Record<string, Wrong>> = {
     text: op({ type: 'invoke', process: 'nemesis', f: 'kill' }),
     says: /no client operations/,
   },
+  'whose only completion is cut off in a character': { text: HALF_CHARACTER, says: /\? linearizable: / },
   'without a completion': { text: lines(INVOKE, READ), says: /\? linearizable: / },
   'of values that are no cas': {
     text: pair({ f: 'cas', value: 3 }),

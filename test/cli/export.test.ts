@@ -105,7 +105,10 @@ describe.concurrent('an export is rejected', () => {
   };
 
   it.each(Object.entries(WRONG))('faultline %s', async (words, sentence) => {
-    const user = new InProcessUser({ 'a.jsonl': lines(INVOKE, OK), 'torn.jsonl': `${INVOKE}\n{"type":` });
+    const user = new InProcessUser({
+      'a.jsonl': lines(INVOKE, OK),
+      'torn.jsonl': `${INVOKE}\n{"type":\n${OK}`,
+    });
     const { exitCode, stdout, stderr } = await user.run(words);
     const reported = words.endsWith('--json') ? JSON.parse(stdout).error.message : stderr.split('\n').at(-1);
     expect(reported).toMatch(sentence);

@@ -137,9 +137,9 @@ function isSmallFile(name: string): boolean {
 
 function load(names: readonly string[], options: Options, { terminal }: Session): LoadedHistory[] {
   const fields = options.has('checker') ? (['nemeses'] as const) : (['workload', 'nemeses'] as const);
-  return loadReadings(historyRequestOf(options, { command: 'check', formatOption: 'format' }, names)).map(
-    (each) =>
-      each.run === undefined ? each : { ...each, run: withModules(each.run, options, terminal, fields) },
+  const request = historyRequestOf(options, { command: 'check', formatOption: 'format' }, names);
+  return loadReadings({ ...request, functions: options.pairs('functions') }).map((each) =>
+    each.run === undefined ? each : { ...each, run: withModules(each.run, options, terminal, fields) },
   );
 }
 
@@ -253,6 +253,7 @@ function commandOf(files: readonly string[], options: Options): string {
     'key-tuples',
     'time-unit',
     'time-points',
+    'sequential',
     'checker',
     'model',
     'consistency-models',

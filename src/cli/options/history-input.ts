@@ -13,6 +13,7 @@ const READING_OPTION_NAMES = [
   'key-tuples',
   'time-unit',
   'time-points',
+  'sequential',
   'ignore-times',
   'sort-by-time',
 ] as const;
@@ -45,6 +46,7 @@ export function historyRequestOf(
     keyTuples: options.text('key-tuples'),
     timeUnit: options.text('time-unit'),
     timePoints: options.text('time-points'),
+    sequential: options.text('sequential'),
     ignoreTimes: options.flag('ignore-times'),
     sortByTime: options.flag('sort-by-time'),
     fileOption: fileOption && `--${fileOption}`,

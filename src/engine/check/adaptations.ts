@@ -1,14 +1,18 @@
 /** Restates the operations of a file in the form that the checkers know. */
+
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import { History } from '../../core/history/history.ts';
 import { parseCheckerOption } from '../../core/verdict/checker.ts';
+import { MICRO_NAMES } from '../../formats/accesses.ts';
 import type { LoadedHistory } from '../history-source.ts';
+import { withSplitBatches } from './batches.ts';
 import { type CheckerRequest, fittingNames, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
 import { mapped } from './client-events.ts';
 import { withDeclaredState } from './declared-state.ts';
 import { withFunctionNames } from './function-names.ts';
 import { asRegisters, needsRegisters, withEquatedValues } from './key-value.ts';
+import { ECHO_CHECKERS, shapeMismatch, withOpaqueValues, withUnwrappedResults } from './result-shapes.ts';
 
 export interface Adapted {
   readonly subject: LoadedHistory;
@@ -28,10 +32,25 @@ export async function adapted(
       `--functions is for history files, and ${file.name} is a stored run`,
     );
   }
-  const subject = withDeclaredState(await withFunctionNames(file, given, catalog), request);
+  const named = await withFunctionNames(file, given, catalog);
+  const subject = withDeclaredState(await withPlainValues(named, request, catalog), request);
   if (needsRegisters(subject, request))
     return { subject: asRegisters(subject), request: { ...request, model: request.model ?? 'register' } };
   return forTransactions(withEquatedValues(subject), request, catalog);
+}
+
+/** Other checkers, such as `crdt`, give their own meaning to results that differ in shape from the writes. */
+async function withPlainValues(
+  file: LoadedHistory,
+  { checkers }: CheckerRequest,
+  catalog: Catalog,
+): Promise<LoadedHistory> {
+  const expectsEcho = (name: string) => ECHO_CHECKERS.includes(name);
+  if (checkers?.every(expectsEcho) === false) return file;
+  const subject = withSplitBatches(file);
+  const mismatch = shapeMismatch(subject);
+  const isUnexpected = mismatch && (checkers ?? (await fittingNames(subject, catalog))).every(expectsEcho);
+  return isUnexpected ? withUnwrappedResults(subject, mismatch) : subject;
 }
 
 async function forTransactions(
@@ -45,7 +64,7 @@ async function forTransactions(
     request.model === undefined &&
     (request.checkers ?? []).every((name) => REGISTER_TXN_CHECKERS.includes(name));
   if (!mayBeTxns) return { subject: renamed, request };
-  const subject = asSessions(renamed);
+  const subject = asSessions(withOpaqueValues(renamed));
   // Causal consistency is not one of Elle's models, but has its own checker.
   const isCausal = request.checkers === undefined && request.consistencyModels?.join() === 'causal';
   if (isCausal && (await fittingNames({ ...subject, realtime: false }, catalog)).includes('causal'))
@@ -60,13 +79,6 @@ async function forTransactions(
   if (!names.every((name) => REGISTER_TXN_CHECKERS.includes(name))) return { subject, request };
   return { subject: startingAs(subject, init), request: { ...request, checkerOptions } };
 }
-
-const MICRO_NAMES: ReadonlyMap<string, string> = new Map([
-  ['read', 'r'],
-  ['get', 'r'],
-  ['write', 'w'],
-  ['put', 'w'],
-]);
 
 /** Without real time, only the transaction checkers can check reads and writes. */
 function asSessions(subject: LoadedHistory): LoadedHistory {

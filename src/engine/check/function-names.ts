@@ -3,32 +3,11 @@ import { type Catalog, isPath } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
 import { unknownName } from '../../core/nearest.ts';
-import { wordOf } from '../../formats/outcome-words.ts';
+import { stemOf, VOCABULARIES } from '../../formats/vocabulary.ts';
 import { displayName } from '../../text/format.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { type CheckerRequest, clientFs, fittingNames } from './checker-selection.ts';
 import { mapped } from './client-events.ts';
-
-/** For each kind of object, the other names of its functions. A history must fit one kind entirely. */
-const VOCABULARIES: readonly Readonly<Record<string, readonly string[]>>[] = [
-  {
-    read: ['get', 'r', 'load'],
-    write: ['put', 'set', 'w', 'store', 'delete', 'del'],
-    cas: ['compareandset', 'compareandswap'],
-  },
-  { get: ['read'], put: ['write', 'set'], append: [], delete: ['del', 'remove'] },
-  {
-    read: ['get', 'finalread'],
-    add: [],
-    'add-and-get': ['addandget'],
-    increment: ['inc', 'incr', 'incrby'],
-    decrement: ['dec', 'decr', 'decrby'],
-  },
-  { read: ['get', 'finalread', 'readall'], add: ['insert'] },
-  { enqueue: ['enq', 'offer'], dequeue: ['deq', 'poll'], drain: [] },
-  { acquire: ['lock'], release: ['unlock'] },
-  { transfer: [], read: ['readall'] },
-];
 
 /** Fewer distinct numbers than these may be the values of a register. */
 const TIMESTAMPS_MIN = 10;
@@ -41,7 +20,9 @@ export async function withFunctionNames(
 ): Promise<LoadedHistory> {
   const given = Object.entries(request.functions ?? {});
   const own = given.filter(([f]) => file.history.fs.includes(f));
-  const usual = given.filter((pair) => !own.includes(pair));
+  // The reader has already renamed the functions of such a store, when it joined its keys.
+  const isStoreWithRanges = file.history.fs.includes('range');
+  const usual = given.filter((pair) => !own.includes(pair) && !isStoreWithRanges);
   const known = await withKnownFunctions(renamed(file, own), request, catalog);
   for (const [f] of usual)
     if (!known.history.fs.includes(f))
@@ -59,11 +40,6 @@ function renamed(subject: LoadedHistory, pairs: readonly (readonly [string, stri
   if (pairs.length === 0) return subject;
   const names = new Map(pairs);
   return { ...subject, history: mapped(subject.history, (op) => ({ ...op, f: names.get(op.f) ?? op.f })) };
-}
-
-/** `read-operation` and `ReadOp` mean `read`. */
-function stemOf(f: string): string {
-  return wordOf(f).replace(/(?<=.{3})(operation|op|request)$/, '');
 }
 
 function isOfTimestamps(history: History): boolean {

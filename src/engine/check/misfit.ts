@@ -31,7 +31,7 @@ export async function noCheckerError(subject: LoadedHistory, catalog: Catalog): 
   const misfit = await firstMisfit(subject, catalog);
   const index = misfit?.index ?? Math.min(...examples);
   const position = subject.positionOf?.(index) ?? `operation ${index}`;
-  const advice = needs || `; correct or remove such operations, ${RENAME}`;
+  const advice = needs || `; skip a function that has no effect with --outcomes NAME=skip, ${RENAME}`;
   // If not even the first read fits, removing the reads would leave nothing to check.
   const isFirstRead = history.fAt(index) === 'read' && index <= exampleOf(history, 'read');
   const detail =

@@ -3,24 +3,18 @@
  * level and its initial state. A verdict stands only if all readings give it.
  */
 import { BadInputError } from '../../core/errors.ts';
-import { quoted } from '../../core/escaping/shell-word.ts';
 import type { History } from '../../core/history/history.ts';
 import { isRecord } from '../../store/op-parser.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, disputed, withoutNotes } from './checked-reading.ts';
+import { type CheckedReading, disputed, undecided, withoutNotes } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
-import { plausibleInit } from './initial-registers.ts';
+import { doubtsAbout } from './doubts.ts';
+import { withLessEvidence } from './missing-evidence.ts';
+import { ECHO_CHECKERS, mismatchAdvice, shapeMismatch } from './result-shapes.ts';
 import { confirmed } from './stricter-checks.ts';
-import {
-  asBalances,
-  asEventualCounter,
-  asFilledStore,
-  reconsidered,
-  withLessEvidence,
-} from './weaker-checks.ts';
 
 interface Candidate {
   readonly subject: LoadedHistory;
@@ -43,14 +37,14 @@ export async function checkReadings(
   const agree = all.every((each) => each.found.valid === found.valid);
   const same =
     all.length === 1
-      ? `the file can be checked only as with ${all[0]!.choice}`
+      ? `the file is checked as with ${all[0]!.choice}`
       : `the file has ${all.length} readings with the same verdict: ${all.map(({ choice }) => choice).join('; ')}`;
   const notes = agree ? [...subject.notes, same] : subject.notes;
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
   const verdicts = all.map((each) => ({ valid: each.found.valid, choice: each.choice }));
-  const hint = subject.ambiguity?.message ?? 'pass the option that describes your history';
+  const hint = subject.ambiguity ?? 'pass the option that describes your history';
   return {
     subject,
     found: disputed({ faults: found.faults }, { about: 'how the file is read', verdicts, hint }),
@@ -63,11 +57,17 @@ async function checkable(
   context: Context,
 ): Promise<(CheckedReading & Candidate)[]> {
   const all: (CheckedReading & Candidate)[] = [];
-  for (const candidate of candidates) {
+  const strict = candidates.filter(({ subject }) => !subject.isRelaxed);
+  for (const candidate of new Set([...strict, ...candidates])) {
+    const { isRelaxed } = candidate.subject;
+    if (isRelaxed && all.length >= strict.length && all.every(({ found }) => found.valid === true)) break;
     try {
       all.push({ ...candidate, ...(await checked(candidate, context)) });
     } catch (thrown) {
       if (!(thrown instanceof BadInputError) || thrown.code !== 'no-checker') throw thrown;
+      // That nothing can be checked under fewer assumptions is no evidence for those assumptions.
+      if (isRelaxed && all.length > 0)
+        all.push({ ...candidate, found: undecided({ faults: [] }, thrown.message, '') });
     }
   }
   return all;
@@ -85,40 +85,59 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   if (subject.run !== undefined) return reading;
   if (found.valid === 'unknown') return withLessEvidence(reading, request, withoutNotes(context));
   if (found.valid) return confirmed(reading, request, withoutNotes(context));
-  if (found.isInvalidRegister) return reconsidered(reading, request, context);
-  return (
-    (await asEventualCounter(reading, request, withoutNotes(context))) ??
-    (await asFilledStore(reading, request, context)) ??
-    (await asBalances(reading, request, withoutNotes(context))) ??
-    withOtherInit(reading, candidate, withoutNotes(context))
+  // An option that the adaptation has applied to the history has still been decided by the user.
+  const decided = await withoutDoubts(
+    reading,
+    { ...request, checkerOptions: candidate.request.checkerOptions },
+    withoutNotes(context),
   );
+  if (decided.found.valid !== false) return decided;
+  if (subject.isLossy) {
+    const reason = `the history is invalid with ${candidate.choice}, but its last line was cut off`;
+    return {
+      subject,
+      found: undecided(found, reason, 'that line may be an update that other operations saw'),
+    };
+  }
+  const mismatch =
+    found.results.every(({ checker }) => ECHO_CHECKERS.includes(checker)) && shapeMismatch(subject);
+  return mismatch ? { subject, found: undecided(found, ...mismatchAdvice(subject, mismatch)) } : decided;
 }
 
-/** Invalid transactions stay invalid only if they are so with the initial values that their reads suggest. */
-async function withOtherInit(
-  { subject, found }: CheckedReading,
-  candidate: Candidate,
+/**
+ * An invalid history stays invalid only if it is so without the defaults that its operations put in doubt.
+ */
+async function withoutDoubts(
+  invalid: CheckedReading,
+  given: CheckerRequest,
   context: Context,
 ): Promise<CheckedReading> {
-  const { request } = candidate;
-  const init = optionNamesOf(request).includes('init')
-    ? undefined
-    : plausibleInit(subject.history, found.choices ?? []);
-  if (init === undefined) return { subject, found };
-  const checkerOptions = { ...request.checkerOptions, init };
-  const other = await checked({ ...candidate, request: { ...request, checkerOptions } }, context);
-  const choice = `-o ${quoted(`init=${init}`)}`;
-  const evidence = 'no read returns null, and some return values that had not been written';
-  if (other.found.valid === false)
-    return {
-      ...other,
-      found: { ...other.found, hint: `${evidence}; the history is invalid with ${choice} too, as shown` },
+  const { subject, found } = invalid;
+  for (const { about, request, choices, evidence, hint = evidence, isSlight } of doubtsAbout(
+    invalid,
+    given,
+  )) {
+    const restated = await adapted(subject, request, context.catalog);
+    let other = {
+      subject: restated.subject,
+      found: await check(restated.subject, restated.request, context),
     };
-  const verdicts = [
-    { valid: false, choice: '-o init=null' },
-    { valid: other.found.valid, choice },
-  ];
-  return { subject, found: disputed(found, { about: 'how the registers start', verdicts, hint: evidence }) };
+    // Another promise is plausible only if the history keeps it.
+    if (about === 'what is checked' && other.found.valid !== true) continue;
+    if (about === 'how the registers start' && other.found.valid === true)
+      other = await confirmed(other, restated.request, context);
+    if (other.found.valid === false) {
+      const shown = `${evidence}; the history is invalid with ${choices[1]} too, as shown`;
+      return { subject: other.subject, found: { ...found, ...other.found, hint: shown } };
+    }
+    if (isSlight) continue;
+    const verdicts = [
+      { valid: false, choice: choices[0] },
+      { valid: other.found.valid, choice: choices[1] },
+    ];
+    return { subject, found: disputed(found, { about, verdicts, hint }) };
+  }
+  return invalid;
 }
 
 function candidatesOf(subject: LoadedHistory, request: CheckerRequest): Candidate[] {

@@ -1,0 +1,254 @@
+/**
+ * Finds the arguments, results and keys that no name has identified. The evidence is which functions have a
+ * value in a column, and whether reads return there what writes have stored.
+ */
+import { excerpt } from '../../store/line-error.ts';
+import type { OpFields } from '../../store/op-parser.ts';
+import { fieldNamed, nameWords, quotedNames } from '../field-names.ts';
+import { meaningOfWord, wordOf } from '../outcome-words.ts';
+import { isRead } from '../vocabulary.ts';
+import type { Draft, SampledCall } from './draft.ts';
+import { type Column, isBlank } from './profile.ts';
+import { ignoring, type Question, whichColumn } from './question.ts';
+
+const EXPECTED = /^(old|expected|expect|from|prev)(_?val(ue)?)?$/i;
+const REPLACEMENT = /^(new|to|next)(_?val(ue)?)?$/i;
+const SCOPE = /^(table|bucket|namespace|collection|database|db|keyspace|tenant)(_?(id|name))?$/i;
+const OBJECT =
+  /^((account|object|item|doc|document|row|var|variable|resource)(_?(id|name))?|id|path|ur[li])$/i;
+
+const STORES: readonly unknown[] = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
+
+function stores({ kind }: SampledCall): boolean {
+  return STORES.includes(kind);
+}
+
+function observes({ kind }: SampledCall): boolean {
+  return isRead(kind) || kind === 'dequeue' || kind === 'pop';
+}
+
+/** The spare columns that only the requests of this function fill. Go fills the others with zeros. */
+export function columnsOnlyOf(draft: Draft, kind: unknown): Column[] {
+  return draft
+    .spare()
+    .filter(
+      (column) =>
+        fieldNamed(column.parent?.name ?? '') !== 'output' &&
+        draft.calls.some((call) => call.kind === kind && !isBlank(column.in(call.request))) &&
+        draft.calls.every((call) => call.kind === kind || !column.in(call.request)),
+    );
+}
+
+/** What a response returns, unless that only says how the call ended. */
+function resultIn({ mapping }: Draft, response: OpFields): unknown {
+  const output = mapping.get('output', response);
+  const isOutcome = typeof output === 'boolean' || meaningOfWord(wordOf(output)) !== undefined;
+  return isBlank(output) || isOutcome ? mapping.get('value', response) : output;
+}
+
+/** A comparable form of a value, in which a number equals its text. */
+function valueId(value: unknown): string {
+  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+}
+
+export function bindCasArguments(draft: Draft): Question | undefined {
+  const { mapping, calls } = draft;
+  const lacksPair = ({ kind, request }: SampledCall) =>
+    kind === 'cas' && !Array.isArray(mapping.get('value', request));
+  const lacksValue = (call: SampledCall) => stores(call) && isBlank(mapping.get('value', call.request));
+  const named = (pattern: RegExp) =>
+    draft
+      .spare()
+      .filter(({ name, parent }) => pattern.test(name) && fieldNamed(parent?.name ?? '') !== 'output');
+  if (draft.lacks('new') && (calls.some(lacksPair) || calls.filter(stores).every(lacksValue))) {
+    const question = draft.bindOne('new', named(REPLACEMENT));
+    if (question !== undefined) return question;
+  }
+  if (!draft.lacks('old') || !calls.some(lacksPair)) return undefined;
+  const unnamed = columnsOnlyOf(draft, 'cas').filter(
+    (column) => typeof draft.values(column)[0] !== 'boolean',
+  );
+  const known = new Set(calls.map(({ request }) => valueId(mapping.get('value', request))));
+  // A cas may instead expect a version, which no operation writes.
+  const holdsValues = (column: Column) => draft.share(column, (each) => known.has(valueId(each))) > 0.5;
+  return draft.bindOne('old', named(EXPECTED).length > 0 ? named(EXPECTED) : unnamed.filter(holdsValues));
+}
+
+/**
+ * A recorder of method calls writes `put ["a", 1]` with `get ["a"]` or `get "a"`, or `write [1]` with `read
+ * []`.
+ */
+export function inferArgumentForm(draft: Draft): undefined {
+  const { mapping, calls } = draft;
+  if (!mapping.has('output') || mapping.argumentForm !== 'value' || mapping.options.keyTuples === 'no')
+    return;
+  const counts = (chosen: readonly SampledCall[]) => {
+    const values = chosen
+      .filter(({ request }) => mapping.shape !== 'events' || draft.isInvocation(request))
+      .map(({ request }) => mapping.get('value', request));
+    return [
+      ...new Set(
+        values.map((each) => (Array.isArray(each) ? each.length : isBlank(each) ? 'none' : 'scalar')),
+      ),
+    ].join();
+  };
+  const [ofReads, ofWrites] = [counts(calls.filter(observes)), counts(calls.filter(stores))];
+  if (ofReads === '0' && ofWrites === '1') mapping.argumentForm = 'list';
+  if (!draft.lacks('key') || ofWrites !== '2' || (ofReads !== '1' && ofReads !== 'scalar')) return;
+  mapping.argumentForm = 'key-first';
+  mapping.assumptions.push('the first argument of each operation is its key');
+}
+
+/** Finds the argument of each update that has none. */
+export function bindArgument(draft: Draft): Question | undefined {
+  const { mapping, calls } = draft;
+  if (mapping.isGiven('value')) return undefined;
+  const reads = calls.filter(observes);
+  for (const kind of [...STORES, 'increment', 'decrement']) {
+    const requests = calls
+      .filter(
+        (call) => call.kind === kind && (mapping.shape !== 'events' || draft.isInvocation(call.request)),
+      )
+      .map(({ request }) => request);
+    const hasArgument = (each: OpFields) => !isBlank(mapping.get('value', each) ?? mapping.get('new', each));
+    if (requests.length === 0 || requests.some(hasArgument)) continue;
+    const filled = draft
+      .spare()
+      .filter((column) => fieldNamed(column.parent?.name ?? '') !== 'output')
+      .filter((column) => requests.every((each) => !isBlank(column.in(each))));
+    const own = filled.filter(
+      (column) => reads.length > 0 && reads.every(({ request }) => !column.in(request)),
+    );
+    // One column may hold both what is written and what is read, but so does a key or a node.
+    const shared = filled.filter(({ name }) => nameWords(name).some((word) => fieldNamed(word) === 'value'));
+    const repeating = filled.filter((column) => {
+      const { size } = new Set(draft.values(column));
+      return size > 1 && size < draft.values(column).length;
+    });
+    const isReadBack = (column: Column) => {
+      const written = new Set(requests.map((each) => column.in(each)));
+      return (
+        written.size === requests.length &&
+        reads.some(({ response = {} }) => written.has(column.in(response)))
+      );
+    };
+    const only = repeating.length === 1 && !mapping.has('value') ? repeating.filter(isReadBack) : [];
+    const candidates = [own, shared, only].find((each) => each.length > 0) ?? [];
+    if (candidates.length > 1 && !mapping.has('value')) return whichColumn('value', candidates);
+    if (candidates.length === 1) mapping.columns.value.push(...candidates);
+    else if (filled.length > 0 && (kind === 'write' || kind === 'put')) {
+      const others = `the other fields are ${quotedNames(filled.map(({ path }) => path))}`;
+      const problem = `no ${kind} has a "value" (if that is right, pass --fields value=${mapping.columns.value[0]?.path ?? ''})`;
+      throw draft.rejection(`${problem}; ${others}: map one with --fields value=NAME`, requests[0]);
+    }
+  }
+  return undefined;
+}
+
+/** Finds the result of reads, if none has one. */
+export function bindResult(draft: Draft): Question | undefined {
+  const { mapping, calls } = draft;
+  const responses = calls.filter(observes).flatMap(({ response }) => (response ? [response] : []));
+  const hasResult = (each: OpFields) =>
+    mapping.argumentForm === 'value' ? resultIn(draft, each) : mapping.get('output', each);
+  if (mapping.isGiven('output') || responses.some(hasResult)) return undefined;
+  const writes = calls.filter(stores);
+  const written = new Set(writes.map(({ request }) => valueId(mapping.get('value', request))));
+  const filled = draft.spare().filter((column) => responses.some((each) => !isBlank(column.in(each))));
+  const candidates = filled
+    .filter((column) =>
+      writes.every(({ request, response = {} }) => {
+        const value = column.in(response);
+        return (
+          !value || value === true || value === mapping.get('value', request) || meaningOfWord(wordOf(value))
+        );
+      }),
+    )
+    .filter((column) => draft.share(column, (each) => typeof each === 'boolean') < 1);
+  const isNull = responses.some((each) => resultIn(draft, each) !== undefined);
+  const shown = candidates.filter(
+    (column) =>
+      responses.some((each) => [column.in(each) ?? []].flat().some((value) => written.has(valueId(value)))) &&
+      (!isNull ||
+        fieldNamed(column.name) === 'value' ||
+        writes.every(({ request, response = {} }) => column.in(response) !== mapping.get('value', request))),
+  );
+  if (shown.length > 0) return draft.bindOne('output', shown);
+  const nested = filled.find(({ parent }) => parent !== undefined && mapping.columns.output.includes(parent));
+  if (nested !== undefined && responses.every((each) => mapping.get('output', each) === undefined)) {
+    const name = excerpt(nested.path);
+    const choice = `name it, as in --fields output=${name}, or pass --ignore-fields ${name}`;
+    throw draft.rejection(`no read has a "value" in its output; if another field is the result, ${choice}`);
+  }
+  if (candidates.length === 0 || !isNull) return undefined;
+  return {
+    message: `no read returns a value, unless ${quotedNames(candidates.map(({ path }) => path))} holds it`,
+    answers: [ignoring(candidates), ...whichColumn('output', candidates).answers],
+  };
+}
+
+/** Ignoring the key, or its scope, would check several objects as one. */
+export function askAboutKey(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  if (mapping.isGiven('key') || mapping.argumentForm === 'key-first') return undefined;
+  const invoked = draft.calls.filter(
+    ({ request }) => mapping.shape !== 'events' || draft.isInvocation(request),
+  );
+  const calls = invoked.filter(({ request }) => !Array.isArray(mapping.get('value', request)));
+  const [reads, writes] = [calls.filter(observes), calls.filter(stores)];
+  const writers = new Map<string, SampledCall[]>();
+  for (const write of writes) {
+    const id = valueId(mapping.get('value', write.request));
+    if (!writers.has(id)) writers.set(id, []);
+    writers.get(id)!.push(write);
+  }
+  const candidates = draft.spare().filter((column) => {
+    const cell = ({ request }: SampledCall) => column.in(request);
+    const written = new Set(writes.map(cell));
+    const isKey = (value: unknown) => typeof value === 'number' || typeof value === 'string';
+    if (!invoked.map(cell).every(isKey) || new Set(calls.map(cell)).size < 2) return false;
+    // An id of operations is never the same for a read and a write.
+    if (!reads.some((read) => written.has(cell(read)))) return false;
+    if (SCOPE.test(column.name)) return true;
+    if (mapping.has('key')) return false;
+    const agreements = reads.flatMap((read) => {
+      const sources =
+        read.response &&
+        draft.profile.head.has(read.response) &&
+        writers.get(valueId(resultIn(draft, read.response)));
+      return sources ? [sources.some((write) => cell(write) === cell(read))] : [];
+    });
+    // Where values repeat, every column agrees, unless the latest write is compared.
+    const isSpecific = writers.size > writes.length / 2 || predictsReads(draft, calls, column);
+    return OBJECT.test(column.name) || (agreements.length > 0 && !agreements.includes(false) && isSpecific);
+  });
+  if (candidates.length === 0) return undefined;
+  const scope = mapping.has('key') ? `+${mapping.path('key')}` : '';
+  return {
+    message: `${quotedNames(candidates.map(({ path }) => path))} may name the object of an operation`,
+    answers: [
+      ignoring(candidates),
+      ...candidates.map(({ path }) => ({ options: { fields: { key: path + scope } } })),
+    ],
+  };
+}
+
+/**
+ * Whether more reads return the latest write with their value in the column than the latest of all writes.
+ */
+function predictsReads(draft: Draft, calls: readonly SampledCall[], column: Column): boolean {
+  const latestByCell = new Map<unknown, unknown>();
+  let latest: unknown;
+  let advantage = 0;
+  for (const call of calls) {
+    const cell = column.in(call.request);
+    if (stores(call)) {
+      latest = draft.mapping.get('value', call.request);
+      latestByCell.set(cell, latest);
+    } else if (observes(call) && call.response !== undefined) {
+      const result = resultIn(draft, call.response) ?? undefined;
+      advantage += Number(result === latestByCell.get(cell)) - Number(result === latest);
+    }
+  }
+  return advantage > 0;
+}

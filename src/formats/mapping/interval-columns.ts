@@ -1,0 +1,254 @@
+/**
+ * Finds when each call started and ended: from two times, or from one time and a duration. The evidence is
+ * that no call ends before it starts, and that a client makes one call at a time.
+ */
+import { excerpt } from '../../store/line-error.ts';
+import type { OpFields } from '../../store/op-parser.ts';
+import { fieldNamed, nameWords, quotedNames, unitInName } from '../field-names.ts';
+import { roleOfName } from '../outcome-words.ts';
+import {
+  epochUnitOf,
+  isOpenEnd,
+  isoTimeNs,
+  numericTime,
+  TIME_UNITS,
+  type TimeUnit,
+  unitNs,
+} from '../times.ts';
+import { typeNamed } from '../vocabulary.ts';
+import type { Draft } from './draft.ts';
+import { GIVEN_UNIT } from './named-columns.ts';
+import { type Column, isBlank } from './profile.ts';
+import { type Answer, ignoring, type Question } from './question.ts';
+
+type Interval = readonly [start: number, end: number];
+type Bounds = readonly [start: Column, end: Column];
+
+/** Two unrelated columns hardly ever put this many calls of the same client one after another. */
+const SUCCESSIONS_MIN = 12;
+/** The search for a pair of columns is quadratic. */
+const TIME_COLUMNS_MAX = 32;
+
+/** How often a call follows another of its client; undefined if two calls of a client overlap. */
+function successions(
+  draft: Draft,
+  intervalIn: (record: OpFields) => Interval | undefined,
+): number | undefined {
+  const calls = draft.records.flatMap((record) => {
+    const [interval, process] = [intervalIn(record), draft.mapping.get('process', record)];
+    return interval === undefined || isBlank(process) ? [] : [{ interval, process }];
+  });
+  calls.sort((a, b) => a.interval[0] - b.interval[0] || a.interval[1] - b.interval[1]);
+  const ends = new Map<unknown, number>();
+  let count = 0;
+  for (const { interval, process } of calls) {
+    if (interval[0] < (ends.get(process) ?? Number.NEGATIVE_INFINITY)) return undefined;
+    if (ends.has(process) && interval[1] > interval[0]) count++;
+    ends.set(process, interval[1]);
+  }
+  return count;
+}
+
+function intervalBetween([from, to]: Bounds, record: OpFields): Interval | undefined {
+  const [start, end] = [numericTime(from.in(record)), numericTime(to.in(record))];
+  return start === undefined || end === undefined || isOpenEnd(end, start) ? undefined : [start, end];
+}
+
+function isTimeWord(word: string): boolean {
+  return fieldNamed(word) === 'time' || word === 'at' || TIME_UNITS.includes(word as TimeUnit);
+}
+
+/** Whether the names differ only as the two events of a call do, as in `invoke_seq` and `response_seq`. */
+function areNamedAsPair(bounds: Bounds): boolean {
+  const [start, end] = bounds.map(({ path }, i) => {
+    const [field, type] = i === 0 ? ['start', 'invoke'] : ['end', 'return'];
+    const words = nameWords(path).filter((word) => !isTimeWord(word));
+    const rest = words.filter((word) => fieldNamed(word) !== field && typeNamed(word) !== type);
+    if (fieldNamed(path) === field || words.length === 0) return '';
+    return rest.length < words.length ? rest.join() : undefined;
+  });
+  return start !== undefined && start === end;
+}
+
+export function bindInterval(draft: Draft): Question | undefined {
+  const { mapping, records } = draft;
+  const { columns } = mapping;
+  if ((mapping.has('start') && mapping.has('end')) || mapping.has('duration')) return undefined;
+  if (mapping.options.sequential !== undefined) return undefined;
+  const isTime = (value: unknown) => value === -1 || numericTime(value) !== undefined;
+  const spare = draft.spare();
+  // A column such as `response` may be a time rather than a result.
+  const outputs = mapping.isGiven('output') ? [] : columns.output;
+  const free = [...columns.time, ...outputs, ...spare]
+    .filter((column) => draft.share(column, isTime) === 1)
+    .slice(0, TIME_COLUMNS_MAX);
+  const [starts, ends] = (['start', 'end'] as const).map((field) =>
+    draft.lacks(field) ? free : columns[field],
+  );
+  const intervals = (bounds: Bounds) =>
+    records.map((each) => intervalBetween(bounds, each)).filter((each) => !!each);
+  const ordered = starts!
+    .flatMap((start) => ends!.filter((end) => end !== start).map((end): Bounds => [start, end]))
+    .filter((bounds) => {
+      const all = intervals(bounds);
+      return all.length >= records.length / 2 && all.every(([start, end]) => start <= end);
+    });
+  const isClock = (column: Column) =>
+    ['start', 'end'].includes(fieldNamed(column.name) ?? '') ||
+    nameWords(column.path).some(isTimeWord) ||
+    epochUnitOf(numericTime(draft.values(column)[0]) ?? 0) !== undefined;
+  const evidence = (bounds: Bounds) => successions(draft, (record) => intervalBetween(bounds, record));
+  const ordersCalls = (bounds: Bounds) => {
+    const all = intervals(bounds);
+    return Math.min(...all.map(([, end]) => end)) < Math.max(...all.map(([start]) => start));
+  };
+  const plausible = ordered.filter(
+    (bounds) =>
+      bounds.some((each) => spare.includes(each)) &&
+      !outputs.includes(bounds[0]) &&
+      bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
+      ordersCalls(bounds) &&
+      evidence(bounds) !== undefined,
+  );
+  const named = ordered.filter(
+    (bounds) => areNamedAsPair(bounds) && (bounds.some(isClock) || plausible.includes(bounds)),
+  );
+  const candidates = named.length > 0 ? named : plausible;
+  if (candidates.length === 0) return undefined;
+  const isCertain =
+    named.length > 0 ||
+    plausible.some((bounds) => bounds.every(isClock) || evidence(bounds)! >= SUCCESSIONS_MIN);
+  if (isCertain && candidates.length === 1) {
+    const [start, end] = candidates[0]!;
+    columns.output = columns.output.filter((each) => each !== end);
+    [columns.start, columns.end] = [[start], [end]];
+    return undefined;
+  }
+  const answers = candidates.map(
+    ([start, end]): Answer => ({ options: { fields: { start: start.path, end: end.path } } }),
+  );
+  if (!isCertain) answers.push(ignoring(candidates.flat().filter((each) => spare.includes(each))));
+  const names = quotedNames([...new Set(candidates.flat().map(({ path }) => path))]);
+  return {
+    message: `${names} may hold the times of a call; name them with --fields start=NAME,end=NAME`,
+    answers,
+  };
+}
+
+/** The spare columns whose values could be durations. */
+export function durationCandidates(draft: Draft): Column[] {
+  const isDuration = (value: unknown) =>
+    typeof value !== 'boolean' && Number(value) >= 0 && Number(value) < 1e12;
+  return draft
+    .spare()
+    .filter(
+      (column) =>
+        draft.share(column, isDuration) === 1 && draft.values(column).length >= draft.records.length / 2,
+    )
+    .filter(({ name }) => nameWords(name).every((word) => roleOfName(word) === undefined));
+}
+
+export function bindDuration(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  const { columns, options } = mapping;
+  const anchor = columns.start[0] ?? columns.end[0] ?? columns.time[0];
+  const isUnwanted = options.sequential !== undefined || options.ignoreTimes;
+  if (anchor === undefined || (mapping.has('start') && mapping.has('end')) || isUnwanted) {
+    columns.duration = [];
+    return undefined;
+  }
+  const isInferred = draft.lacks('duration');
+  const candidates = isInferred
+    ? durationCandidates(draft).filter(({ name }) => unitInName(name))
+    : columns.duration;
+  const all = candidates.flatMap((column) => durationReadings(draft, anchor, column));
+  const fitting = all.filter(({ fits }) => fits);
+  // Porcupine lets the calls of a client overlap, so a column that is certainly a duration need not fit.
+  const readings = fitting.length > 0 || isInferred ? fitting : all;
+  const [first] = readings;
+  if (first === undefined) return undefined;
+  if (readings.length > 1) {
+    const subject = `"${excerpt(anchor.path)}" and the duration "${excerpt(first.column.path)}"`;
+    const choice = 'pass --fields start=NAME or end=NAME, duration=NAME:UNIT, and --time-unit';
+    return { message: `${subject} give a call's interval in several ways; ${choice}`, answers: readings };
+  }
+  columns.duration = [first.column];
+  columns[first.side] = [anchor];
+  mapping.durationScale = first.scale;
+  mapping.timeUnit ??= first.timeUnit;
+  return undefined;
+}
+
+interface DurationReading extends Answer {
+  readonly column: Column;
+  readonly side: 'start' | 'end';
+  readonly timeUnit: TimeUnit | undefined;
+  readonly scale: { unit: number; slack: number };
+  /** No two calls of a client overlap. */
+  readonly fits: boolean;
+}
+
+/** The timestamp may be the start or the end, and either column may have an unknown unit. */
+function durationReadings(draft: Draft, anchor: Column, column: Column): DurationReading[] {
+  const { mapping } = draft;
+  const stamps = draft.values(anchor);
+  const isDate = isoTimeNs(String(stamps[0])) !== undefined;
+  const known = isDate
+    ? 'ns'
+    : (mapping.timeUnit ?? unitInName(anchor.name) ?? epochUnitOf(numericTime(stamps[0]) ?? 0));
+  const own =
+    (GIVEN_UNIT.exec(mapping.options.fields?.duration ?? '')?.[1] as TimeUnit) ?? unitInName(column.name);
+  // Two columns without any sign of a unit count the same ticks.
+  const possible = (unit: TimeUnit | undefined) => (unit || !(known ?? own) ? [unit] : TIME_UNITS);
+  const tick = (isDate ? 1e9 : 1) * resolution(stamps);
+  const named = (['start', 'end'] as const).filter((side) => mapping.has(side));
+  const readings: DurationReading[] = [];
+  for (const side of named.length > 0 ? named : (['start', 'end'] as const))
+    for (const timeUnit of possible(known))
+      for (const durationUnit of possible(own)) {
+        const unit = unitNs(durationUnit ?? 'ns') / unitNs(timeUnit ?? 'ns');
+        const slack = unit * resolution(draft.values(column)) < tick * 0.99 ? tick : 0;
+        const count = successions(draft, (record) => {
+          const time = numericTime(anchor.in(record));
+          const length = Math.max(0, Number(column.in(record) ?? 0) * unit - tick);
+          if (time === undefined) return undefined;
+          return side === 'start' ? [time, time + length] : [time - length, time];
+        });
+        const duration =
+          durationUnit === unitInName(column.name) ? column.path : `${column.path}:${durationUnit}`;
+        const fields = { [side]: anchor.path, duration };
+        const options = timeUnit === known ? { fields } : { fields, timeUnit: timeUnit! };
+        readings.push({ options, column, side, timeUnit, scale: { unit, slack }, fits: count !== undefined });
+      }
+  return readings;
+}
+
+/** The value of the last decimal place that these numbers or dates use. */
+function resolution(values: readonly unknown[]): number {
+  return 10 ** -Math.max(0, ...values.map((each) => /[.,](\d+)/.exec(String(each))?.[1]?.length ?? 0));
+}
+
+/**
+ * Calls without an interval may have run one after another, or in any order between clients. Whatever their
+ * durations were, the verdict lies between those two, so no ignored column can change a verdict they share.
+ */
+export function orderList(draft: Draft): Question | undefined {
+  const { mapping, records } = draft;
+  const clients = new Set(records.map((record) => mapping.get('process', record)));
+  const mayHideClients = mapping.has('time') || mapping.has('type') || draft.unbound().length > 0;
+  const isOneClient = mapping.has('process')
+    ? clients.size === 1
+    : !mayHideClients && mapping.argumentForm !== 'accesses';
+  const { sequential = isOneClient ? 'yes' : undefined } = mapping.options;
+  mapping.isSequential = sequential === 'yes';
+  if (sequential !== undefined) return undefined;
+  const [duration] = mapping.has('time') ? durationCandidates(draft) : [];
+  const fields = duration === undefined ? 'start=NAME,end=NAME' : `duration=${excerpt(duration.path)}`;
+  return {
+    message: `the records do not say when each call started and ended, unless --fields ${fields} does`,
+    answers: [
+      { options: { sequential: 'yes' } },
+      { options: { sequential: 'no' }, isLiteral: true, isRelaxed: true },
+    ],
+  };
+}

@@ -1,0 +1,78 @@
+/** Derives what the results of each function mean, from all the results that it has. */
+import { excerpt } from '../../store/line-error.ts';
+import { looksLikeOutcome } from '../outcome-words.ts';
+import { isRead } from '../vocabulary.ts';
+import type { Draft } from './draft.ts';
+import { isBlank } from './profile.ts';
+import type { Question } from './question.ts';
+
+/** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
+export const ADD_RESULT = 'addresult';
+/** For `--outcomes`: as a `value`, what a write returns is the value that it replaced. */
+export const WRITE_RESULT = 'writeresult';
+
+export function isCounterStep(kind: unknown): boolean {
+  return kind === 'increment' || kind === 'decrement';
+}
+
+export function inferResults(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  const { words } = mapping;
+  const calls = draft.calls.map(({ f, kind, request, response }) => {
+    const value = mapping.get('value', request) ?? mapping.get('new', request);
+    const argument = mapping.argumentForm !== 'value' && Array.isArray(value) ? value.at(-1) : value;
+    return { f, kind, response, argument, output: response && mapping.get('output', response) };
+  });
+  const written = new Set(calls.filter(({ kind }) => !isRead(kind)).flatMap(({ argument }) => argument));
+  const reads = calls.filter(({ kind }) => isRead(kind));
+  const isData = (output: unknown) =>
+    !isBlank(output) &&
+    (written.has(output) || (typeof output !== 'boolean' && !looksLikeOutcome(output, words)));
+  const numeric = calls.filter(({ output }) => typeof output === 'number');
+  const steps = numeric.filter(({ kind, argument }) => isCounterStep(kind) && typeof argument === 'number');
+  // Increments return the new total by convention, as in Redis.
+  const withTotals = new Set((words.get(ADD_RESULT) ?? 'value') === 'value' ? steps.map(({ f }) => f) : []);
+  if (withTotals.size > 0)
+    mapping.assumptions.push(
+      `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
+    );
+  if (words.get(ADD_RESULT) === 'value') withTotals.add('add');
+  mapping.results = {
+    writtenWords: new Set([...written].filter((each) => looksLikeOutcome(each, words))),
+    readsHaveOutput: reads.some(({ output }) => isData(output)),
+    readsReturnText: reads.some(({ output }) => typeof output === 'string' && isData(output)),
+    casReturnsValues: numeric.some(({ kind, output }) => kind === 'cas' && output !== 0 && output !== 1),
+    withResults: new Set(calls.filter(({ output }) => (output ?? null) !== null).map(({ kind }) => kind)),
+    withTotals,
+  };
+  const ask = (word: string, call: (typeof calls)[number] | undefined): Question | undefined =>
+    call === undefined || words.has(word)
+      ? undefined
+      : {
+          message:
+            `"${excerpt(mapping.path('output'))}" is ${excerpt(JSON.stringify(call.output))}, which is ambiguous; ` +
+            `pass --outcomes ${word}=value or ${word}=ok`,
+          line: draft.line(call.response),
+          answers: [
+            { options: { outcomes: { [word]: 'value' } } },
+            { options: { outcomes: { [word]: 'ok' } }, isLiteral: true, isRelaxed: true },
+          ],
+        };
+  const isOfSets = reads.some(({ output, response = {} }) =>
+    Array.isArray(output ?? mapping.get('value', response)),
+  );
+  const total =
+    numeric.find(({ f, argument }) => f === 'add' && typeof argument === 'number' && !isOfSets) ??
+    // An increment that returns 0 may return the previous total, or a status code.
+    steps.find(({ kind, argument, output }) => kind === 'increment' && argument > 0 && output === 0);
+  const writes = calls.filter(
+    ({ kind, response }) =>
+      (kind === 'write' || kind === 'put') && mapping.shape !== 'events' && draft.profile.head.has(response!),
+  );
+  const returning = writes.filter(({ output }) => isData(output));
+  const replaced = returning.filter(({ output, argument }) => written.has(output) && output !== argument);
+  // The first write of a key replaces nothing, whereas every write has a revision or a status code.
+  const returnsPrevious =
+    replaced.length > returning.length / 2 && !writes[0]!.output && replaced.some(({ output }) => output);
+  return ask(ADD_RESULT, total) ?? ask(WRITE_RESULT, returnsPrevious ? replaced[0] : undefined);
+}

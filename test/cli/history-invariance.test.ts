@@ -1,0 +1,111 @@
+/**
+ * How a recorder lays out a history, and what else it logs, never turns one definite verdict into the other.
+ */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { scaled } from '../tiers.ts';
+import { InProcessUser } from './in-process.ts';
+import { type Call, csvText, jsonLines, RECORDERS, type Row, VAGUE_RECORDERS } from './recorders.ts';
+
+async function verdict(rows: readonly Row[], isCsv: boolean): Promise<unknown> {
+  const [name, text] = isCsv ? ['h.csv', csvText(rows)] : ['h.jsonl', jsonLines(rows)];
+  return (await new InProcessUser({ [name]: text }).runJson(`check ${name} --no-report`)).valid;
+}
+
+/** Overlapping calls of a correct store. Its last read is stale unless the history is to be valid. */
+const histories = fc
+  .record({
+    steps: fc.array(fc.record({ isRead: fc.boolean(), key: fc.constantFrom('x', 'y'), lag: fc.nat(14) }), {
+      minLength: 2,
+      maxLength: 8,
+    }),
+    valid: fc.boolean(),
+    isCsv: fc.boolean(),
+  })
+  .map(({ steps, valid, isCsv }) => {
+    const state = new Map<string, number>();
+    const calls = steps.map(({ isRead, key, lag }, i): Call => {
+      if (!isRead) state.set(key, i + 1);
+      const [op, value] = [isRead ? 'read' : 'write', state.get(key) ?? null] as const;
+      return {
+        client: i % 3,
+        op,
+        key,
+        value,
+        start: 10 * i + 1,
+        end: 10 * i + 2 + 2 * lag,
+        timedOut: !isRead && lag === 7,
+      };
+    });
+    for (const [client, value] of [21, 22, valid ? 22 : 21].entries())
+      calls.push({
+        client,
+        op: client < 2 ? 'write' : 'read',
+        key: 'x',
+        value,
+        start: 200 + 10 * client,
+        end: 205 + 10 * client,
+      });
+    return { calls, valid, isCsv };
+  });
+
+const unrelatedColumns = fc.record({
+  name: fc.constantFrom(
+    ...['pending', 'timeout', 'failed', 'applied', 'found', 'missing', 'code', 'attempt'],
+    ...['size', 'lag_ms', 'seq', 'id', 'shard', 'note', 'cached', 'at'],
+  ),
+  cells: fc
+    .constantFrom<fc.Arbitrary<unknown>>(
+      fc.nat(1),
+      fc.nat(3),
+      fc.integer({ min: 200, max: 600 }),
+      fc.boolean(),
+      fc.constantFrom('a', 'b', null),
+      fc.constantFrom('ok', 'timeout'),
+      fc.constantFrom('read', 'start', 'end', 'slow'),
+    )
+    .chain((cell) => fc.array(cell, { minLength: 22, maxLength: 22 })),
+});
+
+const NAMES = ['a', 'n1', 'ok', 'timeout', 'read', 'write', 'invoke', 'error', 'missing', 'w', 'c-7', 'x y'];
+const names = fc.shuffledSubarray(NAMES, { minLength: 3, maxLength: 3 });
+
+describe.each(Object.entries(RECORDERS))('a history with %s', (_, record) => {
+  it('has its verdict under any names of keys, clients and nodes, and in any order of columns', async () => {
+    const property = fc.asyncProperty(
+      histories,
+      names,
+      names,
+      names,
+      fc.func(fc.nat()),
+      async ({ calls, valid, isCsv }, keys, clients, nodes, rank) => {
+        const renamed = calls.map((call) => ({
+          ...call,
+          key: keys[call.key === 'x' ? 0 : 1]!,
+          client: clients[call.client]!,
+        }));
+        const rows = record(renamed).map((row, i) =>
+          Object.fromEntries(
+            Object.entries({ ...row, node: nodes[i % 3] }).sort(([a], [b]) => rank(a) - rank(b)),
+          ),
+        );
+        expect(await verdict(rows, isCsv), jsonLines(rows)).toBe(valid);
+      },
+    );
+    await fc.assert(property, { numRuns: scaled(6, 60) });
+  });
+});
+
+describe.each(Object.entries({ ...RECORDERS, ...VAGUE_RECORDERS }))('a history with %s', (_, record) => {
+  it('never gets the opposite verdict from an unrelated column', async () => {
+    const property = fc.asyncProperty(
+      histories,
+      unrelatedColumns,
+      async ({ calls, valid, isCsv }, { name, cells }) => {
+        const rows = record(calls).map((row, i) => ({ [name]: cells[i], ...row }));
+        expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
+      },
+    );
+    await fc.assert(property, { numRuns: scaled(10, 200) });
+  });
+});
