@@ -26,6 +26,8 @@ describe('the suggestion', () => {
     expect(suggest([refused])).toEqual({ model: 'cas-register', failObserves: true });
     expect(suggest([op('write', { x: 1 })])).toEqual({ model: 'multi-register' });
     expect(suggest([op('get', 'a', ''), next(op('put', ['a', 'x']))])).toEqual({ model: 'kv' });
+    const scan = next(op('range', ['a', 'z'], []));
+    expect(suggest([{ ...refused, value: ['a', 1, 2] }, scan])).toEqual({ model: 'kv', failObserves: true });
     expect(suggest([op('acquire')])).toEqual({ model: 'mutex' });
     expect(suggest([op('push', 1), next(op('pop', null, 1))])).toEqual({ model: 'stack' });
   });

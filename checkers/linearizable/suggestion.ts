@@ -23,6 +23,8 @@ const KINDS: readonly Kind[] = [
   { model: 'append-list', fs: ['append', 'read'], needs: ['append'] },
   // Only this checker looks at the totals that updates return.
   { model: 'counter', fs: ['add', 'add-and-get', 'increment', 'decrement', 'read'], needs: ['add-and-get'] },
+  // Without a range, get, put and cas may as well be the operations of registers.
+  { model: 'kv', fs: ['get', 'put', 'append', 'delete', 'cas', 'range'], needs: ['range'] },
 ];
 /** Number of values inspected. */
 const LOOKED_AT_MAX = 2000;
@@ -42,6 +44,7 @@ export function suggestedModel(
   if (kind === undefined) return undefined;
   const seen = looked(history);
   if (kind.model === 'mutex') return seen.hasTokens ? undefined : { model: 'mutex' };
+  if (kind.model === 'kv' && fs.has('cas') && seen.hasRejections) return { model: 'kv', failObserves: true };
   if (kind.model !== 'cas-register') return { model: kind.model };
   // Lists of what was written belong to checkers such as `causal-reverse`, and maps are multi-registers.
   if (

@@ -36,6 +36,7 @@ const FUZZED: readonly Fuzzed[] = [
     fuzzer: 'verdict',
     options: ({ model }) => ({ model: Reflect.get(model!, 'name') }),
   },
+  { checker: 'linearizable', fuzzer: 'ranges', options: () => ({ model: 'kv' }) },
   { checker: 'log' },
   { checker: 'monotonic', options: ({ order }) => ({ order }) },
   { checker: 'mutual-exclusion', options: ({ kind }) => kind! },
