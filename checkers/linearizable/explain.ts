@@ -166,18 +166,23 @@ class Explainer {
     const done = `${this.#whose(proof)} had completed${onNode(this.#input.history, proof.call)} at ${this.#ended(proof)}`;
     const gone = `${done}, before ${this.#lastCall()} began`;
     const needed = this.#state(needs);
+    const brief = `${this.#whose(proof)} had completed before it began`;
     if (back.length > 0)
-      return [`${done}, and every operation that could restore ${needed} had already taken effect`, gone];
+      return [
+        `${done}, and every operation that could restore ${needed} had already taken effect`,
+        gone,
+        brief,
+      ];
     const nouns = new Set(allSetters.map((setter) => this.#wording(setter).noun));
     const [noun] = nouns;
     const when = this.#laterSetter(needs) === undefined ? 'after it' : 'in between';
     const none = `nothing could set the state to ${needed} ${when}`;
     if (unable.length === 0)
-      return [`${gone}, and ${nouns.size === 1 ? `no ${noun} came ${when}` : none}`, gone];
+      return [`${gone}, and ${nouns.size === 1 ? `no ${noun} came ${when}` : none}`, gone, brief];
     const unmet = unable.map(
       (call) => `${this.#whose(call)} needed ${this.#state(this.#semantics.needsOf(call.cls))}`,
     );
-    return [`${done}, and ${none}: ${abridged(unmet)}`, `${done}, and ${abridged(unmet)}`, gone];
+    return [`${done}, and ${none}: ${abridged(unmet)}`, `${done}, and ${abridged(unmet)}`, gone, brief];
   }
 
   /** A call that sets the state, but began only after the last call had completed. */

@@ -216,25 +216,25 @@ function restrictedModel(names: readonly string[], shared?: RangeParser): Model 
   };
 }
 
-/** Describes the result at `names`; by default, all of it. */
-function resultText(range: Range, names: readonly string[] | undefined): string {
-  if (range.entries === undefined) return '';
-  if (range.defect !== undefined) return ` with ${range.defect}`;
-  const seen = (names ?? []).flatMap((key) => {
+/** Describes what the read saw at `names`. If it saw none of them, describes its bounds and whole result. */
+function rangeWording(range: Range, names: readonly string[]): Wording {
+  const { from, to, limit, entries, defect } = range;
+  const seen = names.flatMap((key) => {
     const text = observedText(range, key);
     return text === undefined ? [] : `${text === '' ? 'nothing' : formatValue(text)} at ${formatValue(key)}`;
   });
-  return seen.length > 0 ? ` with ${listed(seen)}` : ` as ${formatValue(Object.fromEntries(range.entries))}`;
+  if (seen.length > 0 && defect === undefined)
+    return { noun: `range read of ${listed(seen)}`, did: `read ${listed(seen)} in a range` };
+  let noun = `range from ${formatValue(from)} to ${to === undefined ? 'the end' : formatValue(to)}`;
+  if (limit !== undefined) noun += ` (limit ${limit})`;
+  if (defect !== undefined) noun += ` with ${defect}`;
+  else if (entries !== undefined) noun += ` as ${formatValue(Object.fromEntries(entries))}`;
+  return { noun, did: `read the ${noun}` };
 }
 
-function describe(op: ModelOp, names?: readonly string[]): Wording {
+function describe(op: ModelOp, names: readonly string[] = []): Wording {
   const range = rangeOf(op);
-  if (range) {
-    const span = `${formatValue(range.from)} to ${range.to === undefined ? 'the end' : formatValue(range.to)}`;
-    const limit = range.limit === undefined ? '' : ` (limit ${range.limit})`;
-    const noun = `range from ${span}${limit}${resultText(range, names)}`;
-    return { noun, did: `read the ${noun}` };
-  }
+  if (range) return rangeWording(range, names);
   const { f, key, text, expected }: Access = accessOf(op) ?? { f: 'get', key: CELL, text: undefined };
   const at = key === CELL ? '' : ` at ${formatValue(key)}`;
   if (f === 'cas') {

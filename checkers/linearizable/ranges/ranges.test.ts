@@ -77,7 +77,7 @@ describe('keys that range reads join', () => {
     expect(anomalyCount(result, 'nonlinearizable').count).toBe(1);
     const { ops, message, steps } = result.anomalies[0]!;
     expect(ops).toEqual([2, 4, 5]);
-    expect(message).toMatch(/with "1" at "a" and "3" at "b" .* never held together/);
+    expect(message).toMatch(/read "1" at "a" and "3" at "b" .* never held together/);
     expect(steps!.join('\n')).toContain('put of "3" at "b" cannot have taken effect before it began');
   });
 
