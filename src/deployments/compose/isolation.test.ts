@@ -1,6 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { replicasOf } from './model.ts';
 import { project, READ_ONLY } from './testing/isolated-project.ts';
 
 describe('bind mounts', () => {
@@ -154,5 +155,31 @@ describe('images', () => {
     const services = { base: { image: 'shop', build: {} }, api: { build: { dockerfile_inline: text } } };
     expect(() => isolated({ services })).toThrow(/"api" is built from shop.*--set share=base\.image /);
     expect(isolated({ services }, { share: ['base.image'] }).builds.services.base.image).toBe('shop');
+  });
+});
+
+describe('a field that is not known to be safe', () => {
+  const db = (fields) => ({ services: { db: fields } });
+
+  it.each([
+    ['db.on_crash', db({ on_crash: [{ privileged: true }] })],
+    ['db.post_start.cap_add', db({ post_start: [{ command: ['a'], cap_add: ['ALL'] }] })],
+    ['db.build.privileged', db({ build: { privileged: true } })],
+    ['db.constructor', db({ constructor: 1 })],
+    ['data.host_path', { volumes: { data: { host_path: '/' } } }],
+    ['tasks', { tasks: {} }],
+  ])('is rejected unless %s is shared', (name, model) => {
+    const { isolated } = project();
+    expect(() => isolated(model)).toThrow(new RegExp(`not known to stay within the run.*share=${name} `));
+    expect(isolated(model, { share: [name] }).notes.join()).toContain(name);
+  });
+
+  it("is neither an extension nor a key of the user's", () => {
+    const model = db({ 'x-own': { a: 1 }, environment: { a: '1' }, build: { args: { privileged: '1' } } });
+    expect(project().isolated({ ...model, 'x-own': 1 }).notes).toEqual([]);
+  });
+
+  it('gets an alternative if it is pre_start', () => {
+    expect(() => replicasOf(db({ pre_start: [{}] }))).toThrow(/"pre_start".*service_completed_successfully/);
   });
 });

@@ -2,6 +2,7 @@
 
 import { privateImages } from './images.ts';
 import { confined } from './isolation/host-access.ts';
+import { rejectUnknownFields } from './isolation/known-fields.ts';
 import { type PrivateMounts, privateMounts } from './isolation/private-mounts.ts';
 import { type UsedSubnet, withPrivateNetworks } from './isolation/private-networks.ts';
 import { Sharing } from './isolation/sharing.ts';
@@ -27,6 +28,7 @@ export interface Isolation extends PrivateMounts {
 export function isolate(given: ComposeModel, options: IsolationOptions): Isolation {
   const { directory, empty, hasClients, usedSubnets } = options;
   const sharing = new Sharing(options.share);
+  rejectUnknownFields(given, sharing);
   const { model, builds } = privateImages(given, sharing);
   const started = Object.entries(model.services ?? {}).filter(
     ([, { deploy, scale }]) => (deploy?.replicas ?? scale) !== 0,

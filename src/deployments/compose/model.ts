@@ -161,6 +161,12 @@ export function replicasOf({ services = {} }: ComposeModel, jobs: readonly strin
       throw unsupported(
         `service "${service}" has "network_mode: ${mode}"; faultline needs a network namespace that belongs to the run`,
       );
+    // Compose would create a step's container without the run's labels, and outside the sidecar's network.
+    if (services[service]!.pre_start && idsOf(service).length > 0)
+      throw unsupported(
+        `service "${service}" has "pre_start", which faultline does not support; make each step a service ` +
+          `on which "${service}" depends with "condition: service_completed_successfully"`,
+      );
     const isJob = awaited.includes(service) || jobs.includes(service);
     return idsOf(service).map((id) => ({ id, service, isJob, pod: podOf(service, id) }));
   });
