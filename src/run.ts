@@ -158,6 +158,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
       calm,
       () => {},
       userErrors,
+      (text) => request.onNote?.(`checking the client: ${mask.text(text)}`),
     );
   const mask = maskOf(parts.target.plugin, parts.workload.name);
   const checked = (): Promise<RunOutcome> =>
@@ -327,6 +328,7 @@ async function startCluster(
   parts: Parts,
   onLog: Recorder['log'],
   userErrors: UserErrors,
+  onWarning = (text: string): void => request.onNote?.(text),
 ): Promise<Cluster> {
   const { scenario, recorder } = request;
   return parts.deployment.start({
@@ -377,6 +379,7 @@ async function startCluster(
     signal: request.signal,
     onPhase: (doing) => request.onPhase?.(doing),
     onNote: (text) => request.onNote?.(text),
+    onWarning,
   });
 }
 

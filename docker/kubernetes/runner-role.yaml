@@ -61,6 +61,14 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
     verbs: [list]
+  # To find out whether an address belongs to another namespace, or to the API server.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [list]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    resourceNames: [kubernetes]
+    verbs: [get]
   # For the nemeses pod-delete, pod-evict and rollout.
   - apiGroups: [""]
     resources: [pods]
@@ -71,3 +79,13 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets]
     verbs: [patch]
+---
+# Optional: to fence the pods that your application creates itself, as an operator does.
+# A webhook can change any object in the cluster, so bind this role only to its administrators.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: { name: faultline-webhook }
+rules:
+  - apiGroups: [admissionregistration.k8s.io]
+    resources: [mutatingwebhookconfigurations]
+    verbs: [create, delete]

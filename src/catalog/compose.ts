@@ -19,7 +19,7 @@ import type { ComposeTarget } from '../target/compose-target.ts';
 import type { GivenClients, LoadedComposeTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
-import { projectSettings } from './project-settings.ts';
+import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
@@ -40,6 +40,7 @@ export const OPTIONS = strictFields({
   waitForSetup: v.optional(flag),
   ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
+  egress: v.optional(v.picklist(EGRESS)),
   share: v.optional(listOf(text)),
   empty: v.optional(listOf(text)),
   images: v.optional(listOf(text)),

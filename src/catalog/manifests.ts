@@ -24,7 +24,7 @@ import { withProgramsIn } from './client-programs.ts';
 import { type InputSource, STANDARD_INPUT } from './manifests-files.ts';
 import { readManifests, shown } from './manifests-input.ts';
 import { projectClients } from './project-clients.ts';
-import { projectSettings } from './project-settings.ts';
+import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { CLIENTS } from './target-schema.ts';
@@ -37,6 +37,7 @@ const FIELDS = {
   ...RECOVERY_FIELDS,
   waitForSetup: v.optional(flag),
   omit: v.optional(listOf(text)),
+  egress: v.optional(v.picklist(EGRESS)),
   share: v.optional(listOf(text)),
 };
 
@@ -110,6 +111,7 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     clientService: _,
     startTimeoutS,
     waitForSetup,
+    egress,
     omit,
     share,
     clients = {},
@@ -137,6 +139,10 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     ...isolated,
     clientService: service,
     notes: [...notes, ...isolated.notes],
+    unfenced() {
+      const variant = isolated.unfenced();
+      return { ...variant, notes: [...notes, ...variant.notes] };
+    },
   };
   const onlyOnKubernetes = (): never => {
     throw new BadInputError('no-capability', `${given.name} runs only on "kubernetes"`);
@@ -150,7 +156,7 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     command: onlyOnKubernetes,
     // The deployment supplies this client, because it needs the pods.
     clients: { ...resolved.clients, [TEST_COMMANDS]: onlyOnKubernetes },
-    settings: { ...given.settings, ...projectSettings('manifests', { startTimeoutS, waitForSetup }) },
+    settings: { ...given.settings, ...projectSettings('manifests', { startTimeoutS, waitForSetup, egress }) },
     layout,
     application,
     isPiped: names.includes(STANDARD_INPUT),

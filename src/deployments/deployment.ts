@@ -94,6 +94,8 @@ export interface ClusterSpec {
   readonly onPhase?: (doing: string) => void;
   /** Receives what the user should know about the set-up, such as a resource that was replaced. */
   readonly onNote?: (text: string) => void;
+  /** Like `onNote`, but the user also sees it if the cluster was started only to check a client. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /**

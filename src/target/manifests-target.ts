@@ -20,6 +20,8 @@ export interface ManifestsTarget extends Pick<ServerTarget, Shared>, RecoveryDec
   readonly startTimeoutS?: number | string;
   /** The load also waits for a pod to report `antithesis_setup`. */
   readonly waitForSetup?: boolean;
+  /** Whether pods may connect to hosts outside the cluster that `share` does not name. Default: `allow`. */
+  readonly egress?: 'allow' | 'block';
   /** The objects that the run leaves out, as `Kind` or `Kind/name`. */
   readonly omit?: readonly string[];
   /** What the run may use although it is outside its namespace, as the error messages name it. */

@@ -154,7 +154,10 @@ async function setUp(needs: readonly string[], level: string): Promise<void> {
     podsOf: (node) => pods.all.filter(({ metadata }) => metadata.labels?.node === node).reverse(),
     onChange: (listener) => pods.onChange(listener),
   };
-  agents = new SidecarAgents({ namespace: { pods, signal, exec: muffledExec }, spec, placement });
+  // As in a run, the faults act beside the fence. Here it holds every connection for a decision.
+  const rules = level === 'baseline' ? undefined : { inside: [], mayBlock: true };
+  const fence = { rulesFor: () => rules, egress: { allows: async () => true } };
+  agents = new SidecarAgents({ fence, namespace: { pods, signal, exec: muffledExec }, spec, placement });
   await create('ConfigMap', 'files', { data: FILES });
   await create('ConfigMap', 'static', { data: STATIC_FILES });
 }
@@ -353,6 +356,7 @@ describe.runIf(CAN_RUN)(titled("the agents in a user's pods"), { timeout: 180_00
     const template = withAssertionOutput(
       { spec: { ...podSpec(REPORT('job')), restartPolicy: 'Never' } },
       spec,
+      true,
     );
     await create('Job', 'seed', { spec: { template } }, 'batch/v1');
     await vi.waitUntil(() => namespace.pods.all.some(({ status }) => status?.phase === 'Succeeded'), SOON);

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { WEBHOOK_PERMISSIONS } from '../../src/deployments/kubernetes/fence/webhook.ts';
 import { ROLE_FILE, RUN_PERMISSIONS } from '../../src/deployments/kubernetes/permissions.ts';
 import { MANIFESTS_PERMISSIONS } from '../../src/deployments/kubernetes/pods/permissions.ts';
 
@@ -9,12 +10,14 @@ import { MANIFESTS_PERMISSIONS } from '../../src/deployments/kubernetes/pods/per
 const UNCHECKED = [
   'list /namespaces',
   'get coordination.k8s.io/leases',
+  'list /services',
+  'get discovery.k8s.io/endpointslices',
   'list /persistentvolumes',
   'list storage.k8s.io/storageclasses',
 ];
 
 const roles = parseAllDocuments(readFileSync(new URL(`../../${ROLE_FILE}`, import.meta.url), 'utf8'));
-const [runner, manifests] = roles.map((role) =>
+const [runner, manifests, webhook] = roles.map((role) =>
   role
     .toJS()
     .rules.flatMap(({ apiGroups: [group], resources, verbs }) =>
@@ -28,7 +31,11 @@ it('the first role is enough for the bundled systems', () => {
   expect(runner).toEqual(expect.arrayContaining(namesOf(RUN_PERMISSIONS)));
 });
 
-it('both roles together are exactly what manifests may need', () => {
+it('the first two roles are exactly what manifests may need', () => {
   const needed = [...namesOf([...RUN_PERMISSIONS, ...MANIFESTS_PERMISSIONS]), ...UNCHECKED];
   expect(new Set([...runner, ...manifests])).toEqual(new Set(needed));
+});
+
+it('the third role is exactly what the webhook needs', () => {
+  expect(webhook).toEqual(namesOf(WEBHOOK_PERMISSIONS));
 });

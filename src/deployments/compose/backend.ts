@@ -1,6 +1,6 @@
 /** The services of a Compose project as the nodes of a `RealCluster`. */
 import type { Faults } from '../../core/cluster.ts';
-import { FaultlineError } from '../../core/errors.ts';
+import { FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
 import type { ServerNode } from '../../target/server-target.ts';
@@ -10,13 +10,14 @@ import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
+import { Egress } from './egress.ts';
 import { holdPauseLease } from './faults/pause-lease.ts';
 import { QuietPeriods, quietRequestIn } from './faults/quiet-periods.ts';
 import { ServiceFaults } from './faults/service-faults.ts';
 import { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type Replica, unsupported } from './model.ts';
-import { type Addresses, peersOf, type SidecarAgent } from './network.ts';
+import { type Addresses, destinationAt, type OwnSubnet, peersOf, type SidecarAgent } from './network.ts';
 import { outputDirectory } from './project.ts';
 import { PublishedPorts } from './published-ports.ts';
 import { RunningProject } from './running-project.ts';
@@ -63,6 +64,8 @@ export class ComposeBackend implements NodeBackend {
   });
   #net: AgentNetwork | undefined;
   readonly #serviceFaults: ServiceFaults;
+  readonly #egress: Egress;
+  #subnets: readonly OwnSubnet[] = [];
   #started: Promise<void> | undefined;
   #endPauseLease = (): void => {};
 
@@ -73,6 +76,9 @@ export class ComposeBackend implements NodeBackend {
     this.#jobs = jobsOf(spec, stack);
     this.#upgrades = new ServiceUpgrades(project, stack, spec.versions);
     this.#serviceFaults = new ServiceFaults(spec, project, this.#quiet);
+    this.#egress = new Egress(spec, project.signal, async ({ address }) =>
+      destinationAt(address, this.#subnets),
+    );
     this.#isSetUp = spec.settings.waitForSetup !== 'yes';
     this.#events = {
       ...spec.events,
@@ -136,6 +142,7 @@ export class ComposeBackend implements NodeBackend {
       await this.#add(replica, { isSpared: spared.has(replica.id), hasCommands });
     }
     await this.#prepareFaults(pods);
+    await this.#filterEgress([...pods.keys()]);
     const addresses = running.map(({ id, service, pod }) => {
       const [host = ''] = pods.get(pod)!.values();
       return { id, role: service, host };
@@ -160,6 +167,11 @@ export class ComposeBackend implements NodeBackend {
     const events = this.#events;
     const agent: SidecarAgent = new AgentClient(id, await this.#project.startAgent(id), {
       onLog: (text) => events.onLog(id, text),
+      onContact: async (contact) => {
+        const isAllowed = await this.#egress.allows(id, contact);
+        // The call fails only if the agent is gone, which `onLost` reports.
+        await agent.call('decideEgress', { contact, isAllowed }).catch(() => {});
+      },
       onLost: events.onFailure,
     });
     this.#agents.set(id, agent);
@@ -218,6 +230,14 @@ export class ComposeBackend implements NodeBackend {
     const { ownLimits } = this.#serviceFaults;
     if (needs.includes('process.pause') || needs.includes('disk.power-failure') || ownLimits !== undefined)
       this.#endPauseLease = holdPauseLease(this.#project.run, ownLimits);
+  }
+
+  async #filterEgress(pods: readonly NodeId[]): Promise<void> {
+    this.#subnets = (await Promise.all(pods.map((id) => this.#project.ownSubnets(id)))).flat();
+    const rules = { inside: this.#subnets.map(({ member }) => member), mayBlock: this.#egress.blocksAll };
+    await Promise.all(pods.map((id) => this.#agents.get(id)!.call('filterEgress', rules))).catch(
+      (error: unknown) => this.#egress.reportGap('the services', messageOf(error)),
+    );
   }
 
   async #stopFaults(id: NodeId, seconds: number, reply: string): Promise<void> {

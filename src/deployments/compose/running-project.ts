@@ -24,7 +24,7 @@ import type { UsedSubnet } from './isolation/private-networks.ts';
 import { listIn } from './isolation/sharing.ts';
 import { type Isolation, isolate } from './isolation.ts';
 import { type ComposeModel, type Replica, unescaped } from './model.ts';
-import type { Addresses } from './network.ts';
+import type { Addresses, OwnSubnet } from './network.ts';
 import { containerName, OUTPUT_VOLUME, projectOf, sidecarOf } from './project.ts';
 import type { Stack } from './stack.ts';
 
@@ -221,6 +221,23 @@ export class RunningProject {
     return new Map(
       Object.entries(Networks).flatMap(([name, { IPAddress }]) => (IPAddress ? [[name, IPAddress]] : [])),
     );
+  }
+
+  /** The pod's subnets. Of a shared network, only the pod's own address belongs to the run. */
+  async ownSubnets(pod: NodeId): Promise<OwnSubnet[]> {
+    const { Networks } = (await this.container(sidecarOf(pod)).inspect()).NetworkSettings;
+    return Object.entries(Networks).flatMap(([name, each]) => {
+      const own = Object.entries(this.#model.networks!).find(([key]) => name === `${this.#name}_${key}`);
+      const isPrivate = own !== undefined && (own[1]?.driver ?? 'bridge') === 'bridge';
+      return [
+        { member: each.IPAddress, prefixBits: isPrivate ? each.IPPrefixLen : 32, gateway: each.Gateway },
+        {
+          member: each.GlobalIPv6Address,
+          prefixBits: isPrivate ? each.GlobalIPv6PrefixLen : 128,
+          gateway: each.IPv6Gateway,
+        },
+      ].filter(({ member }) => member);
+    });
   }
 
   /** Lets clients reach each pod at its first address. */

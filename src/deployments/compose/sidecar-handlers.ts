@@ -1,6 +1,7 @@
 /** The calls that the agent in a Compose sidecar and the one in a Kubernetes pod have in common. */
 import { assert } from '../../core/errors.ts';
 import { sendToControl } from '../linux/agent/agent-process.ts';
+import { EgressFilter } from '../linux/network/egress-filter.ts';
 import { NodeNetwork, networkHandlers } from '../linux/network/node-network.ts';
 import type { Handlers } from '../linux/protocol.ts';
 import { unreadRequests } from '../linux/unread-requests.ts';
@@ -11,10 +12,16 @@ import type { SidecarCalls, SidecarSetup } from './sidecar-protocol.ts';
 export class Sidecar {
   #output: AssertionOutput | undefined;
   #network: NodeNetwork | undefined;
+  readonly #egress = new EgressFilter((contact) => sendToControl({ contact }));
 
   readonly handlers: Handlers<SidecarCalls> = {
     prepare: (setup) => this.#prepare(setup),
     ...networkHandlers(() => this.network),
+    filterEgress: (rules) => this.network.inTurn(() => this.#egress.apply(rules)).then(() => null),
+    decideEgress: ({ contact, isAllowed }) => {
+      this.#egress.decide(contact, isAllowed);
+      return null;
+    },
     unreadRequests: () => unreadRequests() ?? null,
     portStates,
     powerOff: () => this.network.powerOff(),

@@ -1,5 +1,5 @@
 /** The calls of the agent in a sidecar. Transport and lease are those of `linux/protocol.ts`. */
-import type { NetworkCalls, NetworkSetup } from '../linux/network/protocol.ts';
+import type { Contact, EgressRules, NetworkCalls, NetworkSetup } from '../linux/network/protocol.ts';
 
 export interface SidecarSetup {
   readonly outputDirectory: string;
@@ -22,6 +22,9 @@ export interface PortState {
 
 export interface SidecarCalls extends NetworkCalls {
   prepare(setup: SidecarSetup): null;
+  /** From then on, the agent reports each connection to another address, and holds it for a decision. */
+  filterEgress(rules: EgressRules): null;
+  decideEgress(decision: { readonly contact: Contact; readonly isAllowed: boolean }): null;
   /** The incoming connections with data that the pod has not read. */
   unreadRequests(): number | null;
   portStates(queries: readonly PortQuery[]): PortState[];

@@ -5,6 +5,7 @@ import type { NodeId } from '../../core/node.ts';
 import { LineSplitter } from '../../env/real/host-protocol.ts';
 import { StartError } from '../server/start-error.ts';
 import type { AgentStreams } from './machine.ts';
+import type { Contact } from './network/protocol.ts';
 import {
   type AgentCalls,
   type Answer,
@@ -22,6 +23,8 @@ const LAST_LINES = 5;
 export interface AgentEvents {
   onLog(text: string): void;
   onRole?(role: string): void;
+  /** A sidecar holds a new connection until it gets the call `decideEgress`. */
+  onContact?(contact: Contact): void;
   onGone?(): void;
   onBroke?(reason: string, isClean?: boolean): void;
   /** The agent exited unexpectedly, so its node can no longer be controlled. */
@@ -103,6 +106,7 @@ export class AgentClient<Calls = AgentCalls> {
     }
     if ('log' in message) this.#events.onLog(message.log);
     else if ('role' in message) this.#events.onRole?.(message.role);
+    else if ('contact' in message) this.#events.onContact?.(message.contact);
     else if ('gone' in message) this.#events.onGone?.();
     else if ('broke' in message) this.#events.onBroke?.(message.broke, message.isClean);
     else if ('answer' in message) this.#open.get(message.id)?.resolve(message.answer);

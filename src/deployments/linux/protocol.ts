@@ -8,7 +8,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { HostSpec } from '../../env/real/host-protocol.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { User } from './machine.ts';
-import type { NetworkCalls } from './network/protocol.ts';
+import type { Contact, NetworkCalls } from './network/protocol.ts';
 import type { LimitCalls } from './resource-faults.ts';
 import type { ServerSpec } from './server/spec.ts';
 
@@ -137,6 +137,7 @@ export type FromAgent =
       readonly predicate?: string;
       readonly toInstall?: string | undefined;
     }
+  | { readonly contact: Contact }
   /** A line of the node's log. */
   | { readonly log: string }
   | { readonly role: string }

@@ -47,6 +47,13 @@ export interface Application {
   readonly notes: readonly string[];
   /** The entries of the target's `share`. */
   readonly shared: readonly string[];
+  /**
+   * What `share` lets the pods connect to: `SERVICE.NAMESPACE`, `Namespace/NAME`, host names and addresses.
+   * An entry may come from a Secret.
+   */
+  readonly sharedDestinations: readonly string[];
+  /** The objects and notes for a cluster that does not let the agents fence the pods. */
+  unfenced(): Pick<Application, 'objectsIn' | 'notes'>;
   readonly credentials: Credentials;
 }
 

@@ -1,4 +1,5 @@
 /** Collects what the isolation rejects and replaces, so that the user sees all of it at once. */
+import { isIP } from 'node:net';
 import { BadInputError } from '../../../core/errors.ts';
 import { unknownName } from '../../../core/nearest.ts';
 import type { Path } from '../../../core/schema.ts';
@@ -7,6 +8,8 @@ import { type Manifest, titleOf } from './manifest.ts';
 export const BAD_MANIFESTS = 'bad-manifests';
 /** Entries of `share` that only the cluster can confirm. */
 export const SHARED_CLASS = 'StorageClass/';
+export const SHARED_NAMESPACE = 'Namespace/';
+const HOST_NAME = /^[a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)+$/;
 
 /** The fields of a target that let a run go on without a change to the manifests. */
 export interface Exceptions {
@@ -29,6 +32,7 @@ export class Findings {
   /** Names, by what happens to them. */
   readonly #notes = new Map<string, Set<string>>();
   readonly #problems = new Set<string>();
+  readonly #destinations = new Set<string>();
 
   constructor(exceptions: Exceptions) {
     this.#exceptions = exceptions;
@@ -48,6 +52,24 @@ export class Findings {
     const isShared = this.#exceptions.share?.includes(name) === true;
     if (isShared) this.#known.share.add(name);
     return isShared;
+  }
+
+  /** Lets the pods connect to a destination that a shared part of the manifests names. */
+  allowDestination(name: string): void {
+    this.#destinations.add(name);
+  }
+
+  /** See `Application.sharedDestinations`. */
+  get destinations(): string[] {
+    return [...this.#destinations, ...this.#listedDestinations()];
+  }
+
+  /** A program can compute an address, so `share` may name a destination that the manifests do not. */
+  #listedDestinations(): string[] {
+    const isHost = (name: string): boolean => HOST_NAME.test(name) || isIP(name) !== 0;
+    return (this.#exceptions.share ?? []).filter(
+      (name) => name.startsWith(SHARED_NAMESPACE) || (isHost(name) && !this.#known.share.has(name)),
+    );
   }
 
   get hasProblems(): boolean {
@@ -86,6 +108,7 @@ export class Findings {
 
   /** Returns the notes. Throws one `BadInputError` for all that was rejected. */
   finish(): string[] {
+    for (const name of this.#listedDestinations()) this.note('pods may connect, as requested, to', name);
     const problems = [...this.#unknown('omit'), ...this.#problems];
     // A rejected object is not examined further, so the entries that concern it are not known yet.
     if (problems.length === 0) problems.push(...this.#unknown('share'));
@@ -100,10 +123,10 @@ export class Findings {
   }
 
   #unknown(field: Field): string[] {
+    const isInCluster = (name: string): boolean =>
+      name.startsWith(SHARED_CLASS) || this.#listedDestinations().includes(name);
     return (this.#exceptions[field] ?? [])
-      .filter(
-        (name) => !this.#known[field].has(name) && !(field === 'share' && name.startsWith(SHARED_CLASS)),
-      )
+      .filter((name) => !this.#known[field].has(name) && !(field === 'share' && isInCluster(name)))
       .map((name) => unknownName(`entry of "${field}"`, name, [...this.#known[field]]));
   }
 

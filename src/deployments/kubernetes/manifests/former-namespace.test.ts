@@ -57,6 +57,11 @@ it.each([
   'db.prod.yaml',
   'db.prod = 1',
   'application.prod',
+  'https://example.com/a',
+  'postgres://first.last:x@db/shop',
+  'http://api.shop.$(DOMAIN)/',
+  'http://db-0.db/',
+  'sqlite://data.sqlite',
   'db.$NS.svc',
   'db.$(ns).svc',
   '# see db.other.svc\nport 1',
@@ -68,6 +73,14 @@ it.each([
   ['x.other.svc', 'x.other'],
   ['db.other.svc.cluster.local', 'db.other'],
   ['http://jaeger.observability:4317', 'jaeger.observability'],
+  ['postgres://app@pg.live/shop', 'pg.live'],
+  ['http://payments.live/charge', 'payments.live'],
+  ['a: 1\nurl: "https://payments.live"\n', 'payments.live'],
+  ['redis://cache.live:$(PORT)', 'cache.live'],
+  ['mongodb://db,mongo-1.mongo.live/shop', 'mongo.live'],
+  ['user=app host=pg.live dbname=shop', 'pg.live'],
+  ['app@tcp(mysql.live:3306)/shop', 'mysql.live'],
+  ['psql -h pg.live', 'pg.live'],
   ['db-0.db.other', 'db.other'],
   ['x.default.svc', 'x.default'],
 ])('rejects %s unless it is shared', (text, name) => {
@@ -75,6 +88,34 @@ it.each([
     new RegExp(`Pod/p refers to ${name},.*share: \\[${name}\\]`, 's'),
   );
   expect(rewritten(app(text, 'prod'), { share: [name] })).toBe(text);
+  expect(isolated(app(text, 'prod'), { share: [name] }).sharedDestinations).toEqual([name]);
+});
+
+it('lets pods connect to what is shared, whether or not the manifests name it', () => {
+  const secret = object('Secret', 's', { stringData: { url: 'postgres://pg.live/shop' } });
+  const alias = service('mail', { type: 'ExternalName', externalName: 'mail.invalid' });
+  const listed = ['Namespace/tracing', 'computed.live', '192.0.2.1'];
+  const share = ['s.url', 'mail.externalName', ...listed];
+  const { sharedDestinations } = isolated([...app('http://jaeger.tracing'), secret, alias], { share });
+  expect(sharedDestinations).toEqual(['pg.live', 'mail.invalid', ...listed]);
+});
+
+it.each([
+  ['TEMPORAL_NAMESPACE', 'default'],
+  ['A', 'work --temporal-namespace=default'],
+  ['A', 'TEMPORAL_NAMESPACE=default work'],
+])('keeps %s=%s only in a fenced pod that has no use for its namespace', (name, value) => {
+  const objects = app(value, 'default', name);
+  const replaced = value.replace('default', RUN);
+  expect(rewritten(objects)).toBe(value);
+  expect(isolated(objects).unfenced().objectsIn(RUN)[0].spec.containers[0].env[0].value).toBe(replaced);
+  const binding = object('RoleBinding', 'b', {
+    roleRef: { kind: 'ClusterRole', name: 'view' },
+    subjects: [{ kind: 'ServiceAccount', name: 'default' }],
+  });
+  expect(rewritten([...objects, binding])).toBe(replaced);
+  const [set] = isolated([workload('StatefulSet', 's', { container: { env: [{ name, value }] } })]).objects;
+  expect(set.spec.template.spec.containers[0].env[0].value).toBe(replaced);
 });
 
 it('follows a variable that completes a name, and does not guess between two namespaces', () => {

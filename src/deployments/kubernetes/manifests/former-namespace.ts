@@ -2,22 +2,21 @@
  * Replaces the namespace for which the manifests were written in their texts. A name such as `db.prod.svc`
  * would otherwise reach the user's real application.
  */
-import type { Findings } from './findings.ts';
+import { type Findings, SHARED_NAMESPACE } from './findings.ts';
 import { fixedAddressesOf } from './host-access.ts';
 import { type HostName, hostNamesIn, mayBeNamespace, namespaceVariablesIn } from './host-names.ts';
 import { type Manifest, namesOf, ofKind, titleOf } from './manifest.ts';
+import { mayNameOwnNamespace, OWN_NAMESPACE_VARIABLE } from './namespace-variables.ts';
 import { type Text, textsOf } from './texts.ts';
 
 const DEFAULT = 'default';
 const LABEL = /^[a-z0-9-]+$/;
 const NAMESPACE_VARIABLE = /namespace|(^|_)ns$/i;
-/** Other such variables may name the namespaces of metrics or of a workflow engine. */
-const OWN_NAMESPACE_VARIABLE = /^(MY_)?((POD|K8S|KUBE|KUBERNETES|RELEASE)_)?NAMESPACE$/;
 /** Every pod may use them anyway. */
 const CLUSTER_SERVICES = ['kubernetes.default', 'kube-dns.kube-system', 'coredns.kube-system'];
 const HOST_VARIABLE = /(host(name)?|addr(ess)?|server|endpoint)$/i;
 /** A flag or a shell variable, and its value. */
-const ASSIGNMENT = /((?:--[\w.-]{0,40}namespace[= ]|NAMESPACE=)["']?)([a-z0-9-]+)(?![\w.-])/g;
+const ASSIGNMENT = /((?:--[\w.-]{0,40}namespace[= ]|\w{0,40}NAMESPACE=)["']?)([a-z0-9-]+)(?![\w.-])/g;
 
 export class FormerNamespace {
   readonly name: string;
@@ -85,11 +84,22 @@ export class FormerNamespace {
     return this.#variables.has(name) && LABEL.test(value);
   }
 
-  /** Changes the texts of the manifests. */
-  replaceBy(namespace: string): void {
+  /** Many systems have a namespace "default" of their own. */
+  #keepsDefault(name: string, { manifest }: Text): boolean {
+    if (this.name !== DEFAULT || this.#variables.has(name)) return false;
+    if (mayNameOwnNamespace(name, manifest, this.#manifests)) return false;
+    const where = manifest.object.kind === 'Secret' ? titleOf(manifest) : name;
+    this.#findings.note(`"${DEFAULT}" is not taken for a Kubernetes namespace in`, where);
+    return true;
+  }
+
+  /** Changes the texts of the manifests. Without a fence, it is unsafe to keep a value that is in doubt. */
+  replaceBy(namespace: string, isFenced: boolean): void {
     for (const text of this.#texts) {
       const isNamed = NAMESPACE_VARIABLE.test(text.name) || this.#completesNames(text);
-      const isWhole = isNamed && text.value.trim() === this.name;
+      const isFormer = (name: string, value: string): boolean =>
+        value === this.name && !(isFenced && this.#keepsDefault(name, text));
+      const isWhole = isNamed && isFormer(text.name, text.value.trim());
       if (!isWhole && this.#completesNames(text)) this.#rejectUnlessShared(text, text.value);
       const replaced = isWhole
         ? namespace
@@ -100,7 +110,9 @@ export class FormerNamespace {
                 value.slice(0, index) + namespace + value.slice(index + old.length),
               text.value,
             )
-            .replace(ASSIGNMENT, (whole, start, value) => (value === this.name ? start + namespace : whole));
+            .replace(ASSIGNMENT, (whole, start, value) =>
+              isFormer(start.split(/[= ]/)[0], value) ? start + namespace : whole,
+            );
       if (replaced === text.value) continue;
       text.replace(replaced);
       this.#findings.note(
@@ -120,12 +132,21 @@ export class FormerNamespace {
     const isOwnName = isOwn && (isDefined || (form !== 'word' && !this.#services.includes(namespace)));
     const isName = isOwnName || this.#hasNamespace(host);
     if (!isName) return false;
-    if (isOwn) return !this.#findings.isSharedSecretly(name);
-    if (!isInComment && (form !== 'host' || isDefined)) this.#rejectUnlessShared(text, name);
+    if (isOwn && !this.#findings.isSharedSecretly(name)) return true;
+    if (isOwn) this.#allow(name);
+    else if (!isInComment && (form !== 'host' || isDefined)) this.#rejectUnlessShared(text, name);
     return false;
   }
 
+  /** `name` is `SERVICE.NAMESPACE`, or a namespace. */
+  #allow(name: string): void {
+    this.#findings.allowDestination(name.includes('.') ? name : SHARED_NAMESPACE + name);
+  }
+
   #rejectUnlessShared(text: Text, name: string): void {
+    if (this.#findings.isSharedSecretly(SHARED_NAMESPACE + name.split('.').at(-1))) return;
+    // If the name is not shared, no run starts.
+    this.#allow(name);
     const { kind, metadata } = text.manifest.object;
     if (kind !== 'Secret') {
       this.#findings.rejectUnlessShared(text, `refers to ${name}, which is outside its namespace`, name);

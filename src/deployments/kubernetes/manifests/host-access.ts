@@ -84,6 +84,7 @@ function confineService(manifest: Manifest<ResourceOf<'Service'>>, findings: Fin
       'is an ExternalName for a host outside the run',
       share,
     );
+    findings.allowDestination(String(spec.externalName));
     return;
   }
   const isExposed = spec.type === 'LoadBalancer' || spec.type === 'NodePort';

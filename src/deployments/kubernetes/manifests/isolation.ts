@@ -22,15 +22,23 @@ export function isolate(
   documents: readonly Manifest<unknown>[],
   exceptions: Exceptions = {},
 ): IsolatedApplication {
-  const { objects: _objects, ...application } = isolateIn(SOME_NAMESPACE, documents, exceptions);
-  return { ...application, objectsIn: (namespace) => isolateIn(namespace, documents, exceptions).objects };
+  const variant = (isFenced: boolean): IsolatedApplication => {
+    const { objects: _objects, ...application } = isolateIn(SOME_NAMESPACE, documents, exceptions, isFenced);
+    return {
+      ...application,
+      objectsIn: (namespace) => isolateIn(namespace, documents, exceptions, isFenced).objects,
+      unfenced: () => variant(false),
+    };
+  };
+  return variant(true);
 }
 
 function isolateIn(
   namespace: string,
   documents: readonly Manifest<unknown>[],
   exceptions: Exceptions,
-): Omit<IsolatedApplication, 'objectsIn'> & { readonly objects: readonly KubeObject[] } {
+  isFenced: boolean,
+): Omit<IsolatedApplication, 'objectsIn' | 'unfenced'> & { readonly objects: readonly KubeObject[] } {
   const findings = new Findings(exceptions);
   // JSON, unlike `structuredClone`, separates the values that YAML aliases share.
   const copies = documents.map((each) => ({ ...each, object: JSON.parse(JSON.stringify(each.object)) }));
@@ -42,7 +50,7 @@ function isolateIn(
   checkReferences(selection, findings);
   const former = new FormerNamespace(created, findings);
   former.rejectFixedAddresses();
-  former.replaceBy(namespace);
+  former.replaceBy(namespace, isFenced);
   const credentials = { variables, secrets: [...secrets, ...constantPartsOf(created, namespace)] };
   const definition = all.find(
     ({ object }) => object.kind === 'Namespace' && object.metadata.name === former.name,
@@ -60,5 +68,12 @@ function isolateIn(
   const objects = withoutDefaultAccount(created, findings).map(
     ({ object }) => ({ ...object, metadata: { ...object.metadata, namespace } }) as KubeObject,
   );
-  return { ...topology, objects, credentials, shared: exceptions.share ?? [], notes: findings.finish() };
+  return {
+    ...topology,
+    objects,
+    credentials,
+    shared: exceptions.share ?? [],
+    sharedDestinations: findings.destinations,
+    notes: findings.finish(),
+  };
 }

@@ -17,6 +17,7 @@ import { type CommandClients, commandClients } from '../../compose/test-commands
 import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
+import { Fence } from '../fence/fence.ts';
 import { type Application, manifestsTarget } from '../manifests/application.ts';
 import { checkVolumes } from '../manifests/check-volumes.ts';
 import { RunNamespace } from '../namespace.ts';
@@ -49,6 +50,7 @@ export class ManifestsBackend implements NodeBackend {
   readonly #application: Application;
   readonly #objects: readonly KubeObject[];
   readonly #namespace: RunNamespace;
+  readonly #fence: Fence;
   readonly #slots: PodSlots;
   readonly #agents: PodAgents;
   readonly #clients: ClientAccess;
@@ -59,14 +61,17 @@ export class ManifestsBackend implements NodeBackend {
   readonly #isSetUp: () => boolean;
   #started: Promise<void> | undefined;
 
-  private constructor({ spec, ending, isSetUp }: Observed, namespace: RunNamespace) {
+  private constructor({ spec, ending, isSetUp }: Observed, namespace: RunNamespace, fence: Fence) {
     const { events, activity } = spec;
     const { application } = manifestsTarget(spec.target);
     const { signal } = ending;
     const slots = new PodSlots(application.owners, namespace.pods);
     this.#spec = spec;
     this.#application = application;
-    this.#objects = application.objectsIn(namespace.name);
+    const isolated = fence.isPossible ? application : application.unfenced();
+    for (const note of isolated.notes) spec.onNote?.(note);
+    this.#objects = isolated.objectsIn(namespace.name);
+    this.#fence = fence;
     this.#namespace = namespace;
     this.#slots = slots;
     this.#ending = ending;
@@ -75,7 +80,7 @@ export class ManifestsBackend implements NodeBackend {
       for (const id of spec.nodes) events.onSpared(id);
     });
     const quiet = { periods, heal: () => Promise.all([...this.nodes.values()].map(revive)) };
-    this.#agents = new SidecarAgents({ namespace, spec, placement: slots, quiet });
+    this.#agents = new SidecarAgents({ namespace, spec, placement: slots, quiet, fence });
     this.#clients = new ClientAccess(spec, namespace, slots);
     this.#logs = new PodLogs(namespace, events.onLog);
     const exits = new ContainerExits({ namespace, activity });
@@ -120,12 +125,11 @@ export class ManifestsBackend implements NodeBackend {
     const observed = observe(given);
     const { spec } = observed;
     const { application } = manifestsTarget(spec.target);
-    for (const note of application.notes) spec.onNote?.(note);
     // The kinds of the objects do not depend on the namespace.
     const permissions = manifestsPermissions(application.objectsIn('default'), spec.needs);
     const namespace = await RunNamespace.create(spec, permissions);
     try {
-      const backend = new ManifestsBackend(observed, namespace);
+      const backend = new ManifestsBackend(observed, namespace, await Fence.probe(namespace, spec));
       await backend.#clients.openProgramPorts((id) => declaredPortsOf(backend.#podSpecOf(id)));
       return backend;
     } catch (error) {
@@ -201,13 +205,14 @@ export class ManifestsBackend implements NodeBackend {
 
   async #install(): Promise<void> {
     const [spec, namespace, objects] = [this.#spec, this.#namespace, this.#objects];
-    const installation = new Installation(namespace, spec, objects);
+    const installation = new Installation(namespace, spec, objects, this.#fence.isPossible);
     spec.onPhase?.('creating the objects');
     for (const note of await checkVolumes(namespace.api, this.#application)) spec.onNote?.(note);
     const clusterIps = await installation.configure();
     await installation.checkPods();
     spec.onPhase?.("starting the clients' relay");
     await this.#clients.connect(clusterIps, installation.imagePullSecrets);
+    await this.#fence.prepare(objects, clusterIps.values(), installation.imagePullSecrets);
     spec.onPhase?.('starting the pods');
     await installation.createWorkloads();
     void this.#monitor.watch(this.#ending.signal);

@@ -11,7 +11,7 @@ export class Installation {
   /** Each object that has pods, as the manifests define it and as it is created. */
   readonly #workloads: readonly { readonly given: KubeObject; readonly own: KubeObject }[];
 
-  constructor(namespace: RunNamespace, spec: BackendSpec, objects: readonly KubeObject[]) {
+  constructor(namespace: RunNamespace, spec: BackendSpec, objects: readonly KubeObject[], isFenced: boolean) {
     this.#namespace = namespace;
     // A binding can be checked for an escalation of privileges only once its Role exists.
     this.#configuration = objects
@@ -21,7 +21,7 @@ export class Installation {
       const template = templateOf(given);
       if (template === undefined) return [];
       const inject = given.kind === 'Job' || given.kind === 'CronJob' ? withAssertionOutput : withSidecar;
-      return { given, own: withTemplate(given, inject(template, spec)) };
+      return { given, own: withTemplate(given, inject(template, spec, isFenced)) };
     });
   }
 

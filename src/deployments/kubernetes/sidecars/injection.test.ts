@@ -16,7 +16,7 @@ it('the sidecar starts first, and every other container gets the assertion direc
   expect(containers[0].env).toContainEqual({ name: 'OWN' });
 });
 
-it('only the pods of nodes, in a run with network faults, may filter packets', () => {
+it('without a fence, only the pods of nodes in a run with network faults may filter packets', () => {
   const mayFilter = ({ spec }) =>
     spec.initContainers[0].securityContext.capabilities.add.includes('NET_ADMIN');
   expect(mayFilter(withSidecar(template, specWith('net.dns')))).toBe(true);

@@ -55,11 +55,11 @@ export function findsCommands({ workload, needs }: Pick<BackendSpec, 'workload' 
 }
 
 /** For the pods of nodes. Throws `BadInputError` if the pod uses one of the sidecar's names. */
-export function withSidecar(template: PodTemplate, spec: BackendSpec): PodTemplate {
+export function withSidecar(template: PodTemplate, spec: BackendSpec, isFenced = false): PodTemplate {
   const capabilities = [
     ...PROCESS_CAPABILITIES,
     ...(findsCommands(spec) ? COMMAND_CAPABILITIES : []),
-    ...(filtersPackets(spec.needs) ? NETWORK_CAPABILITIES : []),
+    ...(isFenced || filtersPackets(spec.needs) ? NETWORK_CAPABILITIES : []),
   ];
   // Process 1 cannot be killed or stopped from inside its own namespace.
   return {
@@ -68,28 +68,36 @@ export function withSidecar(template: PodTemplate, spec: BackendSpec): PodTempla
   };
 }
 
-/** For the pods of Jobs, whose sidecar only follows the assertion files. It ends when their containers do. */
-export function withAssertionOutput(template: PodTemplate, spec: BackendSpec): PodTemplate {
-  return { ...template, spec: injected(template.spec, spec, []) };
+/** For the pods of Jobs, whose sidecar injects no faults. It ends when their containers do. */
+export function withAssertionOutput(template: PodTemplate, spec: BackendSpec, isFenced = false): PodTemplate {
+  return { ...template, spec: injected(template.spec, spec, isFenced ? NETWORK_CAPABILITIES : []) };
 }
 
-function injected(pod: PodSpec, spec: BackendSpec, capabilities: readonly string[]): PodSpec {
-  const volumes = listIn<{ name: string }>(pod.volumes);
-  if (volumes.some(({ name }) => name === VOLUME)) throw clash(`a volume is named "${VOLUME}"`);
+/** For the pods that the application creates, whose sidecar only fences them. */
+export function fenceSidecar(spec: BackendSpec): Container {
+  return sidecarContainer(spec, NETWORK_CAPABILITIES);
+}
+
+function sidecarContainer(spec: BackendSpec, capabilities: readonly string[]): Container {
   const securityContext = {
     runAsUser: 0,
     runAsGroup: 0,
     runAsNonRoot: false,
     capabilities: { drop: ['ALL'], add: [...OUTPUT_CAPABILITIES, ...capabilities] },
   };
-  const sidecar: Container = {
+  return {
     ...idleContainer(spec, securityContext),
     command: MAIN,
     restartPolicy: 'Always',
     startupProbe: STARTUP_PROBE,
     resources: RESOURCES,
-    volumeMounts: [MOUNT],
   };
+}
+
+function injected(pod: PodSpec, spec: BackendSpec, capabilities: readonly string[]): PodSpec {
+  const volumes = listIn<{ name: string }>(pod.volumes);
+  if (volumes.some(({ name }) => name === VOLUME)) throw clash(`a volume is named "${VOLUME}"`);
+  const sidecar = { ...sidecarContainer(spec, capabilities), volumeMounts: [MOUNT] };
   return {
     ...pod,
     initContainers: [sidecar, ...(pod.initContainers ?? []).map(withOutput)],

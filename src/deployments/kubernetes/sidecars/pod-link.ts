@@ -5,6 +5,7 @@
 import { FaultlineError, messageOf } from '../../../core/errors.ts';
 import { inImage } from '../../docker/image.ts';
 import { AgentClient } from '../../linux/agent-client.ts';
+import type { Contact } from '../../linux/network/protocol.ts';
 import type { Answer, Argument } from '../../linux/protocol.ts';
 import { REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import type { PodProcess } from '../api.ts';
@@ -33,6 +34,7 @@ export interface PodAccess extends Pick<RunNamespace, 'exec' | 'signal'> {
 
 export interface LinkEvents {
   onLog(text: string): void;
+  onContact(contact: Contact): void;
   /** The agent can no longer be called. */
   onEnded(): void;
   onFailure(error: unknown): void;
@@ -104,6 +106,7 @@ export class PodLink {
     const streams = { ...process, ended: process.ended.then(({ how }) => how) };
     this.#client = new AgentClient(`the pod ${this.#pod.metadata.name}`, streams, {
       onLog: (text) => this.#events.onLog(text),
+      onContact: (contact) => this.#events.onContact(contact),
       onLost: (error) => this.#onLost(error),
     });
   }

@@ -1,13 +1,15 @@
 /**
  * Follows the pods of a run, and keeps their agents up to date: each has the faults of its pod's node, and
- * the addresses of the other nodes. A pod's own containers start only once every agent knows the pod.
+ * the addresses of the other nodes. A pod's own containers start only once the pod is fenced, and every
+ * agent knows it.
  */
 import { isIPv4 } from 'node:net';
 import { CLIENTS } from '../../../core/cluster.ts';
-import { BadInputError } from '../../../core/errors.ts';
+import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
-import type { Peers } from '../../linux/network/protocol.ts';
+import type { Contact, Peers } from '../../linux/network/protocol.ts';
+import type { Fence } from '../fence/fence.ts';
 import { jobOf, type Pod } from '../objects.ts';
 import { AGENT_CONTAINER } from '../own-pods.ts';
 import type { Placement } from '../pods/placement.ts';
@@ -24,6 +26,7 @@ export interface RosterOptions {
   readonly namespace: PodAccess;
   readonly placement: Placement;
   readonly needs: BackendSpec['needs'];
+  readonly fence: Pick<Fence, 'egress' | 'rulesFor'> | undefined;
   /** `name` is the pod's node, or its Job. */
   onLog(name: NodeId, text: string, link: PodLink): void;
   onFailure(error: unknown): void;
@@ -38,6 +41,8 @@ interface Member {
   adopted: NodeId | undefined;
   /** The peers that the agent has, as JSON. */
   peers: string;
+  /** The egress rules that the agent has, as JSON. Undefined if the pod is not fenced. */
+  egress?: string;
   /** Resolves when the agent has applied every update so far. */
   updated: Promise<unknown>;
 }
@@ -93,6 +98,7 @@ export class PodRoster {
       }
     const owners = this.#ownersOfAddresses();
     for (const member of this.#members.values()) {
+      if (member.egress !== undefined) this.#updateFence(member);
       if (member.stage === 'prepared') this.#inform(member, owners);
       else if (member.stage === 'waiting' && canConnect(member.link)) this.#watch(this.#admit(member));
     }
@@ -100,7 +106,8 @@ export class PodRoster {
 
   #add(pod: Pod): void {
     const link: PodLink = new PodLink(this.#options.namespace, pod, {
-      onLog: (text) => this.#options.onLog(member.node ?? jobOf(pod) ?? pod.metadata.name, text, link),
+      onLog: (text) => this.#options.onLog(sourceName(member), text, link),
+      onContact: (contact) => this.#watch(this.#decide(member, contact)),
       onEnded: () => this.#update(),
       onFailure: (error) => this.#options.onFailure(error),
     });
@@ -125,11 +132,39 @@ export class PodRoster {
     const network = { needs, peers: {}, id: NETWORK_ID, isPod: true };
     if ((await link.call('prepare', { outputDirectory: OUTPUT_DIRECTORY, network })) === undefined) return;
     void link.lastCounts().then((counts) => this.#retain(member.adopted, counts));
+    if (!(await this.#fence(member))) return;
     member.stage = 'prepared';
     this.#update();
     // An agent that is still preparing gets this pod's address before its own containers start.
     await Promise.all([...this.#members.values()].map(({ updated }) => updated));
     await link.call('release', undefined);
+  }
+
+  /** Resolves to false if the pod has ended in the meantime, and must not be released. */
+  async #fence(member: Member): Promise<boolean> {
+    const { fence } = this.#options;
+    const rules = fence?.rulesFor(member.link.pod);
+    if (rules === undefined) return true;
+    try {
+      if ((await member.link.call('filterEgress', rules)) === undefined) return false;
+      member.egress = JSON.stringify(rules);
+    } catch (error) {
+      fence!.egress.reportGap(sourceName(member), messageOf(error));
+    }
+    return true;
+  }
+
+  /** Nothing waits for the update: until it applies, the agent requests a decision for a new address. */
+  #updateFence(member: Member): void {
+    const rules = this.#options.fence!.rulesFor(member.link.pod)!;
+    if (JSON.stringify(rules) === member.egress) return;
+    member.egress = JSON.stringify(rules);
+    this.#watch(member.link.call('filterEgress', rules));
+  }
+
+  async #decide(member: Member, contact: Contact): Promise<void> {
+    const isAllowed = await this.#options.fence!.egress.allows(sourceName(member), contact);
+    await member.link.call('decideEgress', { contact, isAllowed });
   }
 
   /** An agent handles its calls in order, so the faults that follow these updates find them applied. */
@@ -180,6 +215,10 @@ export class PodRoster {
       if (!this.#isClosed) this.#options.onFailure(error);
     });
   }
+}
+
+function sourceName({ node, link: { pod } }: Member): string {
+  return node ?? jobOf(pod) ?? pod.metadata.name;
 }
 
 function hasSidecar({ spec }: Pod): boolean {

@@ -10,12 +10,13 @@ import { findsCommands } from './injection.ts';
 import type { PodAgents } from './pod-agents.ts';
 import { PodCommands } from './pod-commands.ts';
 import type { PodAccess, PodLink } from './pod-link.ts';
-import { PodRoster } from './pod-roster.ts';
+import { PodRoster, type RosterOptions } from './pod-roster.ts';
 
 export interface SidecarAgentsOptions {
   readonly namespace: PodAccess;
   readonly spec: Pick<BackendSpec, 'workload' | 'needs' | 'events'>;
   readonly placement: Placement;
+  readonly fence?: RosterOptions['fence'];
   /**
    * The agents' faults pass through `periods`, and so must the backend's own. When a quiet period begins,
    * the agents heal theirs, and `heal` ends the rest. By default, a period covers only the agents' faults.
@@ -36,7 +37,7 @@ export class SidecarAgents implements PodAgents {
   /** The ids of the containers that have been killed. The watch reports their end a little later. */
   readonly #killed = new Set<string | undefined>();
 
-  constructor({ namespace, spec, placement, quiet }: SidecarAgentsOptions) {
+  constructor({ namespace, spec, placement, quiet, fence }: SidecarAgentsOptions) {
     const { needs, events } = spec;
     this.#findsCommands = findsCommands(spec);
     this.#events = events;
@@ -45,7 +46,10 @@ export class SidecarAgents implements PodAgents {
     };
     this.#quiet = quiet ?? { periods: new QuietPeriods(onWithheld), heal: async () => {} };
     this.#roster = new PodRoster({
-      ...{ namespace, placement, needs },
+      namespace,
+      placement,
+      needs,
+      fence,
       onLog: (name, text, link) => this.#onLog(name, text, link),
       onFailure: (error) => events.onFailure(error),
     });

@@ -51,12 +51,24 @@ export function parsePacket(bytes: Buffer): Packet {
 }
 
 /** A TCP segment without data. */
-export function tcpPacket(from: Endpoint, to: Endpoint, flags: number, sequence: number): Buffer {
+export function tcpPacket(
+  from: Endpoint,
+  to: Endpoint,
+  flags: number,
+  sequence: number,
+  acknowledged = 0,
+): Buffer {
   const segment = Buffer.alloc(TCP_HEADER_BYTES);
   segment.writeUInt32BE(sequence, 4);
+  segment.writeUInt32BE(acknowledged, 8);
   segment[12] = (TCP_HEADER_BYTES / 4) << 4;
   segment[13] = flags;
   return ipPacket(from, to, TCP, segment);
+}
+
+/** The response of a closed port to this SYN. */
+export function refusalPacket({ source, destination, sequence }: Packet): Buffer {
+  return tcpPacket(destination, source, RST | ACK, 0, (sequence + 1) >>> 0);
 }
 
 export function udpPacket(from: Endpoint, to: Endpoint, payload: Buffer): Buffer {

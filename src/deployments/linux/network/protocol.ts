@@ -97,3 +97,15 @@ export function keyOf({ local, remote }: Connection): string {
 export function reversed({ local, remote }: Connection): Connection {
   return { local: remote, remote: local };
 }
+
+/** The destination of a new connection. `protocol` is the IP protocol's number. */
+export interface Contact extends Endpoint {
+  readonly protocol: number;
+}
+
+export interface EgressRules {
+  /** Connections to these addresses need no decision. */
+  readonly inside: readonly string[];
+  /** False if the other connections are only listed. */
+  readonly mayBlock: boolean;
+}

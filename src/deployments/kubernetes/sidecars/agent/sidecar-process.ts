@@ -2,13 +2,20 @@
  * The agent in the sidecar of a user's pod. It injects network and process faults, and follows the assertion
  * files. It heals all faults when its lease expires, and when its input ends.
  */
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Sidecar } from '../../../compose/sidecar-handlers.ts';
 import { serveAgent } from '../../../linux/agent/agent-process.ts';
 import { isEnding } from '../../../linux/proc.ts';
 import type { Handlers } from '../../../linux/protocol.ts';
-import { type FaultCounts, NO_FAULTS, type PodCalls, READY_FILE, STOP_SIGNAL } from '../protocol.ts';
+import {
+  type FaultCounts,
+  NO_FAULTS,
+  type PodCalls,
+  READY_FILE,
+  SHARED_DIRECTORY,
+  STOP_SIGNAL,
+} from '../protocol.ts';
 import { commandFiles } from './command-files.ts';
 import { containerProcesses, incarnationOf, killMarked, PodProcesses } from './containers.ts';
 import { adopt } from './lasting-faults.ts';
@@ -64,6 +71,8 @@ async function leave(): Promise<void> {
   await new Promise((resolve) => process.stdout.write('', resolve));
 }
 
+// A pod that the application has created has no volume there.
+mkdirSync(SHARED_DIRECTORY, { recursive: true });
 // The pod's own scripts see this process, and may look for one named `node`.
 process.title = 'faultline-agent';
 process.once(`SIG${STOP_SIGNAL}`, () => void leave().finally(() => process.exit(0)));
