@@ -57,7 +57,9 @@ describe(title, options, () => {
     // Which seeds fail depends on the host's C library.
     let found = { exitCode: 0, stdout: '', stderr: '' };
     for (let seed = 1; seed <= 40 && found.exitCode === 0; seed++)
-      found = await user.run(`test ./${file} --on sim ${faults} --seed ${seed} --no-report`);
+      found = await user.run(
+        `test ./${file} --on sim --test-first-start ${faults} --seed ${seed} --no-report`,
+      );
     expect(found.stdout, found.stderr).toMatch(/^INVALID[\s\S]*lost/m);
     return (await user.run('shrink runs/latest --jobs 1 --no-report')).stdout;
   }
