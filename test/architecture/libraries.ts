@@ -49,6 +49,7 @@ const LAYERS = [
   'runtimes/native',
   'runtimes/real-disk',
   'runtimes/host-programs',
+  'runtimes/shebang',
   'runtimes/data-directory',
   'roles',
   'clients',

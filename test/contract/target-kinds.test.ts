@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { isSimulated } from '../../src/core/scenario.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
@@ -30,6 +30,8 @@ it.each([
 });
 
 it('a frozen definition with a kind of its own still sees that one', async () => {
+  const warning = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warning.mockRestore());
   const target = await load(`export default Object.freeze({
     name: 'mine', kind: 'cache', nodeCount: 1, protocol: {}, clients: {},
     program() { return this.kind; } });`);
