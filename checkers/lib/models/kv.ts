@@ -89,12 +89,13 @@ function cachingParser(): RangeParser {
   };
 }
 
-/** Both bounds must be given. A missing bound may be in a field that was not read, so it is not unbounded. */
+/** An omitted bound is open. The reader of a file makes sure that no ignored column holds that bound. */
 function rangeOf({ f, value, output, outcome }: ModelOp): Range | undefined {
-  if (f !== 'range' || !Array.isArray(value) || value.length < 2 || value.length > 3) return undefined;
-  const from = value[0] ?? '';
-  const to = value[1] ?? undefined;
-  const limit = value[2] ?? undefined;
+  const argument = Array.isArray(value) ? value : [value];
+  if (f !== 'range' || argument.length > 3) return undefined;
+  const from = argument[0] ?? '';
+  const to = argument[1] ?? undefined;
+  const limit = argument[2] ?? undefined;
   if (typeof from !== 'string' || (to !== undefined && typeof to !== 'string')) return undefined;
   if (limit !== undefined && !(Number.isInteger(limit) && limit > 0)) return undefined;
   if (outcome !== 'ok') return { from, to, limit, entries: undefined, end: to, defect: undefined };

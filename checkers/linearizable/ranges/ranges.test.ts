@@ -25,6 +25,9 @@ const afterPuts = (...steps: Step[]): CheckResult =>
 describe('the operations of kv', () => {
   it.each([
     [[null, null], { a: '1', b: '2', c: '3' }, true],
+    [null, { a: '1', b: '2', c: '3' }, true],
+    ['b', { b: '2', c: '3' }, true],
+    [['b'], { b: '2' }, false],
     [['a', 'c'], { a: '1' }, false],
     [['a', 'c'], { a: '1', aa: '9', b: '2' }, false],
     [['a', 'b'], { a: '1', b: '2' }, false],
@@ -39,7 +42,7 @@ describe('the operations of kv', () => {
   });
 
   it('rejects a range whose argument it does not understand', () => {
-    for (const value of [null, 'a', [], ['a'], [1, 5], { from: 'a' }, ['a', 'z', 0], ['a', 'z', 'desc']]) {
+    for (const value of [[1, 5], { from: 'a' }, ['a', 'z', 0], ['a', 'z', 'desc']]) {
       const { valid, summary } = afterPuts(range(value, { a: '1', b: '2', c: '3' }));
       expect(valid).toBe('unknown');
       expect(summary).toMatch(/does not support operation 6: range of .*\[from, to, limit\]/);
