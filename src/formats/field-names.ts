@@ -39,6 +39,9 @@ const CALL_TIME = new RegExp(
   '^(?!startts)(?:(start|call|invoke|invocation|begin)|(end|return|complete|completion|finish))' +
     '(?:e?d)?(at|ts|time|timestamp)?(ns|us|ms)?$',
 );
+/** The names of the two arguments of a cas. */
+export const EXPECTED = /^(old|expected|expect|from|prev)(_?val(ue)?)?$/i;
+export const REPLACEMENT = /^(new|to|next)(_?val(ue)?)?$/i;
 const NAMES_SHOWN_MAX = 40;
 const NAMES_IN_ERROR_MAX = 12;
 /** A file may use data as field names; the cache must not grow with it. */

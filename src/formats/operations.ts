@@ -1,16 +1,18 @@
 /** Takes the request and the response of an operation from a record, as the file's mapping prescribes. */
+
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { accessesIn } from './accesses.ts';
-import { missingField } from './field-names.ts';
+import { EXPECTED, missingField, REPLACEMENT } from './field-names.ts';
+import { observes } from './mapping/data-columns.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import { isBlank } from './mapping/profile.ts';
 import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conventions.ts';
 import { isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
 import type { Cell, Outcomes } from './outcomes.ts';
 import { rangeEntries } from './ranges.ts';
-import { argumentOf, checkSuccess, isRead } from './vocabulary.ts';
+import { argumentOf, checkSuccess, falseFlagOf, isRead } from './vocabulary.ts';
 
 export interface Request {
   readonly f: unknown;
@@ -96,15 +98,26 @@ export class Operations {
       const change = typeof amount === 'number' && kind === 'decrement' ? -amount : amount;
       return { f: 'add-and-get', kind: 'add-and-get', key, argument: change };
     }
-    if (kind === 'cas' && invoked !== undefined && typeof argument === 'boolean') argument = invoked.argument;
-    else if (kind === 'cas' && mapping.has('old') && !Array.isArray(argument))
-      argument = invoked?.argument ?? [
-        mapping.get('old', record) ?? null,
-        mapping.get('new', record) ?? argument ?? null,
-      ];
+    if (kind === 'cas' && !Array.isArray(argument)) argument = this.#casPair(record, argument, invoked);
     // A table with the columns `old` and `new` has the value of a write in the second.
     else if (mapping.has('new') && WRITES.includes(kind)) argument ??= mapping.get('new', record);
     return { f, kind, key, argument: argument ?? invoked?.argument ?? argument };
+  }
+
+  /**
+   * The old and the new value of a cas, from two columns or from a map. The value stands in for one of them.
+   */
+  #casPair(record: OpFields, value: unknown, invoked: Request | undefined): unknown {
+    const mapping = this.#mapping;
+    const hasColumns = mapping.has('old') || mapping.has('new');
+    if (invoked !== undefined && (hasColumns || typeof value === 'boolean' || falseFlagOf(value)))
+      return invoked.argument;
+    const [old, replacement] = [mapping.get('old', record), mapping.get('new', record)];
+    if (mapping.has('old')) return [old ?? null, replacement ?? value ?? null];
+    if (hasColumns) return [value ?? null, replacement ?? null];
+    const entries = isRecord(value) ? Object.entries(value) : [];
+    const [from, to] = [EXPECTED, REPLACEMENT].map((pattern) => entries.find(([name]) => pattern.test(name)));
+    return entries.length === 2 && from && to ? [from[1], to[1]] : value;
   }
 
   #value(record: OpFields): unknown {
@@ -154,7 +167,7 @@ export class Operations {
     const type = outcome.type === 'ok' && isPlain ? this.#typeOfSuccess(record, kind) : outcome.type;
     if (type === 'ok') this.#noteUnchecked(request, returned);
     if (type !== 'ok' || WRITES.includes(kind)) return { type, result: argument, error: outcome.error };
-    return { type, result: outcome.isAbsent ? null : result, error: outcome.error };
+    return { type, result: outcome.isAbsent ? null : this.#orNull(request, result), error: outcome.error };
   }
 
   /** The response of an event of type `ok`. Throws `LineError` if its result contradicts that type. */
@@ -179,10 +192,18 @@ export class Operations {
       (kind !== 'txn' || !accessesIn(mapping.get('output', record)))
     )
       result =
-        returned === undefined && !(kind === 'cas' && mapping.has('old')) ? value : (argument ?? returned);
+        returned === undefined && (kind !== 'cas' || Array.isArray(value) || isBlank(value))
+          ? value
+          : (argument ?? returned);
     else if (WRITES.includes(kind)) result = argument;
     const type = this.#typeOfSuccess(record, kind);
-    return { type, result, error: mapping.get('error', record) };
+    return { type, result: this.#orNull(request, result), error: mapping.get('error', record) };
+  }
+
+  #orNull(request: Request, result: unknown): unknown {
+    return result !== undefined && result === this.#mapping.results.noValue && observes(request)
+      ? null
+      : result;
   }
 
   #result(record: OpFields, { kind, argument }: Request, returned: unknown): unknown {
@@ -246,7 +267,8 @@ export class Operations {
     const value = this.#isValueShared ? mapping.get('value', record) : undefined;
     let output = mapping.get('output', record);
     if (kind === 'range') output ??= mapping.columns.output.at(-1)?.in(record);
-    if (kind === 'cas' && typeof value === 'boolean' && mapping.shape === 'events') output ??= value;
+    if (kind === 'cas' && mapping.shape === 'events' && (typeof value === 'boolean' || falseFlagOf(value)))
+      output ??= value === true;
     if (output === undefined || (mapping.isGiven('output') && kind !== 'cas'))
       return { returned: output, cells };
     const path = mapping.path('output');

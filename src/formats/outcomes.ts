@@ -159,12 +159,18 @@ export class Outcomes {
     const deniesResult = isRead(f) && isAlone && this.#isData(result);
     const deniesStatus =
       stated?.meaning === 'ok' ? !isDetail : stated?.meaning === 'fail' && meaning === 'info';
+    // A count, as of pending requests, may happen to stay below 2.
+    const mayBeCount = isAlone && cell.role === 'indefinite' && typeof cell.value === 'number';
     const isResponse = cell.path === this.#mapping.path('output');
-    if (isResponse || !(deniesStatus || deniesResult)) return signal;
+    if (isResponse || !(deniesStatus || deniesResult || mayBeCount)) return signal;
     const deciding = this.#mapping.paths('outcome');
     if (deciding.includes(cell.path)) return signal;
     if (stated !== undefined && deciding.includes(stated.cell.path)) return stated;
-    const other = deniesStatus ? described(stated!.cell) : 'the read has a result';
+    const other = deniesStatus
+      ? described(stated!.cell)
+      : deniesResult
+        ? 'the read has a result'
+        : 'that may be a count';
     const choice = `pass --ignore-fields ${excerpt(cell.path)}, or --fields outcome=${excerpt(cell.path)} if it decides`;
     this.#conflict ??= {
       message: `${described(cell)}, but ${other}; ${choice}`,

@@ -94,9 +94,12 @@ describe('field names', () => {
 describe('an ok that says it failed', () => {
   const cas = { type: 'invoke', process: 0, f: 'cas', value: [1, 2] };
 
-  it.each([{ value: false }, { swapped: false }, { result: false }])('is a cas that failed: %j', (fields) => {
-    expect(events([cas, { ...cas, type: 'ok', ...fields }])[1]).toBe('0 fail cas [1,2] error no-reason');
-  });
+  it.each([{ value: false }, { value: { swapped: false } }, { swapped: false }, { result: false }])(
+    'is a cas that failed: %j',
+    (fields) => {
+      expect(events([cas, { ...cas, type: 'ok', ...fields }])[1]).toBe('0 fail cas [1,2] error no-reason');
+    },
+  );
 
   it.each([{ value: false }, { value: { applied: false } }, { result: false }])(
     'is rejected for a write: %j',

@@ -177,7 +177,7 @@ export class Records implements RecordSink {
     const isPlain =
       process !== undefined &&
       f !== 'nemesis' &&
-      value !== false &&
+      (f !== 'cas' || value === null || Array.isArray(value)) &&
       (f !== 'range' || fields.key === undefined);
     if (isOpType(type) && isPlain && this.#keepsStandardRecords) {
       if (this.#requests.size > 0) this.#requests.delete(fields.process);

@@ -115,7 +115,7 @@ export function isRead(f: unknown): boolean {
 }
 
 /** The name of a field such as `success` that is false; undefined if there is none. */
-function falseFlagOf(record: unknown): string | undefined {
+export function falseFlagOf(record: unknown): string | undefined {
   if (!isRecord(record)) return undefined;
   for (const name in record) if (record[name] === false && SUCCESS_FLAG.test(name)) return name;
   return undefined;

@@ -120,6 +120,7 @@ it.each<[string, (last: number) => string]>([
     'reads with a tuple as their argument',
     (last) => calls(write(['x', 1]), write(['x', 2]), write(['y', 3]), read(['x', null], { result: last })),
   ],
+  ['a cas with a map', (last) => events(['write', 1], ['cas', { from: 1, to: 2 }], ['read', null, last])],
   ['a sequential list', (last) => JSON.stringify(register(last))],
   ['a wrapper with any name', (last) => JSON.stringify({ nodes: [{ id: 1 }], trace: timed(register(last)) })],
   [
@@ -191,6 +192,12 @@ it('reads that name their replica are left to the checker of CRDTs', async () =>
 });
 
 it.each([
+  ['a flag that may be a count', calls(write(1, { pending: 0 }), write(2, { pending: 1 }), read(1))],
+  ['a word that may stand for no value', calls(read('<empty>'), write('a'), read('a'))],
+  [
+    'a column that may be either argument of a cas',
+    calls(write(1), { op: 'cas', value: 1, other: 2 }, read(2)),
+  ],
   ['a flag that contradicts the status', withPending(0, 0, 1)],
   [
     'a timestamp that may be the start or the end',
@@ -227,6 +234,11 @@ it.each([
     true,
   ],
   ['--fields output=value', events(['write', 1], ['read', null, 'v=1']), false],
+  [
+    '--fields value=ops',
+    jsonLines([write(1), read(1)].map((each, client) => ({ client, ops: [{ ...each, key: 'x' }] }))),
+    true,
+  ],
   ['--fields upper=', range({ key: 'b' }, [D]), true],
   ['--functions 0=get,1=put', calls({ op: 1, value: 'a' }, { op: 0, value: 'a' }), true],
   ['--outcomes cutline=skip', `${calls(write(1), read(2))}{"client":2,"op":"write","val`, false],

@@ -4,15 +4,13 @@
  */
 import { excerpt } from '../../store/line-error.ts';
 import type { OpFields } from '../../store/op-parser.ts';
-import { fieldNamed, nameWords, quotedNames } from '../field-names.ts';
-import { meaningOfWord, wordOf } from '../outcome-words.ts';
+import { EXPECTED, fieldNamed, nameWords, quotedNames, REPLACEMENT } from '../field-names.ts';
+import { looksLikeError, meaningOfWord, wordOf } from '../outcome-words.ts';
 import { isRead } from '../vocabulary.ts';
 import type { Draft, SampledCall } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
 
-const EXPECTED = /^(old|expected|expect|from|prev)(_?val(ue)?)?$/i;
-const REPLACEMENT = /^(new|to|next)(_?val(ue)?)?$/i;
 const SCOPE = /^(table|bucket|namespace|collection|database|db|keyspace|tenant)(_?(id|name))?$/i;
 const OBJECT =
   /^((account|object|item|doc|document|row|var|variable|resource)(_?(id|name))?|id|path|ur[li])$/i;
@@ -23,7 +21,7 @@ function stores({ kind }: SampledCall): boolean {
   return STORES.includes(kind);
 }
 
-function observes({ kind }: SampledCall): boolean {
+export function observes({ kind }: Pick<SampledCall, 'kind'>): boolean {
   return isRead(kind) || kind === 'dequeue' || kind === 'pop';
 }
 
@@ -54,7 +52,7 @@ function valueId(value: unknown): string {
 export function bindCasArguments(draft: Draft): Question | undefined {
   const { mapping, calls } = draft;
   const lacksPair = ({ kind, request }: SampledCall) =>
-    kind === 'cas' && !Array.isArray(mapping.get('value', request));
+    kind === 'cas' && typeof (mapping.get('value', request) ?? 0) !== 'object';
   const lacksValue = (call: SampledCall) => stores(call) && isBlank(mapping.get('value', call.request));
   const named = (pattern: RegExp) =>
     draft
@@ -65,13 +63,26 @@ export function bindCasArguments(draft: Draft): Question | undefined {
     if (question !== undefined) return question;
   }
   if (!draft.lacks('old') || !calls.some(lacksPair)) return undefined;
+  if (named(EXPECTED).length > 0) return draft.bindOne('old', named(EXPECTED));
   const unnamed = columnsOnlyOf(draft, 'cas').filter(
     (column) => typeof draft.values(column)[0] !== 'boolean',
   );
-  const known = new Set(calls.map(({ request }) => valueId(mapping.get('value', request))));
+  if (unnamed.length === 0 || mapping.isGiven('new')) return undefined;
+  const seen = calls.flatMap(({ request, response = {} }) => [
+    mapping.get('value', request),
+    resultIn(draft, response),
+  ]);
+  const known = new Set(seen.map(valueId));
   // A cas may instead expect a version, which no operation writes.
-  const holdsValues = (column: Column) => draft.share(column, (each) => known.has(valueId(each))) > 0.5;
-  return draft.bindOne('old', named(EXPECTED).length > 0 ? named(EXPECTED) : unnamed.filter(holdsValues));
+  const candidates = unnamed.filter(
+    (column) => draft.share(column, (each) => known.has(valueId(each))) > 0.5,
+  );
+  const names = quotedNames(unnamed.map(({ path }) => path));
+  const message = `${names} may be an argument of a cas; map it with --fields old=NAME or new=NAME, or pass --ignore-fields`;
+  if (candidates.length === 0 || unnamed.length > 1)
+    throw draft.rejection(message, calls.find(lacksPair)!.request);
+  const fields = mapping.has('new') ? (['old'] as const) : (['old', 'new'] as const);
+  return { message, answers: fields.flatMap((field) => whichColumn(field, candidates).answers) };
 }
 
 /**
@@ -185,6 +196,25 @@ export function bindResult(draft: Draft): Question | undefined {
     message: `no read returns a value, unless ${quotedNames(candidates.map(({ path }) => path))} holds it`,
     answers: [ignoring(candidates), ...whichColumn('output', candidates).answers],
   };
+}
+
+/** A recorder may have a word for no value: the only result that was never written. */
+export function possiblePlaceholder(draft: Draft): unknown {
+  const { mapping, calls, profile } = draft;
+  if (mapping.hasJepsenForm || calls.some(({ kind }) => kind === 'append')) return undefined;
+  const updates = calls.filter((call) => !observes(call));
+  const written = new Set(
+    updates.flatMap(({ request }) => [mapping.get('value', request), mapping.get('new', request)].flat()),
+  );
+  const unwritten = new Set<unknown>();
+  for (const { kind, response } of calls.filter(observes)) {
+    if (response === undefined || !profile.head.has(response)) continue;
+    const result = resultIn(draft, response);
+    const isWord = typeof result === 'string' && /^\D+$/.test(result) && !looksLikeError(result);
+    // For a register, `check` considers a number as its initial value.
+    if (!written.has(result) && (isWord || (result === -1 && !isRead(kind)))) unwritten.add(result);
+  }
+  return unwritten.size === 1 ? [...unwritten][0] : undefined;
 }
 
 /** Ignoring the key, or its scope, would check several objects as one. */

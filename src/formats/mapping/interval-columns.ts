@@ -235,10 +235,17 @@ function resolution(values: readonly unknown[]): number {
 export function orderList(draft: Draft): Question | undefined {
   const { mapping, records } = draft;
   const clients = new Set(records.map((record) => mapping.get('process', record)));
-  const mayHideClients = mapping.has('time') || mapping.has('type') || draft.unbound().length > 0;
+  const isBare = !mapping.has('time') && !mapping.has('type') && draft.unbound().length === 0;
+  const isPerClient = mapping.has('process') && !mapping.has('f') && clients.size === records.length;
+  if (mapping.argumentForm === 'accesses' && isBare && isPerClient && !mapping.isGiven('value')) {
+    const choice = `pass --fields value=${excerpt(mapping.path('value'))} if each is one transaction`;
+    throw draft.rejection(
+      `each client has one list of operations; ${choice}, or else write one record per operation`,
+    );
+  }
   const isOneClient = mapping.has('process')
     ? clients.size === 1
-    : !mayHideClients && mapping.argumentForm !== 'accesses';
+    : isBare && mapping.argumentForm !== 'accesses';
   const { sequential = isOneClient ? 'yes' : undefined } = mapping.options;
   mapping.isSequential = sequential === 'yes';
   if (sequential !== undefined) return undefined;

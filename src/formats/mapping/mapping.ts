@@ -25,6 +25,8 @@ export interface OutcomeColumn {
 export interface ResultConventions {
   /** Outcome words that operations write, and that are therefore data. */
   readonly writtenWords: ReadonlySet<unknown>;
+  /** The result that stands for no value, such as `"empty"`, if the user has confirmed one. */
+  readonly noValue: unknown;
   readonly readsHaveOutput: boolean;
   readonly readsReturnText: boolean;
   /** Some cas returns a number other than 0 and 1, so those are no flags. */
@@ -145,7 +147,6 @@ export class Mapping {
       Object.keys(fields).length + ignoreFields.length + this.words.size + this.results.withTotals.size ===
         0 &&
       !this.has('upper') &&
-      !this.has('old') &&
       !this.areProcessesNames &&
       !this.columns.value.some((column) => this.envelopes.has(column)) &&
       this.path('process') === 'process'

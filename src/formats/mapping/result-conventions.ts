@@ -1,7 +1,9 @@
 /** Derives what the results of each function mean, from all the results that it has. */
+
 import { excerpt } from '../../store/line-error.ts';
 import { looksLikeOutcome } from '../outcome-words.ts';
 import { isRead } from '../vocabulary.ts';
+import { possiblePlaceholder } from './data-columns.ts';
 import type { Draft } from './draft.ts';
 import { isBlank } from './profile.ts';
 import type { Question } from './question.ts';
@@ -10,6 +12,9 @@ import type { Question } from './question.ts';
 export const ADD_RESULT = 'addresult';
 /** For `--outcomes`: as a `value`, what a write returns is the value that it replaced. */
 export const WRITE_RESULT = 'writeresult';
+
+/** For `--outcomes`: the only result that no operation wrote. */
+const UNWRITTEN = 'unwritten';
 
 export function isCounterStep(kind: unknown): boolean {
   return kind === 'increment' || kind === 'decrement';
@@ -37,7 +42,9 @@ export function inferResults(draft: Draft): Question | undefined {
       `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
     );
   if (words.get(ADD_RESULT) === 'value') withTotals.add('add');
+  const placeholder = possiblePlaceholder(draft);
   mapping.results = {
+    noValue: words.get(UNWRITTEN) === 'absent' ? placeholder : undefined,
     writtenWords: new Set([...written].filter((each) => looksLikeOutcome(each, words))),
     readsHaveOutput: reads.some(({ output }) => isData(output)),
     readsReturnText: reads.some(({ output }) => typeof output === 'string' && isData(output)),
@@ -45,6 +52,14 @@ export function inferResults(draft: Draft): Question | undefined {
     withResults: new Set(calls.filter(({ output }) => (output ?? null) !== null).map(({ kind }) => kind)),
     withTotals,
   };
+  if (placeholder !== undefined && !words.has(UNWRITTEN))
+    return {
+      message: `${excerpt(JSON.stringify(placeholder))} is returned but never written, so it may stand for no value`,
+      answers: [
+        { options: { outcomes: { [UNWRITTEN]: 'value' } }, isLiteral: true },
+        { options: { outcomes: { [UNWRITTEN]: 'absent' } } },
+      ],
+    };
   const ask = (word: string, call: (typeof calls)[number] | undefined): Question | undefined =>
     call === undefined || words.has(word)
       ? undefined
