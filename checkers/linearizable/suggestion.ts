@@ -4,7 +4,7 @@
  * suggestion.
  */
 import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
-import { isOfReplicas } from '../crdt/suggestion.ts';
+import crdt from '../crdt/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
 import { writesOf } from '../rw-register/index.ts';
 
@@ -55,7 +55,8 @@ export function suggestedModel(
     return undefined;
   // A read that is invoked with a value in its map names a key there; the map is not one of registers.
   if (seen.writesMaps && seen.readsByRecord) return undefined;
-  if (!seen.writesMaps && isOfReplicas(history)) return undefined;
+  // Reads that name their replica show that the replicas may diverge.
+  if (!seen.writesMaps && crdt.suggest?.(history) !== undefined) return undefined;
   if (seen.writesMaps && !seen.writesNonMaps && !fs.has('cas')) return { model: 'multi-register' };
   return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
 }

@@ -7,7 +7,15 @@ import { TextWindow } from '../store/text-window.ts';
 import { FENCE, FORMATS, type FormatName, fenceError, recognized, withHint } from './detection.ts';
 import type { HistoryFormat } from './format.ts';
 import { EarlierLineError } from './line-order.ts';
-import type { ReadOptions } from './read-options.ts';
+import type { LayoutOptions } from './read-options.ts';
+
+/** Options of `readHistory`. */
+export interface ReadOptions extends LayoutOptions {
+  /** Detected by default. */
+  readonly format?: FormatName;
+  /** Bytes that are read at a time. */
+  readonly chunkBytes?: number;
+}
 
 /** Length of the prefix used for detection. */
 const HEAD_CHARS = 64 * 1024;

@@ -1,5 +1,4 @@
 /** The options that say how a history file is read. */
-import type { FormatName } from './detection.ts';
 import type { FieldMapping } from './field-names.ts';
 import type { KeyTuplesOption } from './key-tuples.ts';
 import type { OutcomeMapping } from './outcome-words.ts';
@@ -8,10 +7,8 @@ import type { TimeUnit } from './times.ts';
 export const TIME_POINTS = ['decimal', 'thousands'] as const;
 export type TimePointsOption = (typeof TIME_POINTS)[number];
 
-/** Options of `readHistory`. */
-export interface ReadOptions {
-  /** Detected by default. */
-  readonly format?: FormatName;
+/** What the user says about the meaning of a file's records. */
+export interface LayoutOptions {
   /** Whether values are [key value] tuples of independent keys; by default, only if that is unambiguous. */
   readonly keyTuples?: KeyTuplesOption;
   /** Use the order of operations as time; by default, only if there are no times. */
@@ -30,11 +27,9 @@ export interface ReadOptions {
   readonly ignoreFields?: readonly string[];
   /** The meaning of the file's words for outcomes, such as `{ busy: 'fail' }`. */
   readonly outcomes?: OutcomeMapping;
-  /** Bytes that are read at a time. */
-  readonly chunkBytes?: number;
 }
 
-export interface MappingOptions extends ReadOptions {
+export interface MappingOptions extends LayoutOptions {
   /**
    * The names that `check` will give to the file's functions, which say what their arguments and results are.
    */

@@ -8,19 +8,19 @@ import { BadInputError } from '../core/errors.ts';
 import type { History } from '../core/history/history.ts';
 import { LineError } from '../store/line-error.ts';
 import type { FormatName } from './detection.ts';
-import { HistoryFiles } from './history-files.ts';
+import { HistoryFiles, type ReadOptions } from './history-files.ts';
 import { deriveMapping } from './mapping/derive.ts';
 import { Mapping } from './mapping/mapping.ts';
 import { PROFILE_SUFFICES, Profiler } from './mapping/profiler.ts';
 import { type Answer, asFlags, type Question, withAnswer } from './mapping/question.ts';
 import type { Clients } from './processes.ts';
-import type { MappingOptions, ReadOptions } from './read-options.ts';
+import type { MappingOptions } from './read-options.ts';
 import { type RecordedHistory, type RecordOptions, Records } from './records.ts';
 import type { Durations } from './times.ts';
 
 export { FORMAT_NAMES, FORMATS, type FormatName, formatNamed } from './detection.ts';
 export type { HistoryFormat } from './format.ts';
-export type { ReadOptions } from './read-options.ts';
+export type { ReadOptions } from './history-files.ts';
 
 /** A history read from a file, with its format and what else the file says. */
 export interface ReadHistory {
@@ -71,7 +71,7 @@ export function readHistory(path: string | readonly string[], options: ReadOptio
 /** Every plausible reading of a file, or only the one that takes it literally. Throws `BadInputError`. */
 export function readingsOf(
   path: string | readonly string[],
-  options: MappingOptions,
+  options: ReadOptions & MappingOptions,
   wanted: 'all' | 'literal',
 ): Reading[] {
   const files = new HistoryFiles(path, options);

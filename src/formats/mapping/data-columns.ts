@@ -201,7 +201,8 @@ export function bindResult(draft: Draft): Question | undefined {
 /** A recorder may have a word for no value: the only result that was never written. */
 export function possiblePlaceholder(draft: Draft): unknown {
   const { mapping, calls, profile } = draft;
-  if (mapping.hasJepsenForm || calls.some(({ kind }) => kind === 'append')) return undefined;
+  if (mapping.hasJepsenForm || !calls.some(stores) || calls.some(({ kind }) => kind === 'append'))
+    return undefined;
   const updates = calls.filter((call) => !observes(call));
   const written = new Set(
     updates.flatMap(({ request }) => [mapping.get('value', request), mapping.get('new', request)].flat()),
