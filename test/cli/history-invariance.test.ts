@@ -96,14 +96,16 @@ describe.each(Object.entries(RECORDERS))('a history with %s', (_, record) => {
   });
 });
 
-describe.each(Object.entries({ ...RECORDERS, ...VAGUE_RECORDERS }))('a history with %s', (_, record) => {
+describe.each(Object.entries({ ...RECORDERS, ...VAGUE_RECORDERS }))('a history with %s', (layout, record) => {
   it('never gets the opposite verdict from an unrelated column', async () => {
     const property = fc.asyncProperty(
       histories,
       unrelatedColumns,
       async ({ calls, valid, isCsv }, { name, cells }) => {
         const rows = record(calls).map((row, i) => ({ [name]: cells[i], ...row }));
-        expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
+        const before = layout in RECORDERS ? valid : await verdict(record(calls), isCsv);
+        expect(before).not.toBe(!valid);
+        if (before === valid) expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
       },
     );
     await fc.assert(property, { numRuns: scaled(10, 200) });

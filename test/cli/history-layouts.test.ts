@@ -121,6 +121,7 @@ it.each<[string, (last: number) => string]>([
     (last) => calls(write(['x', 1]), write(['x', 2]), write(['y', 3]), read(['x', null], { result: last })),
   ],
   ['a cas with a map', (last) => events(['write', 1], ['cas', { from: 1, to: 2 }], ['read', null, last])],
+  ['an unrelated time beside a latency', (last) => log(last, [0, 1000, 2000], { latency_ms: 5, at: 0 })],
   ['a sequential list', (last) => JSON.stringify(register(last))],
   ['a wrapper with any name', (last) => JSON.stringify({ nodes: [{ id: 1 }], trace: timed(register(last)) })],
   [

@@ -110,8 +110,12 @@ export function bindInterval(draft: Draft): Question | undefined {
       ordersCalls(bounds) &&
       evidence(bounds) !== undefined,
   );
+  // A name such as `at` says that a column is a time, but not that it bounds the call.
+  const isVague = (column: Column) => spare.includes(column) && nameWords(column.path).every(isTimeWord);
   const named = ordered.filter(
-    (bounds) => areNamedAsPair(bounds) && (bounds.some(isClock) || plausible.includes(bounds)),
+    (bounds) =>
+      areNamedAsPair(bounds) &&
+      (plausible.includes(bounds) || (bounds.some(isClock) && !bounds.some(isVague))),
   );
   const candidates = named.length > 0 ? named : plausible;
   if (candidates.length === 0) return undefined;
