@@ -4,6 +4,7 @@ import type { Capability, Cluster, LogLine } from '../core/cluster.ts';
 import type { TriggerSpec } from '../core/faults/trigger.ts';
 import type { FunctionWatch } from '../core/function-watch.ts';
 import type { Hosts } from '../core/hosts.ts';
+import type { ExecProblem } from '../core/install-advice.ts';
 import type { KubernetesAccess } from '../core/kubernetes-access.ts';
 import type { MaybePromise } from '../core/maybe-promise.ts';
 import type { MessageEvent } from '../core/message-event.ts';
@@ -16,7 +17,6 @@ import type { Settings } from '../core/setting.ts';
 import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
-import type { ExecProblem } from '../runtimes/exec-problem.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
 import type { Bug } from '../target/target.ts';
 

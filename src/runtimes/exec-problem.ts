@@ -1,14 +1,9 @@
 /** Says why this machine cannot execute the first word of a command, and what the user can do about it. */
 
 import { quoted } from '../core/escaping/shell-word.ts';
+import type { ExecProblem } from '../core/install-advice.ts';
 import { findInPath, isFile } from './host-programs.ts';
 import { shebangOf } from './shebang.ts';
-
-export interface ExecProblem {
-  readonly reason: string;
-  /** The missing program. A mistake in the command has none. */
-  readonly toInstall?: string | undefined;
-}
 
 /** Returns the executable file that a name or a path stands for. */
 type Lookup = (program: string) => string | undefined;

@@ -1,11 +1,11 @@
 /** How the simulator runs one kind of program, such as Node's. Each command line of a server selects one. */
 
 import type { FunctionWatch } from '../core/function-watch.ts';
+import type { ExecProblem } from '../core/install-advice.ts';
 import type { ContainerUser } from '../sim/kernel/containers/spec.ts';
 import type { Kernel } from '../sim/kernel/kernel.ts';
 import type { ExitStatus } from '../sim/kernel/signals.ts';
 import type { Machine, Process } from '../sim/process.ts';
-import type { ExecProblem } from './exec-problem.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

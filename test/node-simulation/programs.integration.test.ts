@@ -212,7 +212,7 @@ describe('a target that', () => {
     [
       'runs a missing program',
       "run: ['no-such-server'],",
-      /faultline: install no-such-server: .*its command is "no-such-server"/,
+      /faultline: install no-such-server: .*no program no-such-server in PATH/,
     ],
     [
       'passes an option to node',
