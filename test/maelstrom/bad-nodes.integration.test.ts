@@ -53,7 +53,7 @@ describe.runIf(IS_LINUX)(onLinux('a node that'), () => {
     const user = userWith('');
     user.write('node.sh', '#!/bin/sh\r\n');
     const { exitCode, stderr } = await user.run(TEST);
-    expect(stderr).toMatch(/cannot start .*node\.sh: the interpreter in its #! line does not exist/);
+    expect(stderr).toMatch(/the #! line of .*node\.sh ends with CRLF/);
     expect(exitCode).toBe(254);
   });
 });
