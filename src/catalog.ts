@@ -20,7 +20,7 @@ import { importOwn, importUser } from './catalog/module.ts';
 import { currentPath } from './catalog/moved-paths.ts';
 import { checkedServer } from './catalog/server.ts';
 import { shapeProblem } from './catalog/shape.ts';
-import { checkedWorkload } from './catalog/workload.ts';
+import { checkedCheckerPlugin, checkedWorkload } from './catalog/workload.ts';
 import { topLevelFields } from './catalog/yaml-file.ts';
 import { resolveTarget } from './clients/resolve-target.ts';
 import { filesIn, isDataFile, isYamlFile } from './core/compose-files.ts';
@@ -278,6 +278,8 @@ export class Catalog {
     const problem = shapeProblem(kind, plugin);
     if (problem !== undefined) throw new BadInputError('module-failed', `the module ${file}: ${problem}`);
     if (kind === 'server') return { plugin: loaded(kind, checkedServer(plugin as ServerTarget, file)), file };
+    if (kind === 'checker')
+      return { plugin: checkedCheckerPlugin(plugin as Kinds['checker']) as Kinds[K], file };
     if (kind === 'workload') return { plugin: checkedWorkload(plugin as Workload, file) as Kinds[K], file };
     return { plugin: loaded(kind, plugin), file };
   }

@@ -54,7 +54,10 @@ function* problemsOf(
   at: Path,
 ): Problems {
   if (!Object.hasOwn(DESCRIPTIONS, workload)) {
-    const message = unknownName('workload for a description', workload, Object.keys(DESCRIPTIONS));
+    const message =
+      unknownName('workload for a description', workload, Object.keys(DESCRIPTIONS)) +
+      '. Only those workloads can be described. Any other, such as your own, needs a client function ' +
+      'or a client program; see docs/guides/writing-a-client.md';
     return yield { path: at, message };
   }
   const shape = findProblem(DESCRIPTIONS[workload]!, description, (path) => dottedPath([...at, ...path]));

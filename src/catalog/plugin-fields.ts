@@ -57,17 +57,23 @@ export function withGuards<T extends object>(plugin: T, guards: Partial<T>): T {
 }
 
 /**
- * An optional declaration with one of these values. Another value is only a warning, because a plug-in that
- * is older than the declaration may have a field of its own with that name.
+ * Warns about the unknown fields of a part of a plug-in, and about unknown values of its declarations. These
+ * are no errors, because a plug-in that is older than a declaration may have its own field of that name.
+ * `fields` has the values of each declaration, and null for every other field.
  */
-export function declaration(name: string, values: readonly string[]): v.GenericSchema {
-  const advice = values.length === 0 ? 'omit it' : `use one of ${values.join(', ')}`;
-  const warnIfUnknown = (value: unknown): true => {
-    if (!values.includes(value as string))
-      warnOnce(`faultline ignores the ${name} ${inspect(value)}; ${advice}`);
-    return true;
-  };
-  return v.optional(v.custom(warnIfUnknown));
+export function warnAboutDeclarations<Part extends object>(
+  part: Part,
+  owner: string,
+  fields: Readonly<Record<keyof Part, readonly string[] | null>>,
+): void {
+  const entries = Object.keys(fields).map((name) => [name, v.optional(v.unknown())]);
+  v.safeParse(pluginFields(Object.fromEntries(entries), owner), part);
+  for (const [name, values] of Object.entries<readonly string[] | null>(fields)) {
+    const value = Object(part)[name];
+    if (values === null || value === undefined || values.includes(value)) continue;
+    const advice = values.length === 0 ? 'omit it' : `use one of ${values.join(', ')}`;
+    warnOnce(`faultline ignores the ${name} ${inspect(value)} of ${owner}; ${advice}`);
+  }
 }
 
 function warnOnce(message: string): void {

@@ -5,22 +5,16 @@
 
 import * as v from 'valibot';
 import { FAULT_KINDS, variantsOfKind } from '../core/faults/fault-kind.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { findProblem, listOf } from '../core/schema.ts';
 import type { Target } from '../target/target.ts';
-import { declaration, pluginFields } from './plugin-fields.ts';
+import { pluginFields, warnAboutDeclarations } from './plugin-fields.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 
 const string = v.string();
 const number = v.number();
 const fn = v.function();
 const object = v.object({});
-
-const FAULT_PAIR = v.lazy((pair) =>
-  v.object({
-    kind: declaration('fault kind', FAULT_KINDS),
-    variant: declaration('fault variant', variantsOfKind(Object(pair).kind)),
-  }),
-);
 
 const SCHEMAS = {
   target: v.object({ name: string, nodeCount: number, protocol: object, program: fn, clients: object }),
@@ -31,7 +25,7 @@ const SCHEMAS = {
   nemesis: v.object({
     name: string,
     needs: object,
-    faults: listOf(FAULT_PAIR),
+    faults: listOf(object),
     targets: object,
     generator: fn,
     finalGenerator: fn,
@@ -73,9 +67,21 @@ export function shapeProblem(kind: PluginKind, plugin: unknown): string | undefi
   if (typeof plugin !== 'object' || plugin === null) return `it has no default export that is a ${kind}`;
   const schema: v.ObjectSchema<v.ObjectEntries, undefined> = SCHEMAS[kind];
   const { issues } = v.safeParse(schema, plugin);
+  if (issues === undefined && kind === 'nemesis') warnAboutFaults(plugin as Nemesis);
   if (issues === undefined)
     return kind === 'target' ? findProblem(TARGET_FIELDS, plugin)?.message : undefined;
   const names = issues.map((issue) => String(issue.path![0].key));
   const lacking = names.map((name) => `${name} (${schema.entries[name]!.type})`);
   return `the default export lacks ${lacking.join(', ')}, so it is not a ${kind}`;
+}
+
+function warnAboutFaults({ name, faults }: Nemesis): void {
+  for (const pair of faults)
+    warnAboutDeclarations(pair, `the fault "${pair.begin}" of the nemesis "${name}"`, {
+      begin: null,
+      end: null,
+      strengths: null,
+      kind: FAULT_KINDS,
+      variant: variantsOfKind(pair.kind),
+    });
 }

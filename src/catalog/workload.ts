@@ -7,14 +7,14 @@ import { BadInputError } from '../core/errors.ts';
 import { ACCESSES } from '../core/history/access.ts';
 import { findProblem, listOf, text } from '../core/schema.ts';
 import { SEVERITIES, SYMPTOMS } from '../core/verdict/anomaly-traits.ts';
-import type { Checker } from '../core/verdict/checker.ts';
+import type { Checker, CheckerPlugin } from '../core/verdict/checker.ts';
 import type { Workload } from '../core/workload.ts';
-import { declaration, pluginFields, withGuards } from './plugin-fields.ts';
+import { pluginFields, warnAboutDeclarations, withGuards } from './plugin-fields.ts';
 import { describeUserError } from './user-stack.ts';
 
 const fn = v.function();
 
-const OPERATION = v.object({ access: declaration('access', ACCESSES) });
+const OPERATION_FIELDS = { f: null, takes: null, gives: null, doc: null, access: ACCESSES };
 
 const FIELDS = {
   name: text,
@@ -22,7 +22,7 @@ const FIELDS = {
   transactional: v.optional(v.boolean()),
   usesKeyPool: v.optional(v.boolean()),
   recoversWithoutLoad: v.optional(v.boolean()),
-  operations: v.optional(listOf(v.lazy((each) => (Object(each) === each ? OPERATION : v.unknown())))),
+  operations: v.optional(listOf(v.unknown())),
   generator: fn,
   finalGenerator: v.optional(fn),
   readBack: v.optional(fn),
@@ -31,10 +31,16 @@ const FIELDS = {
   simplifiers: v.optional(listOf(v.unknown())),
 } satisfies Record<keyof Workload, v.GenericSchema>;
 
-const ANOMALY_TRAITS = v.object({
-  symptom: declaration('symptom', SYMPTOMS),
-  severity: declaration('severity', SEVERITIES),
-});
+const CHECKER_FIELDS = {
+  name: null,
+  readsLogs: null,
+  needsFaultFreeRuns: null,
+  isAuxiliary: null,
+  curableByWaiting: null,
+  anomalyTraits: null,
+  configuration: null,
+  check: null,
+};
 
 const CHECKERS = listOf(
   v.object(
@@ -42,7 +48,7 @@ const CHECKERS = listOf(
       name: text,
       check: fn,
       curableByWaiting: v.optional(listOf(text)),
-      anomalyTraits: v.optional(v.record(text, ANOMALY_TRAITS)),
+      anomalyTraits: v.optional(v.record(text, v.object({}))),
     },
     'a checker',
   ),
@@ -66,13 +72,41 @@ export function checkedWorkload(given: Workload, file: string): Workload {
     throw new BadInputError('module-failed', `the workload "${given.name}" in ${file}: ${problem}`);
   };
   reject(findProblem(pluginFields(FIELDS, 'a workload'), given)?.message);
+  for (const each of given.operations ?? [])
+    warnAboutDeclarations(
+      each,
+      `the operation "${each?.f}" of the workload "${given.name}"`,
+      OPERATION_FIELDS,
+    );
   return withGuards(given, {
     checkers(options) {
       const checkers = given.checkers(options);
       reject(findProblem(v.object({ 'checkers()': CHECKERS }), { 'checkers()': checkers })?.message);
+      for (const checker of checkers) warnAboutChecker(checker);
       return checkers.map(guarded);
     },
   });
+}
+
+/** A checker in a module of its own gets the same warnings as a workload's checker. */
+export function checkedCheckerPlugin(given: CheckerPlugin): CheckerPlugin {
+  return withGuards(given, {
+    create(options) {
+      const checker = given.create(options);
+      warnAboutChecker(checker);
+      return checker;
+    },
+  });
+}
+
+function warnAboutChecker(checker: Checker): void {
+  const owner = `the checker "${checker.name}"`;
+  warnAboutDeclarations(checker, owner, CHECKER_FIELDS);
+  for (const [type, traits] of Object.entries(checker.anomalyTraits ?? {}))
+    warnAboutDeclarations(traits, `the anomaly "${type}" of ${owner}`, {
+      symptom: SYMPTOMS,
+      severity: SEVERITIES,
+    });
 }
 
 /** The caller turns an exception into an unknown verdict; this adds the position in the user's source. */

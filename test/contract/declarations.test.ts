@@ -2,6 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { stats } from '../../checkers/stats.ts';
+import { shapeProblem } from '../../src/catalog/shape.ts';
 import { checkedWorkload } from '../../src/catalog/workload.ts';
 import { Catalog } from '../../src/catalog.ts';
 import { FAULT_KINDS, faultTraits, variantsOfKind } from '../../src/core/faults/fault-kind.ts';
@@ -160,7 +161,10 @@ it('an unknown value is ignored with a warning, because the field may be older t
       'mine.ts',
     );
     expect(warn.mock.calls).toEqual([
-      ["faultline ignores the access 'admin'; use one of read, write, take, other"],
+      [
+        'faultline ignores the access \'admin\' of the operation "get" of the workload "mine"; ' +
+          'use one of read, write, take, other',
+      ],
     ]);
   } finally {
     warn.mockRestore();
@@ -168,4 +172,36 @@ it('an unknown value is ignored with a warning, because the field may be older t
   expect(declaredAccesses(operations)).toEqual({});
   expect(anomalyTraits({ type: 'lost', severity: 'high' }).severity).toBe('loss');
   expect(faultTraits({ nemesis: 'mine', kind: 'nasty' })).toEqual({});
+});
+
+it('a misspelled declaration gets a warning that names its owner, and no bundled plug-in gets one', () => {
+  const checker = {
+    name: 'roster',
+    check() {},
+    curableByWating: [],
+    anomalyTraits: { gone: { symtom: 'missing', severity: 'high' } },
+  };
+  const own = defineWorkload({
+    name: 'mine',
+    operations: [{ f: 'get', acess: 'read' }],
+    generator: () => null,
+    checkers: () => [checker],
+  });
+  const nemesis = { ...nemeses[0], name: 'mine', faults: [{ begin: 'a', end: 'b', knd: 'kill' }] };
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  try {
+    for (const each of [...workloads, own]) checkedWorkload(each, 'mine.ts').checkers(OPTIONS);
+    for (const each of [...nemeses, nemesis]) shapeProblem('nemesis', each);
+    expect(warn.mock.calls.flat()).toEqual(
+      [
+        '"acess" of the operation "get" of the workload "mine"; did you mean "access"?',
+        '"curableByWating" of the checker "roster"; did you mean "curableByWaiting"?',
+        '"symtom" of the anomaly "gone" of the checker "roster"; did you mean "symptom"?',
+        `severity 'high' of the anomaly "gone" of the checker "roster"; use one of crash`,
+        '"knd" of the fault "a" of the nemesis "mine"; did you mean "kind"?',
+      ].map((text) => expect.stringContaining(text)),
+    );
+  } finally {
+    warn.mockRestore();
+  }
 });
