@@ -188,9 +188,11 @@ export { Interpreter, type InterpreterOptions } from './core/interpreter.ts';
 export type {
   DeclaredBound,
   FailoverBound,
+  KeptBound,
   RecoveryDeclaration,
   RecoveryNotes,
   SlowRecovery,
+  UntestedBound,
 } from './core/liveness/declared-bounds.ts';
 export {
   DEFAULT_BOUND_MS,

@@ -13,6 +13,8 @@ export interface YamlSource {
   readonly option: string;
   /** The code of errors in the file. */
   readonly code: string;
+  /** The YAML itself, if the user gave it in place of a file. */
+  readonly inline?: string;
 }
 
 export interface ParseOptions {
@@ -38,8 +40,8 @@ export interface YamlFile {
 type Library = typeof Yaml;
 type ErrorAt = (offset: number, message: string) => BadInputError;
 
-export async function readYaml({ file, option, code }: YamlSource): Promise<YamlFile> {
-  const text = readText(currentPath(file), option);
+export async function readYaml({ file, option, code, inline }: YamlSource): Promise<YamlFile> {
+  const text = inline ?? readText(currentPath(file), option);
   const yaml = await import('yaml');
   const lineAt = lineFinder(yaml, text);
   const error = (line: number, message: string) =>

@@ -3,6 +3,7 @@
  * again with recording, and that run is also its replay. Real runs cannot be repeated, so they run one at a
  * time and all are stored. An unknown seed does not stop the soak, unless the system never starts.
  */
+
 import { availableParallelism } from 'node:os';
 import { BadInputError, messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
@@ -23,6 +24,7 @@ import type { Context } from './context.ts';
 import { CoverageTotals } from './coverage/coverage-totals.ts';
 import type { Recording } from './recorded-run.ts';
 import { noteRetiredSettings } from './retired-settings.ts';
+import { failoverSeeds } from './search/failover-seeds.ts';
 import { possibleNemeses } from './search/sampler.ts';
 import { OrderedSearch, Search as SeedSearch } from './search/search.ts';
 import { areOpen } from './search/strategies.ts';
@@ -78,11 +80,14 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
   const errors: SeedError[] = [];
   const tracker = execution.kind === 'recorded' ? null : observer.trackSeeds(limitsOf(request));
   const { plugin: target } = await catalog.target(input.target);
-  const seedSearch = isGuided ? new SeedSearch(input, target, firstSeed, seeds) : null;
+  const opening = open === 'sampled' ? await failoverSeeds(input, firstSeed, seeds, catalog) : [];
+  const [nextSeed, seedsLeft] = [firstSeed + opening.length, seeds - opening.length];
+  const seedSearch = isGuided ? new SeedSearch(input, target, nextSeed, seedsLeft) : null;
   const search = seedSearch && new OrderedSearch(seedSearch);
   const deadline = budgetMs === undefined ? undefined : new TimeBudget(budgetMs, context).signal();
   const firstInvalid = (): SeedResult | undefined => results.find(({ valid }) => valid === false);
-  const jobs = search?.jobs(firstSeed, seeds) ?? seedRange({ input, open, seed: firstSeed }, seeds);
+  const jobs =
+    search?.jobs(nextSeed, seedsLeft, opening) ?? seedRange({ input, open, seed: firstSeed }, seeds, opening);
   let isAbandoned = false;
   await runSeeds(
     {
@@ -104,7 +109,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         },
       },
       onOutcome(outcome, job) {
-        search?.add(job, outcome);
+        if (!opening.includes(job.spec)) search?.add(job, outcome);
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
         results.push(coverage.take(result));
@@ -141,7 +146,8 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     failure: (invalid && runs.get(invalid.seed)) ?? null,
     totals: totalsOf(results),
     coverage: coverage.summary,
-    ...(shape && { shape, openingSeeds: seedSearch!.openingSeeds }),
+    ...(shape && { shape }),
+    openingSeeds: opening.length + (seedSearch?.openingSeeds ?? 0),
     wallMs: Math.round(performance.now() - startMs),
   };
 }

@@ -42,7 +42,10 @@ function runWith(bounds, faults, respond) {
 function verdict(...given) {
   const run = runWith(...given);
   const [result] = boundResults(run);
-  expect(observedRecoveryNotes(run).untestedBounds !== undefined).toBe(result === undefined);
+  const { untestedBounds, keptBounds } = observedRecoveryNotes(run);
+  expect(keptBounds !== undefined).toBe(result?.valid === true);
+  // No case takes every node down, so a failover bound always has untested nodes.
+  expect(untestedBounds !== undefined).toBe(result === undefined || 'failoverBounds' in run.scenario);
   return result?.valid ?? 'untested';
 }
 
@@ -160,6 +163,8 @@ it('names the slowest recovery beyond the default bound, unless the target allow
     part: 'node api-2',
     error: 'unavailable',
   });
-  expect(observedRecoveryNotes(runWith({ recoverWithinS: 30 }, faults, respond))).toEqual({});
+  expect(observedRecoveryNotes(runWith({ recoverWithinS: 30 }, faults, respond))).toEqual({
+    keptBounds: [{ kind: 'recovery', withinS: 30, slowestMs: 20_260 }],
+  });
   expect(observedRecoveryNotes(runWith({}, faults, failing(5, 14)))).toEqual({});
 });

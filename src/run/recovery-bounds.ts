@@ -3,9 +3,12 @@
 import { Deadlines, type Judgement, type MissedDeadline, servingParts } from '../core/liveness/deadlines.ts';
 import {
   type DeclaredBound,
+  type KeptBound,
+  keptBoundsText,
   type RecoveryNotes,
   recoveryNotes,
   type SlowRecovery,
+  type UntestedBound,
 } from '../core/liveness/declared-bounds.ts';
 import { DEFAULT_BOUND_MS } from '../core/liveness/excuses.ts';
 import { Liveness } from '../core/liveness/liveness.ts';
@@ -18,6 +21,7 @@ import { TRAITS } from '../core/verdict/anomaly-traits.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
 import { runCheckers } from './analysis.ts';
+import { coveredNodes, failoverCommand } from './failover-schedule.ts';
 import { reproduceCommand } from './reproduce.ts';
 import type { RunRecord } from './verdict.ts';
 
@@ -50,15 +54,34 @@ export function observedRecoveryNotes(run: RunRecord): RecoveryNotes {
   if (isShrunk(scenario) || results.some(({ valid }) => valid === false)) return {};
   const liveness = new Liveness(run.history, run.faults);
   const deadlines = runDeadlines(run, liveness);
-  const untestedBounds = judgedBounds(scenario, deadlines).flatMap(({ bound, decided }) =>
-    decided.length === 0 ? bound : [],
-  );
+  const judged = judgedBounds(scenario, deadlines);
+  const untestedBounds = judged.flatMap((each) => untestedBound(each, scenario) ?? []);
+  const keptBounds = judged
+    .filter(({ decided }) => decided.length > 0 && decided.every(({ misses }) => misses.length === 0))
+    .map(keptBound);
   // A workload without this checker does not require responses.
   const mustRespond =
     scenario.workload === TEST_COMMANDS || results.some(({ checker }) => checker === 'availability');
   const isOpen = mustRespond && scenario.recoverWithinS === undefined;
   const slowestRecovery = isOpen ? slowestBeyondDefault(scenario, deadlines, liveness) : undefined;
-  return recoveryNotes({ slowestRecovery, untestedBounds });
+  return recoveryNotes({ slowestRecovery, untestedBounds, keptBounds });
+}
+
+/** A failover bound needs a test of each node, because a client may depend on just one of them. */
+function untestedBound({ bound, decided }: JudgedBound, scenario: Scenario): UntestedBound | undefined {
+  const declared = scenario.failoverBounds?.find(
+    ({ role }) => bound.kind === 'failover' && role === bound.role,
+  );
+  const tested = decided.flatMap(({ period }) => ('node' in period ? period.node : []));
+  const nodes = declared ? coveredNodes(scenario, declared).filter((node) => !tested.includes(node)) : [];
+  if (declared === undefined || nodes.length === 0) return decided.length === 0 ? bound : undefined;
+  const command = failoverCommand(scenario, { ...declared, nodes });
+  return { ...bound, nodes, ...(command && { command }) };
+}
+
+function keptBound({ bound, decided }: JudgedBound): KeptBound {
+  const slowestNs = decided.reduce((ns, { keptNs = 0 }) => Math.max(ns, keptNs), 0);
+  return { ...bound, slowestMs: Math.round(slowestNs / 1e6) };
 }
 
 /** The command only adds a bound, so in the simulator it has the same history and finds the same miss. */
@@ -119,15 +142,10 @@ function boundsResult(tested: readonly JudgedBound[], liveness: Liveness): Check
       ),
     )
     .slice(0, ANOMALIES_MAX);
-  const kept = tested.map(({ bound: { kind, role, withinS }, decided }) => {
-    const slowest = seconds(decided.reduce((ns, { keptNs = 0 }) => Math.max(ns, keptNs), 0));
-    const event = role === undefined ? kind : `${kind} of ${role}`;
-    return `the slowest ${event} took ${slowest} (bound: ${withinS} s)`;
-  });
   return {
     checker: RECOVERY_BOUNDS,
     valid: anomalies.length === 0,
-    summary: anomalies[0]?.message ?? kept.join('; '),
+    summary: anomalies[0]?.message ?? keptBoundsText(tested.map(keptBound)),
     anomalies,
     examined: { count: tested.flatMap(({ decided }) => decided).length, unit: 'recoveries and failovers' },
     stats: { bounds: tested.map(({ bound, decided }) => ({ ...bound, periods: decided.length })) },

@@ -1,6 +1,6 @@
 /** Pairs the entries of a schedule with the faults that a run injected for them. */
 import type { FaultRecord } from '../core/faults/fault-record.ts';
-import type { FaultSchedule, ScheduledFault } from '../core/faults/fault-schedule.ts';
+import { entryLocation, type FaultSchedule, type ScheduledFault } from '../core/faults/fault-schedule.ts';
 
 export const WAS_SKIPPED = 'was skipped, because its nemesis could not inject it at that time';
 
@@ -25,7 +25,7 @@ export function scheduleOutcomes(
     const records = hasIndices
       ? faults.filter(({ scheduleIndex }) => scheduleIndex === index)
       : recordsByOrder(entry, byTime, faults);
-    const name = `${schedule.file}, line ${entry.line}: the ${entry.fault} fault`;
+    const name = `${entryLocation(schedule, entry)}: the ${entry.fault} fault`;
     return records === undefined ? [] : [{ entry, name, records }];
   });
 }

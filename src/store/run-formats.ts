@@ -222,6 +222,8 @@ const evidence = v.object({
   starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });
 
+const DECLARED_BOUND = { kind: string, withinS: number, role: v.optional(string) };
+
 export const RECOVERY_NOTES = {
   slowestRecovery: v.optional(
     v.object({
@@ -233,7 +235,10 @@ export const RECOVERY_NOTES = {
       reproduce: string,
     }),
   ),
-  untestedBounds: v.optional(v.array(v.object({ kind: string, withinS: number, role: v.optional(string) }))),
+  untestedBounds: v.optional(
+    v.array(v.object({ ...DECLARED_BOUND, nodes: v.optional(strings), command: v.optional(string) })),
+  ),
+  keptBounds: v.optional(v.array(v.object({ ...DECLARED_BOUND, slowestMs: number }))),
 };
 
 const result = v.object({

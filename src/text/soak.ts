@@ -2,7 +2,7 @@
 
 import { type AssertionSummary, mergeAssertions } from '../core/assertion.ts';
 import { STEP_NEMESIS } from '../core/faults/protocol-step.ts';
-import { mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
+import { keptBoundsText, mergedRecoveryNotes, recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { probesOfAll } from '../views/probes.ts';
@@ -51,11 +51,12 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
   const time = `${duration(ownMs)} ${isSimulated(subject) ? 'simulated' : `on ${on}`} in ${duration(wallMs)}`;
   const assertions = assertionsOf(results);
   const isSingleNode = results.every(({ scenario }) => scenario.nodes === 1);
-  const hasSchedule = results.some(({ scenario }) => scenario.schedule !== undefined);
+  const hasSchedule = results.every(({ scenario }) => scenario.schedule !== undefined);
+  const notes = mergedRecoveryNotes(results);
   return [
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
-    ...warningLines(recoveryWarnings(mergedRecoveryNotes(results)), paint),
+    ...warningLines(recoveryWarnings(notes), paint),
     ...warningLines(valid === false ? [] : [...openingWarnings(soak), ...seedWarnings(results)], paint),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
@@ -69,6 +70,7 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
       `ok ${grouped(counts.ok)}, fail ${grouped(counts.fail)}, info ${grouped(counts.info)}`,
     ),
     labelled('faults', grouped(faults)),
+    ...(notes.keptBounds ? [labelled('bounds', keptBoundsText(notes.keptBounds))] : []),
     ...coverageLines(soak.coverage, { isSingleNode, hasSchedule, isProbing: probes !== undefined }),
     ...searchLines(soak),
     ...(assertions.length === 0

@@ -1,5 +1,5 @@
 /** The warnings about slow recoveries and untested bounds, which read the same in every output. */
-import type { DeclaredBound, RecoveryNotes, SlowRecovery } from '../core/liveness/declared-bounds.ts';
+import type { RecoveryNotes, SlowRecovery, UntestedBound } from '../core/liveness/declared-bounds.ts';
 
 const ERROR_CHARS_MAX = 200;
 
@@ -34,12 +34,14 @@ export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }
   );
 }
 
-function untestedWarning({ kind, role, withinS }: DeclaredBound): string {
+function untestedWarning({ kind, role, withinS, nodes, command }: UntestedBound): string {
   const node = role === undefined ? 'one node of the full cluster' : `one node of ${role}`;
   const needs =
     kind === 'recovery'
       ? 'a fault, and then enough operations or probes until the bound has passed'
       : `enough operations or probes on other nodes while ${node} is down ` +
-        'for longer than the bound, with no other fault (use --schedule)';
-  return `the ${kind} bound of ${withinS} s was not tested; a test of it needs ${needs}`;
+        'for longer than the bound, with no other fault';
+  const scope = nodes === undefined ? '' : ` for ${nodes.join(', ')}`;
+  const advice = command === undefined ? '' : `. To test it, run: ${command}`;
+  return `the ${kind} bound of ${withinS} s was not tested${scope}; a test of it needs ${needs}${advice}`;
 }

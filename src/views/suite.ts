@@ -3,7 +3,7 @@
  * rendered as a page, and serves as the baseline of the next suite run; see docs/reference/suites.md.
  */
 
-import type { SlowRecovery } from '../core/liveness/declared-bounds.ts';
+import type { KeptBound, SlowRecovery } from '../core/liveness/declared-bounds.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import type { NemesisCoverage, NemesisPair, UnreachedSite } from './coverage.ts';
 import type { MetricChange, Metrics } from './metrics.ts';
@@ -38,6 +38,8 @@ export interface CellOutcome extends SuiteCell {
   readonly warnings?: readonly string[];
   /** The slowest recovery that was excused. One of the warnings describes it. */
   readonly slowestRecovery?: SlowRecovery;
+  /** The declared bounds that its seeds tested and kept. */
+  readonly keptBounds?: readonly KeptBound[];
   /** Seeds that were run, up to the first with a failure that was not known. */
   readonly ran: number;
   /** The number of invalid seeds among `ran`. Outcomes of earlier versions lack this field. */

@@ -37,10 +37,10 @@ export class InProcessUser extends User {
    * `input` is its standard input.
    */
   runHere(
-    words: string,
+    words: string | readonly string[],
     { jobMs = 0, interruptMs = Infinity, startupMs = 0, input = '' } = {},
   ): Promise<CliResult> {
-    const args = words.split(' ').filter((word) => word !== '');
+    const args = typeof words === 'string' ? words.split(' ').filter((word) => word !== '') : words;
     const answer = queue.then(() => runIn(this.dir, args, jobMs, interruptMs, startupMs, input));
     queue = answer.catch(() => {});
     return answer;

@@ -56,6 +56,7 @@ it.each([`test ${LOAD} -s 1 --recovery 30`, `soak ${LOAD} --seeds 3`, 'suite sui
     const user = userWith();
     const { exitCode, stdout, stderr } = await user.run(`${command} --results ${FILES}`);
     expect(exitCode, stdout + stderr).toBe(0);
+    expect(stderr).not.toContain('confirming the failure');
     const [xml, markdown, json] = FILES.map((file) => user.read(file));
     const { slowestRecovery: slow, report, page = report } = JSON.parse(json);
     expect(slow).toMatchObject({ part: 'the system', error: 'NOSCRIPT <img>', isLowerBound: false });
@@ -100,7 +101,7 @@ it('allows what the target declares, and says which bound no seed has tested', a
   expect([valid, slowestRecovery, untestedBounds]).toEqual([
     true,
     undefined,
-    [{ kind: 'failover', withinS: 3 }],
+    [{ kind: 'failover', withinS: 3, nodes: ['n1'] }],
   ]);
   expect(warnings[0]).toMatch(/^the failover bound of 3 s was not tested/);
 });
@@ -138,4 +139,9 @@ it.each([
   ['failoverWithinS: { dbs: 5 }', /failoverWithinS.*"dbs".*db/],
 ])('rejects %s', async (line, message) => {
   await expect(resolveScenario({ target: targetFile(SERVER + line), on: 'sim' })).rejects.toThrow(message);
+});
+
+it("says which clients a user's own workload can have", async () => {
+  const target = targetFile(SERVER.replace('set:', 'tickets:'));
+  await expect(resolveScenario({ target })).rejects.toThrow(/"tickets".*your own, needs a client function/);
 });

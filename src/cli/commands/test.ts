@@ -73,13 +73,16 @@ export async function testSubject(
   terminal.print(gaps.map((gap) => `  ${mark('unknown', terminal.paint)} ${gap}`));
   const last = runs.at(-1)!;
   const cases = runs.map(caseOfRun);
-  const { slowestRecovery, untestedBounds } = mergedRecoveryNotes(runs.map(({ result }) => result));
+  const { slowestRecovery, untestedBounds, keptBounds } = mergedRecoveryNotes(
+    runs.map(({ result }) => result),
+  );
   return {
     exitCode: exitCodeOf(valid),
     json: {
       ...runJson(last),
       slowestRecovery,
       untestedBounds,
+      keptBounds,
       valid,
       reasons: [...last.result.reasons, ...gaps],
       causes: gaps.length === 0 ? last.result.causes : causes,

@@ -165,7 +165,7 @@ export const FAULT_OPTIONS = {
   },
   schedule: {
     takes: 'FILE',
-    doc: 'Faults at fixed times: a YAML list of { at: 5, fault: kill, on: leader, for: 10 }',
+    doc: 'Faults at fixed times: a YAML file, or [{ at: 5, fault: kill, on: leader, for: 10 }]',
   },
 } as const satisfies OptionSpecs;
 

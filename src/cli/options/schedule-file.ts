@@ -8,7 +8,11 @@
  */
 import * as v from 'valibot';
 import { readYaml } from '../../catalog/yaml-file.ts';
-import type { FaultSchedule, ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import {
+  type FaultSchedule,
+  isInlineSchedule,
+  type ScheduledFault,
+} from '../../core/faults/fault-schedule.ts';
 import { duration, finiteNumber, type Path, secondsOf } from '../../core/schema.ts';
 import { NODE_SEPARATOR } from '../../run/resolve/fault-parameters.ts';
 
@@ -31,7 +35,8 @@ const FAULT = v.objectWithRest(
 const SCHEDULE = v.pipe(v.array(FAULT, FAULTS), v.minLength(1, FAULTS));
 
 export async function readSchedule(file: string): Promise<FaultSchedule> {
-  const yaml = await readYaml({ file, option: '--schedule', code: 'bad-schedule' });
+  const source = isInlineSchedule(file) ? { file: '--schedule', inline: file } : { file };
+  const yaml = await readYaml({ ...source, option: '--schedule', code: 'bad-schedule' });
   const faults = yaml.parse(SCHEDULE, { nameOf, example: EXAMPLE });
   return {
     file,

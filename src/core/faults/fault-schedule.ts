@@ -18,6 +18,29 @@ export interface ScheduledFault {
 }
 
 export interface FaultSchedule {
+  /** The value of `--schedule`: a path, or the list itself. */
   readonly file: string;
   readonly faults: readonly ScheduledFault[];
+}
+
+/** A schedule without a file, whose text `--schedule` accepts. */
+export function inlineSchedule(
+  entries: readonly Pick<ScheduledFault, 'atS' | 'forS' | 'fault' | 'on'>[],
+): FaultSchedule {
+  const items = entries.map(
+    ({ atS, forS, fault, on }) => `{at: ${atS}, fault: ${fault}, on: ${JSON.stringify(on)}, for: ${forS}}`,
+  );
+  return {
+    file: `[${items.join(', ')}]`,
+    faults: entries.map((entry) => ({ ...entry, settings: {}, line: 1 })),
+  };
+}
+
+export function isInlineSchedule(given: string): boolean {
+  return /^\s*\[\s*[{\]]/.test(given);
+}
+
+/** What messages call an entry of the schedule. */
+export function entryLocation({ file }: FaultSchedule, { line, atS }: ScheduledFault): string {
+  return isInlineSchedule(file) ? `--schedule, at ${atS} s` : `${file}, line ${line}`;
 }

@@ -1,5 +1,6 @@
 /** What a target promises about its recovery, and what a run reports about it. All of it is stored. */
 import type { NodeId } from '../node.ts';
+import type { Verdict } from '../verdict/verdict.ts';
 
 /** The fields with which any target declares its bounds. A time is in seconds, or has a unit. */
 export interface RecoveryDeclaration {
@@ -31,6 +32,17 @@ export interface DeclaredBound extends Pick<FailoverBound, 'withinS' | 'role'> {
   readonly kind: 'recovery' | 'failover';
 }
 
+export interface UntestedBound extends DeclaredBound {
+  /** The nodes whose failure was not tested. If omitted, the bound was not tested at all. */
+  readonly nodes?: readonly NodeId[];
+  /** A command that tests the failure of those nodes. */
+  readonly command?: string;
+}
+
+export interface KeptBound extends DeclaredBound {
+  readonly slowestMs: number;
+}
+
 /** A recovery that took longer than the default bound, and did not fail its run. */
 export interface SlowRecovery {
   readonly seed: number;
@@ -49,24 +61,60 @@ export interface SlowRecovery {
 export interface RecoveryNotes {
   readonly slowestRecovery?: SlowRecovery | undefined;
   /** The declared bounds that the run could not test. */
-  readonly untestedBounds?: readonly DeclaredBound[] | undefined;
+  readonly untestedBounds?: readonly UntestedBound[] | undefined;
+  /** The declared bounds that were kept whenever they were tested. */
+  readonly keptBounds?: readonly KeptBound[] | undefined;
 }
 
 /** The fields that are set, without any other field of their owner. */
-export function recoveryNotes({ slowestRecovery, untestedBounds = [] }: RecoveryNotes): RecoveryNotes {
+export function recoveryNotes({
+  slowestRecovery,
+  untestedBounds = [],
+  keptBounds = [],
+}: RecoveryNotes): RecoveryNotes {
   return {
     ...(slowestRecovery && { slowestRecovery }),
     ...(untestedBounds.length > 0 && { untestedBounds }),
+    ...(keptBounds.length > 0 && { keptBounds }),
   };
 }
 
-/** The slowest recovery of any run, and the bounds that none of them tested. */
-export function mergedRecoveryNotes(runs: readonly RecoveryNotes[]): RecoveryNotes {
+/** The slowest recovery of any run, what none of them tested, and the bounds that all of them kept. */
+export function mergedRecoveryNotes(
+  runs: readonly (RecoveryNotes & { readonly valid?: Verdict })[],
+): RecoveryNotes {
   const [slowestRecovery] = runs
     .flatMap((run) => run.slowestRecovery ?? [])
     .sort((a, b) => b.durationMs - a.durationMs);
-  const untestedBounds = runs[0]?.untestedBounds?.filter(({ kind, role }) =>
-    runs.every((run) => run.untestedBounds?.some((each) => each.kind === kind && each.role === role)),
+  const untestedBounds = runs[0]?.untestedBounds?.flatMap((bound) => untestedInAll(bound, runs) ?? []);
+  // An invalid run has no notes, and may have missed any bound.
+  const kept = runs.some(({ valid }) => valid === false) ? [] : runs.flatMap((run) => run.keptBounds ?? []);
+  const slowestLast = kept.sort((a, b) => a.slowestMs - b.slowestMs);
+  const keptBounds = [...new Map(slowestLast.map((bound) => [boundEvent(bound), bound])).values()];
+  return recoveryNotes({ slowestRecovery, untestedBounds, keptBounds });
+}
+
+function untestedInAll(bound: DeclaredBound, runs: readonly RecoveryNotes[]): UntestedBound | undefined {
+  const entries = runs.flatMap(
+    (run) => run.untestedBounds?.find(({ kind, role }) => kind === bound.kind && role === bound.role) ?? [],
   );
-  return recoveryNotes({ slowestRecovery, untestedBounds });
+  if (entries.length < runs.length) return undefined;
+  const [narrowest, ...others] = entries
+    .filter(({ nodes }) => nodes !== undefined)
+    .sort((a, b) => a.nodes!.length - b.nodes!.length);
+  if (narrowest === undefined) return bound;
+  const nodes = narrowest.nodes!.filter((node) => others.every((each) => each.nodes!.includes(node)));
+  return nodes.length === 0 ? undefined : { ...narrowest, nodes };
+}
+
+function boundEvent({ kind, role }: DeclaredBound): string {
+  return role === undefined ? kind : `${kind} of ${role}`;
+}
+
+export function keptBoundsText(bounds: readonly KeptBound[]): string {
+  return bounds
+    .map(
+      (each) => `the slowest ${boundEvent(each)} took ${each.slowestMs / 1000} s (bound: ${each.withinS} s)`,
+    )
+    .join('; ');
 }

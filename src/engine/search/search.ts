@@ -150,7 +150,13 @@ export class OrderedSearch {
     return this.#search.shape;
   }
 
-  *jobs(firstSeed: number, count: number): Generator<SeedJob | typeof WAIT> {
+  /** The `preceding` seeds run first and are no part of the search, so `add` must not get their outcomes. */
+  *jobs(
+    firstSeed: number,
+    count: number,
+    preceding: readonly SeedSpec[] = [],
+  ): Generator<SeedJob | typeof WAIT> {
+    for (const spec of preceding) yield { spec };
     for (let index = 0; index < count; index++) {
       const lag = Math.max(LAG_MIN, Math.floor(index * LAG_RATIO));
       // All other seeds of a server wait for the first, which shows its shape.

@@ -75,8 +75,9 @@ export class OutstandingSeeds<Job> {
 
   #showPhase(): void {
     const all = [...this.#entries.values()].flatMap(({ provisional }) => provisional ?? []);
-    const shown = all.find(({ hasFailed }) => hasFailed) ?? all[0];
-    const activity = shown?.hasFailed ? 'confirming the failure' : 'extending the recovery period';
+    const shown = all.find(({ result }) => result.valid === false) ?? all[0];
+    // A seed that a longer run may still excuse has not failed.
+    const activity = shown?.result.valid === false ? 'confirming the failure' : 'extending the run';
     this.#tracker?.phase(shown === undefined ? null : `${activity} of seed ${shown.result.seed}`);
   }
 }

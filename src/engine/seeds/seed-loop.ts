@@ -238,9 +238,13 @@ async function seedError(error: unknown, spec: SeedSpec, catalog: Catalog): Prom
 }
 
 /** Jobs for `count` consecutive seeds. */
-export function* seedRange(first: Extract<SeedSpec, { input: unknown }>, count: number): Generator<SeedJob> {
+export function* seedRange(
+  first: Extract<SeedSpec, { input: unknown }>,
+  count: number,
+  opening: readonly SeedSpec[] = [],
+): Generator<SeedJob> {
   for (let i = 0; i < count; i++) {
-    const spec = { ...first, seed: first.seed + i };
+    const spec = opening[i] ?? { ...first, seed: first.seed + i };
     yield count === 1 || count === Infinity ? { spec } : { spec, position: { number: i + 1, count } };
   }
 }

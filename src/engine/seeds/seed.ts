@@ -80,8 +80,6 @@ export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scen
 /** What counts for a seed that has not passed, if it is stopped before its verdict is confirmed. */
 export interface Provisional {
   readonly result: SeedResult;
-  /** False if its latest run was only unknown. */
-  readonly hasFailed: boolean;
 }
 
 export interface SeedOptions extends Pick<RunRequest, 'signal' | 'recorder' | 'watch'> {
@@ -110,15 +108,15 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const longer = mayExtend ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
   const longest = longer.at(-1) ?? whole;
-  const announce = (result: SeedResult, { valid }: RunOutcome): SeedResult => {
-    options.onProvisional?.({ result: { ...result, seed }, hasFailed: valid === false });
+  const announce = (result: SeedResult): SeedResult => {
+    options.onProvisional?.({ result: { ...result, seed } });
     return { ...result, seed };
   };
 
   let outcome = await run({ ...request, signal: withinBudget, watch: options.watch });
   // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
   if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
-    announce(unconfirmed(outcome, longest), outcome);
+    announce(unconfirmed(outcome, longest));
     outcome = await run(request);
   }
   const first = outcome;
@@ -126,14 +124,14 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   let excused: SlowRecovery | undefined;
   for (const step of steps) {
     if (!(await mayPassLater(outcome, catalog))) break;
-    const provisional = announce(unconfirmed(outcome, longest), outcome);
+    const provisional = announce(unconfirmed(outcome, longest));
     if (signal.aborted) return provisional;
     excused = recoveryBeyondPeriod(outcome) ?? excused;
     outcome = await run({ ...request, scenario: step, watch: options.watch });
     if (outcome.evidence.interrupted) return provisional;
   }
   if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
-    announce(seedResultOf(scenario, first, null), first);
+    announce(seedResultOf(scenario, first, null));
     const again = await run({ ...request, scenario: whole });
     if (!again.evidence.interrupted && (await finalAnomaliesOf(again, catalog)).length > 0) outcome = again;
   }
@@ -143,7 +141,7 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
     const slow = outcome.slowestRecovery ?? excused;
     return { ...result, seed, ...(slow && { slowestRecovery: { ...slow, seed } }) };
   }
-  announce(seedResultOf(outcome.scenario, outcome, null), outcome);
+  announce(seedResultOf(outcome.scenario, outcome, null));
   const shorter = options.shortens ? await shorterRun(outcome, { catalog, signal }) : undefined;
   const failed = shorter ?? outcome;
   // Breakpoints may have caused the failure, and only a run without them can show that.
@@ -183,7 +181,7 @@ async function runRegression(
     ...(shown.plan !== known.plan && shown.plan && { plan: shown.plan }),
   });
   if (search.valid === false && !outcome.evidence.interrupted)
-    onProvisional?.({ result: overAll(seedResultOf(shown.scenario, outcome, null)), hasFailed: true });
+    onProvisional?.({ result: overAll(seedResultOf(shown.scenario, outcome, null)) });
   return overAll(await checked(outcome, { ...shown, catalog, signal }));
 }
 

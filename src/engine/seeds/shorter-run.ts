@@ -29,7 +29,8 @@ export async function shorterRun(
 ): Promise<RunOutcome | undefined> {
   const { scenario, history, evidence } = failed;
   if (options.signal.aborted || isHung(failed) || failed.isTooSlow || evidence.isAborted) return undefined;
-  if (history.length === 0) return undefined;
+  // A schedule must end within the time limit.
+  if (history.length === 0 || scenario.schedule !== undefined) return undefined;
   const final = await finalAnomaliesOf(failed, options.catalog);
   const kinds = kindsOf(failed);
   // A kind that is not final has no such time, and keeps the run as it is.

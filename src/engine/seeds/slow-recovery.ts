@@ -56,6 +56,8 @@ async function longRecoveryS(scenario: Scenario, catalog: Catalog): Promise<numb
   const { plugin: target } = await catalog.target(scenario.target);
   const { plugin: deployment } = await catalog.find('deployment', scenario.on);
   if (!deployment.deterministic || scenario.nemeses.length === 0) return 0;
+  // The schedule of a failover seed has outages that outlast sessions and leases.
+  if (scenario.schedule !== undefined) return SILENT_RECOVERY_S;
   const nemeses = await Promise.all(scenario.nemeses.map((name) => catalog.find('nemesis', name)));
   const isSilent = nemeses.some(({ plugin }) => plugin.needs.some((need) => SILENT.includes(need)));
   // Adaptive faults can follow one another without a gap, and so keep a link down for the whole time limit.

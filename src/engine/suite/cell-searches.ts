@@ -1,12 +1,16 @@
-/** Gives each simulated cell of a suite the search of a soak. */
+/** Gives each cell of a suite the failover seeds of a soak, and each simulated cell its search. */
+
 import type { Catalog } from '../../catalog.ts';
+import { failoverSeeds } from '../search/failover-seeds.ts';
 import { Search } from '../search/search.ts';
 import type { SeedSpec } from '../seeds/seed.ts';
 import type { SeedOutcome } from '../seeds/seed-loop.ts';
 import type { Cell, Unit } from './unit.ts';
 
 interface CellSearch {
-  readonly search: Search;
+  readonly opening: readonly SeedSpec[];
+  /** Null on a real deployment. */
+  readonly search: Search | null;
   /** For a cell with a fixed number of seeds, all that were chosen so far. */
   readonly specs: SeedSpec[] | null;
 }
@@ -14,15 +18,25 @@ interface CellSearch {
 export class CellSearches {
   readonly #searches: ReadonlyMap<string, CellSearch>;
 
-  static async of(cells: readonly Cell[], catalog: Catalog): Promise<CellSearches> {
+  static async of(
+    cells: readonly Cell[],
+    simulated: readonly Cell[],
+    catalog: Catalog,
+  ): Promise<CellSearches> {
     const searches = new Map<string, CellSearch>();
-    for (const { id, work, seeds } of cells) {
+    for (const cell of cells) {
+      const { id, work, seeds } = cell;
       if (!('input' in work)) continue;
       // A target that cannot be loaded is reported by its seeds.
       const found = await catalog.target(work.input.target).catch(() => undefined);
       if (found === undefined) continue;
-      const search = new Search(work.input, found.plugin, work.firstSeed, seeds ?? Infinity);
-      searches.set(id, { search, specs: seeds === null ? null : [] });
+      const { input, firstSeed } = work;
+      const count = seeds ?? Infinity;
+      const opening = await failoverSeeds(input, firstSeed, count, catalog);
+      const search = simulated.includes(cell)
+        ? new Search(input, found.plugin, firstSeed + opening.length, count - opening.length)
+        : null;
+      searches.set(id, { opening, search, specs: seeds === null && search !== null ? null : [...opening] });
     }
     return new CellSearches(searches);
   }
@@ -35,7 +49,8 @@ export class CellSearches {
     if (spec !== undefined) return spec;
     if ('scenario' in work) return work;
     const own = this.#searches.get(cell);
-    if (own === undefined) return { input: work.input, seed: work.firstSeed + place, open: 'sampled' };
+    if (own !== undefined && place < own.opening.length) return own.opening[place]!;
+    if (!own?.search) return { input: work.input, seed: work.firstSeed + place, open: 'sampled' };
     const { search, specs } = own;
     if (specs === null) return search.next(work.firstSeed + place);
     while (specs.length <= place) specs.push(search.next(work.firstSeed + specs.length));
@@ -43,11 +58,12 @@ export class CellSearches {
   }
 
   /** All shards must agree on a fixed number of seeds, so those are chosen without regard to outcomes. */
-  learns({ cell }: Unit): boolean {
-    return this.#searches.get(cell)?.specs === null;
+  learns({ cell, place }: Unit): boolean {
+    const own = this.#searches.get(cell);
+    return own?.specs === null && place >= own.opening.length;
   }
 
   learn(unit: Unit, spec: SeedSpec, outcome: SeedOutcome): void {
-    if (this.learns(unit)) this.#searches.get(unit.cell)!.search.learn(spec, outcome);
+    if (this.learns(unit)) this.#searches.get(unit.cell)!.search!.learn(spec, outcome);
   }
 }

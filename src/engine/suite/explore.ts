@@ -65,7 +65,7 @@ export async function explore(request: Exploration, context: Context): Promise<b
     seeds: remainingSeeds(request),
     budgetMs: budgetS === null ? null : budgetMs,
   });
-  const searches = await CellSearches.of(simulatedCells, context.catalog);
+  const searches = await CellSearches.of(cells, simulatedCells, context.catalog);
   const explorer = new Explorer(request, { tracker, searches }, context);
   try {
     // They had their turn within the budget. Without them, the suite could never become valid.

@@ -265,7 +265,7 @@ function cellOutcome(
   const [lead] = valid === 'unknown' ? [] : own.toSorted((a, b) => rank(a) - rank(b));
   const results = resultsIn(lines);
   const before = previous?.cells.find((each) => each.id === id);
-  const { slowestRecovery } = mergedRecoveryNotes(results);
+  const { slowestRecovery, keptBounds } = mergedRecoveryNotes(results);
   const warnings = lead || isRegression ? recoveryWarnings({ slowestRecovery }) : warningsOfCell(results);
   const evidence = lead
     ? {
@@ -287,6 +287,7 @@ function cellOutcome(
     ...evidence,
     ...(warnings.length > 0 && { warnings }),
     ...(slowestRecovery && { slowestRecovery }),
+    ...(keptBounds && { keptBounds }),
     isNew: lead?.isNew === true && lead.failure.acknowledged === null,
     isAcknowledged: lead !== undefined && valid === true,
     ...(results[0]?.variants !== undefined && { variants: results[0].variants }),

@@ -257,7 +257,13 @@ export const OUTCOME_FORMAT = suiteFormat<SuiteOutcome>(
     startedAt: v.optional(string),
     history: v.optional(history),
     cells: v.array(
-      v.object({ ...cell, valid: verdict, ran: v.optional(count), trend: v.optional(v.array(metrics)) }),
+      v.object({
+        ...cell,
+        keptBounds: RECOVERY_NOTES.keptBounds,
+        valid: verdict,
+        ran: v.optional(count),
+        trend: v.optional(v.array(metrics)),
+      }),
     ),
     failures: v.array(v.object({ ...failure, cells: strings, since: string, lastGreen: v.nullish(string) })),
   }),

@@ -2,7 +2,7 @@
 
 import type { Catalog } from '../../catalog.ts';
 import { BadInputError } from '../../core/errors.ts';
-import type { FaultSchedule, ScheduledFault } from '../../core/faults/fault-schedule.ts';
+import { entryLocation, type FaultSchedule, type ScheduledFault } from '../../core/faults/fault-schedule.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { QuietWindows, Scenario } from '../../core/scenario.ts';
@@ -201,8 +201,8 @@ function withRolesExpanded(
   };
 }
 
-function malformed({ file }: FaultSchedule, { line }: ScheduledFault, problem: string): BadInputError {
-  return new BadInputError('bad-schedule', `${file}, line ${line}: ${problem}`);
+function malformed(schedule: FaultSchedule, fault: ScheduledFault, problem: string): BadInputError {
+  return new BadInputError('bad-schedule', `${entryLocation(schedule, fault)}: ${problem}`);
 }
 
 function problemWith(fault: ScheduledFault, nemesis: Nemesis, setting: FaultSetting): string | undefined {

@@ -1,4 +1,5 @@
-/** The warnings of a suite's cells. Each line names one cell, so that its figures have a clear owner. */
+/** The warnings and kept bounds of a suite's cells. Each line names the cell that its figures belong to. */
+import { keptBoundsText } from '../../core/liveness/declared-bounds.ts';
 import type { CellOutcome } from '../../views/suite.ts';
 import { cellName } from '../../views/suite-names.ts';
 import { plural } from '../format.ts';
@@ -25,4 +26,10 @@ export function cellWarnings(cells: readonly Pick<CellOutcome, 'id' | 'warnings'
       ? lines
       : [...lines, `the previous warning also applies to ${plural(more, 'more test case')}`];
   });
+}
+
+export function keptBoundLines(cells: readonly CellOutcome[]): string[] {
+  return cells.flatMap(({ id, keptBounds }) =>
+    keptBounds ? `${cellName(id)}: ${keptBoundsText(keptBounds)}` : [],
+  );
 }

@@ -1,4 +1,5 @@
 /** The console text of a suite: new failures first, then the matrix, then the page. */
+
 import path from 'node:path';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import {
@@ -24,6 +25,7 @@ import { displayPath, grouped, labelled, plural } from '../format.ts';
 import type { Painter } from '../painter.ts';
 import { mark } from '../run.ts';
 import { qualifiedVerdict } from '../warnings.ts';
+import { keptBoundLines } from './cell-warnings.ts';
 import { changeText, goneText, headlineOf, sumOf } from './summary.ts';
 
 const ERRORS_MAX = 5;
@@ -77,6 +79,7 @@ export function suiteLines({ outcome, dir, page }: StoredSuite, paint: Painter):
       : []),
     '',
     ...matrixLines(cells, paint),
+    ...keptBoundLines(cells).map((line) => `  ${line}`),
     ...neverRanLines(outcome),
     ...(page === null ? [] : [labelled('page', quoted(displayPath(page)))]),
   ];
