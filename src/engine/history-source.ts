@@ -7,7 +7,7 @@ import { unknownName } from '../core/nearest.ts';
 import type { KeyTuplesOption } from '../formats/key-tuples.ts';
 import type { OutcomeMapping } from '../formats/outcome-words.ts';
 import type { Clients } from '../formats/processes.ts';
-import { FORMATS, type FormatName, formatNamed, readingsOf } from '../formats/read.ts';
+import { FORMATS, type FormatName, formatNamed, type Reading, readingsOf } from '../formats/read.ts';
 import { TIME_POINTS } from '../formats/read-options.ts';
 import { type Durations, TIME_UNITS } from '../formats/times.ts';
 import { FILES } from '../store/run-directory.ts';
@@ -54,8 +54,7 @@ export interface LoadedHistory {
   readonly isRelaxed?: boolean;
   /** The reading may lack an update, so an anomaly in it proves nothing. */
   readonly isLossy?: boolean;
-  /** The first question that the file leaves open. */
-  readonly ambiguity?: string;
+  readonly answers?: Reading['answers'];
   /** The file's column of results, unless the user has named it. */
   readonly resultColumn?: string | undefined;
 }

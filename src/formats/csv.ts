@@ -1,11 +1,12 @@
 /**
- * CSV (RFC 4180) with a header row, separated by commas, semicolons or tabs. Rows are split here because the
+ * CSV (RFC 4180), separated by commas, semicolons or tabs. Rows are split here because the
  * libraries for it neither stream synchronously nor report lines.
  */
 import { excerpt, LineError } from '../store/line-error.ts';
 import type { TextWindow } from '../store/text-window.ts';
 import { fieldNamed } from './field-names.ts';
 import { type HistoryFormat, isComment, UNENDED } from './format.ts';
+import { usualFunction } from './vocabulary.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'] as const;
 /** A row is the header if it names this many fields of an operation. */
@@ -26,15 +27,24 @@ export const csv: HistoryFormat = {
   realtime: true,
 
   detect(head) {
-    return !/^\s*[[({]/.test(head) && knownHeader(head) !== undefined;
+    if (/^\s*[[({]/.test(head)) return false;
+    if (knownHeader(head) !== undefined) return true;
+    const cells = firstHeader(head)?.names ?? [];
+    // A comment in EDN starts with a semicolon, and so with an empty cell.
+    if (cells[0] === '' || !isData(cells)) return false;
+    return cells.some(usualFunction) || cells.every((cell) => !/[\s{]/.test(cell));
   },
 
   read(window, sink) {
     while (window.text.split('\n', TITLE_LINES_MAX + 1).length <= TITLE_LINES_MAX && window.more());
-    const header = knownHeader(window.text) ?? firstHeader(window.text);
+    const known = knownHeader(window.text);
+    const header = known ?? firstHeader(window.text);
     if (header === undefined) return;
-    const { delimiter, names } = header;
-    for (let line = 0; line <= header.line; line++) nextLine(window);
+    const { delimiter } = header;
+    const hasHeader = !isData(header.names) || (known !== undefined && !known.names.some(usualFunction));
+    const names = hasHeader ? header.names : header.names.map((_, i) => `column${i + 1}`);
+    if (hasHeader) for (let line = 0; line <= header.line; line++) nextLine(window);
+    else sink.startWithoutHeader();
     const twice = names.find((name, i) => name !== '' && names.indexOf(name) < i);
     if (twice !== undefined) throw new LineError(`the header has the column "${excerpt(twice)}" twice`);
     const readers = names.map((name) => sink.cellReader(name, delimiter !== ','));
@@ -54,18 +64,30 @@ export const csv: HistoryFormat = {
           continue;
         }
         const hint = row.length > names.length ? `; quote a cell that contains "${delimiter}"` : '';
-        throw new LineError(
-          `the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and the header ${names.length}${hint}`,
-        );
+        const expected = `the ${hasHeader ? 'header' : 'first row'} ${names.length}`;
+        const problem = `the row has ${row.length} cell${row.length === 1 ? '' : 's'}, and ${expected}${hint}`;
+        const word = row.length === 1 ? /^[a-z]+/i.exec(row[0]!)?.[0] : undefined;
+        if (word === undefined) throw new LineError(problem);
+        sink.skipText(word, problem);
+        continue;
       }
       const record = { ...empty };
       for (let i = 0; i < names.length; i++) if (names[i] !== '') record[names[i]!] = readers[i]!(row[i]!);
       sink.add(record);
     }
-    if (header.line > 0) sink.note(`lines above the header were skipped: ${header.line}`);
+    if (hasHeader && header.line > 0) sink.note(`lines above the header were skipped: ${header.line}`);
     if (window.text !== '' && !/[\r\n]$/.test(window.text)) sink.note(UNENDED);
   },
 };
+
+/** A header has no numbers, except for the positions 0, 1, 2 with which pandas names columns. */
+function isData(cells: readonly string[]): boolean {
+  return (
+    cells.length > 2 &&
+    cells.some((cell) => /^-?\d+(\.\d+)?$/.test(cell)) &&
+    cells.some((cell, i) => cell !== String(i))
+  );
+}
 
 function headersIn(text: string): Header[] {
   return text.split('\n', TITLE_LINES_MAX).flatMap((row, line) =>

@@ -22,7 +22,18 @@ const SYNONYMS = {
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 /** Fields that are found by their values, or that only the user names. */
-const UNNAMED_FIELDS = ['old', 'new', 'lower', 'upper', 'last', 'limit', 'outcome'] as const;
+const UNNAMED_FIELDS = [
+  'old',
+  'new',
+  'lower',
+  'upper',
+  'last',
+  'limit',
+  'outcome',
+  'previous',
+  'ttl',
+  'revision',
+] as const;
 
 type NamedField = keyof typeof SYNONYMS;
 export type Field = NamedField | (typeof UNNAMED_FIELDS)[number];

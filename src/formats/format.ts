@@ -45,6 +45,10 @@ export interface RecordSink {
   /** The other fields of the object that wraps the records. */
   addMetadata(fields: OpFields): void;
   skipComment(): void;
+  /** A line of text in a table. It is rejected with this problem, unless the user skips its first word. */
+  skipText(word: string, problem: string): void;
+  /** The table has no header, so the reader has made up the names of its columns. */
+  startWithoutHeader(): void;
   /** The file ends inside its last line, which has this text. */
   skipCutLine(text: string): void;
   /** Converts the cells of a column of text. With `mayGroup`, a point may separate thousands. */

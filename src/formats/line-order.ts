@@ -146,7 +146,7 @@ export class LineOrder {
   accept(unitNs: number): string[] {
     const notes = this.#acceptIndices();
     if (this.#worst === undefined) return notes;
-    const lagMs = ((lagOf(this.#worst) * unitNs) / 1e6).toFixed(3);
+    const lagMs = Math.max(0.001, (lagOf(this.#worst) * unitNs) / 1e6).toFixed(3);
     const lag = `times earlier than the line above: ${this.#inversions}, by at most ${lagMs} ms`;
     const other = this.#hasPairedLines ? ' (--sort-by-time takes that of the times)' : '';
     return [...notes, `${lag}; the order of the lines counts, as in Jepsen${other}`];

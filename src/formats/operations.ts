@@ -1,5 +1,6 @@
 /** Takes the request and the response of an operation from a record, as the file's mapping prescribes. */
 
+import { History, NONE } from '../core/history/history.ts';
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord, type OpFields } from '../store/op-parser.ts';
@@ -11,8 +12,8 @@ import { isBlank } from './mapping/profile.ts';
 import { ADD_RESULT, isCounterStep, WRITE_RESULT } from './mapping/result-conventions.ts';
 import { isStrongWord, looksLikeOutcome, meaningOfWord, wordOf } from './outcome-words.ts';
 import type { Cell, Outcomes } from './outcomes.ts';
-import { rangeEntries } from './ranges.ts';
-import { argumentOf, checkSuccess, falseFlagOf, isRead } from './vocabulary.ts';
+import { BOUNDS_ADVICE, rangeEntries } from './ranges.ts';
+import { argumentOf, checkSuccess, falseFlagOf, isOverwrite, isRead } from './vocabulary.ts';
 
 export interface Request {
   readonly f: unknown;
@@ -20,6 +21,8 @@ export interface Request {
   readonly kind: unknown;
   readonly key: unknown;
   readonly argument: unknown;
+  /** The request names a revision, so it need not see the latest state. */
+  readonly isOfPast?: boolean | undefined;
 }
 
 export interface Response {
@@ -42,11 +45,15 @@ export class Operations {
   readonly #unchecked = new Set<unknown>();
   /** The value column holds results too, and not only arguments. */
   readonly #isValueShared: boolean;
+  /** Writes return the value that they replaced. */
+  readonly #hasSwaps: boolean;
+  #excusedReads = 0;
 
   constructor(mapping: Mapping, outcomes: Outcomes) {
     this.#mapping = mapping;
     this.#outcomes = outcomes;
     const { columns, shape, argumentForm } = mapping;
+    this.#hasSwaps = mapping.has('previous') || mapping.words.get(WRITE_RESULT) === 'value';
     const isInput = shape !== 'events' && mapping.has('output') && columns.value[0]?.parent !== undefined;
     this.#isValueShared = !isInput && argumentForm !== 'key-first' && argumentForm !== 'list';
   }
@@ -64,17 +71,41 @@ export class Operations {
       this.#mapping.results.readsHaveOutput &&
       JSON.stringify(own.argument) !== JSON.stringify(this.#mapping.get('output', record));
     const argument = (isRead(kind) || kind === 'delete') && !mayNameObject() ? null : (own.argument ?? null);
-    const request = { f, kind, key, argument };
+    const request = { f, kind, key, argument, isOfPast: own.isOfPast };
     const response = hasEnded ? this.response(record, request) : NO_RESPONSE;
     if (isTxn) return [{ f, kind, key, argument: argumentOf(f, argument) }, response];
-    const isWrite = (kind === 'write' || kind === 'put') && response.type === 'ok';
-    if (!isWrite || this.#mapping.words.get(WRITE_RESULT) !== 'value') return [request, response];
-    const swap = [this.#output(record, request).returned ?? null, argument];
-    this.#unchecked.delete(f);
-    return [
-      { f: 'cas', kind: 'cas', key, argument: swap },
-      { ...response, result: swap },
-    ];
+    return [request, response];
+  }
+
+  /** Restates each write that returned the previous value as a cas. Only its completion has both values. */
+  withSwaps(history: History): History {
+    if (!this.#hasSwaps) return history;
+    const restated = new History();
+    for (const op of history) {
+      const end = op.type === 'invoke' ? history.pairOf(op.index) : op.index;
+      const isSwap = isOverwrite(this.#mapping.kindOf(op.f)) && end !== NONE && history.typeAt(end) === 'ok';
+      restated.append(isSwap ? { ...op, f: 'cas', value: history.valueAt(end) } : op);
+    }
+    return restated;
+  }
+
+  /** Applies a previous value, a revision or a TTL to a response. */
+  #qualified(record: OpFields, request: Request, response: Response): Response {
+    const mapping = this.#mapping;
+    if (response.type !== 'ok') return response;
+    if (this.#hasSwaps && isOverwrite(request.kind)) {
+      if (mapping.shape === 'events' && request.key === undefined && Array.isArray(request.argument))
+        throw new LineError('previous values cannot be checked if the written value may hold a key');
+      const previous = mapping.has('previous')
+        ? mapping.get('previous', record)
+        : this.#output(record, request).returned;
+      this.#unchecked.delete(request.f);
+      return { ...response, result: [previous ?? null, request.argument] };
+    }
+    const isExcused = request.isOfPast || (mapping.has('ttl') && isBlank(response.result));
+    if (!isExcused || !isRead(request.kind)) return response;
+    this.#excusedReads++;
+    return { type: 'fail', result: request.argument, error: 'unchecked' };
   }
 
   /** The request of a record. A completion takes what it omits from its invocation. Throws `LineError`. */
@@ -101,7 +132,8 @@ export class Operations {
     if (kind === 'cas' && !Array.isArray(argument)) argument = this.#casPair(record, argument, invoked);
     // A table with the columns `old` and `new` has the value of a write in the second.
     else if (mapping.has('new') && WRITES.includes(kind)) argument ??= mapping.get('new', record);
-    return { f, kind, key, argument: argument ?? invoked?.argument ?? argument };
+    const isOfPast = invoked?.isOfPast ?? mapping.columns.revision.some((column) => column.in(record));
+    return { f, kind, key, argument: argument ?? invoked?.argument ?? argument, isOfPast };
   }
 
   /**
@@ -142,8 +174,21 @@ export class Operations {
       throw new LineError(
         'the range has a first key and no end; pass --fields upper=NAME, or --fields upper= if it reads all later keys',
       );
+    // The model reads an omitted bound as open, so no part of the argument may be lost.
+    const isLost = (name: string) => {
+      const path = `${mapping.path('value')}.${name}`;
+      return (
+        !mapping.paths('lower', 'upper', 'last', 'limit', 'key').includes(path) &&
+        !mapping.options.ignoreFields?.includes(path)
+      );
+    };
+    const lost =
+      isRecord(value) &&
+      (mapping.has('output') || mapping.shape === 'events') &&
+      Object.keys(value).find(isLost);
+    if (lost) throw new LineError(`the range has the argument "${excerpt(lost)}"; ${BOUNDS_ADVICE}`);
     const upper = hasUpper ? mapping.get(isInclusive ? 'last' : 'upper', record) : own;
-    const bounds = Array.isArray(own) ? own : [lower ?? null, upper ?? null];
+    const bounds = Array.isArray(own) ? own : [lower ?? (hasUpper ? own : null) ?? null, upper ?? null];
     const limit = mapping.get('limit', record);
     return isInclusive || limit ? [bounds[0], bounds[1], { limit, isInclusive }] : bounds;
   }
@@ -166,8 +211,9 @@ export class Operations {
     const isPlain = outcome.isAssumed || mapping.columns.output[0]?.parent === undefined;
     const type = outcome.type === 'ok' && isPlain ? this.#typeOfSuccess(record, kind) : outcome.type;
     if (type === 'ok') this.#noteUnchecked(request, returned);
-    if (type !== 'ok' || WRITES.includes(kind)) return { type, result: argument, error: outcome.error };
-    return { type, result: outcome.isAbsent ? null : this.#orNull(request, result), error: outcome.error };
+    const found = outcome.isAbsent ? null : this.#orNull(request, result);
+    const value = type !== 'ok' || WRITES.includes(kind) ? argument : found;
+    return this.#qualified(record, request, { type, result: value, error: outcome.error });
   }
 
   /** The response of an event of type `ok`. Throws `LineError` if its result contradicts that type. */
@@ -197,7 +243,8 @@ export class Operations {
           : (argument ?? returned);
     else if (WRITES.includes(kind)) result = argument;
     const type = this.#typeOfSuccess(record, kind);
-    return { type, result: this.#orNull(request, result), error: mapping.get('error', record) };
+    const error = mapping.get('error', record);
+    return this.#qualified(record, request, { type, result: this.#orNull(request, result), error });
   }
 
   #orNull(request: Request, result: unknown): unknown {
@@ -248,9 +295,12 @@ export class Operations {
   }
 
   notes(): string[] {
-    return this.#unchecked.size === 0
-      ? []
-      : [`results that are not checked: of ${[...this.#unchecked].join(', ')}`];
+    const notes: string[] = [];
+    if (this.#unchecked.size > 0)
+      notes.push(`results that are not checked: of ${[...this.#unchecked].join(', ')}`);
+    if (this.#excusedReads > 0)
+      notes.push(`reads that are not checked, because of a TTL or a revision: ${this.#excusedReads}`);
+    return notes;
   }
 
   /** Splits a response into the returned value and the cells that may hold the outcome. */

@@ -1,6 +1,7 @@
 /**
  * A range read spans keys, so the keys of its history are not independent. They move into the values, where
- * the model `kv` has them: `put [key, value]`, `get key` and `range [from, to]`.
+ * the model `kv` has them:
+ * `put [key, value]`, `get key`, `cas [key, old, new]` and `range [from, to, limit]`.
  */
 
 import { History, NONE } from '../core/history/history.ts';
@@ -13,11 +14,15 @@ import { EarlierLineError } from './line-order.ts';
 type Entry = readonly [key: unknown, value: unknown];
 
 /** The argument of a range as the parser gives it. */
-type RangeArgument = readonly [from: unknown, to: unknown, more?: { limit: unknown; isInclusive: boolean }];
+type RangeArgument = readonly [
+  from: unknown,
+  to: unknown,
+  more?: number | { limit: unknown; isInclusive: boolean },
+];
 
 export const BOUNDS_ADVICE = 'map the bounds with --fields lower=NAME,upper=NAME';
 
-const STORE_FUNCTIONS: readonly unknown[] = ['get', 'put', 'append', 'delete', 'range'];
+const STORE_FUNCTIONS: readonly unknown[] = ['get', 'put', 'append', 'delete', 'cas', 'range'];
 
 /** The entries of a map, of a list of pairs, or of a list of records with a key and a value. */
 export function rangeEntries(result: unknown): Entry[] | undefined {
@@ -33,6 +38,13 @@ export function rangeEntries(result: unknown): Entry[] | undefined {
   return entries.every(isEntry) ? entries : undefined;
 }
 
+/** A single bound may be either one, or a prefix. */
+function isRangeArgument(value: unknown): boolean {
+  if (!Array.isArray(value) || value.length === 1 || value.length > 3) return false;
+  const more = value[2] ?? 0;
+  return typeof more === 'number' || (isRecord(more) && 'isInclusive' in more);
+}
+
 /** Undefined unless the history is that of one store with ranges and separate keys. */
 export function withKeysInValues(history: History, kindOf: (f: string) => unknown): History | undefined {
   if (history.keys.length === 0 || !history.fs.some((f) => kindOf(f) === 'range')) return undefined;
@@ -40,8 +52,8 @@ export function withKeysInValues(history: History, kindOf: (f: string) => unknow
     kindOf(f) === 'read' ? 'get' : kindOf(f) === 'write' ? 'put' : kindOf(f);
   for (const { type, process, f, key, value } of history) {
     if (type !== 'invoke' || process === 'nemesis' || storeFunction(f) === 'range') continue;
-    if (!STORE_FUNCTIONS.includes(storeFunction(f)) || key === undefined || Array.isArray(value))
-      return undefined;
+    const hasItsShape = Array.isArray(value) === (storeFunction(f) === 'cas');
+    if (!STORE_FUNCTIONS.includes(storeFunction(f)) || key === undefined || !hasItsShape) return undefined;
   }
   // The model compares keys as text, in which numbers need equal lengths to keep their order.
   const areNumbers = history.keys.every((key) => typeof key === 'number');
@@ -55,21 +67,20 @@ export function withKeysInValues(history: History, kindOf: (f: string) => unknow
     index === NONE || history.typeAt(index) !== 'ok'
       ? undefined
       : rangeEntries(history.valueAt(index) ?? [])?.map(([key, value]): Entry => [text(key), value]);
-  const argument = ({ index, f, key, value }: Op): unknown => {
+  const argument = ({ f, key, value }: Op): unknown => {
     const kind = storeFunction(f);
+    if (kind === 'cas') return [text(key), ...(value as unknown[])];
     if (kind !== 'range') return kind === 'get' || kind === 'delete' ? text(key) : [text(key), value];
-    if (value !== null && !Array.isArray(value))
+    if (value !== null && !isRangeArgument(value))
       throw new EarlierLineError(
         `the bounds of a range are ${excerpt(JSON.stringify(value))}, and not a pair; ${BOUNDS_ADVICE}`,
         1,
       );
     const [from = key ?? null, to = null, more] = (value ?? []) as unknown as RangeArgument;
-    const keys = entriesAt(history.pairOf(index))?.map(([each]) => each as string) ?? [];
+    const { limit, isInclusive } = isRecord(more) ? more : { limit: more, isInclusive: false };
     const lower = from === null ? null : bound(from);
-    const upper = to === null || to === '' ? null : bound(to) + (more?.isInclusive ? '\0' : '');
-    // A range that has reached its limit says nothing about the keys after its last one.
-    const reached = keys.length > 0 && keys.length === more?.limit ? `${keys.sort().at(-1)}\0` : upper;
-    return [lower, upper !== null && upper < reached! ? upper : reached];
+    const upper = to === null || to === '' ? null : bound(to) + (isInclusive ? '\0' : '');
+    return Number(limit) > 0 ? [lower, upper, Number(limit)] : [lower, upper];
   };
   const joined = new History();
   for (const op of history) {

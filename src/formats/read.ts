@@ -41,8 +41,8 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly read: ReadHistory;
   /** The options that select it; empty if the file has only one. */
   readonly choice: string;
-  /** The first question that the file leaves open. */
-  readonly ambiguity?: string;
+  /** The questions that the file leaves open, each with the options of this reading's answer. */
+  readonly answers?: readonly { readonly question: string; readonly flags: string }[];
   readonly clients: Clients;
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
@@ -141,7 +141,10 @@ class Reader {
           readings.push({
             ...reading,
             choice: `${asFlags(answer.options)} ${reading.choice}`.trim(),
-            ambiguity: ambiguity.message,
+            answers: [
+              { question: ambiguity.message, flags: asFlags(answer.options) },
+              ...(reading.answers ?? []),
+            ],
             isRelaxed: Boolean(reading.isRelaxed || answer.isRelaxed),
             isLossy: Boolean(reading.isLossy || answer.isLossy),
           });

@@ -17,7 +17,7 @@ import type { Mapping } from './mapping/mapping.ts';
 import { isBlank, type Profile } from './mapping/profile.ts';
 import type { Question } from './mapping/question.ts';
 import { Operations, type Request } from './operations.ts';
-import { looksLikeOutcome } from './outcome-words.ts';
+import { looksLikeOutcome, wordOf } from './outcome-words.ts';
 import { Outcomes, unknownEventType } from './outcomes.ts';
 import { type Clients, Processes } from './processes.ts';
 import { withKeysInValues } from './ranges.ts';
@@ -137,6 +137,16 @@ export class Records implements RecordSink {
     this.#skipped.add();
   }
 
+  skipText(word: string, problem: string): void {
+    if (this.#mapping.words.get(wordOf(word)) !== 'skip')
+      throw new LineError(`${problem}; --outcomes ${excerpt(word)}=skip skips such lines`);
+    this.#skipped.add();
+  }
+
+  startWithoutHeader(): void {
+    this.note('the table has no header, so its columns are named column1, column2 and so on');
+  }
+
   skipCutLine(text: string): void {
     this.#skipped.addCut(text);
   }
@@ -228,7 +238,7 @@ export class Records implements RecordSink {
       if (INITIAL_STATE.test(name) && !this.#mapping.options.ignoreFields?.includes(name)) {
         this.#initial = value;
         this.note(
-          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which only check applies`,
+          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which is not exported`,
         );
       } else this.#mapping.ignored.add(name);
     }
@@ -522,7 +532,8 @@ export class Records implements RecordSink {
     const rule = { isJepsen, isJepsenOnly: format.isJepsenOnly === true };
     const orderQuestion = this.#order.question(rule, unitNs(scale.unit), times);
     const orderNotes = order === 'times' || orderQuestion ? [] : this.#order.accept(unitNs(scale.unit));
-    const { history: keyed, notes, mayHaveTuples } = this.#intake.finish();
+    const { history: parsed, notes, mayHaveTuples } = this.#intake.finish();
+    const keyed = this.#operations.withSwaps(parsed);
     const joined = withKeysInValues(keyed, (f) => mapping.kindOf(f));
     if (!joined && (mapping.has('limit') || mapping.has('last')))
       throw new EarlierLineError(

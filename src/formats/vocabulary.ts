@@ -1,5 +1,6 @@
 /** Other tools' spellings of operation types, function names and results. */
 
+import { operationAccess } from '../core/history/access.ts';
 import type { OpType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord } from '../store/op-parser.ts';
@@ -21,6 +22,10 @@ const FUNCTIONS: ReadonlySet<string> = new Set([
   ...['read', 'write', 'cas', 'get', 'put', 'append', 'delete', 'add', 'txn'],
   ...['enqueue', 'dequeue', 'push', 'pop', 'acquire', 'release'],
 ]);
+
+const READS: ReadonlySet<unknown> = new Set(
+  [...FUNCTIONS].filter((f) => operationAccess({}, f, () => null) === 'read'),
+);
 
 /** For each kind of object, the other names of its functions. A history must fit one kind entirely. */
 export const VOCABULARIES: readonly Readonly<Record<string, readonly string[]>>[] = [
@@ -110,8 +115,13 @@ export function isKnownFunction(f: unknown): boolean {
   return FUNCTIONS.has(functionOf(f) as string);
 }
 
+/** Only known functions count, because the reader must keep the arguments of other reads, such as a poll. */
 export function isRead(f: unknown): boolean {
-  return f === 'read' || f === 'get';
+  return READS.has(f);
+}
+
+export function isOverwrite(f: unknown): boolean {
+  return f === 'write' || f === 'put';
 }
 
 /** The name of a field such as `success` that is false; undefined if there is none. */

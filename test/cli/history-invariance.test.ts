@@ -52,7 +52,7 @@ const histories = fc
 const unrelatedColumns = fc.record({
   name: fc.constantFrom(
     ...['pending', 'timeout', 'failed', 'applied', 'found', 'missing', 'code', 'attempt'],
-    ...['size', 'lag_ms', 'seq', 'id', 'shard', 'note', 'cached', 'at'],
+    ...['size', 'lag_ms', 'ttl_s', 'seq', 'id', 'shard', 'note', 'cached', 'at'],
   ),
   cells: fc
     .constantFrom<fc.Arbitrary<unknown>>(
@@ -105,9 +105,107 @@ describe.each(Object.entries({ ...RECORDERS, ...VAGUE_RECORDERS }))('a history w
         const rows = record(calls).map((row, i) => ({ [name]: cells[i], ...row }));
         const before = layout in RECORDERS ? valid : await verdict(record(calls), isCsv);
         expect(before).not.toBe(!valid);
-        if (before === valid) expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
+        expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
       },
     );
     await fc.assert(property, { numRuns: scaled(10, 200) });
+  });
+});
+
+describe('a history never gets the wrong verdict', () => {
+  const record = RECORDERS['start and end']!;
+  const runs = { numRuns: scaled(10, 200) };
+  const anyName = fc.constantFrom('ttl', 'rev', 'was', 'x_ms', 'extra');
+
+  it('from a span of time that is not its duration', async () => {
+    const spans = fc.integer({ min: 11, max: 25 });
+    const property = fc.asyncProperty(
+      histories,
+      spans,
+      fc.boolean(),
+      async ({ calls, valid, isCsv }, span, hasLatency) => {
+        const rows = VAGUE_RECORDERS['one timestamp']!(calls).map((row) => ({
+          ...row,
+          lag_ms: span,
+          latency: hasLatency ? 1 : undefined,
+        }));
+        expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
+      },
+    );
+    await fc.assert(property, runs);
+  });
+
+  // A column whose every value fits a real outcome cannot be told from one, so these do not fit.
+  it('from a column with the name of an outcome, if it has no status', async () => {
+    const columns = fc.constantFrom<(call: Call) => Row>(
+      ({ value }) => ({ code: value === 22 ? 500 : 210 + (value ?? 0) }),
+      ({ value, start }) => (value === 22 ? { timeout: true, end: start + 0.5 } : { timeout: false }),
+      ({ start }) => ({ timeout: start > 200 }),
+    );
+    const property = fc.asyncProperty(histories, columns, async ({ calls, valid, isCsv }, cells) => {
+      const rows = record(calls).map(({ status: _, ...row }, i) => ({ ...row, ...cells(calls[i]!) }));
+      expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
+    });
+    await fc.assert(property, runs);
+  });
+
+  it.each<[string, boolean, [Call['op'], number | null, number?][]]>([
+    [
+      'a TTL',
+      true,
+      [
+        ['write', 31, 3],
+        ['read', null],
+      ],
+    ],
+    [
+      'the revision of a read',
+      true,
+      [
+        ['write', 31],
+        ['write', 32],
+        ['read', 31, 77],
+      ],
+    ],
+    [
+      'the value that a write replaced',
+      false,
+      [
+        ['write', 31],
+        ['write', 32, 31],
+        ['write', 33, 31],
+      ],
+    ],
+  ])('because %s is ignored', async (_, truth, steps) => {
+    const layouts = fc.constantFrom('start and end', 'call and ret', 'nested requests', "Jepsen's events");
+    const correct = histories.filter(({ valid }) => valid);
+    const property = fc.asyncProperty(correct, layouts, anyName, async ({ calls, isCsv }, layout, name) => {
+      const rows = RECORDERS[layout]!(calls);
+      for (const [i, [op, value, cell]] of steps.entries()) {
+        const call = { client: 5, op, key: 'z', value, start: 300 + 10 * i, end: 305 + 10 * i };
+        rows.push(...RECORDERS[layout]!([call]).map((row) => ({ ...row, [name]: cell })));
+      }
+      expect(await verdict(rows, isCsv), jsonLines(rows)).toBeOneOf([truth, 'unknown']);
+    });
+    await fc.assert(property, runs);
+  });
+
+  it('because the order of a batch is ignored', async () => {
+    const orders = fc.shuffledSubarray([1, 2, 3], { minLength: 3 });
+    const property = fc.asyncProperty(
+      orders,
+      fc.integer({ min: 1, max: 2 }),
+      fc.nat(40),
+      async (order, cut, end) => {
+        const rows = [
+          { client: 0, op: 'enqueue', value: [1, 2, 3], start: 1, end: end + 2 },
+          { client: 1, op: 'dequeue', result: order.slice(0, cut), start: 10, end: 15 },
+          { client: 1, op: 'dequeue', result: order.slice(cut), start: 20, end: 25 },
+        ];
+        // The file does not say that its queue is first-in, first-out.
+        expect(await verdict(rows, false)).toBe(order.join() === '1,2,3' ? true : 'unknown');
+      },
+    );
+    await fc.assert(property, runs);
   });
 });

@@ -29,10 +29,70 @@ const [A, D] = [
 ];
 const withPending = (...counts) =>
   csvText(timed(register(1)).map((row, i) => ({ ...row, status: 'ok', pending: counts[i] })));
+/** A batch is enqueued while an empty dequeue is in flight, and its elements are then dequeued as given. */
+const overlappedBatch = (...results) =>
+  jsonLines([
+    { client: 7, op: 'enqueue', value: [1, 2], start: 0, end: 0.5 },
+    { client: 8, op: 'dequeue', result: null, start: 0, end: 0.5 },
+    ...timed(results.map((result) => ({ op: 'dequeue', result }))),
+  ]);
+/** A client makes calls back to back, and the log has only the start and the length of each. */
+function closedLoop(last) {
+  let timestamp = 1.7e12;
+  const rows = Array.from({ length: 40 }, (_, i) => {
+    const row = { timestamp, client: 0, ...write(i < 39 ? 1 : 2), spent: i % 2 ? 5 : 50, lag_ms: 1 };
+    timestamp += row.spent + 1;
+    return row;
+  });
+  const reads = [read(2, { timestamp: timestamp - 9 }), read(last, { timestamp: timestamp + 9 })];
+  return csvText([...rows, ...reads.map((row) => ({ ...row, client: 1, spent: 8, lag_ms: 1 }))]);
+}
+const headerless = (rows) => csvText(timed(rows)).replace(/.*\n/, '');
 const STALE = events(['write', 1], ['write', 2], ['read', null, 1]);
 
 it.each<[string, (last: number) => string]>([
   ['a timestamp and a latency', (last) => log(last, [0, 1000, 60_000], { latency_ms: 5, status: 'ok' })],
+  ['a duration that only its values show', closedLoop],
+  [
+    'a table without a header',
+    (last) => headerless(register(last).map(({ op, value }) => ({ op, key: 'x', value }))),
+  ],
+  [
+    'an interval as a pair',
+    (last) => jsonLines(register(last).map((row, i) => ({ ...row, realTime: [9 * i, 9 * i + 5] }))),
+  ],
+  [
+    'an id of each response',
+    (last) => calls(...register(last).map((row, i) => ({ ...row, response: `r${i}` }))),
+  ],
+  [
+    'a TTL that explains no stale read',
+    (last) => calls(read(null), write(1), write(2, { ttl: 60 }), read(last)),
+  ],
+  [
+    'a real timeout without a status',
+    (last) => calls(write(1), write(2), write(3, { timeout: true }), read(last)),
+  ],
+  [
+    'a real code without a status',
+    (last) =>
+      calls(
+        ...[write(1), write(2), write(3, { code: 500 }), read(last)].map((row) => ({ code: 200, ...row })),
+      ),
+  ],
+  ['a range with a limit', (last) => range({ key: 'a', until: 'z', limit: 3 - last }, [A])],
+  ['a range with a limit after its bounds', (last) => range({ value: ['a', 'z', 3 - last] }, [A])],
+  ['a range with its bounds in any column', (last) => range({ span: [last === 2 ? 'b' : 'a', 'z'] }, [D])],
+  [
+    'a cas beside a range',
+    (last) =>
+      calls(
+        put('a', '1'),
+        put('d', '1'),
+        { op: 'cas', key: 'd', from: '1', to: '2' },
+        { op: 'range', from: 'b', to: 'z', result: [['d', String(last)]] },
+      ),
+  ],
   ['a range from its key', (last) => range({ key: 'c', range_end: 'z' }, last === 2 ? [D] : [])],
   ['a range with a pair of bounds', (last) => range({ value: ['a', 'z'] }, [A, D].slice(0, last))],
   ['a range with two columns', (last) => range({ lo: 'a', hi: 'z' }, { a: '1', d: String(last) })],
@@ -176,6 +236,31 @@ it('bounds in a map are rejected until they are named', async () => {
   expect(await check(text, '--fields lower=value.lo,upper=value.hi')).toMatchObject({ valid: true });
 });
 
+it.each([
+  [{ value: ['b'] }, ''],
+  [{ value: { lo: 'b' }, n: 5 }, '--fields limit=n'],
+  [{ value: { lo: 'b', hi: 'z' } }, '--fields upper=value.hi'],
+  [{ prefix: 'd', n: 5 }, '--fields limit=n'],
+])('the bound in %j is not dropped', async (bounds, options) => {
+  expect((await check(range(bounds, [D]), options)).error.message).toContain('--fields lower=NAME');
+});
+
+it('an overlapped batch that is taken in its order is valid', async () => {
+  expect(await check(overlappedBatch(1, 2))).toMatchObject({ valid: true });
+});
+
+it('results of another shape prove nothing without real time either', async () => {
+  const text = jsonLines([write(1, { client: 0 }), read('v=1', { client: 1 })]);
+  expect(await check(text, '--sequential no')).toMatchObject({ valid: 'unknown' });
+});
+
+it('only the question that decides is listed', async () => {
+  const rows = register(1).map((row, i) => ({ ...row, ts_ms: 100 * i + 9, took_ms: 5, path: 'xyx'[i] }));
+  expect((await check(csvText(rows))).reasons).toEqual([
+    expect.stringMatching(/: INVALID with --ignore-fields path, VALID with --fields key=path$/),
+  ]);
+});
+
 it('a count is no flag, whatever its name', async () => {
   expect(await check(withPending(0, 3, 1))).toMatchObject({ valid: false });
 });
@@ -217,6 +302,32 @@ it.each([
   ],
   ['adds that may return totals', calls(...[5, 3].map((value) => ({ op: 'add', value, result: value })))],
   ['a batch in another order', events(['enqueue', 1], ['enqueue', 2], ['dequeue', null, [2, 1]])],
+  ['an overlapped batch that is taken in another order', overlappedBatch(2, 1)],
+  ['an overlapped batch that is taken reversed', overlappedBatch([2, 1])],
+  ['a span that may not be the duration', log(1, [0, 1000, 2000], { lag_ms: 1700 })],
+  ['a span beside a longer duration', log(1, [0, 1000, 2000], { lag_ms: 1, latency: 1700 })],
+  ['a number that may be a TTL', calls(write(1, { keep: 3 }), read(1), read(null))],
+  ['a number that may be the revision of a read', calls(...register(2), read(1, { asOf: 7 }))],
+  [
+    'a column that may be the previous value',
+    calls(write(5), write(6, { was: 5 }), write(7, { was: 5 }), read(7)),
+  ],
+  [
+    'a code that is no HTTP status',
+    calls(write(1, { code: 231 }), write(2, { code: 500 }), read(1, { code: 250 })),
+  ],
+  [
+    'a timeout of the quickest call',
+    calls(write(1), write(2, { timeout: true }), read(1)).replace('"end":15', '"end":12'),
+  ],
+  [
+    'a bound in a column that puts fill too',
+    calls({ ...put('a', '1'), x: 'q' }, put('d', '2'), { op: 'range', x: 'b', result: [D] }),
+  ],
+  [
+    'a table without a header and with keys',
+    headerless([put('x', 'a'), put('y', 'b'), { op: 'get', key: 'x', value: 'a' }]),
+  ],
   ['a placeholder for no value', calls(read(-1), ...register(2))],
 ])('%s is unknown, and each named option gives its verdict', async (_, text) => {
   const { valid, reasons } = await check(text);
@@ -240,6 +351,9 @@ it.each([
     jsonLines([write(1), read(1)].map((each, client) => ({ client, ops: [{ ...each, key: 'x' }] }))),
     true,
   ],
+  ['--fields f=,value=column1,output=column2', '7,nil,0.1,0.2\n8,nil,0.3,0.4\nnil,7,0.5,0.6\n', false],
+  ['--outcomes Rate=skip', csvText(timed(register(2))).replace('\n', '\nRate 41.7 484\n'), true],
+  ['--ignore-fields fast', range({ key: 'a', until: 'z', limit: 1, fast: true }, [A]), true],
   ['--fields upper=', range({ key: 'b' }, [D]), true],
   ['--functions 0=get,1=put', calls({ op: 1, value: 'a' }, { op: 0, value: 'a' }), true],
   ['--outcomes cutline=skip', `${calls(write(1), read(2))}{"client":2,"op":"write","val`, false],

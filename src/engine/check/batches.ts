@@ -34,19 +34,41 @@ function batchedElements(history: History): Map<string, number> | undefined {
   return hasEvent(history, regroups) ? elements : undefined;
 }
 
+/** The invocations of the batches whose own order shows that one element has overtaken another. */
+function reorderedBatches(history: History, enqueues: ReadonlyMap<string, number>): Set<number> {
+  const reordered = new Set<number>();
+  const takes = new Map<string, { start: number; end: number; position: number }>();
+  const elements = (index: number) => [history.valueAt(index)].flat().map((each) => JSON.stringify(each));
+  for (const { index: end, type, f } of history) {
+    if (type !== 'ok' || f !== 'dequeue') continue;
+    const start = history.pairOf(end);
+    let latestEnqueue = -1;
+    for (const [position, element] of elements(end).entries()) {
+      if (!takes.has(element)) takes.set(element, { start, end, position });
+      const own = enqueues.get(element);
+      if (own === undefined) continue;
+      if (history.outcomeOf(own) === 'ok' && history.pairOf(own) < latestEnqueue) reordered.add(start);
+      latestEnqueue = Math.max(latestEnqueue, own);
+    }
+  }
+  for (const enqueue of new Set(enqueues.values())) {
+    const positions = new Map<number, number>();
+    let latestStart = -1;
+    for (const { start, end, position } of elements(enqueue).flatMap((each) => takes.get(each) ?? [])) {
+      if (end < latestStart) reordered.add(enqueue);
+      if (position < (positions.get(start) ?? 0)) reordered.add(enqueue).add(start);
+      positions.set(start, position);
+      latestStart = Math.max(latestStart, start);
+    }
+  }
+  return reordered;
+}
+
 export function withSplitBatches(subject: LoadedHistory): LoadedHistory {
   const { history } = subject;
   const enqueues = batchedElements(history);
   if (enqueues === undefined) return subject;
-  const isOvertaken = (element: unknown, i: number, batch: readonly unknown[]) => {
-    const [own, ahead] = [element, batch[i - 1]].map((each) => enqueues.get(JSON.stringify(each)));
-    return (
-      own !== undefined &&
-      ahead !== undefined &&
-      history.outcomeOf(own) === 'ok' &&
-      history.pairOf(own) < ahead
-    );
-  };
+  const reordered = reorderedBatches(history, enqueues);
   const split = new History();
   const completions = new Map<number, Op[]>();
   let highest = highestProcess(history);
@@ -68,11 +90,18 @@ export function withSplitBatches(subject: LoadedHistory): LoadedHistory {
     // A history cannot order operations that share an interval. The order is kept where the interval does not
     // matter: nothing else is in flight, or the order within the batch is itself a reordering.
     const isAlone = pending === 1 && end?.index === index + 1;
-    const isOrdered = outcome === 'ok' && (isAlone || (f === 'dequeue' && batch.some(isOvertaken)));
+    const isOrdered = outcome === 'ok' && (isAlone || reordered.has(index));
     const atEnd: Op[] = [];
     for (const [i, value] of batch.entries()) {
       const own = i === 0 || isOrdered ? process : ++highest;
       const invocation = { ...op, f: name, process: own, value: f === 'enqueue' ? value : null };
+      if (isOrdered && f === 'enqueue') {
+        // Every element is enqueued at the start, because a concurrent dequeue may already return it.
+        split.append(invocation);
+        if (i < batch.length - 1) split.append({ ...end!, value, timeNs: op.timeNs });
+        else atEnd.push({ ...end!, value });
+        continue;
+      }
       if (i > 0 && isOrdered) atEnd.push({ ...invocation, timeNs: end!.timeNs });
       else split.append(invocation);
       if (end !== undefined) atEnd.push({ ...end, f: name, process: own, value });

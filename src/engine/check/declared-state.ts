@@ -20,6 +20,7 @@ export function withDeclaredState(
   const isOverridden = optionNamesOf(request).some((name) => name === 'init' || name === 'anyInit');
   if (initial === undefined || initial === null || isOverridden) return subject;
   const updates = subject.realtime ? updatesFor(subject.history, initial) : [];
+  if (initial === 0 && isCounter(clientFs(subject.history))) return subject;
   if (updates.length === 0)
     return {
       ...subject,
@@ -72,6 +73,9 @@ function updatesTo(fs: readonly string[], value: unknown): Update[] {
   if (Array.isArray(value) && insert !== undefined) return value.map((each) => ({ f: insert, value: each }));
   if (fs.includes('get')) return [{ f: 'put', value }];
   if (fs.length > 0 && fs.every((f) => ['read', 'write', 'cas'].includes(f))) return [{ f: 'write', value }];
-  const isCounter = fs.some((f) => ['add', 'add-and-get', 'inc', 'increment', 'decrement'].includes(f));
-  return isCounter && typeof value === 'number' && value !== 0 ? [{ f: 'add', value }] : [];
+  return isCounter(fs) && typeof value === 'number' && value !== 0 ? [{ f: 'add', value }] : [];
+}
+
+function isCounter(fs: readonly string[]): boolean {
+  return fs.some((f) => ['add', 'add-and-get', 'inc', 'increment', 'decrement'].includes(f));
 }

@@ -9,7 +9,13 @@ import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
-import { type CheckedReading, disputed, undecided, withoutNotes } from './checked-reading.ts';
+import {
+  type CheckedReading,
+  type Disagreement,
+  disputed,
+  undecided,
+  withoutNotes,
+} from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { doubtsAbout } from './doubts.ts';
 import { withLessEvidence } from './missing-evidence.ts';
@@ -43,12 +49,22 @@ export async function checkReadings(
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
   if (agree) return { subject: { ...subject, notes }, found };
-  const verdicts = all.map((each) => ({ valid: each.found.valid, choice: each.choice }));
-  const hint = subject.ambiguity ?? 'pass the option that describes your history';
-  return {
-    subject,
-    found: disputed({ faults: found.faults }, { about: 'how the file is read', verdicts, hint }),
-  };
+  return { subject, found: disputed({ faults: found.faults }, disagreement(all)) };
+}
+
+/** Lists the verdicts without the leading questions whose answers all give the same ones. */
+function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): Disagreement {
+  const verdicts = (readings: typeof all, from: number) =>
+    readings.map(({ subject, found, choice }) => {
+      const skipped = (subject.answers ?? []).slice(0, from).map(({ flags }) => flags);
+      return { valid: found.valid, choice: choice.slice(skipped.join(' ').length).trim() };
+    });
+  const answer = ({ subject }: Candidate) => subject.answers?.[depth]?.flags;
+  const groups = [...new Set(all.map(answer))].map((flags) => all.filter((each) => answer(each) === flags));
+  const outcomes = new Set(groups.map((group) => JSON.stringify(verdicts(group, depth + 1))));
+  if (groups.length > 1 && outcomes.size === 1) return disagreement(groups[0]!, depth + 1);
+  const hint = all[0]!.subject.answers?.[depth]?.question ?? 'pass the option that describes your history';
+  return { about: 'how the file is read', verdicts: verdicts(all, depth), hint };
 }
 
 /** Checks the candidates. A reading that no checker can interpret is not plausible, and is left out. */
@@ -99,8 +115,10 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
       found: undecided(found, reason, 'that line may be an update that other operations saw'),
     };
   }
-  const mismatch =
-    found.results.every(({ checker }) => ECHO_CHECKERS.includes(checker)) && shapeMismatch(subject);
+  // Reads and writes that were restated as transactions have their own shapes only in the file.
+  const mismatch = subject.isOfSessions
+    ? shapeMismatch(candidate.subject)
+    : found.results.every(({ checker }) => ECHO_CHECKERS.includes(checker)) && shapeMismatch(subject);
   return mismatch ? { subject, found: undecided(found, ...mismatchAdvice(subject, mismatch)) } : decided;
 }
 

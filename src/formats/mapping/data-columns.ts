@@ -17,7 +17,7 @@ const OBJECT =
 
 const STORES: readonly unknown[] = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
-function stores({ kind }: SampledCall): boolean {
+export function stores({ kind }: SampledCall): boolean {
   return STORES.includes(kind);
 }
 
@@ -38,14 +38,14 @@ export function columnsOnlyOf(draft: Draft, kind: unknown): Column[] {
 }
 
 /** What a response returns, unless that only says how the call ended. */
-function resultIn({ mapping }: Draft, response: OpFields): unknown {
+export function resultIn({ mapping }: Draft, response: OpFields): unknown {
   const output = mapping.get('output', response);
   const isOutcome = typeof output === 'boolean' || meaningOfWord(wordOf(output)) !== undefined;
   return isBlank(output) || isOutcome ? mapping.get('value', response) : output;
 }
 
 /** A comparable form of a value, in which a number equals its text. */
-function valueId(value: unknown): string {
+export function valueId(value: unknown): string {
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }
 
@@ -154,6 +154,21 @@ export function bindArgument(draft: Draft): Question | undefined {
     }
   }
   return undefined;
+}
+
+/** An output that is new in every response, also of writes, is an id if reads have results elsewhere. */
+export function releaseResponseIds({ mapping, calls }: Draft): undefined {
+  if (mapping.isGiven('output') || !mapping.has('output')) return;
+  const written = new Set(calls.filter(stores).map(({ request }) => valueId(mapping.get('value', request))));
+  const outputs = calls.flatMap(({ response }) => (response ? [mapping.get('output', response)] : []));
+  const forms = new Set(outputs.map((each) => String(each).replace(/[\da-f]+/g, '')));
+  const isId = (each: unknown) => typeof each === 'string' && /\d/.test(each) && !written.has(each);
+  const hasResult = ({ response }: SampledCall) => {
+    const value = response && mapping.get('value', response);
+    return !isBlank(value) && written.has(valueId(value));
+  };
+  const areIds = forms.size === 1 && outputs.every(isId) && new Set(outputs).size === outputs.length;
+  if (areIds && calls.filter(observes).some(hasResult)) mapping.columns.output = [];
 }
 
 /** Finds the result of reads, if none has one. */

@@ -11,13 +11,16 @@ import {
   bindCasArguments,
   bindResult,
   inferArgumentForm,
+  releaseResponseIds,
 } from './data-columns.ts';
 import { Draft, JEPSEN_EXTRAS } from './draft.ts';
 import { bindEventTime, bindPairing, bindType, inferReturnWord } from './event-columns.ts';
+import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
 import { JEPSEN_FIELDS, type Mapping } from './mapping.ts';
 import { bindAccesses, bindByName, bindFunction, bindGiven, openEnvelopes } from './named-columns.ts';
-import { bindOutcomes, openOutput } from './outcome-columns.ts';
+import { askAboutOutcomes, bindOutcomes, openOutput } from './outcome-columns.ts';
+import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts';
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
@@ -31,9 +34,13 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   openEnvelopes,
   bindByName,
   bindType,
+  bindAdjacentTimes,
   bindShape,
+  releaseResponseIds,
   openOutput,
   bindOutcomes,
+  askAboutOutcomes,
+  bindPositionalValue,
   inferArgumentForm,
   bindCasArguments,
   bindArgument,
@@ -42,6 +49,9 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   askAboutKey,
   (draft) => (draft.mapping.shape === 'list' ? orderList(draft) : undefined),
   inferResults,
+  askAboutPreviousValues,
+  askAboutExpiry,
+  askAboutRevisions,
 ];
 
 const LATE_NAMES_MAX = 1000;

@@ -77,6 +77,7 @@ export class Draft {
     const bound = new Set(
       Object.entries(columns).flatMap(([field, own]) => (field === 'outcome' ? [] : own)),
     );
+    for (const { isElement, parent } of bound) if (isElement) bound.add(parent!);
     const isOpen = (column: Column | undefined): boolean =>
       column === undefined ||
       envelopes.has(column) ||

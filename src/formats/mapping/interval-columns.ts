@@ -6,6 +6,7 @@ import { excerpt } from '../../store/line-error.ts';
 import type { OpFields } from '../../store/op-parser.ts';
 import { fieldNamed, nameWords, quotedNames, unitInName } from '../field-names.ts';
 import { roleOfName } from '../outcome-words.ts';
+import type { MappingOptions } from '../read-options.ts';
 import {
   epochUnitOf,
   isOpenEnd,
@@ -29,24 +30,24 @@ const SUCCESSIONS_MIN = 12;
 /** The search for a pair of columns is quadratic. */
 const TIME_COLUMNS_MAX = 32;
 
-/** How often a call follows another of its client; undefined if two calls of a client overlap. */
+/** How often a call follows the previous one of its client, and how often it overlaps that call. */
 function successions(
   draft: Draft,
-  intervalIn: (record: OpFields) => Interval | undefined,
-): number | undefined {
-  const calls = draft.records.flatMap((record) => {
-    const [interval, process] = [intervalIn(record), draft.mapping.get('process', record)];
+  intervalIn: (record: OpFields, i: number) => Interval | undefined,
+): { count: number; overlaps: number } {
+  const calls = draft.records.flatMap((record, i) => {
+    const [interval, process] = [intervalIn(record, i), draft.mapping.get('process', record)];
     return interval === undefined || isBlank(process) ? [] : [{ interval, process }];
   });
   calls.sort((a, b) => a.interval[0] - b.interval[0] || a.interval[1] - b.interval[1]);
   const ends = new Map<unknown, number>();
-  let count = 0;
+  let [count, overlaps] = [0, 0];
   for (const { interval, process } of calls) {
-    if (interval[0] < (ends.get(process) ?? Number.NEGATIVE_INFINITY)) return undefined;
-    if (ends.has(process) && interval[1] > interval[0]) count++;
+    if (interval[0] < (ends.get(process) ?? Number.NEGATIVE_INFINITY)) overlaps++;
+    else if (ends.has(process) && interval[1] > interval[0]) count++;
     ends.set(process, interval[1]);
   }
-  return count;
+  return { count, overlaps };
 }
 
 function intervalBetween([from, to]: Bounds, record: OpFields): Interval | undefined {
@@ -76,7 +77,11 @@ export function bindInterval(draft: Draft): Question | undefined {
   if ((mapping.has('start') && mapping.has('end')) || mapping.has('duration')) return undefined;
   if (mapping.options.sequential !== undefined) return undefined;
   const isTime = (value: unknown) => value === -1 || numericTime(value) !== undefined;
-  const spare = draft.spare();
+  const halves = [...columns.time, ...draft.spare()]
+    .filter((column) => draft.share(column, (each) => Array.isArray(each) && each.length === 2) === 1)
+    .filter((column) => draft.values(column).length === records.length)
+    .flatMap((column) => column.halves());
+  const spare = [...draft.spare(), ...halves];
   // A column such as `response` may be a time rather than a result.
   const outputs = mapping.isGiven('output') ? [] : columns.output;
   const free = [...columns.time, ...outputs, ...spare]
@@ -108,7 +113,7 @@ export function bindInterval(draft: Draft): Question | undefined {
       !outputs.includes(bounds[0]) &&
       bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
       ordersCalls(bounds) &&
-      evidence(bounds) !== undefined,
+      evidence(bounds).overlaps === 0,
   );
   // A name such as `at` says that a column is a time, but not that it bounds the call.
   const isVague = (column: Column) => spare.includes(column) && nameWords(column.path).every(isTimeWord);
@@ -121,7 +126,7 @@ export function bindInterval(draft: Draft): Question | undefined {
   if (candidates.length === 0) return undefined;
   const isCertain =
     named.length > 0 ||
-    plausible.some((bounds) => bounds.every(isClock) || evidence(bounds)! >= SUCCESSIONS_MIN);
+    plausible.some((bounds) => bounds.every(isClock) || evidence(bounds).count >= SUCCESSIONS_MIN);
   if (isCertain && candidates.length === 1) {
     const [start, end] = candidates[0]!;
     columns.output = columns.output.filter((each) => each !== end);
@@ -131,7 +136,8 @@ export function bindInterval(draft: Draft): Question | undefined {
   const answers = candidates.map(
     ([start, end]): Answer => ({ options: { fields: { start: start.path, end: end.path } } }),
   );
-  if (!isCertain) answers.push(ignoring(candidates.flat().filter((each) => spare.includes(each))));
+  const guessed = candidates.flat().filter((each) => spare.includes(each));
+  if (!isCertain) answers.push(ignoring(guessed.map((each) => (each.isElement ? each.parent! : each))));
   const names = quotedNames([...new Set(candidates.flat().map(({ path }) => path))]);
   return {
     message: `${names} may hold the times of a call; name them with --fields start=NAME,end=NAME`,
@@ -162,13 +168,13 @@ export function bindDuration(draft: Draft): Question | undefined {
     return undefined;
   }
   const isInferred = draft.lacks('duration');
-  const candidates = isInferred
-    ? durationCandidates(draft).filter(({ name }) => unitInName(name))
-    : columns.duration;
+  const candidates = isInferred ? durationCandidates(draft).slice(0, TIME_COLUMNS_MAX) : columns.duration;
   const all = candidates.flatMap((column) => durationReadings(draft, anchor, column));
   const fitting = all.filter(({ fits }) => fits);
+  const proven = fitting.filter(({ isProven }) => isProven);
+  if (isInferred && proven.length === 0) return unprovenDurations(draft, anchor, fitting);
   // Porcupine lets the calls of a client overlap, so a column that is certainly a duration need not fit.
-  const readings = fitting.length > 0 || isInferred ? fitting : all;
+  const readings = isInferred ? proven : fitting.length > 0 ? fitting : all;
   const [first] = readings;
   if (first === undefined) return undefined;
   if (readings.length > 1) {
@@ -183,6 +189,38 @@ export function bindDuration(draft: Draft): Question | undefined {
   return undefined;
 }
 
+/**
+ * A unit in a name shows a span of time, which may as well be a TTL or a lag. So the calls are also read as
+ * instants, and with each other column that fits as their duration.
+ */
+function unprovenDurations(
+  { mapping }: Draft,
+  anchor: Column,
+  fitting: readonly DurationReading[],
+): Question | undefined {
+  const spans = fitting.filter(({ column }) => unitInName(column.name));
+  if (spans.length === 0) return undefined;
+  const others = fitting.filter((each) => !spans.includes(each) && !each.isInWholeSeconds);
+  // The verdict under a shorter unit lies between that of instants and that of the longest unit.
+  const longest = new Map(
+    others
+      .sort((a, b) => a.scale.unit - b.scale.unit)
+      .map((each) => [`${each.side} ${each.column.path}`, each]),
+  );
+  const instants: MappingOptions = mapping.columns.time.includes(anchor)
+    ? { sequential: 'yes' }
+    : { fields: { time: anchor.path }, sequential: 'yes' };
+  const names = quotedNames([...new Set([...spans, ...others].map(({ column }) => column.path))]);
+  return {
+    message: `${names} may hold the duration of a call, or something else; name it with --fields duration=NAME`,
+    answers: [
+      ...spans.map(({ options }) => ({ options, isLiteral: spans.length === 1 })),
+      { options: instants },
+      ...[...longest.values()].map(({ options }) => ({ options, isRelaxed: true })),
+    ],
+  };
+}
+
 interface DurationReading extends Answer {
   readonly column: Column;
   readonly side: 'start' | 'end';
@@ -190,11 +228,15 @@ interface DurationReading extends Answer {
   readonly scale: { unit: number; slack: number };
   /** No two calls of a client overlap. */
   readonly fits: boolean;
+  /** The fit is no accident: many calls would overlap if they had the durations of other calls. */
+  readonly isProven: boolean;
+  /** That is too coarse for a measurement of calls. */
+  readonly isInWholeSeconds: boolean;
 }
 
 /** The timestamp may be the start or the end, and either column may have an unknown unit. */
 function durationReadings(draft: Draft, anchor: Column, column: Column): DurationReading[] {
-  const { mapping } = draft;
+  const { mapping, records } = draft;
   const stamps = draft.values(anchor);
   const isDate = isoTimeNs(String(stamps[0])) !== undefined;
   const known = isDate
@@ -212,17 +254,31 @@ function durationReadings(draft: Draft, anchor: Column, column: Column): Duratio
       for (const durationUnit of possible(own)) {
         const unit = unitNs(durationUnit ?? 'ns') / unitNs(timeUnit ?? 'ns');
         const slack = unit * resolution(draft.values(column)) < tick * 0.99 ? tick : 0;
-        const count = successions(draft, (record) => {
-          const time = numericTime(anchor.in(record));
-          const length = Math.max(0, Number(column.in(record) ?? 0) * unit - tick);
-          if (time === undefined) return undefined;
-          return side === 'start' ? [time, time + length] : [time - length, time];
-        });
+        const overlaps = (shift: number) =>
+          successions(draft, (record, i) => {
+            const time = numericTime(anchor.in(record));
+            const cell = column.in(records[(i + shift) % records.length]!);
+            const length = Math.max(0, Number(cell ?? 0) * unit - tick);
+            if (time === undefined) return undefined;
+            return side === 'start' ? [time, time + length] : [time - length, time];
+          }).overlaps;
+        const fits = overlaps(0) === 0;
+        const isProven = fits && overlaps(1) >= SUCCESSIONS_MIN;
+        const isInWholeSeconds = durationUnit === 's' && draft.values(column).every(Number.isInteger);
         const duration =
           durationUnit === unitInName(column.name) ? column.path : `${column.path}:${durationUnit}`;
         const fields = { [side]: anchor.path, duration };
         const options = timeUnit === known ? { fields } : { fields, timeUnit: timeUnit! };
-        readings.push({ options, column, side, timeUnit, scale: { unit, slack }, fits: count !== undefined });
+        readings.push({
+          options,
+          column,
+          side,
+          timeUnit,
+          scale: { unit, slack },
+          fits,
+          isProven,
+          isInWholeSeconds,
+        });
       }
   return readings;
 }

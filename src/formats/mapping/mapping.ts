@@ -6,7 +6,7 @@ import { type OutcomeName, outcomeMappingOf, type Role, wordOf } from '../outcom
 import type { MappingOptions } from '../read-options.ts';
 import type { TimeUnit } from '../times.ts';
 import { type EventType, functionOf, typeNamed, usualFunction } from '../vocabulary.ts';
-import type { Column } from './profile.ts';
+import { type Column, isBlank } from './profile.ts';
 
 export const JEPSEN_FIELDS = ['type', 'process', 'f', 'value', 'key', 'time', 'index', 'error'] as const;
 
@@ -119,6 +119,8 @@ export class Mapping {
   /** The name of a record's function. */
   functionIn(record: OpFields): unknown {
     if (this.argumentForm === 'accesses' && Array.isArray(this.get('value', record))) return 'txn';
+    if (this.options.fields?.f === '' && this.has('output') && !Array.isArray(this.get('value', record)))
+      return isBlank(this.get('value', record)) ? 'read' : 'write';
     const f = variantName(this.get('f', record));
     return typeof f === 'number' && this.#functions.has(String(f)) ? String(f) : (functionOf(f) ?? undefined);
   }

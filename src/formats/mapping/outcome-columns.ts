@@ -1,18 +1,22 @@
 /** Finds the columns that say how an operation ended. A name counts only if the values fit it. */
 import { isRecord } from '../../store/op-parser.ts';
-import { fieldNamed } from '../field-names.ts';
+import { fieldNamed, quotedNames } from '../field-names.ts';
 import {
   flagOf,
   isStrongWord,
   looksLikeError,
+  meaningOfHttpStatus,
   meaningOfWord,
   type Role,
   roleOfName,
+  saysInterrupted,
   wordOf,
 } from '../outcome-words.ts';
+import { isOpenEnd, numericTime } from '../times.ts';
 import { isRead } from '../vocabulary.ts';
 import type { Draft } from './draft.ts';
 import type { Column } from './profile.ts';
+import { ignoring, type Question } from './question.ts';
 
 /** Opens an output that holds the result beside the outcome. The maps of a range or a document stay whole. */
 export function openOutput(draft: Draft): undefined {
@@ -77,6 +81,58 @@ export function bindOutcomes(draft: Draft): undefined {
       expectedFor: new Set(successes.map(({ kind }) => kind).filter((kind) => !isRead(kind))),
     });
   }
+}
+
+/** The blocks of status codes that servers and proxies use. */
+const HTTP_STATUS = /^([23]0[0-8]|4[0-3]\d|451|5[0-2]\d|[45]99)$/;
+
+/** A column may have the name of an outcome, and values that no outcome would have. */
+export function askAboutOutcomes(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  for (const { column, role, isOutput } of mapping.outcomeColumns) {
+    if (isOutput || mapping.columns.outcome.includes(column)) continue;
+    const isForeign = role === 'code' && hasForeignCodes(draft, column);
+    if (!isForeign && !(role === 'indefinite' && hasQuickTimeouts(draft, column))) continue;
+    const evidence = isForeign
+      ? 'it has numbers that are not HTTP statuses'
+      : 'it marks calls that ended sooner than most others';
+    const outcome = [...mapping.paths('outcome'), column.path].join('+');
+    return {
+      message: `${quotedNames([column.path])} may not be the outcome, because ${evidence}`,
+      answers: [
+        { options: { fields: { outcome } }, isLiteral: true },
+        { options: ignoring([column]).options },
+      ],
+    };
+  }
+  return undefined;
+}
+
+/** Codes that say success with 0 or a blank are a program's own, so any other number is one of its errors. */
+function hasForeignCodes({ mapping, calls }: Draft, column: Column): boolean {
+  const codes = calls.flatMap(({ response }) => (response ? [column.in(response)] : []));
+  const isForeign = (code: unknown) =>
+    meaningOfHttpStatus(code) !== undefined &&
+    !HTTP_STATUS.test(String(code)) &&
+    !mapping.words.has(wordOf(code));
+  return codes.every(Boolean) && codes.some(isForeign);
+}
+
+/** A client gives up on a call only after it has waited for longer than calls usually take. */
+function hasQuickTimeouts({ mapping, records }: Draft, column: Column): boolean {
+  if (!saysInterrupted(column.name)) return false;
+  const lengths = (isFlagged: boolean) =>
+    records
+      .filter((record) => (flagOf(column.in(record)) ?? false) === isFlagged)
+      .flatMap((record) => {
+        const [start = 0, end = 0] = [mapping.get('start', record), mapping.get('end', record)].map(
+          numericTime,
+        );
+        return end > start && !isOpenEnd(end, start) ? [end - start] : [];
+      })
+      .sort((a, b) => a - b);
+  const others = lengths(false);
+  return mapping.has('start') && lengths(true).at(-1)! < others[(others.length - 1) >> 1]!;
 }
 
 function columnRole(draft: Draft, column: Column): Role | undefined {

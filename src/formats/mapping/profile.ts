@@ -24,6 +24,8 @@ export class Column {
   readonly path: string;
   readonly parent: Column | undefined;
   readonly children = new Map<string, Column>();
+  /** The column may be a position in a list, as `interval.0` is. */
+  readonly isElement: boolean;
   readonly #isInherited: boolean;
   readonly #kindsByFunction = new Map<unknown, Set<unknown>>();
 
@@ -31,14 +33,21 @@ export class Column {
     this.name = name;
     this.parent = parent;
     this.path = parent === undefined ? name : `${parent.path}.${name}`;
+    this.isElement = parent !== undefined && /^\d+$/.test(name);
     this.#isInherited = name in Object.prototype;
   }
 
   /** The column's value in a record; undefined if the record lacks it. */
   in(record: OpFields): unknown {
     const holder = this.parent === undefined ? record : this.parent.in(record);
+    if (this.isElement && Array.isArray(holder)) return holder[Number(this.name)];
     if (!isRecord(holder) || (this.#isInherited && !Object.hasOwn(holder, this.name))) return undefined;
     return holder[this.name];
+  }
+
+  /** The two elements of a column of pairs. */
+  halves(): Column[] {
+    return [new Column('0', this), new Column('1', this)];
   }
 
   /** Registers a value, and returns whether it is the first of its kind for the function. */
@@ -72,6 +81,8 @@ export class Profile {
   readonly head = new Set<OpFields>();
   /** False if the file may have columns that the profile has not seen. */
   isComplete = true;
+  /** False for a table without a header, whose columns have only positions. */
+  hasNames = true;
   readonly #functionColumns: Column[] = [];
 
   add(record: OpFields, line: () => number): void {

@@ -54,10 +54,15 @@ export class Profiler implements RecordSink {
     return this.spellings.recorder(name, mayGroup);
   }
 
+  startWithoutHeader(): void {
+    this.profile.hasNames = false;
+  }
+
   // The second pass reports everything that is not a record.
   addPlainTxn(): void {}
   addMetadata(): void {}
   skipComment(): void {}
+  skipText(): void {}
   skipCutLine(): void {}
   startFinalPhase(): void {}
   note(): void {}

@@ -2,7 +2,7 @@
 
 import { excerpt } from '../../store/line-error.ts';
 import { looksLikeOutcome } from '../outcome-words.ts';
-import { isRead } from '../vocabulary.ts';
+import { isOverwrite, isRead } from '../vocabulary.ts';
 import { possiblePlaceholder } from './data-columns.ts';
 import type { Draft } from './draft.ts';
 import { isBlank } from './profile.ts';
@@ -81,8 +81,10 @@ export function inferResults(draft: Draft): Question | undefined {
     // An increment that returns 0 may return the previous total, or a status code.
     steps.find(({ kind, argument, output }) => kind === 'increment' && argument > 0 && output === 0);
   const writes = calls.filter(
-    ({ kind, response }) =>
-      (kind === 'write' || kind === 'put') && mapping.shape !== 'events' && draft.profile.head.has(response!),
+    ({ kind, response, argument }) =>
+      isOverwrite(kind) &&
+      (mapping.shape !== 'events' || !Array.isArray(argument)) &&
+      draft.profile.head.has(response!),
   );
   const returning = writes.filter(({ output }) => isData(output));
   const replaced = returning.filter(({ output, argument }) => written.has(output) && output !== argument);
