@@ -372,8 +372,10 @@ export interface NodeExit {
   readonly node: NodeId;
   readonly timeNs: number;
   readonly reason: string;
-  /** The node has a restart policy that restarts it, so the exit is counted and is not a failure. */
+  /** The node is restarted, usually by its policy, so the exit is counted and is not a failure. */
   readonly isRestarted?: true;
+  /** No policy restarted the node: faultline retried a start that a fault had hit. */
+  readonly isStartRetried?: true;
   /**
    * The node exited soon after its full disk was freed, and was restarted. `proven`: a write of it had been
    * refused. `possible`: the deployment cannot tell.
@@ -411,7 +413,7 @@ export interface TraceView {
   describe(index: number): string;
 }
 
-/** Extends a heal by the time that servers need to start, which then does not count as recovery time. */
+/** Extends a heal by the time that servers need to start, which then does not count against `--recovery`. */
 export interface Recovery {
   /** A fault is about to be injected. */
   onFault(): void;

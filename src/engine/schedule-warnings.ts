@@ -43,6 +43,7 @@ export function scheduleWarnings(
       effectWarning(outcome),
       durationWarning(outcome, ops),
       overrunWarning(outcome),
+      heldStartWarning(outcome, ops),
     ]),
     ...delayWarnings(outcomes, history.timeNsAt(0) / 1e6),
   ];
@@ -107,6 +108,17 @@ function durationWarning(
   }
   const isLate = heal.startMs - injection.endMs > plannedMs + DELAY_MS_MAX;
   return isLate ? `${lasted(heal)}, because its heal waited for another fault` : undefined;
+}
+
+function heldStartWarning({ entry, name }: ScheduleOutcome, ops: readonly ScheduledOp[]): string | undefined {
+  const heal = ops.find((op) => op.entry === entry && listOf(op.evidence.heldForDependencies).length > 0);
+  if (heal === undefined) return undefined;
+  const held = listOf(heal.evidence.heldForDependencies).join(', ');
+  const awaited = listOf(heal.evidence.awaitedDependencies).join(', ');
+  return (
+    `${name} kept ${held} down for longer than planned: faultline follows the target's start order ` +
+    `(after or depends_on), and waited for ${awaited}, so a start without ${awaited} was not tested`
+  );
 }
 
 /** A rolling fault overruns if its nodes take longer to stop and start than the entry allows. */

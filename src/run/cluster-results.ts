@@ -36,8 +36,7 @@ export function exitResults(
 ): CheckResult[] {
   const [first] = exits;
   if (first === undefined) return [];
-  const restarts: Record<string, number> = {};
-  for (const { node, isRestarted } of exits) if (isRestarted) restarts[node] = (restarts[node] ?? 0) + 1;
+  const restarted = exits.filter(({ isRestarted }) => isRestarted);
   const unplanned = exits.filter(({ isRestarted }) => !isRestarted);
   const anomalies = unplanned
     .filter(({ afterFullDisk, timeNs }) => afterFullDisk === undefined && timeNs >= testedFromNs)
@@ -48,9 +47,8 @@ export function exitResults(
   const hint = unplanned.find((each) => each.afterFullDisk === undefined && each.hint !== undefined)?.hint;
   const late = unplanned.filter(({ afterFullDisk }) => afterFullDisk === 'proven');
   const lateNodes = [...new Set(late.map(({ node }) => node))].join(', ');
-  const byNode = Object.entries(restarts).map(([node, count]) => `${node} ${count}`);
-  const restartCount = exits.length - unplanned.length;
-  const last = exits.findLast(({ isRestarted }) => isRestarted);
+  const byPolicy = restarted.filter(({ isStartRetried }) => !isStartRetried);
+  const retried = restarted.filter(({ isStartRetried }) => isStartRetried);
   const summary = [
     ...(anomalies.length === 0 ? [] : [counted(anomalies.length, `unexpected ${noun} exit`)]),
     ...(doubt === undefined ? [] : [doubt]),
@@ -60,15 +58,26 @@ export function exitResults(
       : [
           `${counted(late.length, 'restart')} of ${lateNodes}, which exited after a full disk had refused writes`,
         ]),
-    ...(last === undefined
-      ? []
-      : [
-          `${counted(restartCount, 'restart')} by policy (${byNode.join(', ')}), the last after: ${last.reason}`,
-        ]),
+    ...restartSummary(byPolicy, 'by policy'),
+    ...restartSummary(retried, 'by faultline, because a fault had hit the start'),
   ].join('; ');
-  const stats = restartCount === 0 ? {} : { stats: { restarts } };
+  const stats = restarted.length === 0 ? {} : { stats: { restarts: countsByNode(restarted) } };
   const valid = anomalies.length > 0 ? false : doubt === undefined ? true : 'unknown';
   return [{ checker: 'node-exits', valid, summary, anomalies, ...stats }];
+}
+
+function countsByNode(exits: readonly NodeExit[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const { node } of exits) counts[node] = (counts[node] ?? 0) + 1;
+  return counts;
+}
+
+function restartSummary(exits: readonly NodeExit[], cause: string): string[] {
+  const last = exits.at(-1);
+  if (last === undefined) return [];
+  const byNode = Object.entries(countsByNode(exits)).map(([node, count]) => `${node} ${count}`);
+  const restarts = counted(exits.length, 'restart');
+  return [`${restarts} ${cause} (${byNode.join(', ')}), the last after: ${last.reason}`];
 }
 
 /** Why the exit is neither a failure nor accounted for, if that is so. */

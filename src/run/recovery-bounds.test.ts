@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { faultOf } from '../../checkers/testing/history.ts';
 import { History } from '../core/history/history.ts';
+import { mergedRecoveryNotes } from '../core/liveness/declared-bounds.ts';
+import { recoveryWarnings } from '../views/recovery.ts';
 import { boundResults, observedRecoveryNotes } from './recovery-bounds.ts';
 import { resolveScenario } from './resolve.ts';
 
@@ -167,4 +169,54 @@ it('names the slowest recovery beyond the default bound, unless the target allow
     keptBounds: [{ kind: 'recovery', withinS: 30, slowestMs: 20_260 }],
   });
   expect(observedRecoveryNotes(runWith({}, faults, failing(5, 14)))).toEqual({});
+});
+
+describe('a heal that waits 20 s for a node', () => {
+  const faults = (startupMs) => [{ ...kill(8, 30, 'api-2'), evidence: { startupMs } }];
+  const respond = failing(8, 30, 'api-2', 'connection-refused');
+
+  it("misses the bound, or is the slowest recovery, if the node's own start took that time", () => {
+    const [{ message, steps }] = boundResults(runWith(RECOVERY, faults(20_000), respond))[0].anomalies;
+    expect(message).toContain('node api-2 had no successful response for 20.26 s after the last heal');
+    expect(steps[1]).toContain('waited 20 s for nodes to start');
+    const { slowestRecovery } = observedRecoveryNotes(runWith({}, faults(20_000), respond));
+    expect(slowestRecovery.durationMs).toBe(20_260);
+  });
+
+  it('keeps the bound if the node was withheld for most of that time', () => {
+    const [{ summary }] = boundResults(runWith(RECOVERY, faults(3000), respond));
+    expect(summary).toBe('the slowest recovery took 3.26 s (bound: 5 s)');
+  });
+});
+
+describe('a system that fails again after a success', () => {
+  const run = (respond) => runWith(RECOVERY, [kill(9, 10, 'db-1')], respond);
+  const trickle = (untilS) => (request) => request.atS % 4 >= 1 && failing(10, untilS)(request);
+
+  it('has its gap dated', () => {
+    expect(boundResults(run(failing(21, 28)))[0].summary).toContain(
+      '7.01 s, starting 11 s after the last heal',
+    );
+  });
+
+  it('has its failures counted if it keeps the bound', () => {
+    expect(boundResults(run(trickle(40)))[0].summary).toContain(
+      '75 of 179 requests after the deadline failed',
+    );
+  });
+
+  it('is distinguished from a run that lacks a fault or requests', () => {
+    const runs = [
+      run(trickle(60)),
+      runWith(RECOVERY, [], () => false),
+      run(({ atS }) => atS >= 10 && atS < 20 && null),
+    ];
+    const notes = runs.map(observedRecoveryNotes);
+    expect([...notes, mergedRecoveryNotes(notes)].flatMap(recoveryWarnings)).toEqual([
+      expect.stringContaining('neither kept nor missed: the system was still failing with "unavailable"'),
+      expect.stringContaining('because no fault took effect'),
+      expect.stringContaining('because too few operations'),
+      expect.stringContaining('a test of it needs'),
+    ]);
+  });
 });

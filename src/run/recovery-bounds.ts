@@ -1,5 +1,7 @@
 /** Checks the bounds that a target declares. For a target without one, it finds the slowest recovery. */
 
+import { isDeliberate } from '../core/errors.ts';
+import { startupMs } from '../core/faults/fault-record.ts';
 import { Deadlines, type Judgement, type MissedDeadline, servingParts } from '../core/liveness/deadlines.ts';
 import {
   type DeclaredBound,
@@ -33,6 +35,7 @@ const ANOMALIES_MAX = 10;
 
 interface JudgedBound {
   readonly bound: DeclaredBound;
+  readonly judgements: readonly Judgement[];
   /** The periods that show that the bound was kept or missed. */
   readonly decided: readonly Judgement[];
 }
@@ -55,7 +58,12 @@ export function observedRecoveryNotes(run: RunRecord): RecoveryNotes {
   const liveness = new Liveness(run.history, run.faults);
   const deadlines = runDeadlines(run, liveness);
   const judged = judgedBounds(scenario, deadlines);
-  const untestedBounds = judged.flatMap((each) => untestedBound(each, scenario) ?? []);
+  const untestedBounds = judged.flatMap(
+    (each) =>
+      (each.bound.kind === 'recovery'
+        ? untestedRecovery(each, liveness)
+        : untestedFailover(each, scenario)) ?? [],
+  );
   const keptBounds = judged
     .filter(({ decided }) => decided.length > 0 && decided.every(({ misses }) => misses.length === 0))
     .map(keptBound);
@@ -68,10 +76,8 @@ export function observedRecoveryNotes(run: RunRecord): RecoveryNotes {
 }
 
 /** A failover bound needs a test of each node, because a client may depend on just one of them. */
-function untestedBound({ bound, decided }: JudgedBound, scenario: Scenario): UntestedBound | undefined {
-  const declared = scenario.failoverBounds?.find(
-    ({ role }) => bound.kind === 'failover' && role === bound.role,
-  );
+function untestedFailover({ bound, decided }: JudgedBound, scenario: Scenario): UntestedBound | undefined {
+  const declared = scenario.failoverBounds?.find(({ role }) => role === bound.role);
   const tested = decided.flatMap(({ period }) => ('node' in period ? period.node : []));
   const nodes = declared ? coveredNodes(scenario, declared).filter((node) => !tested.includes(node)) : [];
   if (declared === undefined || nodes.length === 0) return decided.length === 0 ? bound : undefined;
@@ -82,6 +88,20 @@ function untestedBound({ bound, decided }: JudgedBound, scenario: Scenario): Unt
 function keptBound({ bound, decided }: JudgedBound): KeptBound {
   const slowestNs = decided.reduce((ns, { keptNs = 0 }) => Math.max(ns, keptNs), 0);
   return { ...bound, slowestMs: Math.round(slowestNs / 1e6) };
+}
+
+function untestedRecovery(
+  { bound, judgements, decided }: JudgedBound,
+  liveness: Liveness,
+): UntestedBound | undefined {
+  if (decided.length > 0) return undefined;
+  const outage = judgements.findLast(({ unfinished }) => unfinished)?.unfinished;
+  if (outage !== undefined) {
+    const error = liveness.commonestError(outage.failed);
+    return { ...bound, obstacle: { kind: 'still-failing', part: partName(outage.part), error } };
+  }
+  const hasHeal = liveness.faults.some(({ effectCount, untilMs }) => effectCount > 0 && untilMs !== null);
+  return { ...bound, obstacle: { kind: hasHeal ? 'too-few-requests' : 'no-fault' } };
 }
 
 /** The command only adds a bound, so in the simulator it has the same history and finds the same miss. */
@@ -118,6 +138,7 @@ function judgedBounds(scenario: Scenario, deadlines: Deadlines): JudgedBound[] {
   const { recoverWithinS, failoverBounds = [] } = scenario;
   const judged = (bound: DeclaredBound, judgements: readonly Judgement[]): JudgedBound => ({
     bound,
+    judgements,
     decided: judgements.filter(({ misses, keptNs }) => misses.length > 0 || keptNs !== undefined),
   });
   const settleNs = (recoverWithinS ?? DEFAULT_BOUND_S) * NS_PER_S;
@@ -142,14 +163,40 @@ function boundsResult(tested: readonly JudgedBound[], liveness: Liveness): Check
       ),
     )
     .slice(0, ANOMALIES_MAX);
+  const kept = tested.map(
+    (each) => keptBoundsText([keptBound(each)]) + lateFailuresNote(each.decided, each.bound.withinS),
+  );
   return {
     checker: RECOVERY_BOUNDS,
     valid: anomalies.length === 0,
-    summary: anomalies[0]?.message ?? keptBoundsText(tested.map(keptBound)),
+    summary: anomalies[0]?.message ?? kept.join('; '),
     anomalies,
     examined: { count: tested.flatMap(({ decided }) => decided).length, unit: 'recoveries and failovers' },
     stats: { bounds: tested.map(({ bound, decided }) => ({ ...bound, periods: decided.length })) },
   };
+}
+
+/** A system that fails most requests can keep its bound, and the summary must not hide those failures. */
+function lateFailuresNote(judgements: readonly Judgement[], withinS: number): string {
+  const late = judgements.flatMap(({ period: { requests, beginNs, endNs } }) =>
+    requests.filter((each) => each.invokedNs > beginNs + withinS * NS_PER_S && each.completedNs <= endNs),
+  );
+  const { length } = late.filter(({ response }) => !isDeliberate(response) && response !== 'abandoned');
+  if (length === 0) return '';
+  return `, counted to a single success, but ${length} of ${late.length} requests after the deadline failed`;
+}
+
+/** Other outputs date a heal by its completion, so a period that begins earlier needs an explanation. */
+function startupSteps({ period }: Outage, { faults }: Liveness): string[] {
+  const fault = faults.find((each) => {
+    const healedNs = (each.untilMs ?? Infinity) * 1e6;
+    return startupMs(each) > 0 && healedNs > period.beginNs && healedNs <= period.endNs;
+  });
+  if (fault === undefined) return [];
+  return [
+    `The heal completed at ${seconds(fault.untilMs! * 1e6)}, after it had waited ` +
+      `${seconds(startupMs(fault) * 1e6)} for nodes to start. That time counts against the bound.`,
+  ];
 }
 
 function missAnomaly(
@@ -161,25 +208,30 @@ function missAnomaly(
   const { sinceNs, failed, isRecovery } = outage;
   const [part, begin, end] = [partName(outage.part), seconds(period.beginNs), seconds(period.endNs)];
   const length = `${hasEnded(outage) ? '' : 'at least '}${seconds(durationNs(outage))}`;
+  const offset = isRecovery ? '' : `, starting ${seconds(sinceNs - period.beginNs)}`;
   const [situation, premise] =
     'node' in period
       ? [
-          `while ${period.node} was down`,
+          ` while ${period.node} was down`,
           `The nemesis ${period.nemesis} took ${period.node} down at ${begin}. ` +
             `That was the only fault until ${end}.`,
         ]
-      : [`after ${PERIOD_BEGINNINGS[period.after]}`, `No fault was active from ${begin} to ${end}.`];
+      : [
+          `${offset} after ${PERIOD_BEGINNINGS[period.after]}`,
+          `No fault was active from ${begin} to ${end}.`,
+        ];
   const deadline = seconds(sinceNs + withinS * NS_PER_S);
   const error = liveness.commonestError(failed);
   return {
     type: kind === 'recovery' ? 'late-recovery' : 'late-failover',
     ...TRAITS.outage,
     message:
-      `${part} had no successful response for ${length} ${situation}, ` +
+      `${part} had no successful response for ${length}${situation}, ` +
       `but the ${kind} bound is ${withinS} s`,
     steps: [
       premise,
-      `${isRecovery ? 'The' : `Requests began to fail at ${seconds(sinceNs)}, so the`} ` +
+      ...(kind === 'recovery' && isRecovery ? startupSteps(outage, liveness) : []),
+      `${isRecovery ? 'The' : `After a success, requests began to fail at ${seconds(sinceNs)}, so the`} ` +
         `bound required ${part} to work again by ${deadline}.`,
       `After that deadline, ${late.length} of its requests failed or still waited. ` +
         `The most common error was: ${error}`,

@@ -86,3 +86,10 @@ it.each([
   const lines = checkLines([{ ...check, stats: { operations: 47, errors } }], paint);
   expect(lines).toEqual([`  ${mark} client-errors: errors`]);
 });
+
+it('does not credit a retried start to a restart policy', () => {
+  const exit = { node: 'api', timeNs: 0, reason: 'exit code 1', isRestarted: true, isStartRetried: true };
+  expect(exitResults([exit])[0].summary).toMatch(
+    /^1 restart by faultline, because a fault had hit the start/,
+  );
+});

@@ -20,9 +20,7 @@ export function warningsBesideSlowRecovery({
 /** The warning up to its command. */
 export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }: SlowRecovery): string {
   const length = `${isLowerBound ? 'at least ' : ''}${Math.round(durationMs / 100) / 10} s`;
-  const quoted = JSON.stringify(
-    error.length > ERROR_CHARS_MAX ? `${error.slice(0, ERROR_CHARS_MAX)}…` : error,
-  );
+  const quoted = quotedError(error);
   const symptom =
     part === null
       ? `a run that waited no longer failed with ${quoted}`
@@ -34,11 +32,31 @@ export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }
   );
 }
 
-function untestedWarning({ kind, role, withinS, nodes, command }: UntestedBound): string {
+function quotedError(error: string): string {
+  return JSON.stringify(error.length > ERROR_CHARS_MAX ? `${error.slice(0, ERROR_CHARS_MAX)}…` : error);
+}
+
+function obstacleText(obstacle: NonNullable<UntestedBound['obstacle']>): string {
+  switch (obstacle.kind) {
+    case 'no-fault':
+      return 'was not tested, because no fault took effect and was healed';
+    case 'too-few-requests':
+      return 'was not tested, because too few operations or probes ran between a heal and its deadline';
+    case 'still-failing':
+      return (
+        `was neither kept nor missed: ${obstacle.part} was still failing with ` +
+        `${quotedError(obstacle.error)} when the fault-free period ended, but a single successful ` +
+        'response counts as a recovery, and no gap without one was proven to exceed the bound'
+      );
+  }
+}
+
+function untestedWarning({ kind, role, withinS, nodes, command, obstacle }: UntestedBound): string {
+  if (obstacle !== undefined) return `the ${kind} bound of ${withinS} s ${obstacleText(obstacle)}`;
   const node = role === undefined ? 'one node of the full cluster' : `one node of ${role}`;
   const needs =
     kind === 'recovery'
-      ? 'a fault, and then enough operations or probes until the bound has passed'
+      ? 'a fault, and then operations or probes that either stop failing or all fail beyond the bound'
       : `enough operations or probes on other nodes while ${node} is down ` +
         'for longer than the bound, with no other fault';
   const scope = nodes === undefined ? '' : ` for ${nodes.join(', ')}`;

@@ -14,7 +14,7 @@ export interface Total {
 }
 
 /** Process ids, ratios, previous values and points in time cannot be summed. Other fields count the hits. */
-const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$|retransmitsAtMs$|^laterHits$/i;
+const ONE_BY_ONE = /\bpids?$|Ratio$|BeforeMs$|retransmitsAtMs$|^laterHits$|^startupMs$|awaitedDependencies$/i;
 const OBSTACLE = /^(unsupported|error|reason)$|Failed$/;
 
 /** In the order in which the evidence first names them. */

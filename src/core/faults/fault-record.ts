@@ -25,6 +25,20 @@ export interface FaultRecord extends FaultTraits {
   readonly scheduleIndex?: number;
 }
 
+/** What the heal of a server target adds to the evidence. */
+export type StartEvidence = {
+  /** How long the heal waited for the nodes' own start, with no fault active and no node withheld. */
+  readonly startupMs?: number;
+  /** The nodes that the heal could not start yet, because they start after `awaitedDependencies`. */
+  readonly heldForDependencies?: readonly NodeId[];
+  readonly awaitedDependencies?: readonly NodeId[];
+};
+
+/** The time before `untilMs` that belongs to the system's recovery, and no longer to the fault. */
+export function startupMs({ evidence }: FaultRecord): number {
+  return Number.isFinite(evidence.startupMs) ? (evidence.startupMs as number) : 0;
+}
+
 /** When the last fault ended. Infinity if one was never healed, and -Infinity without faults. */
 export function lastHealMs(faults: readonly Pick<FaultRecord, 'untilMs'>[]): number {
   return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -Infinity);

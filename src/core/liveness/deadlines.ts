@@ -3,12 +3,12 @@
  * only if requests went unserved after its deadline, and neither a slow start nor a later recovery excuses
  * that.
  */
-import { stoppedNodes } from '../faults/fault-record.ts';
+import { startupMs, stoppedNodes } from '../faults/fault-record.ts';
 import type { NodeId } from '../node.ts';
 import { REQUESTS_MIN } from './excuses.ts';
 import type { Liveness } from './liveness.ts';
 import { findOutages, lastingOutage, type Outage, type SystemPart } from './outages.ts';
-import type { QuietPeriod, ServicePeriod } from './periods.ts';
+import { type QuietPeriod, quietPeriods, type ServicePeriod } from './periods.ts';
 import { type ClientRequest, invokedIn, showsProgress } from './requests.ts';
 
 const NS_PER_MS = 1e6;
@@ -31,6 +31,8 @@ export interface Judgement {
   readonly misses: readonly MissedDeadline[];
   /** The longest outage, if the period shows that the bound was kept. */
   readonly keptNs: number | undefined;
+  /** An outage that was still going on at the end of the period. */
+  readonly unfinished: Outage | undefined;
 }
 
 export class Deadlines {
@@ -50,11 +52,11 @@ export class Deadlines {
     this.#entrance = entrance;
   }
 
-  /** One judgement for each quiet period since the first fault that took effect. */
+  /** One judgement for each quiet period since the first fault that took effect, start-up included. */
   recoveries(boundNs: number): Judgement[] {
-    const { periods, faults } = this.#liveness;
+    const { requests, faults } = this.#liveness;
     const firstMs = faults.find(({ effectCount }) => effectCount > 0)?.atMs ?? Infinity;
-    return periods
+    return quietPeriods(requests, faults, this.#liveness.endNs, startupMs)
       .filter(({ after, beginNs }) => after !== 'start' && beginNs >= firstMs * NS_PER_MS)
       .filter(({ beginNs, endNs }) => endNs - beginNs > boundNs || endNs === this.#liveness.endNs)
       .map((period) => this.#judgement(period, boundNs, undefined));
@@ -109,7 +111,8 @@ export class Deadlines {
       .reduce((ns, each) => Math.max(ns, each.recoveredNs - each.sinceNs), 0);
     const hasResponse = outages.some(({ recoveredNs }) => recoveredNs <= period.beginNs + boundNs);
     const isKept = hasResponse && misses.length === 0 && longestNs <= boundNs;
-    return { period, misses, keptNs: isKept ? longestNs : undefined };
+    const unfinished = outages.find((outage) => outage.recoveredNs === Infinity && isSuspect(outage));
+    return { period, misses, keptNs: isKept ? longestNs : undefined, unfinished };
   }
 
   #missedDeadline(outage: Outage, boundNs: number, down: NodeId | undefined): MissedDeadline | undefined {

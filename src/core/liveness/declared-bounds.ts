@@ -33,6 +33,10 @@ export interface DeclaredBound extends Pick<FailoverBound, 'withinS' | 'role'> {
 }
 
 export interface UntestedBound extends DeclaredBound {
+  /** Why a recovery bound was neither kept nor missed. Omitted if several runs have different obstacles. */
+  readonly obstacle?:
+    | { readonly kind: 'no-fault' | 'too-few-requests' }
+    | { readonly kind: 'still-failing'; readonly part: string; readonly error: string };
   /** The nodes whose failure was not tested. If omitted, the bound was not tested at all. */
   readonly nodes?: readonly NodeId[];
   /** A command that tests the failure of those nodes. */
@@ -94,7 +98,10 @@ export function mergedRecoveryNotes(
   return recoveryNotes({ slowestRecovery, untestedBounds, keptBounds });
 }
 
-function untestedInAll(bound: DeclaredBound, runs: readonly RecoveryNotes[]): UntestedBound | undefined {
+function untestedInAll(
+  { obstacle, ...bound }: UntestedBound,
+  runs: readonly RecoveryNotes[],
+): UntestedBound | undefined {
   const entries = runs.flatMap(
     (run) => run.untestedBounds?.find(({ kind, role }) => kind === bound.kind && role === bound.role) ?? [],
   );
@@ -102,6 +109,8 @@ function untestedInAll(bound: DeclaredBound, runs: readonly RecoveryNotes[]): Un
   const [narrowest, ...others] = entries
     .filter(({ nodes }) => nodes !== undefined)
     .sort((a, b) => a.nodes!.length - b.nodes!.length);
+  if (obstacle && entries.every((each) => each.obstacle?.kind === obstacle.kind))
+    return { ...bound, obstacle };
   if (narrowest === undefined) return bound;
   const nodes = narrowest.nodes!.filter((node) => others.every((each) => each.nodes!.includes(node)));
   return nodes.length === 0 ? undefined : { ...narrowest, nodes };

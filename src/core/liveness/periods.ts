@@ -34,21 +34,26 @@ export function backoffEndMs(evidence: FaultRecord['evidence']): number {
   return Math.max(0, ...times.map(([, ms]) => (Number.isFinite(ms) ? (ms as number) : 0)));
 }
 
-/** In order of time. The last period reaches the end of the history, unless a fault was never healed. */
+/**
+ * In order of time. The last period reaches the end of the history, unless a fault was never healed.
+ * `countedMs` gives the part of a fault's heal that already belongs to the period after it.
+ */
 export function quietPeriods(
   requests: readonly ClientRequest[],
   faults: readonly FaultRecord[],
   historyEndNs: number,
+  countedMs: (fault: FaultRecord) => number = () => 0,
 ): QuietPeriod[] {
   const periods: QuietPeriod[] = [];
   let beginNs = requests[0]?.invokedNs ?? 0;
   let after: QuietPeriod['after'] = 'start';
-  for (const { atMs, untilMs, evidence } of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+  for (const fault of faults.toSorted((a, b) => a.atMs - b.atMs)) {
+    const { atMs, untilMs, evidence } = fault;
     const endNs = atMs * NS_PER_MS;
     if (endNs > beginNs)
       periods.push({ beginNs, endNs, after, requests: invokedIn(requests, beginNs, endNs) });
     if (untilMs === null) return periods;
-    const overMs = Math.max(untilMs, backoffEndMs(evidence));
+    const overMs = Math.max(untilMs, backoffEndMs(evidence)) - countedMs(fault);
     if (after !== 'start' && overMs * NS_PER_MS <= beginNs) continue;
     beginNs = overMs * NS_PER_MS;
     after = overMs > untilMs ? 'backoff' : 'heal';

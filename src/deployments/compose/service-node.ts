@@ -115,6 +115,10 @@ export class ServiceNode implements ManagedNode {
     return this.#options.needs;
   }
 
+  get isWithheld(): boolean {
+    return this.hasDied || (this.#starting !== undefined && this.#pid === null);
+  }
+
   get containerId(): string {
     return this.#options.info.Id;
   }

@@ -40,6 +40,8 @@ export interface ManagedNode {
   readonly after?: readonly NodeId[];
   /** See `LifeCycle.needs`. */
   readonly needs?: readonly NodeId[];
+  /** See `NodeDriver.isWithheld`. */
+  readonly isWithheld?: boolean;
   /** Checks its health once, if the backend has a check of its own. */
   probe?(): Promise<NodeHealth>;
   /** Kills it and prevents further starts. */

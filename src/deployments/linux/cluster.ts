@@ -336,7 +336,8 @@ class RunState {
       },
       onUnaskedExit: (id, reason, isClean) => {
         if (this.isClosing) return;
-        if (this.supervisor?.onExit(id, reason, !isClean)) this.#onRestart(id, reason);
+        if (this.supervisor?.onExit(id, reason, !isClean))
+          this.#onRestart(id, reason, this.supervisor.isStartRetried(id));
         else this.#onExit(id, reason);
       },
       onRestart: (id, reason) => {
@@ -371,9 +372,16 @@ class RunState {
     this.#onExit(id, messageOf(error), error instanceof Error ? error.stack : undefined);
   }
 
-  #onRestart(id: NodeId, reason: string): void {
-    this.exits.push({ node: id, timeNs: this.nowNs(), reason, isRestarted: true });
-    this.events.onLog(id, JSON.stringify({ t: Date.now(), name: 'restarted-by-policy', reason }));
+  #onRestart(id: NodeId, reason: string, isStartRetried = false): void {
+    const name = isStartRetried ? 'start-retried' : 'restarted-by-policy';
+    this.exits.push({
+      node: id,
+      timeNs: this.nowNs(),
+      reason,
+      isRestarted: true,
+      ...(isStartRetried && { isStartRetried }),
+    });
+    this.events.onLog(id, JSON.stringify({ t: Date.now(), name, reason }));
     this.lateExits.onEnd(id);
   }
 

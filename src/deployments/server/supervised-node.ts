@@ -25,6 +25,8 @@ export interface NodeDriver {
   readonly probe?: (() => Promise<NodeHealth>) | undefined;
   /** The total time for which the deployment itself has delayed starts. No timeout counts it. */
   readonly excusedMs?: (() => number) | undefined;
+  /** Whether its start waits for the deployment, such as a container engine, and not for its program. */
+  isWithheld?(): boolean;
   /** What the user can do if a restart takes too long. */
   readonly slowStartAdvice?: string;
   /** Its last log lines, for error messages. */
@@ -65,6 +67,8 @@ export class SupervisedNode {
    * `wasDisturbed` concerns one wait for readiness, and a process can outlast several of those.
    */
   isExposed = false;
+  /** No policy covers its latest exit, but a fault had hit that start, so it is started again. */
+  isStartRetried = false;
   /** When it first exited without having been ready since. */
   failingSinceMs: number | undefined;
   readonly #supervision: NodeSupervision;
@@ -92,6 +96,11 @@ export class SupervisedNode {
 
   get needs(): readonly NodeId[] {
     return this.lifeCycle.needs ?? this.lifeCycle.after;
+  }
+
+  /** It is due to run, but faultline or the deployment has not started its process yet. */
+  get isWithheld(): boolean {
+    return this.phase === 'backoff' || (this.phase === 'starting' && this.driver.isWithheld?.() === true);
   }
 
   enter(phase: Phase): void {
@@ -155,10 +164,11 @@ export class SupervisedNode {
     this.exitReason = reason;
     const { restart } = this.lifeCycle;
     const { clock, defer, onChange } = this.#supervision;
+    const hasPolicy = restart !== 'no' && (restart !== 'on-failure' || isFailure);
     // A service that connects before it listens is right to exit if it cannot connect. A node that can never
     // start again also fails the retry that follows the last heal, and that exit counts.
-    const isRetried = this.isExposed && this.needs.length > 0;
-    if (isFinal || (!isRetried && (restart === 'no' || (restart === 'on-failure' && !isFailure)))) {
+    this.isStartRetried = !isFinal && !hasPolicy && this.isExposed && this.needs.length > 0;
+    if (isFinal || !(hasPolicy || this.isStartRetried)) {
       this.enter('exited');
       this.error = this.#startError('node-died', `exited: ${reason}`);
       return false;

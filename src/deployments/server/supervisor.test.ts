@@ -252,5 +252,45 @@ it.each([
     await vi.advanceTimersByTimeAsync(1000);
   }
   expect(steps.exit()).toBe(isRetried);
+  expect(supervisor.isStartRetried('api')).toBe(isRetried);
   supervisor.close();
+});
+
+it.each([
+  ['a slow start', {}, 20],
+  ['a slow container engine', { withheldS: 17 }, 3],
+  ['a TCP backoff', { backoffS: 15 }, 5],
+  ['a crash loop, without its first and last backoff', { exits: true }, 16],
+])('counts the start-up time of %s', async (_, { withheldS = 0, backoffS = 0, exits }, startupS) => {
+  let healedMs = -Infinity;
+  const isBefore = (seconds) => Date.now() < healedMs + seconds * 1000;
+  const supervisor = new Supervisor({
+    nodes: [{ id: 'db' }],
+    clock: { ...REAL_CLOCK, monotonicMs: () => Date.now() },
+    lifeCycleOf: () => ({ startTimeoutS: 60, readyTimeoutS: 60, restart: 'always', after: [] }),
+    driverOf: () => ({
+      state: () => 'up',
+      isWithheld: () => isBefore(withheldS),
+      async start() {
+        await new Promise((resolve) => setTimeout(resolve, isBefore(20) && !exits ? 20_000 : 10));
+        if (isBefore(20)) supervisor.onExit('db', 'exit code 1', true);
+      },
+    }),
+    defer: (fn) => fn(),
+  });
+  await Promise.all([supervisor.startAll(), vi.runAllTimersAsync()]);
+  supervisor.onFault();
+  supervisor.onKill('db');
+  healedMs = Date.now();
+  supervisor.beforeLastHeal();
+  supervisor.start(['db']);
+  // Only the simulator knows of a backoff, and only a real heal waits for the launch.
+  const launched = backoffS > 0 ? Promise.resolve() : supervisor.untilLaunched();
+  const recovered = launched.then(() => {
+    supervisor.onHeal(true, backoffS * 1000);
+    return supervisor.untilRecovered();
+  });
+  await Promise.all([recovered, vi.runAllTimersAsync()]);
+  expect(Math.round(supervisor.completeHeal().startupMs / 1000)).toBe(startupS);
+  expect(supervisor.completeHeal()).toEqual({});
 });

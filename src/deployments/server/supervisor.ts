@@ -4,10 +4,12 @@
  */
 import type { Link, NodeHealth } from '../../core/cluster.ts';
 import { FaultlineError } from '../../core/errors.ts';
+import type { StartEvidence } from '../../core/faults/fault-record.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { LifeCycle } from './definition.ts';
 import { healthOf } from './health.ts';
+import { StartupClock } from './startup-clock.ts';
 import { type NodeDriver, SupervisedNode } from './supervised-node.ts';
 import { type ControlClock, sleep } from './timeout.ts';
 
@@ -54,6 +56,10 @@ export class Supervisor {
   #recoveredMs: number | undefined;
   /** The nodes that the nemesis operation in progress has started in another version. */
   #deployed: SupervisedNode[] = [];
+  /** The nodes that the nemesis operation in progress has asked to start. */
+  readonly #requested = new Set<SupervisedNode>();
+  /** Runs from when the last fault is undone until its heal completes. */
+  #startup: StartupClock | undefined;
   #isClosed = false;
   #failure: { readonly error: unknown } | undefined;
 
@@ -93,6 +99,7 @@ export class Supervisor {
     const nodes = ids.map((id) => this.#node(id));
     for (const node of nodes) if (node.phase !== 'backoff') node.enter('waiting');
     for (const node of nodes) this.#revived?.add(node);
+    for (const node of nodes) this.#requested.add(node);
     this.#deployed.push(...nodes.filter(({ versionStarts }) => versionStarts.isPending));
     this.#options.defer(() => this.#launchDue());
   }
@@ -100,6 +107,9 @@ export class Supervisor {
   /** Resolves when the processes that can be started have opened their ports, or have failed to. */
   async untilLaunched(): Promise<void> {
     this.#launchDue();
+    // A real heal waits here, before `onHeal`, so most of a start is over by then.
+    if ([...(this.#revived ?? [])].some(({ isLaunching }) => isLaunching))
+      this.#startup = new StartupClock(this.#nowMs);
     const endMs = this.#nowMs + GRACE_MS;
     const isBusy = (node: SupervisedNode): boolean =>
       node.isLaunching || (node.phase === 'waiting' && this.#isPending(node) && this.#nowMs < endMs);
@@ -159,9 +169,14 @@ export class Supervisor {
     return this.unresolving.size > 0 || Object.values(this.faultyLinks).some((links) => links.length > 0);
   }
 
-  /** The node has exited by itself. Returns whether its policy restarts it. */
+  /** The node has exited by itself. Returns whether it is restarted. */
   onExit(id: NodeId, reason: string, isFailure: boolean, isFinal = false): boolean {
     return this.#nodes.get(id)?.onExit(reason, isFailure, isFinal) ?? false;
+  }
+
+  /** Whether it restarts after its latest exit only because a fault had hit that start. */
+  isStartRetried(id: NodeId): boolean {
+    return this.#nodes.get(id)?.isStartRetried ?? false;
   }
 
   /** The node has exited, and the deployment's own supervisor restarts it. */
@@ -173,6 +188,8 @@ export class Supervisor {
     this.#isQuiet = false;
     this.#faultCount++;
     this.#deployed = [];
+    this.#requested.clear();
+    this.#startup = undefined;
     this.#revived = undefined;
     for (const node of this.#nodes.values()) {
       if (node.phase === 'starting' || this.#isOverdue(node)) node.wasDisturbed = true;
@@ -184,19 +201,38 @@ export class Supervisor {
     this.#revived = new Set();
   }
 
-  /** `isLast`: no other fault is active. */
-  onHeal(isLast: boolean): void {
+  /** `isLast`: no other fault is active. `backoffMs`: how long its connections will still be silent. */
+  onHeal(isLast: boolean, backoffMs = 0): void {
     this.#revived = undefined;
     const deployed = this.#deployed.splice(0);
     if (!isLast || this.#isQuiet) return;
     // The only fault during their start was their own stop, so a failed start needs no second try.
     for (const node of deployed) node.wasDisturbed = false;
     this.#isQuiet = true;
+    this.#startup ??= new StartupClock(this.#nowMs + backoffMs);
     this.#quietSinceMs = this.#nowMs;
     this.#recoveredMs = this.isIdle ? this.#nowMs : undefined;
     if (!this.#options.hasSingleDeadline) return;
     // Their time starts over.
     for (const node of this.#nodes.values()) if (node.phase === 'starting') node.enter('waiting');
+  }
+
+  /** Ends a heal, and returns what became of the starts that it asked or waited for. */
+  completeHeal(): StartEvidence {
+    const startupMs = this.#isQuiet ? Math.floor(this.#startup?.elapsedMs ?? 0) : 0;
+    const held = [...this.#requested].filter(
+      (node) => node.phase === 'waiting' && this.#missingDependencies(node).length > 0,
+    );
+    const awaited = new Set(held.flatMap((node) => this.#missingDependencies(node)));
+    this.#startup = undefined;
+    this.#requested.clear();
+    return {
+      ...(startupMs > 0 && { startupMs }),
+      ...(held.length > 0 && {
+        heldForDependencies: held.map(({ id }) => id),
+        awaitedDependencies: [...awaited].map(({ id }) => id),
+      }),
+    };
   }
 
   /** Whether `untilRecovered` has nothing to wait for. */
@@ -277,8 +313,7 @@ export class Supervisor {
   #launchDue(): void {
     for (const node of this.#nodes.values()) {
       if (this.#isClosed || node.phase !== 'waiting' || node.isLaunching) continue;
-      if (!this.#dependenciesOf(node).every((each) => each.phase === 'up' && this.#canReach(node, each)))
-        continue;
+      if (this.#missingDependencies(node).length > 0) continue;
       node.wasDisturbed = !this.#isQuiet;
       if (node.driver.state() === 'down') node.isExposed = this.#mayFaultHit(node);
       node.launch().catch((error: unknown) => {
@@ -296,6 +331,10 @@ export class Supervisor {
 
   #dependenciesOf({ lifeCycle }: SupervisedNode): SupervisedNode[] {
     return lifeCycle.after.map((id) => this.#node(id));
+  }
+
+  #missingDependencies(node: SupervisedNode): SupervisedNode[] {
+    return this.#dependenciesOf(node).filter((each) => each.phase !== 'up' || !this.#canReach(node, each));
   }
 
   #canReach(node: SupervisedNode, dependency: SupervisedNode): boolean {
@@ -327,8 +366,13 @@ export class Supervisor {
   }
 
   async #until(holds: () => boolean): Promise<void> {
-    while (this.#failure === undefined && !this.#isClosed && !holds())
+    while (this.#failure === undefined && !this.#isClosed && !holds()) {
       await sleep(POLL_MS, this.#options.clock);
+      this.#startup?.sample(
+        this.#nowMs,
+        [...this.#nodes.values()].filter(({ isWithheld }) => isWithheld).map(({ id }) => id),
+      );
+    }
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 }

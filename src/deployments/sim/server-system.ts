@@ -56,8 +56,8 @@ const PORT_POLL_MS = 5;
 
 interface ExitDetails {
   readonly isFailure: boolean;
-  /** A policy restarts the node. */
   readonly isRestarted: boolean;
+  readonly isStartRetried: boolean;
   readonly hint: string | undefined;
 }
 
@@ -71,8 +71,9 @@ export class ServerSystem implements SimSystem {
     beforeLastHeal: () => this.supervisor!.beforeLastHeal(),
     afterHeal: (isLast) => (done) => {
       const supervisor = this.supervisor!;
-      const finish = (): void => done(this.#backoffEvidence());
-      supervisor.onHeal(isLast);
+      const finish = (): void => done({ ...supervisor.completeHeal(), ...this.#backoffEvidence() });
+      const { retransmitsAtMs = 0 } = this.#backoffEvidence();
+      supervisor.onHeal(isLast, Math.max(0, retransmitsAtMs - this.#world.nowNs / 1e6));
       // Without a wait the next fault can follow at the same instant, before any packet is sent.
       if (supervisor.isIdle) finish();
       else
@@ -172,8 +173,13 @@ export class ServerSystem implements SimSystem {
 
   get exits(): readonly NodeExit[] {
     return this.#world.exits.map((exit, i) => {
-      const { isRestarted, hint } = this.#exitDetails.get(i) ?? {};
-      return { ...exit, ...(isRestarted && { isRestarted }), ...(hint && { hint }) };
+      const { isRestarted, isStartRetried, hint } = this.#exitDetails.get(i) ?? {};
+      return {
+        ...exit,
+        ...(isRestarted && { isRestarted }),
+        ...(isStartRetried && { isStartRetried }),
+        ...(hint && { hint }),
+      };
     });
   }
 
@@ -307,7 +313,8 @@ export class ServerSystem implements SimSystem {
         onExit: (reason: string, isFailure: boolean, isFinal: boolean) => {
           const hint = this.#gapHint([node.id]);
           const isRestarted = this.supervisor!.onExit(node.id, reason, isFailure, isFinal);
-          this.#exitDetails.set(this.#world.exits.length, { isFailure, isRestarted, hint });
+          const isStartRetried = this.supervisor!.isStartRetried(node.id);
+          this.#exitDetails.set(this.#world.exits.length, { isFailure, isRestarted, isStartRetried, hint });
           const { isFull, errors } = this.#world.machine(node.id).storage!;
           const isExpected = isFull || errors !== null || (isRestarted && !isFailure);
           const gap = isExpected ? undefined : this.gaps.errorFor(node.id, `exited: ${reason}`);

@@ -1,5 +1,5 @@
 /** Summarizes how the faults of one run overlapped with each other and with successful operations. */
-import { type FaultRecord, stoppedNodes } from '../../core/faults/fault-record.ts';
+import { type FaultRecord, startupMs, stoppedNodes } from '../../core/faults/fault-record.ts';
 import type { History } from '../../core/history/history.ts';
 import { type FaultCoverage, pairsOf } from '../../views/coverage.ts';
 
@@ -20,9 +20,11 @@ export interface FaultedRun {
 }
 
 export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: FaultedRun): FaultCoverage {
+  // A slow start is the system's own downtime, which no other choice of faults would avoid.
+  const undone = faults.map((each) => ({ ...each, untilMs: each.untilMs && each.untilMs - startupMs(each) }));
   const effective = faults.filter(({ effectCount }) => effectCount > 0);
-  const timesOf = (some: readonly FaultRecord[]) =>
-    union(some.map((each) => [each.atMs, endMsOf(each, faults) ?? Math.max(each.atMs, durationMs)]));
+  const timesOf = (some: readonly FaultRecord[], all = faults) =>
+    union(some.map((each) => [each.atMs, endMsOf(each, all) ?? Math.max(each.atMs, durationMs)]));
   const names = nemeses.toSorted();
   const faultsOf = (name: string) => effective.filter(({ nemesis }) => nemesis === name);
   const active = new Map(names.map((name) => [name, timesOf(faultsOf(name))]));
@@ -31,7 +33,10 @@ export function faultCoverageOf({ history, faults, nemeses, rate, durationMs }: 
   const medianMs = latencies[latencies.length >> 1] ?? 0;
   const outageMs = Math.max(OUTAGE.ms, (OUTAGE.operations * 1000) / rate, OUTAGE.latencies * medianMs);
   const outages = gaps.filter(([fromMs, toMs]) => toMs - fromMs > outageMs);
-  const underFaults = timesOf(effective);
+  const underFaults = timesOf(
+    undone.filter(({ effectCount }) => effectCount > 0),
+    undone,
+  );
   return {
     nemeses: names.map((name) => ({
       name,

@@ -394,3 +394,19 @@ it('names a fault that interrupted the only operation of the witness', () => {
   const anomaly = { type: 'interrupted', message: 'a read got no response', ops: [0] };
   expect(conclusionText(staleRead([kill(500)], { history, anomaly }))).toContain('n2 was killed at 0.500 s');
 });
+
+it("quotes the error of a late recovery, and not another node's rare log line", () => {
+  const input = staleRead([kill(500, ['n3'])], {
+    logs: [line('n3', 5500, 'keys loaded: 0, keys expired: 0')],
+  });
+  const anomaly = {
+    ...input.anomaly,
+    type: 'late-recovery',
+    symptom: 'outage',
+    message: 'n2 was late',
+    detail: { error: 'HTTP 503' },
+  };
+  const text = conclusionText({ ...input, anomaly });
+  expect(text).toContain('the most common error was "HTTP 503"');
+  expect(text).not.toContain('keys loaded');
+});

@@ -5,7 +5,7 @@ import type { LogLine } from '../../core/log-line.ts';
 import { anomalyTraits } from '../../core/verdict/anomaly-traits.ts';
 import { firstViolation } from '../../core/verdict/first-violation.ts';
 import type { Anomaly } from '../../core/verdict/verdict.ts';
-import type { ConclusionInput, LogFact, ViolationFact } from './facts.ts';
+import { type ConclusionInput, fieldsOf, type LogFact, type ViolationFact } from './facts.ts';
 import type { Scope } from './scope.ts';
 
 /** A kind of line that a run has more often is routine. */
@@ -24,6 +24,12 @@ interface LineKind {
 
 export function isOutage(anomaly: Anomaly): boolean {
   return anomalyTraits(anomaly).symptom === 'outage';
+}
+
+/** The error that clients got most often during an outage, if its checker has recorded that. */
+export function outageError(anomaly: Anomaly): string | undefined {
+  const { error } = fieldsOf(anomaly.detail);
+  return isOutage(anomaly) && typeof error === 'string' ? error : undefined;
 }
 
 /** The first violated invariant or assertion, or the first crash, unless that is the anomaly itself. */
@@ -49,7 +55,8 @@ export function rareLogLine(input: ConclusionInput, sinceMs: number, scope: Scop
   const candidates = input.logs.filter(
     ({ text }) => ALARMING.test(text) || (isAnyKind && !ROUTINE.test(text)),
   );
-  const rare = kindsOf(candidates, input.nodes)
+  // Beside the error that clients got, a rare line of a node that they did not use would only mislead.
+  const rare = kindsOf(candidates, outageError(input.anomaly) === undefined ? input.nodes : scope.nodes)
     .filter(({ count }) => count <= RARE_MAX)
     .map(({ first }) => first)
     .filter(({ atMs }) => atMs > sinceMs && atMs < scope.untilMs);

@@ -189,7 +189,7 @@ export class ClusterMonitor {
 }
 
 /** None of the user's containers runs or has failed, so only the cluster can be keeping it from its start. */
-function isBeingSetUp(pod: Pod): boolean {
+export function isBeingSetUp(pod: Pod): boolean {
   const lasting = lastingStatusesOf(pod);
   const isIdle = ownStatusesOf(pod).every((status) => {
     const { containerID, state } = status;

@@ -8,6 +8,7 @@ import type { BackendEvents, ManagedNode } from '../../linux/backend.ts';
 import type { Pod } from '../objects.ts';
 import type { PodAgents } from '../sidecars/pod-agents.ts';
 import type { ContainerExits, Exit } from './exits.ts';
+import { isBeingSetUp } from './monitor.ts';
 import type { Placement } from './placement.ts';
 import type { PodLogs } from './pod-logs.ts';
 import {
@@ -93,6 +94,16 @@ export class PodNode implements ManagedNode {
   get #unreadyPod(): Pod | undefined {
     const live = this.#pods.filter(isLive);
     return live.length === 0 ? this.#pods[0] : live.find((pod) => !isReady(pod) || !isRunning(pod));
+  }
+
+  get isWithheld(): boolean {
+    const { exits } = this.#options;
+    const awaitsKubelet = (pod: Pod): boolean =>
+      isTerminating(pod) ||
+      isBeingSetUp(pod) ||
+      exits.isRestartingAfterFault(pod) ||
+      exits.faultShareOf(pod) > 0;
+    return this.#pods.length === 0 || this.#pods.some(awaitsKubelet);
   }
 
   get isReady(): boolean {

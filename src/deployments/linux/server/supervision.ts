@@ -44,6 +44,7 @@ export function realSupervisor(
         isListening: () => node.address === undefined || isOpen({ host: server.host, port }),
         probe: node.probe?.bind(node),
         excusedMs: backend.excusedMs?.bind(backend),
+        isWithheld: () => node.isWithheld === true,
         slowStartAdvice: 'if it is only slow to restart, raise --start-timeout',
         lastLines: () => access.lastLines([server]),
       };
@@ -59,7 +60,7 @@ export function realRecovery(supervisor: Supervisor, time: RealTime): Recovery {
     beforeLastHeal: () => supervisor.beforeLastHeal(),
     afterHeal: (isLast) => (done) => {
       supervisor.onHeal(isLast);
-      time.hold(supervisor.untilRecovered().then(() => done({})));
+      time.hold(supervisor.untilRecovered().then(() => done(supervisor.completeHeal())));
     },
   };
 }

@@ -214,7 +214,7 @@ export class SimProject implements NodeSet {
       this.#startup.showProgress();
       return health;
     };
-    return { ...plain, start, probe };
+    return { ...plain, start, probe, isWithheld: () => plain.state() === 'down' };
   }
 
   /** A migration runs before the first service is upgraded, and no rollback undoes it. */

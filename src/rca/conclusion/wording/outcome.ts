@@ -1,16 +1,22 @@
 /** The last sentence of a conclusion: what the client saw, and from which node. */
+
 import { type ConclusionInput, fieldsOf, type LastResponse, type Story } from '../facts.ts';
 import { endMsOf } from '../scope.ts';
+import { outageError } from '../symptoms.ts';
 import { messageText } from './clauses.ts';
 import { clipped, moment, operationText, sentence, valueText } from './phrases.ts';
 
 const MESSAGE_CHARS_MAX = 260;
+const ERROR_CHARS_MAX = 120;
 
 /** A mechanism has already said which nodes took part. */
 export function outcomeSentence(story: Story, input: ConclusionInput, hasMechanism: boolean): string {
   const { response } = story;
   const { anomaly, nodes } = input;
   const message = clipped(messageText(anomaly), MESSAGE_CHARS_MAX).replace(/\.$/, '');
+  const error = outageError(anomaly);
+  if (error !== undefined && !anomaly.message.includes(error))
+    return sentence(`${message}; the most common error was "${clipped(error, ERROR_CHARS_MAX)}"`, nodes);
   if (response === undefined) return sentence(message, nodes);
   if (hasMechanism) return sentence(oldValueText({ ...response, isLocal: false }, input) ?? message, nodes);
   return sentence(oldValueText(response, input) ?? message + servingNote(message, response, input), nodes);

@@ -1,0 +1,48 @@
+/** What a run reports about the restarts of servers: those that are slow, and those that it holds. */
+import { expect, it } from 'vitest';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const KILL_API = { at: 2, fault: 'kill', on: 'api', for: 1 };
+
+/** The service needs `bootMs` for each restart, and then exits if it cannot reach its database. */
+function runWith(bootMs, schedule, options = '') {
+  const user = new InProcessUser({
+    'faults.yaml': JSON.stringify(schedule),
+    'db.cjs': "require('net').createServer((socket) => socket.on('error', () => {})).listen(5000);",
+    'api.cjs': `const fs = require('fs');
+      const serve = () =>
+        require('http').createServer((_, reply) => reply.end(JSON.stringify(Math.random()))).listen(8000);
+      const delayMs = fs.existsSync('booted') ? ${bootMs} : 0;
+      fs.writeFileSync('booted', '');
+      setTimeout(() => require('net').connect(5000, process.argv[2], serve), delayMs);`,
+    'target.yaml': JSON.stringify({
+      roles: {
+        db: { run: 'node {dir}/db.cjs', ports: [5000] },
+        api: { run: 'node {dir}/api.cjs {db.host}', ports: [8000], after: ['db'] },
+      },
+      clientRole: 'api',
+      clients: { 'unique-ids': { http: { generate: 'POST /' } } },
+    }),
+  });
+  return user.run(
+    `test target.yaml --on sim --schedule faults.yaml -t 9 --rate 10 -s 1 --no-report ${options}`.trim(),
+  );
+}
+
+it('counts a slow restart as recovery time, and not as time under faults', async () => {
+  const bounded = await runWith(20_000, [KILL_API], '--recover-within 5');
+  expect(bounded.stdout, bounded.stderr).toMatch(
+    /no successful response for 2\d[.\d]* s after the last heal/,
+  );
+  expect(bounded.exitCode).toBe(1);
+  const { stdout } = await runWith(20_000, [KILL_API]);
+  expect(stdout).toMatch(/slowest recovery that was excused took 2\d/);
+  expect(stdout).not.toMatch(/2\d\.\d s under faults/);
+});
+
+it('says that it held a restart, and does not count that time', async () => {
+  const killDb = { at: 2.5, fault: 'kill', on: 'db', for: 6 };
+  const { stdout, exitCode } = await runWith(0, [KILL_API, killDb], '--recover-within 2');
+  expect(stdout).toMatch(/kept api-1 down for longer than planned.*waited for db-1/);
+  expect(exitCode).toBe(0);
+});
