@@ -176,7 +176,10 @@ function recoveryFinding(
     .map((part) => findOutages(part, period)[0])
     .filter((each) => functionExcuse(each, boundNs) === undefined)
     .map((each) => recoveryAnomaly(each, boundNs, after));
-  const summary = `first response ${seconds(outage.recoveredNs - beginNs)} after ${after}`;
+  const startupNs = liveness.startupNs(period);
+  // Every restart takes a moment, so the summary mentions only a wait of a second or more.
+  const wait = startupNs < 1e9 ? '' : `, which had waited ${seconds(startupNs)} for nodes to start`;
+  const summary = `first response ${seconds(outage.recoveredNs - beginNs)} after ${after}${wait}`;
   return anomalies.length > 0 ? invalid(anomalies) : { valid: true, summary, anomalies };
 }
 

@@ -10,8 +10,12 @@ function runWith(bootMs, schedule, options = '') {
     'faults.yaml': JSON.stringify(schedule),
     'db.cjs': "require('net').createServer((socket) => socket.on('error', () => {})).listen(5000);",
     'api.cjs': `const fs = require('fs');
-      const serve = () =>
-        require('http').createServer((_, reply) => reply.end(JSON.stringify(Math.random()))).listen(8000);
+      const respond = ({ url }, reply) => {
+        const [, key, value] = url.split('/');
+        fs.appendFileSync(key, value ? ',' + value : '');
+        reply.end('[' + [...new Set(fs.readFileSync(key, 'utf8').split(',').slice(1))] + ']');
+      };
+      const serve = () => require('http').createServer(respond).listen(8000);
       const delayMs = fs.existsSync('booted') ? ${bootMs} : 0;
       fs.writeFileSync('booted', '');
       setTimeout(() => require('net').connect(5000, process.argv[2], serve), delayMs);`,
@@ -21,7 +25,7 @@ function runWith(bootMs, schedule, options = '') {
         api: { run: 'node {dir}/api.cjs {db.host}', ports: [8000], after: ['db'] },
       },
       clientRole: 'api',
-      clients: { 'unique-ids': { http: { generate: 'POST /' } } },
+      clients: { set: { http: { add: 'POST /{key}/{value}', read: 'GET /{key}' } } },
     }),
   });
   return user.run(
@@ -37,6 +41,7 @@ it('counts a slow restart as recovery time, and not as time under faults', async
   expect(bounded.exitCode).toBe(1);
   const { stdout } = await runWith(20_000, [KILL_API]);
   expect(stdout).toMatch(/slowest recovery that was excused took 2\d/);
+  expect(stdout).toMatch(/first response .* which had waited 20/);
   expect(stdout).not.toMatch(/2\d\.\d s under faults/);
 });
 

@@ -268,7 +268,8 @@ export function expectTrueConclusion(sentences: readonly string[], input: Conclu
   const texts = sentences.map((each) =>
     each.replace(/^[A-Z](?![A-Z])/, (first) => first.toLowerCase()).replace(/\.$/, ''),
   );
-  const outcome = texts.pop()!;
+  const [outcome = '', error] = texts.pop()!.split(/; the most common error was "(.*?)…?"$/s);
+  if (error !== undefined && !String(Object(input.anomaly.detail).error).startsWith(error)) fail(error);
   if (!isTrueOutcome(outcome, run)) fail(outcome);
   // The sentences about a service's mechanism have their own rules.
   if (

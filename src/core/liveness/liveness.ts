@@ -8,7 +8,7 @@
  * - `deadlines.ts` says which outages miss a bound that the target declares.
  */
 import { errorTemplate, isDeliberate } from '../errors.ts';
-import type { FaultRecord } from '../faults/fault-record.ts';
+import { type FaultRecord, startupMs } from '../faults/fault-record.ts';
 import { type History, NEMESIS_PROCESS } from '../history/history.ts';
 import type { ServiceProbe } from '../test-command.ts';
 import { outageExcuse } from './excuses.ts';
@@ -75,6 +75,12 @@ export class Liveness {
     const [start] = findOutages(this.system(isServed), first);
     const isSlow = start.recoveredNs <= first.endNs && outageExcuse(start, boundNs) === undefined;
     return isSlow ? start.recoveredNs - start.sinceNs : 0;
+  }
+
+  /** How long the heal that begins one of `periods` had waited for nodes to start. */
+  startupNs({ beginNs }: QuietPeriod): number {
+    const fault = this.faults.find((each) => startupMs(each) > 0 && each.untilMs! * 1e6 === beginNs);
+    return fault === undefined ? 0 : startupMs(fault) * 1e6;
   }
 
   /** For each fault, the time from its heal to the first success of a later operation, or Infinity. */
