@@ -38,6 +38,7 @@ import { Activity } from './run/adaptive/activity.ts';
 import { countOutcomes, isCheckable, runCheckers } from './run/analysis.ts';
 import { assemble, type Parts } from './run/assemble.ts';
 import { assertionResults, withClientAssertions } from './run/assertions.ts';
+import { unknownIfBlocked } from './run/blocked-connections.ts';
 import { usedCapabilities } from './run/capabilities.ts';
 import { notingChangedFiles } from './run/changed-files.ts';
 import { type CheckRequest, rejectOldData, withClientCheck } from './run/client-check.ts';
@@ -217,7 +218,7 @@ async function runAssembled(
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
-  const { starved = [] } = cluster;
+  const { starved = [], egress } = cluster;
   const evidence: RunEvidence = {
     historyLines: history.length,
     logLines: logs.length === 0 ? 0 : logLines,
@@ -228,6 +229,7 @@ async function runAssembled(
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),
     ...(starved.length > 0 && { starved }),
+    ...(egress !== undefined && { egress }),
     ...(lastWords.length > 0 && { lastWords }),
     ...request.inherited,
   };
@@ -251,7 +253,9 @@ async function runAssembled(
   const isInvalid = results.some(({ valid }) => valid === false);
   const caveat = isInvalid ? cluster.simulatorGaps?.() : cluster.unsyncedData?.();
   if (caveat !== undefined) results.push(caveat);
-  const weighed = results.map((result) => unknownIfStarved(result, history, starved));
+  const weighed = results
+    .map((result) => unknownIfBlocked(result, history, egress))
+    .map((result) => unknownIfStarved(result, history, starved));
   const record = { scenario, history, faults, ...mask.messages({ results: weighed, evidence }) };
   const code = cluster.codeCoverage?.() ?? [];
   const nativeFiles = [...(cluster.nativeFiles?.() ?? []), ...(cluster.inputDigests ?? [])];

@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { BadInputError } from '../core/errors.ts';
 import { terminalText } from '../core/escaping/terminal-text.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
+import { egressWarnings } from '../core/verdict/egress.ts';
 import type { Reason } from '../core/verdict/reason.ts';
 import type { Counts } from '../core/verdict/run-result.ts';
 import type { Anomaly, Verdict } from '../core/verdict/verdict.ts';
@@ -120,7 +121,11 @@ export async function checkFix(
     valid,
     reasons,
     causes,
-    warnings: [...checkerWarnings(valid, outcome.results), ...recoveryWarnings(outcome)],
+    warnings: [
+      ...egressWarnings(outcome.evidence.egress),
+      ...checkerWarnings(valid, outcome.results),
+      ...recoveryWarnings(outcome),
+    ],
     anomalies: anomaliesOf(outcome.results),
     counts: outcome.counts,
     scenario: outcome.scenario,

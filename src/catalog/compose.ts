@@ -1,6 +1,7 @@
 /** Loads a Compose file, or a module that names one, as a server target whose nodes are the services. */
 
 import { existsSync, statSync } from 'node:fs';
+import { isIPv6 } from 'node:net';
 import path from 'node:path';
 import * as v from 'valibot';
 import { DEFAULT_COMPOSE_FILES } from '../core/compose-files.ts';
@@ -181,8 +182,8 @@ function settingsOf(options: Options): Record<string, Setting> {
     ...projectSettings('compose', options),
     jobs: { doc: 'More services that run to completion during startup, as in a:b.', default: '' },
     share: {
-      doc: 'Paths, volumes, networks and privileges that the run uses as they are, as in ./data:backend.',
-      default: share.join(LIST_SEPARATOR),
+      doc: 'Paths, volumes, networks, hosts and privileges that the run uses as they are, as in ./data:backend.',
+      default: share.map((entry) => (isIPv6(entry) ? `[${entry}]` : entry)).join(LIST_SEPARATOR),
     },
     empty: {
       doc: 'Paths in writable bind mounts whose content is not copied, as in ./data:./logs.',

@@ -39,6 +39,7 @@ const FIELDS = {
   omit: v.optional(listOf(text)),
   egress: v.optional(v.picklist(EGRESS)),
   share: v.optional(listOf(text)),
+  verbatim: v.optional(listOf(text)),
 };
 
 /** The shape of a target file with `manifests`. */
@@ -114,6 +115,7 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     egress,
     omit,
     share,
+    verbatim,
     clients = {},
     ...shared
   } = given;
@@ -121,7 +123,8 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     .flat()
     .map((each) => (each === STANDARD_INPUT ? each : path.resolve(origin.directory, each)));
   const { documents, notes } = await readManifests(names, origin.stdin);
-  const isolated = isolate(documents, { omit, share });
+  // Only the cluster can tell `db.prod` from `myshop.app`, so the deployment checks such names.
+  const isolated = isolate(documents, { omit, share, verbatim }, { isFenced: true, namespaces: [] });
   const layout = isolated.owners.flatMap(({ name: role, nodes }) => nodes.map((id) => ({ id, role })));
   const roles = [...new Set(layout.map((node) => node.role))];
   const { service, clientRole } = entranceOf(given, isolated, roles, origin);
@@ -139,8 +142,10 @@ async function load(given: ManifestsTarget, origin: Origin): Promise<LoadedManif
     ...isolated,
     clientService: service,
     notes: [...notes, ...isolated.notes],
-    unfenced() {
-      const variant = isolated.unfenced();
+    // A deployment that states no facts about its cluster gets the cautious guesses.
+    objectsIn: (namespace) => isolated.inCluster({ isFenced: false }).objectsIn(namespace),
+    inCluster(cluster) {
+      const variant = isolated.inCluster(cluster);
       return { ...variant, notes: [...notes, ...variant.notes] };
     },
   };

@@ -18,6 +18,7 @@ import type { MaybePromise } from './maybe-promise.ts';
 import type { NodeId } from './node.ts';
 import type { Time } from './time.ts';
 import type { Checker } from './verdict/checker.ts';
+import type { EgressEvidence } from './verdict/egress.ts';
 import type { CheckResult, TimeSpan } from './verdict/verdict.ts';
 
 /**
@@ -456,6 +457,8 @@ export interface Cluster {
   readonly heldUp?: string | undefined;
   /** The periods in which other programs starved a real run of CPU. Complete once the cluster is closed. */
   readonly starved?: readonly TimeSpan[];
+  /** See `RunEvidence.egress`. Complete once the cluster is closed. */
+  readonly egress?: EgressEvidence | undefined;
   /** What has run of the files of simulated Node programs. */
   codeCoverage?(): readonly FileCoverage[];
   /** The pairs of simulated servers that have exchanged data. */

@@ -15,6 +15,7 @@ import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { countOutcomes, isCheckable, runCheckers } from '../run/analysis.ts';
 import { assertionResults } from '../run/assertions.ts';
+import { unknownIfBlocked } from '../run/blocked-connections.ts';
 import { checkersOf } from '../run/checkers.ts';
 import { freeCheckResults } from '../run/free-checks.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
@@ -53,7 +54,9 @@ export async function recheck(stored: StoredRun, catalog: Catalog): Promise<Rech
     .filter(({ valid }) => valid !== true || evidence.incomplete === undefined)
     .filter(({ checker }) => !fresh.some((each) => each.checker === checker));
   const found = [...fresh.map((each) => (stands(each) ? recordedOf(each)! : each)), ...kept];
-  const results = found.map((each) => unknownIfStarved(each, history, evidence.starved));
+  const results = found
+    .map((each) => unknownIfBlocked(each, history, evidence.egress))
+    .map((each) => unknownIfStarved(each, history, evidence.starved));
   const record = { scenario, history, faults, results, evidence };
   return { ...record, ...verdictOfRun(record) };
 }

@@ -1,6 +1,8 @@
 /** The warnings of a run or a suite's cell: from the checkers, about the schedule, and about downtime. */
+
 import { mergedRecoveryNotes, type RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
+import { egressWarnings } from '../core/verdict/egress.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
@@ -15,9 +17,13 @@ type CellSeed = Pick<SeedResult, 'seed' | 'scenario' | 'warnings' | keyof Recove
   readonly faultCoverage?: FaultCoverage;
 };
 
-export function warningsOfRun(valid: Verdict, run: Omit<RunRecord, 'evidence'>): string[] {
+export function warningsOfRun(
+  valid: Verdict,
+  run: Omit<RunRecord, 'evidence'> & Partial<RunRecord>,
+): string[] {
   const { scenario, history, faults, results } = run;
   const ofCheckers = [
+    ...egressWarnings(run.evidence?.egress),
     ...checkerWarnings(valid, results),
     ...singleRunWarnings(valid, results),
     ...(valid === false ? [] : recoveryWarnings(run)),

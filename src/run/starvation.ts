@@ -30,7 +30,7 @@ export function unknownIfStarved(
 }
 
 /** From the first invocation of the witness to its last completion. Without a witness, the whole history. */
-function witnessSpan({ ops }: Anomaly, history: History): TimeSpan {
+export function witnessSpan({ ops }: Anomaly, history: History): TimeSpan {
   const endNs = history.length === 0 ? 0 : history.timeNsAt(history.length - 1);
   if (ops.length === 0) return { fromNs: 0, untilNs: endNs };
   let [fromNs, untilNs] = [endNs, 0];

@@ -205,6 +205,23 @@ export const causes = v.optional(
 /** Any string is allowed, so that a later release can add an access without a new format version. */
 const accesses = v.optional(v.record(string, string));
 
+export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
+  destinations: v.array(
+    v.object({
+      address: string,
+      port: number,
+      protocol: string,
+      outcome: string,
+      sources: strings,
+      firstNs: number,
+      owner: v.optional(string),
+      share: v.optional(string),
+      ownService: v.optional(string),
+    }),
+  ),
+  gaps: v.array(v.object({ subject: string, reason: string })),
+});
+
 const evidence = v.object({
   accesses,
   historyLines: integerFrom(0),
@@ -218,6 +235,7 @@ const evidence = v.object({
   replayDifference: v.optional(string),
   recordedReasons: v.optional(strings),
   lastWords: v.optional(strings),
+  egress: v.optional(EGRESS_EVIDENCE),
   heldUp: v.optional(v.string()),
   starved: v.optional(v.array(v.object({ fromNs: number, untilNs: number }))),
 });

@@ -26,4 +26,6 @@ export interface ManifestsTarget extends Pick<ServerTarget, Shared>, RecoveryDec
   readonly omit?: readonly string[];
   /** What the run may use although it is outside its namespace, as the error messages name it. */
   readonly share?: readonly string[];
+  /** The variables, keys and flags whose values the run does not rewrite. This allows no connection. */
+  readonly verbatim?: readonly string[];
 }

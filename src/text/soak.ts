@@ -23,7 +23,14 @@ import { duration, grouped, labelled, plural, speed, verdictWord } from './forma
 import type { Painter } from './painter.ts';
 import { findingLines } from './run.ts';
 import { type JsonObject, runJson } from './run-json.ts';
-import { openingWarnings, qualifiedVerdict, seedWarnings, soakWarnings, warningLines } from './warnings.ts';
+import {
+  openingWarnings,
+  qualifiedVerdict,
+  seedEgressWarnings,
+  seedWarnings,
+  soakWarnings,
+  warningLines,
+} from './warnings.ts';
 
 const SEEDS_SHOWN_MAX = 8;
 
@@ -57,7 +64,10 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ...(failure === null ? [] : [...findingLines(failure.result, paint), '']),
     `${paint.verdict(qualifiedVerdict(valid, results), valid)}  soak of ${testedName(subject)}: ${totalsText(subject, totals)}`,
     ...warningLines(recoveryWarnings(notes), paint),
-    ...warningLines(valid === false ? [] : [...openingWarnings(soak), ...seedWarnings(results)], paint),
+    ...warningLines(
+      valid === false ? seedEgressWarnings(results) : [...openingWarnings(soak), ...seedWarnings(results)],
+      paint,
+    ),
     ...seedLines(listed, false),
     ...seedLines(listed, 'unknown'),
     ...skippedLines(results.filter(({ seed }) => skippedSeeds.includes(seed))),

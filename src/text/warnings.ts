@@ -1,6 +1,8 @@
 /** The text of warnings, for one run and for many. */
+
 import { mergedRecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
+import { egressWarnings } from '../core/verdict/egress.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLivenessOnly } from '../core/verdict/warnings.ts';
 import { type FaultCoverage, isMostlyDown } from '../views/coverage.ts';
@@ -77,6 +79,11 @@ export function seedWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'warnings
   return mergedWarnings(seeds.map(({ seed, warnings }) => ({ name: `seed ${seed}`, warnings })));
 }
 
+/** Those of the seeds' warnings that an invalid soak shows too. */
+export function seedEgressWarnings(seeds: readonly Pick<SeedResult, 'seed' | 'egress'>[]): string[] {
+  return seedWarnings(seeds.map(({ seed, egress }) => ({ seed, warnings: egressWarnings(egress) })));
+}
+
 /** A short soak of several workloads may end before its first power failure. */
 export function openingWarnings({ valid, results, openingSeeds = 0, wallMs }: SoakResult): string[] {
   if (valid !== true || results.length >= openingSeeds) return [];
@@ -92,7 +99,7 @@ export function soakWarnings(soak: SoakResult): string[] {
   const { valid, results, coverage, subject } = soak;
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
   // A slow recovery in another seed may be a second bug.
-  if (valid === false) return ofRecovery;
+  if (valid === false) return [...ofRecovery, ...seedEgressWarnings(results)];
   return [
     ...ofRecovery,
     ...openingWarnings(soak),

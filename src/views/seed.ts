@@ -6,6 +6,7 @@ import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { bySeverity } from '../core/verdict/anomalies.ts';
+import type { EgressEvidence } from '../core/verdict/egress.ts';
 import type { Reason, Reasoned } from '../core/verdict/reason.ts';
 import { isFinding, isIdle } from '../core/verdict/reason.ts';
 import type { Counts, RunResult } from '../core/verdict/run-result.ts';
@@ -42,6 +43,8 @@ export interface SeedResult extends RecoveryNotes {
   readonly reasons: readonly string[];
   /** The same reasons with their codes; missing in suites of older releases. */
   readonly causes?: readonly Reason[];
+  /** See `RunEvidence.egress`. The warnings describe it. */
+  readonly egress?: EgressEvidence;
   /** The warnings of its checkers; omitted if there are none. */
   readonly warnings?: readonly string[];
   readonly scenario: Scenario;

@@ -28,7 +28,20 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
   beforeAll(async () => {
     const subnet = `fd00:${NAME.slice(-8, -4)}:${NAME.slice(-4)}::/64`;
     await docker('network', 'create', '--internal', '--ipv6', '--subnet', subnet, NAME);
-    await docker('run', '--detach', '--name', NAME, '--network', NAME, IDLE.image, 'node', '-e', SERVER);
+    await docker(
+      'run',
+      '--detach',
+      '--name',
+      NAME,
+      '--network',
+      NAME,
+      '--network-alias',
+      'real',
+      IDLE.image,
+      'node',
+      '-e',
+      SERVER,
+    );
     await vi.waitUntil(async () => (await received()).includes('up'), { timeout: RUN_MS_MAX, interval: 200 });
     outside = JSON.parse(await docker('inspect', NAME))[0].NetworkSettings.Networks[NAME];
     return async () => {
@@ -60,11 +73,39 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
     const options = `--nemesis none ${DRIVER_TIME_LIMIT} --recovery 0 --no-report --set egress=${egress}`;
     const { exitCode, stdout, stderr } = await start(user, `test compose.yaml ${options}`);
     expect(exitCode, stdout + stderr).toBe(0);
-    expect(stderr.match(/\w+ a connection from [^,]+/g)).toEqual(
-      [`${ipv4}:7000/udp`, `[${ipv6}]:7000/udp`, `${ipv4}:7000`].map(
-        (to) => `${outcome} a connection from app to ${to}`,
-      ),
+    expect(stderr.match(/\w+ a connection from [^,]+/g)?.sort()).toEqual(
+      [`${ipv4}:7000/udp`, `[${ipv6}]:7000/udp`, `${ipv4}:7000`]
+        .map((to) => `${outcome} a connection from app to ${to}`)
+        .sort(),
     );
     expect((await received()).filter((line) => line.startsWith(egress)).sort()).toEqual(messages);
+    expect(stdout).toMatch(new RegExp(`warning: the run ${outcome} .*:7000, the container ${NAME}`));
+  });
+
+  function connect(service: string, share: string[]) {
+    const services = { [service]: { ...IDLE, volumes: [TEST_VOLUME] } };
+    const networks = { default: { name: NAME, external: true } };
+    const options = { egress: 'block', share: [NAME, ...share] };
+    const user = new User({ 'compose.yaml': JSON.stringify({ services, networks, 'x-faultline': options }) });
+    writeCommand(user, 'singleton_driver_outside', ': </dev/tcp/real/7000');
+    return start(user, `test compose.yaml --nemesis none ${DRIVER_TIME_LIMIT} --recovery 0 --no-report`);
+  }
+
+  it('are allowed under egress=block if share names the host', async () => {
+    const { exitCode, stdout, stderr } = await connect('app', ['real']);
+    expect(exitCode, stdout + stderr).toBe(0);
+    expect(stdout).toContain('as "share" requests, the run allowed a connection from app');
+  });
+
+  it('make a failed command unknown if they were blocked', async () => {
+    const { exitCode, stdout, stderr } = await connect('app', []);
+    expect(exitCode, stdout + stderr).toBe(2);
+    expect(stdout).toMatch(/but the run had blocked .* to "share"/);
+  });
+
+  it('cannot be confused with those to a service of the same name', async () => {
+    const { exitCode, stderr } = await connect('real', []);
+    expect(exitCode, stderr).toBe(254);
+    expect(stderr).toContain(`both the service "real" and the container "${NAME}"`);
   });
 });

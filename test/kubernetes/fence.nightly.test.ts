@@ -85,7 +85,7 @@ describe.runIf(CAN_RUN)(titled('the fence'), { timeout: 600_000 }, () => {
     });
     const { stdout, stderr, exitCode } = await user.run(`test target.yaml ${on} ${options}`);
     expect(exitCode, stdout + stderr).toBe(expectedExitCode);
-    return stderr;
+    return stderr + stdout;
   }
 
   beforeAll(async () => {
@@ -140,12 +140,21 @@ describe.runIf(CAN_RUN)(titled('the fence'), { timeout: 600_000 }, () => {
     expect(notes).toContain('of the pod made are neither blocked nor listed');
   });
 
+  it('is not needed for a short name: the namespaces of the cluster decide', async () => {
+    const app = server('app', `: https://shop.app postgres://app@db.${REAL}/shop; ${REDIS}`);
+    const message = await run(app, '--nemesis none -t 2', 254);
+    expect(message).toContain(`refers to db.${REAL}`);
+    expect(message).not.toContain('shop.app');
+  });
+
   it('is missing at the Pod Security level baseline, which egress=block does not accept', async () => {
     const app = server('app', `${write('main')}; ${REDIS}`);
     const options = `--nemesis none -t 2 ${BASELINE}`;
     expect(await run(app, `${options} --set egress=block`, 254)).toContain('egress=block cannot be enforced');
     expect(await writers('db')).toEqual([]);
-    expect(await run(app, options)).toMatch(/of all pods are neither blocked nor listed: .*"baseline"/);
+    expect(await run(app, options)).toMatch(
+      /VALID.*\n +warning: .*of all pods are neither .*egress=block.*--namespace-labels/,
+    );
     expect(await redis('db', 'get main')).toBe('2');
   });
 });

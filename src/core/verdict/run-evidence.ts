@@ -1,5 +1,7 @@
 /** What a verdict needs to know of a run beyond its history and check results. Stored in `result.json`. */
+
 import type { Accesses } from '../history/access.ts';
+import type { EgressEvidence } from './egress.ts';
 import type { TimeSpan } from './verdict.ts';
 
 /** Stored with the run, so that every command reaches the same verdict. */
@@ -26,6 +28,8 @@ export interface RunEvidence {
   readonly heldUp?: string;
   /** The periods in which other programs on the machine starved the run of CPU. */
   readonly starved?: readonly TimeSpan[];
+  /** The connections that left the run. Omitted if there were none, and none could pass unseen. */
+  readonly egress?: EgressEvidence;
   /** The first event in which a second run differed. */
   readonly replayDifference?: string;
   /** Why a run that was stored without evidence is unknown. */

@@ -1,8 +1,10 @@
 /** The services of a Compose project as the nodes of a `RealCluster`. */
+
 import type { Faults } from '../../core/cluster.ts';
 import { FaultlineError, messageOf } from '../../core/errors.ts';
 import type { NodeId } from '../../core/node.ts';
 import { TEST_COMMANDS } from '../../core/test-command.ts';
+import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
@@ -18,6 +20,7 @@ import { ServiceUpgrades } from './faults/upgrades.ts';
 import { HealthCheck } from './health-check.ts';
 import { type Replica, unsupported } from './model.ts';
 import { type Addresses, destinationAt, type OwnSubnet, peersOf, type SidecarAgent } from './network.ts';
+import { OutsideHosts } from './outside-hosts.ts';
 import { outputDirectory } from './project.ts';
 import { PublishedPorts } from './published-ports.ts';
 import { RunningProject } from './running-project.ts';
@@ -76,9 +79,11 @@ export class ComposeBackend implements NodeBackend {
     this.#jobs = jobsOf(spec, stack);
     this.#upgrades = new ServiceUpgrades(project, stack, spec.versions);
     this.#serviceFaults = new ServiceFaults(spec, project, this.#quiet);
-    this.#egress = new Egress(spec, project.signal, async ({ address }) =>
-      destinationAt(address, this.#subnets),
-    );
+    const hosts = new OutsideHosts(project);
+    this.#egress = new Egress(spec, project.signal, async ({ address }, pod) => {
+      const found = destinationAt(address, this.#subnets);
+      return found.kind === 'inside' ? found : { ...found, ...(await hosts.locate(pod, address)) };
+    });
     this.#isSetUp = spec.settings.waitForSetup !== 'yes';
     this.#events = {
       ...spec.events,
@@ -294,6 +299,10 @@ export class ComposeBackend implements NodeBackend {
   async #halt(): Promise<void> {
     await this.#project.halt();
     await this.commands?.idle();
+  }
+
+  get egress(): EgressEvidence | undefined {
+    return this.#egress.evidence;
   }
 
   get containerIds(): readonly string[] {

@@ -1,6 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { listIn } from './isolation/sharing.ts';
 import { replicasOf } from './model.ts';
 import { project, READ_ONLY } from './testing/isolated-project.ts';
 
@@ -182,4 +183,17 @@ describe('a field that is not known to be safe', () => {
   it('gets an alternative if it is pre_start', () => {
     expect(() => replicasOf(db({ pre_start: [{}] }))).toThrow(/"pre_start".*service_completed_successfully/);
   });
+});
+
+it('takes hosts and addresses in share, but not a misspelled field or name', () => {
+  const hosts = (share) =>
+    project().isolated({ services: { db: {} } }, { share: listIn(share), neighbors: ['mail'] }).sharedHosts;
+  expect(hosts('192.0.2.1:[fd00::1]:db.shop.invalid:mail')).toEqual([
+    '192.0.2.1',
+    'fd00::1',
+    'db.shop.invalid',
+    'mail',
+  ]);
+  for (const share of ['db.privilegd', 'mial', '192.0.2.300'])
+    expect(() => hosts(share)).toThrow(/unknown resource to share/);
 });

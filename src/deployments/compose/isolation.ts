@@ -12,6 +12,8 @@ export interface IsolationOptions {
   /** The project's directory. */
   readonly directory: string;
   readonly share: readonly string[];
+  /** The DNS names of the containers on shared networks. */
+  readonly neighbors?: readonly string[];
   readonly empty: readonly string[];
   /** Clients in the control process may connect to published ports. */
   readonly hasClients: boolean;
@@ -20,6 +22,8 @@ export interface IsolationOptions {
 
 export interface Isolation extends PrivateMounts {
   readonly builds: ComposeModel | undefined;
+  /** The host names and addresses in `share`. */
+  readonly sharedHosts: readonly string[];
   /** What differs from the file, for the user. */
   readonly notes: readonly string[];
 }
@@ -41,5 +45,6 @@ export function isolate(given: ComposeModel, options: IsolationOptions): Isolati
   });
   const networked = withPrivateNetworks({ ...model, services }, usedSubnets, sharing);
   const mounts = privateMounts(networked, { directory, empty, sharing });
-  return { ...mounts, builds, notes: sharing.finish() };
+  const sharedHosts = sharing.takeHosts(given, options.neighbors ?? []);
+  return { ...mounts, builds, sharedHosts, notes: sharing.finish() };
 }

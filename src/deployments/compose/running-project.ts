@@ -16,10 +16,17 @@ import { CleanupRegistry } from '../linux/cleanup/cleanup-registry.ts';
 import type { AgentStreams } from '../linux/machine.ts';
 import { hostRoutes } from '../linux/routes.ts';
 import { ComposeFailure, runCompose } from './cli.ts';
+import { execIn } from './exec.ts';
 import { removeFailedSteps } from './failed-builds.ts';
 import type { CreatedService } from './faults/own-volumes.ts';
 import type { RunEngine } from './faults/service-equipment.ts';
 import { HelperContainers } from './helper-containers.ts';
+import {
+  namedContainers,
+  ownersByName,
+  rejectNameClashes,
+  sharedNetworks,
+} from './isolation/name-clashes.ts';
 import type { UsedSubnet } from './isolation/private-networks.ts';
 import { listIn } from './isolation/sharing.ts';
 import { type Isolation, isolate } from './isolation.ts';
@@ -29,6 +36,7 @@ import { containerName, OUTPUT_VOLUME, projectOf, sidecarOf } from './project.ts
 import type { Stack } from './stack.ts';
 
 const SIDECAR_AGENT = inImage(new URL('./sidecar.ts', import.meta.url));
+const RESOLVE_MS_MAX = 10_000;
 const PORT_IN_USE =
   /(?:Bind for|bind host port(?: for)?|listen (?:tcp|udp)[46]?) (\S+?:\d+).*?already (?:allocated|in use)/;
 
@@ -75,9 +83,13 @@ export class RunningProject {
   /** Creates nothing of the project yet. The caller must call `remove`. */
   static async register(spec: BackendSpec, stack: Stack): Promise<RunningProject> {
     const engine = await connectEngine();
+    const share = listIn(spec.settings.share);
+    const networks = sharedNetworks(stack.model, share);
+    const others = networks.size === 0 ? [] : await namedContainers(engine);
     const options = {
       directory: stack.directory,
-      share: listIn(spec.settings.share),
+      share,
+      neighbors: [...ownersByName(others, [...networks.values()]).keys()],
       empty: listIn(spec.settings.empty),
       hasClients: spec.workload !== TEST_COMMANDS,
       // The engine's networks come first, because they have routes too.
@@ -85,6 +97,7 @@ export class RunningProject {
     };
     const isolation = isolate(stack.model, options);
     const next = spec.versions.isUpgrading ? isolate(stack.next!.model, options) : undefined;
+    rejectNameClashes(stack, networks, others);
     for (const note of [...stack.notes, ...isolation.notes]) spec.onNote?.(note);
     const sidecarImage = await nodeImage(engine, spec.onPhase ?? (() => {}));
     return new RunningProject(spec, stack, {
@@ -238,6 +251,24 @@ export class RunningProject {
         },
       ].filter(({ member }) => member);
     });
+  }
+
+  get sharedHosts(): readonly string[] {
+    return this.#parts.isolation.sharedHosts;
+  }
+
+  async resolvesTo(pod: NodeId, name: string, address: string): Promise<boolean> {
+    const Cmd = ['sh', '-c', 'getent ahosts -- "$1" | cut -d " " -f 1 | grep -qxF "$2"', 'sh', name, address];
+    return (await execIn(this.container(sidecarOf(pod)), { Cmd }, RESOLVE_MS_MAX)).exitCode === 0;
+  }
+
+  async containerNameAt(address: string): Promise<string | undefined> {
+    const owner = (await this.#parts.engine.listContainers()).find(({ NetworkSettings }) =>
+      Object.values(NetworkSettings.Networks).some((each) =>
+        [each.IPAddress, each.GlobalIPv6Address].includes(address),
+      ),
+    );
+    return owner?.Names[0]?.slice(1);
   }
 
   /** Lets clients reach each pod at its first address. */

@@ -2,11 +2,13 @@
  * What differs between deployments of real processes: where the nodes run, and which faults can be injected
  * there. `RealCluster` works with any backend.
  */
+
 import type { Client } from '../../core/client.ts';
 import type { Faults, NodeHealth } from '../../core/cluster.ts';
 import type { NodeView } from '../../core/context.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
+import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
@@ -97,6 +99,8 @@ export interface NodeBackend {
   excusedMs?(): number;
   /** The engine's ids of the nodes' containers, whose processes do not descend from the control process. */
   readonly containerIds?: readonly string[];
+  /** See `Cluster.egress`. */
+  readonly egress?: EgressEvidence | undefined;
   /** See `Cluster.heldUp`. */
   readonly heldUp?: string | undefined;
   /** See `Cluster.checkers`. */

@@ -14,6 +14,7 @@ import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
 import type { MaybePromise } from '../../core/maybe-promise.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
+import type { EgressEvidence } from '../../core/verdict/egress.ts';
 import type { TimeSpan } from '../../core/verdict/verdict.ts';
 import type { LogEvent } from '../../env/env.ts';
 import { RealTime } from '../../env/real/real-time.ts';
@@ -154,6 +155,10 @@ export class RealCluster implements Cluster {
 
   get starved(): readonly TimeSpan[] {
     return this.#cpuWatch?.starved ?? [];
+  }
+
+  get egress(): EgressEvidence | undefined {
+    return this.#backend.egress;
   }
 
   get heldUp(): string | undefined {

@@ -7,6 +7,7 @@ import { recoveryNotes, type SlowRecovery } from '../../core/liveness/declared-b
 import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
 import { type Scenario, withWholeRecovery } from '../../core/scenario.ts';
+import { egressWarnings } from '../../core/verdict/egress.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
@@ -223,7 +224,12 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const silentNemeses = idleNemeses.filter((name) => metSilence(name, outcome));
   const own = causes.filter((cause) => !isIdle(cause));
   const { valid } = reasoned(idleNemeses.length < scenario.nemeses.length ? own : causes);
-  const warnings = [...checkerWarnings(valid, results), ...scheduleWarnings(valid, outcome)];
+  const { egress } = outcome.evidence;
+  const warnings = [
+    ...egressWarnings(egress),
+    ...checkerWarnings(valid, results),
+    ...scheduleWarnings(valid, outcome),
+  ];
   const probes = probesOf(outcome);
   const { fileCalls = {} } = outcome;
   const assertions = results.flatMap((each) => each.assertions ?? []);
@@ -234,6 +240,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     causes,
     idleNemeses,
     ...(warnings.length > 0 && { warnings }),
+    ...(egress !== undefined && { egress }),
     ...recoveryNotes(outcome),
     ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),

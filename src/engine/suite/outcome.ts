@@ -10,6 +10,7 @@ import { mergeVerdicts } from '../../core/verdict/verdict.ts';
 import { FILES } from '../../store/run-directory.ts';
 import { displayPath, plural } from '../../text/format.ts';
 import { cellWarnings } from '../../text/suite/cell-warnings.ts';
+import { seedEgressWarnings } from '../../text/warnings.ts';
 import { changesIn, medians, trendWith } from '../../views/metrics.ts';
 import { probesOfAll } from '../../views/probes.ts';
 import { recoveryWarnings, warningsBesideSlowRecovery } from '../../views/recovery.ts';
@@ -266,7 +267,10 @@ function cellOutcome(
   const results = resultsIn(lines);
   const before = previous?.cells.find((each) => each.id === id);
   const { slowestRecovery, keptBounds } = mergedRecoveryNotes(results);
-  const warnings = lead || isRegression ? recoveryWarnings({ slowestRecovery }) : warningsOfCell(results);
+  const warnings =
+    lead || isRegression
+      ? [...recoveryWarnings({ slowestRecovery }), ...seedEgressWarnings(results)]
+      : warningsOfCell(results);
   const evidence = lead
     ? {
         valid: false,

@@ -6,6 +6,7 @@ import { SUITE_SHARDS_MAX } from '../../core/limits.ts';
 import { finiteNumber, inRange, integerFrom } from '../../core/schema.ts';
 import {
   causes,
+  EGRESS_EVIDENCE,
   PLAN_FORMAT,
   provenance,
   RECOVERY_NOTES,
@@ -141,6 +142,7 @@ const resultLine = v.pipe(
     valid: verdict,
     reasons: strings,
     warnings: v.optional(strings),
+    egress: v.optional(EGRESS_EVIDENCE),
     ...RECOVERY_NOTES,
     causes,
     reproduce: string,

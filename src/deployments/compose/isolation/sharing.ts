@@ -1,15 +1,17 @@
 /** Decides which resources outside the run it may use, and collects what the user must be told. */
+import { isIP } from 'node:net';
 import { BadInputError } from '../../../core/errors.ts';
 import { unknownName } from '../../../core/nearest.ts';
-import { unsupported } from '../model.ts';
+import { type ComposeModel, unsupported } from '../model.ts';
 
 /** Separates the items of a list in a setting, as in PATH. A comma separates the settings themselves. */
 export const LIST_SEPARATOR = ':';
+/** An IPv6 address has brackets, because it contains the separator. */
+const ITEM = /\[[\da-f:]+\](?=:|$)|[^:]+/gi;
+const DOTTED_HOST = /^([a-z\d][\w-]*\.)+[a-z][\w-]*$/i;
 
 export function listIn(setting: unknown): string[] {
-  return String(setting ?? '')
-    .split(LIST_SEPARATOR)
-    .filter((item) => item !== '');
+  return String(setting ?? '').match(ITEM) ?? [];
 }
 
 export class Sharing {
@@ -31,6 +33,22 @@ export class Sharing {
     const shared = names.find((name) => this.given.includes(name));
     if (shared !== undefined) this.note('shared with this machine, as requested', shared);
     return shared !== undefined;
+  }
+
+  /** Returns the hosts among the entries that no resource has claimed. Call it just before `finish`. */
+  takeHosts({ services = {}, networks = {} }: ComposeModel, neighbors: readonly string[]): string[] {
+    return this.given.flatMap((entry) => {
+      const host = entry.replace(/^\[(.*)\]$/, '$1');
+      // `db.privilegd` is a misspelled field, and not a host.
+      const [first = '', ...rest] = host.split('.');
+      const isField = rest.length === 1 && (Object.hasOwn(services, first) || Object.hasOwn(networks, first));
+      const isHost =
+        isIP(host) !== 0 || neighbors.includes(host.toLowerCase()) || (DOTTED_HOST.test(host) && !isField);
+      if (!isHost || this.#known.has(entry)) return [];
+      this.#known.add(entry);
+      this.note('services may connect, as requested, to', host);
+      return host;
+    });
   }
 
   note(what: string, name: string): void {

@@ -11,13 +11,13 @@ function pod(namespace, ip, { spec = {}, phase = 'Running', app = 'db' } = {}) {
 const SERVICES = [
   {
     metadata: { name: 'db', namespace: 'prod' },
-    spec: { clusterIPs: ['10.1.0.2'], selector: { app: 'db' } },
+    spec: { clusterIPs: ['10.1.0.2'], selector: { app: 'db' }, ports: [{ nodePort: 30432 }] },
     status: { loadBalancer: { ingress: [{ ip: '192.0.2.2' }] } },
   },
   { metadata: { name: 'made', namespace: 'run' }, spec: { clusterIPs: ['10.1.0.3'] } },
 ];
 
-async function fenced({ share = [], egress = 'allow' } = {}) {
+async function fenced({ share = [], egress = 'allow', own = [] } = {}) {
   const pods = [
     pod('run', '10.0.0.2', { phase: 'Succeeded' }),
     pod('prod', '10.0.0.2'),
@@ -34,17 +34,18 @@ async function fenced({ share = [], egress = 'allow' } = {}) {
   };
   const exec = async ({ command }) => ({ output: Readable.from([outputs[command.at(-1)] ?? '']) });
   const watch = { all: [pods[0]], onChange: (listener) => listener(pod('run', '10.0.0.9')) };
-  const owners = new AddressOwners({ name: 'run', api, exec, pods: watch }, share);
+  const owners = new AddressOwners({ name: 'run', api, exec, pods: watch }, share, own);
   await owners.prepare([]);
   const [warnings, logs] = [[], []];
   const spec = {
+    nowNs: () => 7,
     settings: { egress },
     onWarning: (text) => warnings.push(text),
     events: { onLog: (node) => logs.push(node) },
   };
   const policy = new Egress(spec, new AbortController().signal, (contact) => owners.locate(contact));
   const allows = (address, port = 80, node = 'a') => policy.allows(node, { address, port, protocol: 6 });
-  return { allows, api, pods, warnings, logs };
+  return { allows, api, pods, warnings, logs, policy };
 }
 
 afterEach(() => vi.useRealTimers());
@@ -95,4 +96,40 @@ it('blocks a connection if the look-up fails, and looks again for the next', asy
   vi.spyOn(api, 'get').mockRejectedValueOnce(new Error('timeout'));
   expect([await allows('192.0.2.1'), await allows('192.0.2.1')]).toEqual([false, true]);
   expect(warnings[0]).toContain('could not be looked up (timeout)');
+});
+
+it('names the Service of a NodePort, and stores every node that has contacted it', async () => {
+  const { allows, policy } = await fenced();
+  expect(policy.evidence).toBeUndefined();
+  for (const node of ['b', 'a', 'b']) await allows('10.2.0.1', 30432, node);
+  expect(policy.evidence.destinations).toEqual([
+    {
+      address: '10.2.0.1',
+      port: 30432,
+      protocol: 'tcp',
+      outcome: 'blocked',
+      sources: ['a', 'b'],
+      firstNs: 7,
+      owner: 'a NodePort of the Service db.prod',
+      share: 'db.prod',
+    },
+  ]);
+  const shared = await fenced({ share: ['db.prod'] });
+  expect([await shared.allows('10.2.0.1', 30432), await shared.allows('10.2.0.1', 22)]).toEqual([
+    true,
+    false,
+  ]);
+});
+
+it("advises the run's own Service of the same name, and not share", async () => {
+  const { allows, warnings } = await fenced({ own: ['db'] });
+  expect(await allows('10.1.0.2')).toBe(false);
+  expect(warnings[0]).toMatch(/db.prod; to reach the run's own Service, connect to the name "db"$/);
+});
+
+it('warns of a gap once, and stores it', async () => {
+  const { policy, warnings } = await fenced();
+  for (let i = 0; i < 2; i++) policy.reportGap('all pods', 'no NET_ADMIN');
+  expect(warnings).toEqual([expect.stringMatching(/^warning: .*egress=block.*no NET_ADMIN/)]);
+  expect(policy.evidence.gaps).toEqual([{ subject: 'all pods', reason: 'no NET_ADMIN' }]);
 });

@@ -26,6 +26,7 @@ interface Service {
   readonly spec: {
     readonly clusterIPs?: readonly string[];
     readonly externalIPs?: readonly string[];
+    readonly ports?: readonly { readonly nodePort?: number }[];
     readonly selector?: Labels;
   };
   readonly status?: { readonly loadBalancer?: { readonly ingress?: readonly { readonly ip?: string }[] } };
@@ -39,6 +40,7 @@ interface EndpointSlice {
 export class AddressOwners {
   readonly #namespace: RunNamespace;
   readonly #shared: readonly string[];
+  readonly #ownServices: readonly string[];
   readonly #clusterIps: string[] = [];
   /** Every address that a pod of the run has had. */
   readonly #used = new Set<string>();
@@ -46,7 +48,8 @@ export class AddressOwners {
   #apiEndpoints: EndpointSlice | undefined;
 
   /** `shared`: see `Application.sharedDestinations`. */
-  constructor(namespace: RunNamespace, shared: readonly string[]) {
+  constructor(namespace: RunNamespace, shared: readonly string[], ownServices: readonly string[]) {
+    this.#ownServices = ownServices;
     this.#namespace = namespace;
     this.#shared = shared.map((name) => name.replace(/\.svc(\.cluster\.local\.?)?$/, ''));
     namespace.pods.onChange((pod) => {
@@ -70,11 +73,12 @@ export class AddressOwners {
 
   async locate({ address, port }: Contact): Promise<Destination> {
     if (this.inside.includes(address) || this.#isApiServer(address, port)) return INSIDE;
-    const known = this.#found.get(address);
+    const key = `${address} ${port}`;
+    const known = this.#found.get(key);
     if (known !== undefined) return known;
-    const found = this.#lookUp(address);
-    const forget = (): boolean => this.#found.delete(address);
-    this.#found.set(address, found);
+    const found = this.#lookUp(address, port);
+    const forget = (): boolean => this.#found.delete(key);
+    this.#found.set(key, found);
     found.then(
       () => setTimeout(forget, this.#used.has(address) ? REMEMBER_FREED_MS : REMEMBER_MS).unref(),
       forget,
@@ -91,21 +95,26 @@ export class AddressOwners {
     );
   }
 
-  async #lookUp(address: string): Promise<Destination> {
-    const found = await this.#inCluster(address);
+  async #lookUp(address: string, port: number): Promise<Destination> {
+    const found = await this.#inCluster(address, port);
     if (found.kind === 'inside' || found.kind === 'shared') return found;
     const hosts = this.#shared.filter((name) => !name.startsWith(SHARED_NAMESPACE));
     return (await this.#resolve(hosts)).includes(address) ? { ...found, kind: 'shared' } : found;
   }
 
-  async #inCluster(address: string): Promise<Destination> {
+  async #inCluster(address: string, port: number): Promise<Destination> {
     const pod = await this.#podAt(address);
     // Nodes keep trying the address of a peer that has been replaced, and must get what the network does.
     if (pod === undefined && this.#used.has(address)) return INSIDE;
-    // A NodePort or a hostPort leads from a machine to any namespace.
-    if (pod?.spec.hostNetwork || this.#namespace.pods.all.some(({ status }) => status?.hostIP === address))
-      return { kind: 'protected', owner: 'a machine of the cluster', share: address };
     const services = await this.#services(address);
+    // A NodePort or a hostPort leads from a machine to any namespace.
+    if (pod?.spec.hostNetwork || this.#namespace.pods.all.some(({ status }) => status?.hostIP === address)) {
+      const exposed = services.find(({ spec }) => spec.ports?.some(({ nodePort }) => nodePort === port));
+      if (exposed === undefined)
+        return { kind: 'protected', owner: 'a machine of the cluster', share: address };
+      const name = qualifiedName(exposed);
+      return this.#inNamespace(exposed.metadata, `a NodePort of the Service ${name}`, [name]);
+    }
     if (pod !== undefined) {
       const names = services.filter((each) => selects(each, pod)).map(qualifiedName);
       return this.#inNamespace(pod.metadata, `the pod ${qualifiedName(pod)}`, names);
@@ -120,7 +129,13 @@ export class AddressOwners {
     if (namespace === this.#namespace.name) return INSIDE;
     const names = [...services, SHARED_NAMESPACE + namespace];
     const isShared = names.some((name) => this.#shared.includes(name));
-    return { kind: isShared ? 'shared' : 'protected', owner, share: names[0]! };
+    const ownService = this.#ownServices.find((name) => services.includes(`${name}.${namespace}`));
+    return {
+      kind: isShared ? 'shared' : 'protected',
+      owner,
+      share: names[0]!,
+      ...(ownService && { ownService }),
+    };
   }
 
   async #podAt(address: string): Promise<Pod | undefined> {

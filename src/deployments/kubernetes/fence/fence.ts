@@ -27,8 +27,14 @@ export class Fence {
     this.#namespace = namespace;
     this.#spec = spec;
     this.#obstacle = obstacle;
-    this.#owners = new AddressOwners(namespace, manifestsTarget(spec.target).application.sharedDestinations);
+    const { sharedDestinations, services } = manifestsTarget(spec.target).application;
+    this.#owners = new AddressOwners(
+      namespace,
+      sharedDestinations,
+      services.map(({ name }) => name),
+    );
     this.egress = new Egress(spec, namespace.signal, (contact) => this.#owners.locate(contact));
+    if (obstacle !== undefined) this.egress.reportGap('all pods', obstacle);
   }
 
   /** Asks the cluster whether it admits the agent with the capabilities that the fence needs. */
@@ -58,7 +64,7 @@ export class Fence {
     clusterIps: Iterable<string>,
     imagePullSecrets: readonly object[],
   ): Promise<void> {
-    if (this.#obstacle !== undefined) return this.egress.reportGap('all pods', this.#obstacle);
+    if (!this.isPossible) return;
     await this.#owners.prepare(clusterIps);
     if (mayCreatePods(objects))
       await startWebhook(this.#namespace, this.#spec, imagePullSecrets).catch((error: unknown) => {

@@ -31,6 +31,14 @@ export interface ServiceEntry {
   readonly ports: readonly ServicePort[];
 }
 
+/** What the isolation needs to know of the cluster. */
+export interface ClusterFacts {
+  /** The cluster lets the agents fence the pods. */
+  readonly isFenced: boolean;
+  /** Undefined if they could not be listed. */
+  readonly namespaces?: readonly string[] | undefined;
+}
+
 export interface Application {
   /**
    * The objects to create, in the order of the manifests. They are isolated: each has a kind of `RESOURCES`,
@@ -52,8 +60,8 @@ export interface Application {
    * An entry may come from a Secret.
    */
   readonly sharedDestinations: readonly string[];
-  /** The objects and notes for a cluster that does not let the agents fence the pods. */
-  unfenced(): Pick<Application, 'objectsIn' | 'notes'>;
+  /** The objects and notes for a run. Throws `BadInputError` if a text names another of the namespaces. */
+  inCluster(cluster: ClusterFacts): Pick<Application, 'objectsIn' | 'notes'>;
   readonly credentials: Credentials;
 }
 

@@ -15,9 +15,12 @@ const HOST_NAME = /^[a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)+$/;
 export interface Exceptions {
   readonly omit?: readonly string[] | undefined;
   readonly share?: readonly string[] | undefined;
+  readonly verbatim?: readonly string[] | undefined;
 }
 
 type Field = keyof Exceptions;
+
+const EFFECTS = { omit: 'left out', share: 'used as it is', verbatim: 'not rewritten' } as const;
 
 export interface Place {
   readonly manifest: Manifest;
@@ -27,8 +30,8 @@ export interface Place {
 export class Findings {
   readonly #exceptions: Exceptions;
   /** The entries that would have an effect. */
-  readonly #known = { omit: new Set<string>(), share: new Set<string>() };
-  readonly #offered = { omit: new Set<string>(), share: new Set<string>() };
+  readonly #known = { omit: new Set<string>(), share: new Set<string>(), verbatim: new Set<string>() };
+  readonly #offered = { omit: new Set<string>(), share: new Set<string>(), verbatim: new Set<string>() };
   /** Names, by what happens to them. */
   readonly #notes = new Map<string, Set<string>>();
   readonly #problems = new Set<string>();
@@ -40,6 +43,10 @@ export class Findings {
 
   isOmitted(manifest: Manifest): boolean {
     return this.#isListed('omit', [manifest.object.kind, titleOf(manifest)]);
+  }
+
+  isVerbatim(...names: readonly string[]): boolean {
+    return this.#isListed('verbatim', names);
   }
 
   /** Whether the user shares the resource, under any of its names. */
@@ -79,8 +86,7 @@ export class Findings {
   #isListed(field: Field, names: readonly string[]): boolean {
     for (const name of names) this.#known[field].add(name);
     const listed = names.find((name) => this.#exceptions[field]?.includes(name));
-    const what = field === 'omit' ? 'left out, as requested' : 'used as it is, as requested';
-    if (listed !== undefined) this.note(what, listed);
+    if (listed !== undefined) this.note(`${EFFECTS[field]}, as requested`, listed);
     return listed !== undefined;
   }
 
@@ -111,12 +117,13 @@ export class Findings {
     for (const name of this.#listedDestinations()) this.note('pods may connect, as requested, to', name);
     const problems = [...this.#unknown('omit'), ...this.#problems];
     // A rejected object is not examined further, so the entries that concern it are not known yet.
-    if (problems.length === 0) problems.push(...this.#unknown('share'));
+    if (problems.length === 0) problems.push(...this.#unknown('share'), ...this.#unknown('verbatim'));
     if (problems.length === 0) return [...this.#notes].map(([what, of]) => `${what}: ${[...of].join(', ')}`);
     const lines =
       problems.length === 1 ? problems : [`the manifests have ${problems.length} problems:`, ...problems];
     const advice = [
       ...this.#advice('omit', 'run without those objects'),
+      ...this.#advice('verbatim', 'keep a value that names no Service, without allowing a connection'),
       ...this.#advice('share', 'let the run affect what is outside its namespace'),
     ];
     throw new BadInputError(BAD_MANIFESTS, [lines.join('\n  '), ...advice].join('\n'));

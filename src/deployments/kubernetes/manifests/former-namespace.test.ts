@@ -108,7 +108,9 @@ it.each([
   const objects = app(value, 'default', name);
   const replaced = value.replace('default', RUN);
   expect(rewritten(objects)).toBe(value);
-  expect(isolated(objects).unfenced().objectsIn(RUN)[0].spec.containers[0].env[0].value).toBe(replaced);
+  expect(
+    isolated(objects).inCluster({ isFenced: false }).objectsIn(RUN)[0].spec.containers[0].env[0].value,
+  ).toBe(replaced);
   const binding = object('RoleBinding', 'b', {
     roleRef: { kind: 'ClusterRole', name: 'view' },
     subjects: [{ kind: 'ServiceAccount', name: 'default' }],
@@ -171,4 +173,38 @@ it('leaves no name of the former namespace in any text, and changes nothing else
     expect(JSON.stringify(given)).toBe(before);
   });
   fc.assert(property, { seed: 1, numRuns: 60 });
+});
+
+const having = (...namespaces) => ({ isFenced: true, namespaces });
+
+it.each([
+  ['https://myshop.app', 'app'],
+  ['https://myshop.dev,https://myshop.shop', 'shop'],
+  ['app.main:8000', 'main'],
+  ['postgres://app@pg.live/shop', 'live'],
+  ['https://pg.io', 'io'],
+])('rejects %s only if the cluster has the namespace %s', (text, namespace) => {
+  const { objects, sharedDestinations } = isolated(app(text, 'prod'), {}, having('prod'));
+  expect([objects[0].spec.containers[0].env[0].value, sharedDestinations]).toEqual([text, []]);
+  expect(rejection(app(text, 'prod'), {}, having(namespace))).toContain(`.${namespace}, which is outside`);
+});
+
+it('rejects a full name in any cluster, and accepts an entry of share that this cluster does not need', () => {
+  expect(rejection(app('pg.live.svc', 'prod'), {}, having())).toContain('refers to pg.live');
+  const secret = object('Secret', 's', { stringData: { DB_URL: 'postgres://pg.live/shop' } });
+  expect(isolated([WEB, secret], { share: ['s.DB_URL'] }, having()).sharedDestinations).toEqual(['pg.live']);
+});
+
+it.each([
+  ['DJANGO_SETTINGS_MODULE', 'db.prod'],
+  ['SETTINGS', 'settings.db.prod'],
+  ['TEMPORAL_NAMESPACE', 'prod'],
+])('names %s when it rewrites %s, and keeps it on request without allowing a connection', (name, value) => {
+  const objects = app(value, 'prod', name);
+  expect(isolated(objects).notes.join()).toContain(`"verbatim"): Pod/p.${name}`);
+  for (const verbatim of [[name], [`Pod/p.${name}`]]) {
+    expect(rewritten(objects, { verbatim })).toBe(value);
+    expect(isolated(objects, { verbatim }).sharedDestinations).toEqual([]);
+  }
+  expect(rejection(objects, { verbatim: [`${name}X`] })).toContain(`did you mean "${name}"`);
 });

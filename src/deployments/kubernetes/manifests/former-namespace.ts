@@ -2,6 +2,7 @@
  * Replaces the namespace for which the manifests were written in their texts. A name such as `db.prod.svc`
  * would otherwise reach the user's real application.
  */
+import type { ClusterFacts } from './application.ts';
 import { type Findings, SHARED_NAMESPACE } from './findings.ts';
 import { fixedAddressesOf } from './host-access.ts';
 import { type HostName, hostNamesIn, mayBeNamespace, namespaceVariablesIn } from './host-names.ts';
@@ -31,10 +32,12 @@ export class FormerNamespace {
     this.#manifests = manifests;
     this.#findings = findings;
     this.#services = namesOf(manifests, 'Service');
-    this.#texts = textsOf(manifests).map((text) => ({
-      ...text,
-      hosts: hostNamesIn(text.value, HOST_VARIABLE.test(text.name)),
-    }));
+    this.#texts = textsOf(manifests)
+      .filter((text) => !findings.isVerbatim(text.name || qualifiedName(text), qualifiedName(text)))
+      .map((text) => ({
+        ...text,
+        hosts: hostNamesIn(text.value, HOST_VARIABLE.test(text.name)),
+      }));
     this.#variables = new Set(this.#texts.flatMap(({ value }) => namespaceVariablesIn(value)));
     this.name = this.#declared() ?? this.#inferred() ?? DEFAULT;
   }
@@ -56,7 +59,9 @@ export class FormerNamespace {
   #inferred(): string | undefined {
     const ofHosts = this.#texts
       .flatMap(({ hosts }) => hosts)
-      .filter((host) => this.#isDefined(host) && !host.isInComment && this.#hasNamespace(host))
+      .filter((host) => this.#isDefined(host) && !host.isInComment && this.#mayHaveNamespace(host))
+      // The cluster need not have the namespace for which the manifests were written.
+      .filter(({ form, namespace }) => form === 'full' || mayBeNamespace(namespace))
       .filter(({ service, namespace }) => !this.#findings.isSharedSecretly(`${service}.${namespace}`))
       .map(({ namespace }) => namespace);
     const ofVariables = this.#texts
@@ -74,10 +79,8 @@ export class FormerNamespace {
   }
 
   /** In `db-0.db`, the last label is a Service. */
-  #hasNamespace({ form, namespace }: HostName): boolean {
-    return (
-      form === 'full' || (form !== 'word' && mayBeNamespace(namespace) && !this.#services.includes(namespace))
-    );
+  #mayHaveNamespace({ form, namespace }: HostName): boolean {
+    return form === 'full' || (form !== 'word' && !this.#services.includes(namespace));
   }
 
   #completesNames({ name, value }: Text): boolean {
@@ -94,17 +97,18 @@ export class FormerNamespace {
   }
 
   /** Changes the texts of the manifests. Without a fence, it is unsafe to keep a value that is in doubt. */
-  replaceBy(namespace: string, isFenced: boolean): void {
+  replaceBy(namespace: string, { isFenced, namespaces }: ClusterFacts): void {
     for (const text of this.#texts) {
       const isNamed = NAMESPACE_VARIABLE.test(text.name) || this.#completesNames(text);
       const isFormer = (name: string, value: string): boolean =>
         value === this.name && !(isFenced && this.#keepsDefault(name, text));
       const isWhole = isNamed && isFormer(text.name, text.value.trim());
-      if (!isWhole && this.#completesNames(text)) this.#rejectUnlessShared(text, text.value);
+      if (!isWhole && this.#completesNames(text) && !this.#allowIfShared(text, text.value))
+        this.#reject(text, text.value);
       const replaced = isWhole
         ? namespace
         : text.hosts
-            .filter((host) => this.#isReplaced(host, text))
+            .filter((host) => this.#isReplaced(host, text, namespaces))
             .reduceRight(
               (value, { index, namespace: old }) =>
                 value.slice(0, index) + namespace + value.slice(index + old.length),
@@ -116,25 +120,29 @@ export class FormerNamespace {
       if (replaced === text.value) continue;
       text.replace(replaced);
       this.#findings.note(
-        `the run's namespace replaces "${this.name}" in the texts of`,
-        titleOf(text.manifest),
+        `the run's namespace replaces "${this.name}" in these values (to keep one, list it under "verbatim")`,
+        qualifiedName(text),
       );
     }
   }
 
   /** Rejects a name of another namespace. */
-  #isReplaced(host: HostName, text: Text): boolean {
+  #isReplaced(host: HostName, text: Text, namespaces: ClusterFacts['namespaces']): boolean {
     const { service, namespace, form, isInComment } = host;
     const name = service === undefined ? namespace : `${service}.${namespace}`;
     if (CLUSTER_SERVICES.includes(name)) return false;
     const isDefined = this.#isDefined(host);
     const isOwn = namespace === this.name || (namespace === DEFAULT && isDefined);
     const isOwnName = isOwn && (isDefined || (form !== 'word' && !this.#services.includes(namespace)));
-    const isName = isOwnName || this.#hasNamespace(host);
+    const isName = isOwnName || this.#mayHaveNamespace(host);
     if (!isName) return false;
     if (isOwn && !this.#findings.isSharedSecretly(name)) return true;
     if (isOwn) this.#allow(name);
-    else if (!isInComment && (form !== 'host' || isDefined)) this.#rejectUnlessShared(text, name);
+    else if (!isInComment && (form !== 'host' || isDefined) && !this.#allowIfShared(text, name)) {
+      if (form === 'full' || namespaces?.includes(namespace)) this.#reject(text, name);
+      else if (namespaces === undefined && mayBeNamespace(namespace))
+        this.#reject(text, name, " (a guess, because the cluster's namespaces could not be listed)");
+    }
     return false;
   }
 
@@ -143,18 +151,22 @@ export class FormerNamespace {
     this.#findings.allowDestination(name.includes('.') ? name : SHARED_NAMESPACE + name);
   }
 
-  #rejectUnlessShared(text: Text, name: string): void {
-    if (this.#findings.isSharedSecretly(SHARED_NAMESPACE + name.split('.').at(-1))) return;
-    // If the name is not shared, no run starts.
-    this.#allow(name);
-    const { kind, metadata } = text.manifest.object;
-    if (kind !== 'Secret') {
-      this.#findings.rejectUnlessShared(text, `refers to ${name}, which is outside its namespace`, name);
-      return;
-    }
-    const share = `${metadata.name}.${text.name}`;
-    if (!this.#findings.isShared(share) && !this.#findings.isSharedSecretly(name))
-      this.#findings.reject(text, `refers to another namespace in its key "${text.name}"`, { share });
+  #allowIfShared(text: Text, name: string): boolean {
+    if (this.#findings.isSharedSecretly(SHARED_NAMESPACE + name.split('.').at(-1))) return true;
+    const isShared = this.#findings.isShared(shareEntry(text, name)) || this.#findings.isSharedSecretly(name);
+    if (isShared) this.#allow(name);
+    return isShared;
+  }
+
+  #reject(text: Text, name: string, doubt = ''): void {
+    const predicate =
+      text.manifest.object.kind === 'Secret'
+        ? `refers to another namespace in its key "${text.name}"`
+        : `refers to ${name}, which is outside its namespace`;
+    this.#findings.reject(text, predicate + doubt, {
+      share: shareEntry(text, name),
+      verbatim: qualifiedName(text),
+    });
   }
 
   /** The run's Services get new addresses, so a fixed one still leads to the real Service. */
@@ -165,4 +177,14 @@ export class FormerNamespace {
           if (text.value.split(address.includes(':') ? /[^\da-f:]/ : /[^\d.]/).includes(address))
             this.#findings.reject(text, `has the cluster IP of ${titleOf(service)}; use the Service's name`);
   }
+}
+
+/** Such as `Pod/api.DB_HOST`, or `Pod/api.command` for a text without a name. */
+function qualifiedName({ manifest, name, path }: Text): string {
+  return `${titleOf(manifest)}.${name || path.findLast((key) => typeof key === 'string')}`;
+}
+
+/** No message may show a name that comes from a Secret. */
+function shareEntry({ manifest: { object }, name: key }: Text, name: string): string {
+  return object.kind === 'Secret' ? `${object.metadata.name}.${key}` : name;
 }

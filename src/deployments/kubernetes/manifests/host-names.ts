@@ -71,7 +71,7 @@ export function hostNamesIn(text: string, isHostValue = false): HostName[] {
   });
 }
 
-/** Whether the last label of a short name may be a namespace, if nothing else says that it is one. */
+/** Whether the last label of a short name may be a namespace. A guess, for when no cluster can tell. */
 export function mayBeNamespace(label: string): boolean {
   return !NO_NAMESPACE.test(label);
 }

@@ -1,6 +1,6 @@
 /** Turns a user's manifests into an application that touches nothing outside the run's namespace. */
 import type { KubeObject } from '../objects.ts';
-import type { Application } from './application.ts';
+import type { Application, ClusterFacts } from './application.ts';
 import { constantPartsOf, credentialsOf } from './credentials.ts';
 import { type Exceptions, Findings } from './findings.ts';
 import { FormerNamespace } from './former-namespace.ts';
@@ -21,24 +21,22 @@ export type IsolatedApplication = Omit<Application, 'clientService'> & Pick<Topo
 export function isolate(
   documents: readonly Manifest<unknown>[],
   exceptions: Exceptions = {},
+  cluster: ClusterFacts = { isFenced: true },
 ): IsolatedApplication {
-  const variant = (isFenced: boolean): IsolatedApplication => {
-    const { objects: _objects, ...application } = isolateIn(SOME_NAMESPACE, documents, exceptions, isFenced);
-    return {
-      ...application,
-      objectsIn: (namespace) => isolateIn(namespace, documents, exceptions, isFenced).objects,
-      unfenced: () => variant(false),
-    };
+  const { objects: _objects, ...application } = isolateIn(SOME_NAMESPACE, documents, exceptions, cluster);
+  return {
+    ...application,
+    objectsIn: (namespace) => isolateIn(namespace, documents, exceptions, cluster).objects,
+    inCluster: (other) => isolate(documents, exceptions, other),
   };
-  return variant(true);
 }
 
 function isolateIn(
   namespace: string,
   documents: readonly Manifest<unknown>[],
   exceptions: Exceptions,
-  isFenced: boolean,
-): Omit<IsolatedApplication, 'objectsIn' | 'unfenced'> & { readonly objects: readonly KubeObject[] } {
+  cluster: ClusterFacts,
+): Omit<IsolatedApplication, 'objectsIn' | 'inCluster'> & { readonly objects: readonly KubeObject[] } {
   const findings = new Findings(exceptions);
   // JSON, unlike `structuredClone`, separates the values that YAML aliases share.
   const copies = documents.map((each) => ({ ...each, object: JSON.parse(JSON.stringify(each.object)) }));
@@ -50,7 +48,7 @@ function isolateIn(
   checkReferences(selection, findings);
   const former = new FormerNamespace(created, findings);
   former.rejectFixedAddresses();
-  former.replaceBy(namespace, isFenced);
+  former.replaceBy(namespace, cluster);
   const credentials = { variables, secrets: [...secrets, ...constantPartsOf(created, namespace)] };
   const definition = all.find(
     ({ object }) => object.kind === 'Namespace' && object.metadata.name === former.name,

@@ -1,8 +1,10 @@
 /** The pods of a user's manifests as the nodes of a `RealCluster`. */
+
 import type { Effect, Faults, PodFaults } from '../../../core/cluster.ts';
 import { FaultlineError } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { TEST_COMMANDS } from '../../../core/test-command.ts';
+import type { EgressEvidence } from '../../../core/verdict/egress.ts';
 import type { ServerNode } from '../../../target/server-target.ts';
 import { QuietPeriods } from '../../compose/faults/quiet-periods.ts';
 import { PublishedPorts } from '../../compose/published-ports.ts';
@@ -17,11 +19,13 @@ import { type CommandClients, commandClients } from '../../compose/test-commands
 import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../../linux/backend.ts';
 import { REAL_CLOCK } from '../../server/timeout.ts';
+import { KubeApi } from '../api.ts';
 import { Fence } from '../fence/fence.ts';
 import { type Application, manifestsTarget } from '../manifests/application.ts';
 import { checkVolumes } from '../manifests/check-volumes.ts';
 import { RunNamespace } from '../namespace.ts';
-import { jobOf, type KubeObject, type PodSpec } from '../objects.ts';
+import { jobOf, type KubeObject, type ObjectList, type PodSpec } from '../objects.ts';
+import { NAMESPACES } from '../removal.ts';
 import type { PodAgents } from '../sidecars/pod-agents.ts';
 import { SidecarAgents } from '../sidecars/sidecar-agents.ts';
 import { ClientAccess } from './client-access.ts';
@@ -61,14 +65,19 @@ export class ManifestsBackend implements NodeBackend {
   readonly #isSetUp: () => boolean;
   #started: Promise<void> | undefined;
 
-  private constructor({ spec, ending, isSetUp }: Observed, namespace: RunNamespace, fence: Fence) {
+  private constructor(
+    { spec, ending, isSetUp }: Observed,
+    namespace: RunNamespace,
+    fence: Fence,
+    namespaces: readonly string[] | undefined,
+  ) {
     const { events, activity } = spec;
     const { application } = manifestsTarget(spec.target);
     const { signal } = ending;
     const slots = new PodSlots(application.owners, namespace.pods);
     this.#spec = spec;
-    this.#application = application;
-    const isolated = fence.isPossible ? application : application.unfenced();
+    const isolated = application.inCluster({ isFenced: fence.isPossible, namespaces });
+    this.#application = { ...application, objectsIn: isolated.objectsIn };
     for (const note of isolated.notes) spec.onNote?.(note);
     this.#objects = isolated.objectsIn(namespace.name);
     this.#fence = fence;
@@ -125,11 +134,18 @@ export class ManifestsBackend implements NodeBackend {
     const observed = observe(given);
     const { spec } = observed;
     const { application } = manifestsTarget(spec.target);
+    const namespaces = await listedNamespaces(spec.kubernetes!.context);
+    const checked = application.inCluster({ isFenced: true, namespaces });
     // The kinds of the objects do not depend on the namespace.
-    const permissions = manifestsPermissions(application.objectsIn('default'), spec.needs);
+    const permissions = manifestsPermissions(checked.objectsIn('default'), spec.needs);
     const namespace = await RunNamespace.create(spec, permissions);
     try {
-      const backend = new ManifestsBackend(observed, namespace, await Fence.probe(namespace, spec));
+      const backend = new ManifestsBackend(
+        observed,
+        namespace,
+        await Fence.probe(namespace, spec),
+        namespaces,
+      );
       await backend.#clients.openProgramPorts((id) => declaredPortsOf(backend.#podSpecOf(id)));
       return backend;
     } catch (error) {
@@ -148,6 +164,10 @@ export class ManifestsBackend implements NodeBackend {
 
   get balancerHost(): string | undefined {
     return this.#clients.balancerHost;
+  }
+
+  get egress(): EgressEvidence | undefined {
+    return this.#fence.egress.evidence;
   }
 
   get heldUp(): string | undefined {
@@ -254,6 +274,16 @@ export class ManifestsBackend implements NodeBackend {
     this.#clients.close();
     await Promise.all([this.#agents.close(), this.#logs.close()]);
     await this.#namespace.remove();
+  }
+}
+
+/** Undefined without the permission, or without a cluster, which the creation of the namespace reports. */
+async function listedNamespaces(context: string): Promise<string[] | undefined> {
+  try {
+    const { items } = await (await KubeApi.of(context)).get<ObjectList<KubeObject>>(NAMESPACES);
+    return items.map(({ metadata }) => metadata.name);
+  } catch {
+    return undefined;
   }
 }
 

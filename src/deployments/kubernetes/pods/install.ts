@@ -1,11 +1,19 @@
 /** Creates the objects of a user's manifests in the run's namespace, with an agent in each pod. */
+
+import { BadInputError } from '../../../core/errors.ts';
+import { TEST_COMMANDS } from '../../../core/test-command.ts';
 import type { BackendSpec } from '../../linux/backend.ts';
 import type { RunNamespace } from '../namespace.ts';
 import type { KubeObject } from '../objects.ts';
 import { withAssertionOutput, withSidecar } from '../sidecars/injection.ts';
 import { samplePodOf, templateOf, withTemplate } from './templates.ts';
 
+const WHY_PTRACE =
+  'Without clients, the agent needs SYS_PTRACE to find out whether your images have test commands. A target ' +
+  'file with "clients:" can test kills, pauses and faults of pods at the level "baseline"';
+
 export class Installation {
+  readonly #runsCommands: boolean;
   readonly #namespace: RunNamespace;
   readonly #configuration: readonly KubeObject[];
   /** Each object that has pods, as the manifests define it and as it is created. */
@@ -13,6 +21,7 @@ export class Installation {
 
   constructor(namespace: RunNamespace, spec: BackendSpec, objects: readonly KubeObject[], isFenced: boolean) {
     this.#namespace = namespace;
+    this.#runsCommands = spec.workload === TEST_COMMANDS;
     // A binding can be checked for an escalation of privileges only once its Role exists.
     this.#configuration = objects
       .filter((object) => templateOf(object) === undefined)
@@ -53,7 +62,12 @@ export class Installation {
       for (const { given, own } of this.#workloads) {
         const name = `the ${given.kind} "${given.metadata.name}"`;
         const what = given.kind === 'Pod' ? name : `the pods of ${name}`;
-        await this.#namespace.create(samplePodOf(hasAgent ? own : given), { isDryRun: true, what, hasAgent });
+        const pod = samplePodOf(hasAgent ? own : given);
+        await this.#namespace.create(pod, { isDryRun: true, what, hasAgent }).catch((error: unknown) => {
+          const isForbidden = error instanceof BadInputError && error.code === 'pod-security';
+          if (!isForbidden || !hasAgent || !this.#runsCommands) throw error;
+          throw new BadInputError(error.code, `${error.message}. ${WHY_PTRACE}`, error);
+        });
       }
   }
 

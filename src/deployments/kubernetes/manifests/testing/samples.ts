@@ -41,16 +41,16 @@ export function service(name, spec = {}, metadata = {}) {
 
 export const WEB = workload('Deployment', 'web');
 
-export function isolated(objects, exceptions = {}) {
+export function isolated(objects, exceptions = {}, cluster = undefined) {
   const documents = objects.map((each, i) => ({ object: each, placeOf: () => `app.yaml, line ${i + 1}` }));
-  const application = isolate(documents, exceptions);
+  const application = isolate(documents, exceptions, cluster);
   return { ...application, objects: application.objectsIn(RUN) };
 }
 
 /** The message with which the objects are rejected. */
-export function rejection(objects, exceptions = {}) {
+export function rejection(objects, exceptions = {}, cluster = undefined) {
   try {
-    isolated(objects, exceptions);
+    isolated(objects, exceptions, cluster);
   } catch (error) {
     if (error.code === 'bad-manifests') return error.message;
     throw error;

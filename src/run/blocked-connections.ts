@@ -1,0 +1,40 @@
+/**
+ * A system that the run has cut off from something that it needs may fail without having a bug. A wrong
+ * result is wrong whatever was unreachable, so only errors and a lack of progress are excused.
+ */
+import type { History } from '../core/history/history.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
+import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
+import { describeConnections, type EgressEvidence, type OutsideDestination } from '../core/verdict/egress.ts';
+import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import { witnessSpan } from './starvation.ts';
+
+/** The result becomes unknown if earlier blocked connections can explain all of its anomalies. */
+export function unknownIfBlocked(
+  result: CheckResult,
+  history: History,
+  egress: EgressEvidence | undefined,
+): CheckResult {
+  const { checker, valid, anomalies, summary } = result;
+  if (valid !== false || egress === undefined || anomalies.length === 0) return result;
+  const blocked = egress.destinations.filter(({ outcome }) => outcome === 'blocked');
+  const causes = anomalies.map((anomaly) =>
+    blocked.filter((each) => mayCause(each, anomaly, checker) && each.firstNs <= endNs(anomaly, history)),
+  );
+  if (causes.some((each) => each.length === 0)) return result;
+  const excuse = `the run had blocked ${describeConnections([...new Set(causes.flat())])}`;
+  return { ...result, valid: 'unknown', summary: `${summary}; but ${excuse}`, anomalies: [] };
+}
+
+function mayCause({ sources }: OutsideDestination, anomaly: Anomaly, checker: string): boolean {
+  // A command's exit code does not say whether the command saw a wrong result or an error.
+  if (checker === TEST_COMMANDS || anomaly.span !== undefined) return true;
+  const { symptom, severity } = anomalyTraits(anomaly);
+  if (symptom === 'exit')
+    return sources.includes((anomaly.detail as { node?: string } | undefined)?.node ?? '');
+  return severity === 'liveness' || (symptom === 'error' && severity === 'internal');
+}
+
+function endNs(anomaly: Anomaly, history: History): number {
+  return anomaly.span?.untilNs ?? anomaly.atNs ?? witnessSpan(anomaly, history).untilNs;
+}
