@@ -40,8 +40,6 @@ export interface LoadedHistory {
   readonly notes: readonly string[];
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
-  /** The file has Jepsen's form, in which registers start as null by convention. */
-  readonly startsAsNull?: boolean;
   /** The clients that a file names. */
   readonly clients?: Clients;
   /** The position of a file's first operation without a key, if others have one. */

@@ -44,6 +44,8 @@ export interface RecordSink {
   startFinalPhase(): void;
   /** The other fields of the object that wraps the records. */
   addMetadata(fields: OpFields): void;
+  /** Whether the user has excluded this field. */
+  ignores(name: string): boolean;
   skipComment(): void;
   /** A line of text in a table. It is rejected with this problem, unless the user skips its first word. */
   skipText(word: string, problem: string): void;

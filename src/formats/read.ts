@@ -46,8 +46,6 @@ export interface Reading extends Pick<Answer, 'isRelaxed' | 'isLossy'> {
   readonly clients: Clients;
   /** The initial state that the file declares beside its operations. */
   readonly initial?: unknown;
-  /** The file has Jepsen's form, in which registers start as null by convention. */
-  readonly startsAsNull: boolean;
   /** The column of the results, unless the user has named it. */
   readonly resultColumn: string | undefined;
   /** The position of the first operation without a key, if others have one. */
@@ -97,9 +95,10 @@ class Reader {
   readonly #profiler: Profiler;
   #branches = 1;
 
-  constructor(files: HistoryFiles, { fields = {} }: MappingOptions) {
+  constructor(files: HistoryFiles, { fields = {}, ignoreFields = [] }: MappingOptions) {
     this.#files = files;
     const profiler = new Profiler(files.line, {
+      ignored: ignoreFields,
       mayStop: files.count === 1 && Object.keys(fields).length === 0,
     });
     this.#profiler = profiler;
@@ -205,9 +204,8 @@ class Reader {
     const resultColumn = mapping.isGiven('output')
       ? undefined
       : mapping.path(mapping.results.readsHaveOutput ? 'output' : 'value');
-    const startsAsNull = mapping.hasJepsenForm && ['jsonl', 'edn', 'elle-json'].includes(format);
     return {
-      reading: { read, choice: '', startsAsNull, clients, initial, resultColumn, keylessAt, positionOf },
+      reading: { read, choice: '', clients, initial, resultColumn, keylessAt, positionOf },
       questions,
     };
   }

@@ -233,9 +233,13 @@ export class Records implements RecordSink {
     );
   }
 
+  ignores(name: string): boolean {
+    return this.#mapping.options.ignoreFields?.includes(name) ?? false;
+  }
+
   addMetadata(fields: OpFields): void {
     for (const [name, value] of Object.entries(fields)) {
-      if (INITIAL_STATE.test(name) && !this.#mapping.options.ignoreFields?.includes(name)) {
+      if (INITIAL_STATE.test(name) && !this.ignores(name)) {
         this.#initial = value;
         this.note(
           `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which is not exported`,

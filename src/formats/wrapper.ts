@@ -1,9 +1,10 @@
 /** Unwraps a history that is one field of an object, as in `{"seed": 1, "operations": […]}`. */
 import { isRecord, type OpFields } from '../store/op-parser.ts';
 import { accessesIn } from './accesses.ts';
-import { fieldNamed } from './field-names.ts';
+import { fieldNamed, quotedNames } from './field-names.ts';
 import type { RecordSink } from './format.ts';
 import { typeNamed, usualFunction } from './vocabulary.ts';
+import { furtherLists, listsInOrder } from './wrapped-lists.ts';
 
 const WRAPPERS: readonly string[] = ['history', 'operations', 'ops', 'events'];
 
@@ -14,9 +15,12 @@ export function addFirstRecord(record: OpFields, sink: RecordSink, isLast: () =>
     sink.add(record);
     return;
   }
-  const { [name]: wrapped, ...metadata } = record;
-  sink.addMetadata(metadata);
-  for (const each of wrapped as OpFields[]) sink.add(each);
+  const further = furtherLists(record, name).filter((each) => !sink.ignores(each));
+  const lists = further.length === 0 ? [name] : listsInOrder(record, name, further);
+  if (further.length > 0)
+    sink.note(`the lists ${quotedNames(lists)} follow each other in time, and are read as one history`);
+  sink.addMetadata(Object.fromEntries(Object.entries(record).filter(([each]) => !lists.includes(each))));
+  for (const list of lists) for (const each of record[list] as OpFields[]) sink.add(each);
 }
 
 /** The name of the record's list of operations; undefined if the record is an operation itself. */

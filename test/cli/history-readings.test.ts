@@ -254,7 +254,7 @@ describe('a register', () => {
     ['changes before any write', [read(7), read(8), write(1)]],
     ['returns its old contents again', [read('7'), read('7'), write(1), read('1'), read('7')]],
     ['is null on another key', [read(7), read(7), read(null, 'y'), write(1)]],
-    ['once returns what was never written', [read(7), write(1)]],
+    ['once returns what was never written', [write(1), read(7)]],
     ['returns a later write', [read(7), read(7), write(7)]],
     ['returns other text', [write(5), read('05')]],
   ])('is invalid if it %s', async (_, records) => {

@@ -34,6 +34,8 @@ export interface CheckVerdict {
   readonly note?: string;
   /** An assumption on which an invalid verdict depends, and the option that changes it. */
   readonly hint?: string;
+  /** If the verdict depends on options: the verdict with each. */
+  readonly alternatives?: readonly { readonly valid: Verdict; readonly choice: string }[];
   /** The history is not linearizable as a register. */
   readonly isInvalidRegister?: boolean;
 }

@@ -23,7 +23,7 @@ export function disputed(
   { about, verdicts, hint }: Disagreement,
 ): CheckVerdict {
   const listed = verdicts.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
-  return undecided(found, `the verdict depends on ${about}: ${listed}`, hint);
+  return { ...undecided(found, `the verdict depends on ${about}: ${listed}`, hint), alternatives: verdicts };
 }
 
 export function undecided(found: Pick<CheckVerdict, 'faults'>, reason: string, hint: string): CheckVerdict {

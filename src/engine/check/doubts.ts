@@ -4,13 +4,15 @@
  * default.
  */
 import { quoted } from '../../core/escaping/shell-word.ts';
+import { parseCheckerOption } from '../../core/verdict/checker.ts';
 import { isPlaceholder } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import type { CheckedReading, Disagreement } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
+import { hasEvent } from './client-events.ts';
 import { canDecrease, unmarkedFinalReadsFrom } from './final-reads.ts';
 import { plausibleInit } from './initial-registers.ts';
-import { unwrittenValues } from './initial-value.ts';
+import { firstUnwritten, unwrittenValues } from './initial-value.ts';
 import { asRegisters, isPlainStore } from './key-value.ts';
 import { quotedNumber } from './quoted-numbers.ts';
 
@@ -23,8 +25,6 @@ export interface Doubt {
   readonly evidence: string;
   /** A more specific hint than the evidence, for verdicts that differ. */
   readonly hint?: string | undefined;
-  /** The doubt cannot change the verdict, but a witness that does not depend on it is preferred. */
-  readonly isSlight?: boolean;
 }
 
 type Rule = (reading: CheckedReading, request: CheckerRequest) => Doubt | undefined;
@@ -32,6 +32,7 @@ type Rule = (reading: CheckedReading, request: CheckerRequest) => Doubt | undefi
 const RULES: readonly Rule[] = [
   ({ subject, found }, request) =>
     found.isInvalidRegister ? registerDefaults(subject, request, found.hint) : undefined,
+  staleZero,
   eventualCounter,
   filledStore,
   balances,
@@ -42,24 +43,23 @@ export function doubtsAbout(invalid: CheckedReading, request: CheckerRequest): D
   return RULES.flatMap((rule) => rule(invalid, request) ?? []);
 }
 
-/** One read of a value that was never written is a common bug. Several at the start suggest old contents. */
-const OBSERVATIONS_MIN = 2;
-
 /** By default, registers start as null, and 5 differs from "5". */
 function registerDefaults(
   subject: LoadedHistory,
   request: CheckerRequest,
   initHint?: string,
 ): Doubt | undefined {
-  const { history, startsAsNull } = subject;
+  const { history } = subject;
   const given = optionNamesOf(request);
   const evidence = new Map<string, string>();
   const pair = given.includes('numbersAsText') ? undefined : quotedNumber(history);
   if (pair !== undefined) evidence.set('numbersAsText', pair);
   const values = given.includes('init') || given.includes('anyInit') ? [] : unwrittenValues(history);
-  const mayMeanNull = values.length > 0 && isPlaceholder(values[0]);
-  const isWeak = values.length < OBSERVATIONS_MIN && (!mayMeanNull || startsAsNull === true);
-  if (!isWeak || (mayMeanNull && pair === undefined))
+  // A check with one initial value is much cheaper than the search that `anyInit` needs.
+  const isSingle = values.length === 1 && pair === undefined && !isPlaceholder(values[0]);
+  if (isSingle && parseCheckerOption('init', String(values[0])).value === values[0])
+    return initialValueDoubt(values[0], request);
+  if (values.length > 0)
     evidence.set(
       'anyInit',
       `no read returns null, and early ones return values that were not written, such as ${JSON.stringify(values[0])}`,
@@ -74,8 +74,31 @@ function registerDefaults(
     choices: [choice(false), choice(true)],
     evidence: [...evidence.values()].join('; '),
     hint: pair === undefined ? initHint : undefined,
-    isSlight: isWeak && pair === undefined,
   };
+}
+
+function initialValueDoubt(value: unknown, request: CheckerRequest): Doubt {
+  return {
+    about: 'how the registers start',
+    request: {
+      ...request,
+      checkerOptions: { ...request.checkerOptions, 'linearizable.init': String(value) },
+    },
+    choices: ['-o anyInit=false', `-o ${quoted(`init=${value}`)}`],
+    evidence: `no read returns null, and ${JSON.stringify(value)} is read without having been written`,
+  };
+}
+
+/** A late read of a 0 that nobody wrote is better explained as a stale read of the initial value. */
+function staleZero(
+  { subject: { history }, found }: CheckedReading,
+  request: CheckerRequest,
+): Doubt | undefined {
+  const isGiven = optionNamesOf(request).some((name) => name === 'init' || name === 'anyInit');
+  if (!found.isInvalidRegister || isGiven || firstUnwritten(history) !== 0) return undefined;
+  if (hasEvent(history, ({ type, f, value }) => type === 'ok' && f === 'read' && value === null))
+    return undefined;
+  return initialValueDoubt(0, request);
 }
 
 /** The model `kv` starts empty. If early reads put that in doubt, the keys are checked as registers. */
@@ -83,7 +106,7 @@ function filledStore({ subject }: CheckedReading, request: CheckerRequest): Doub
   const isGuessed = (request.model ?? request.checkers ?? request.checkerOptions) === undefined;
   if (!isGuessed || !isPlainStore(subject.history)) return undefined;
   const doubt = registerDefaults(asRegisters(subject), { model: 'register' });
-  return doubt && !doubt.isSlight && optionNamesOf(doubt.request).includes('anyInit') ? doubt : undefined;
+  return doubt && optionNamesOf(doubt.request).some((name) => name !== 'numbersAsText') ? doubt : undefined;
 }
 
 /** A counter with stale reads may promise only that its final reads are right. */

@@ -22,10 +22,11 @@ export function plausibleInit(history: History, chosen: readonly Choice[]): stri
     }
   }
   const values = [...new Set(initial.values())];
-  if (!isSearch)
-    return values.includes(0) && ![...written.values()].some((each) => each.has(0)) ? '0' : undefined;
-  // One read of a value that was never written is a common bug, unless the value is 0.
-  if (initial.size < 2 && values[0] !== 0) return undefined;
+  const common = values.includes(0) ? 0 : values.length === 1 ? values[0] : undefined;
+  const isUnwritten = common !== undefined && ![...written.values()].some((each) => each.has(common));
+  if (!isSearch) return isUnwritten ? String(common) : undefined;
+  // One early read of a value that is written later is a read from the future, unless the value is 0.
+  if (initial.size < 2 && common !== 0 && !isUnwritten) return undefined;
   return JSON.stringify(
     values.length === 1 && typeof values[0] === 'number' ? values[0] : Object.fromEntries(initial),
   );

@@ -33,7 +33,7 @@ export function initialValueHint(
 }
 
 /** The first value that was observed before any operation had tried to write it. */
-function firstUnwritten(history: History): unknown {
+export function firstUnwritten(history: History): unknown {
   const written = new Map<unknown, Set<unknown>>();
   for (const { type, f, key, value } of history) {
     const [observed, next] = f === 'cas' && Array.isArray(value) ? value : [value, value];
@@ -66,7 +66,13 @@ export function unwrittenValues(history: History): unknown[] {
       if (isEarly && !written.has(textOf(key, value))) early.push({ key, value });
     }
   }
-  return early
+  const values = early
     .filter(({ key, value }) => value === 0 || !written.has(textOf(key, value)))
     .map(({ value }) => value);
+  // A single such value that is written to another key has more likely come from there.
+  const isMisplaced =
+    values.length === 1 &&
+    values[0] !== 0 &&
+    history.keys.some((key) => [values[0]].flat().some((part) => written.has(textOf(key, part))));
+  return isMisplaced ? [] : values;
 }

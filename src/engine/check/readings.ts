@@ -55,9 +55,13 @@ export async function checkReadings(
 /** Lists the verdicts without the leading questions whose answers all give the same ones. */
 function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): Disagreement {
   const verdicts = (readings: typeof all, from: number) =>
-    readings.map(({ subject, found, choice }) => {
+    readings.flatMap(({ subject, found, choice }) => {
       const skipped = (subject.answers ?? []).slice(0, from).map(({ flags }) => flags);
-      return { valid: found.valid, choice: choice.slice(skipped.join(' ').length).trim() };
+      const own = choice.slice(skipped.join(' ').length);
+      return (found.alternatives ?? [{ valid: found.valid, choice: '' }]).map((each) => ({
+        valid: each.valid,
+        choice: `${own} ${each.choice}`.trim(),
+      }));
     });
   const answer = ({ subject }: Candidate) => subject.answers?.[depth]?.flags;
   const groups = [...new Set(all.map(answer))].map((flags) => all.filter((each) => answer(each) === flags));
@@ -131,10 +135,7 @@ async function withoutDoubts(
   context: Context,
 ): Promise<CheckedReading> {
   const { subject, found } = invalid;
-  for (const { about, request, choices, evidence, hint = evidence, isSlight } of doubtsAbout(
-    invalid,
-    given,
-  )) {
+  for (const { about, request, choices, evidence, hint = evidence } of doubtsAbout(invalid, given)) {
     const restated = await adapted(subject, request, context.catalog);
     let other = {
       subject: restated.subject,
@@ -148,7 +149,6 @@ async function withoutDoubts(
       const shown = `${evidence}; the history is invalid with ${choices[1]} too, as shown`;
       return { subject: other.subject, found: { ...found, ...other.found, hint: shown } };
     }
-    if (isSlight) continue;
     const verdicts = [
       { valid: false, choice: choices[0] },
       { valid: other.found.valid, choice: choices[1] },

@@ -71,9 +71,36 @@ function areNamedAsPair(bounds: Bounds): boolean {
   return start !== undefined && start === end;
 }
 
+/**
+ * Whether the second column has Unix times and the first has far smaller numbers. As a start and an end, they
+ * would make every call last for decades, and so overlap all others.
+ */
+function haveDifferentClocks({ records }: Draft, bounds: Bounds): boolean {
+  const intervals = records.map((each) => intervalBetween(bounds, each)).filter((each) => !!each);
+  const firstEnd = Math.min(...intervals.map(([, end]) => end));
+  return (
+    intervals.length > 1 &&
+    epochUnitOf(firstEnd) !== undefined &&
+    intervals.every(([start, end]) => start < firstEnd / 10 && end < firstEnd * 1.01)
+  );
+}
+
+/** A column such as `call_time` may hold how long a call took, and not when it started. */
+function isFalseStart(draft: Draft, bounds: Bounds): boolean {
+  if (draft.mapping.isGiven('start')) return false;
+  if (haveDifferentClocks(draft, bounds)) return true;
+  // Porcupine lets the calls of a client overlap, so overlaps count only against an end that is not named so.
+  if (!draft.mapping.columns.time.includes(bounds[1])) return false;
+  const { count, overlaps } = successions(draft, (record) => intervalBetween(bounds, record));
+  return overlaps > count;
+}
+
 export function bindInterval(draft: Draft): Question | undefined {
   const { mapping, records } = draft;
   const { columns } = mapping;
+  const clock = columns.end[0] ?? columns.time[0];
+  if (clock !== undefined && !mapping.has('duration'))
+    columns.start = columns.start.filter((start) => !isFalseStart(draft, [start, clock]));
   if ((mapping.has('start') && mapping.has('end')) || mapping.has('duration')) return undefined;
   if (mapping.options.sequential !== undefined) return undefined;
   const isTime = (value: unknown) => value === -1 || numericTime(value) !== undefined;
@@ -97,7 +124,8 @@ export function bindInterval(draft: Draft): Question | undefined {
     .filter((bounds) => {
       const all = intervals(bounds);
       return all.length >= records.length / 2 && all.every(([start, end]) => start <= end);
-    });
+    })
+    .filter((bounds) => !isFalseStart(draft, bounds));
   const isClock = (column: Column) =>
     ['start', 'end'].includes(fieldNamed(column.name) ?? '') ||
     nameWords(column.path).some(isTimeWord) ||
@@ -194,11 +222,16 @@ export function bindDuration(draft: Draft): Question | undefined {
  * instants, and with each other column that fits as their duration.
  */
 function unprovenDurations(
-  { mapping }: Draft,
+  draft: Draft,
   anchor: Column,
   fitting: readonly DurationReading[],
 ): Question | undefined {
-  const spans = fitting.filter(({ column }) => unitInName(column.name));
+  const { mapping } = draft;
+  const spans = fitting.filter(
+    ({ column }) =>
+      unitInName(column.name) ||
+      (areNamedAsPair([column, anchor]) && haveDifferentClocks(draft, [column, anchor])),
+  );
   if (spans.length === 0) return undefined;
   const others = fitting.filter((each) => !spans.includes(each) && !each.isInWholeSeconds);
   // The verdict under a shorter unit lies between that of instants and that of the longest unit.

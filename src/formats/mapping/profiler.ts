@@ -18,9 +18,14 @@ export class Profiler implements RecordSink {
   readonly takesTxnBuffers = false;
   readonly takesPlainTxns = false;
   readonly #line: () => number;
+  readonly #ignored: readonly string[];
   #mayStop: boolean;
 
-  constructor(line: () => number, { mayStop }: { readonly mayStop: boolean }) {
+  constructor(
+    line: () => number,
+    { mayStop, ignored }: { readonly mayStop: boolean; readonly ignored: readonly string[] },
+  ) {
+    this.#ignored = ignored;
     this.#line = line;
     this.#mayStop = mayStop;
   }
@@ -52,6 +57,10 @@ export class Profiler implements RecordSink {
   cellReader(name: string, mayGroup: boolean): CellReader {
     this.#mayStop = false;
     return this.spellings.recorder(name, mayGroup);
+  }
+
+  ignores(name: string): boolean {
+    return this.#ignored.includes(name);
   }
 
   startWithoutHeader(): void {

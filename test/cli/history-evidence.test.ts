@@ -1,0 +1,80 @@
+/** The values in a file decide how it is read, also where its names suggest something else. */
+import { afterAll, describe, expect, it } from 'vitest';
+import { Texts } from '../../src/formats/testing/texts.ts';
+import { InProcessUser } from './in-process.ts';
+
+const texts = new Texts();
+afterAll(() => texts.remove());
+
+const check = (file: unknown, options = '') =>
+  new InProcessUser({ history: typeof file === 'string' ? file : JSON.stringify(file) }).runJson(
+    `check history --no-report ${options}`.trim(),
+  );
+const call = (start: number, op: string, value: unknown) => ({
+  client: 1,
+  op,
+  key: 'x',
+  value,
+  start,
+  end: start + 1,
+});
+
+describe('a latency with the name of a start', () => {
+  const log = (names: string, origin: number, result: number) =>
+    `${names},client,op,key,value\n${origin}.101,0.005,a,put,x,1\n` +
+    `${origin + 10}.101,0.003,a,put,x,2\n${origin + 20}.101,0.004,b,get,x,${result}\n`;
+
+  it.each(['timestamp,request_time', 'timestamp,call_time', 'end_time,call_time'])(
+    'is a duration in %s',
+    async (names) => {
+      expect(await check(log(names, 1.7e9, 1))).toMatchObject({ valid: false });
+      expect(await check(log(names, 1.7e9, 2))).toMatchObject({ valid: true });
+    },
+  );
+
+  it('hides no stale read beside relative times', async () => {
+    expect([false, 'unknown']).toContain((await check(log('timestamp,request_time', 5, 1))).valid);
+  });
+});
+
+describe('a further list of operations', () => {
+  const history = [call(10, 'put', 7), call(12, 'get', 7)];
+
+  it('is checked in the order of the times, unless it is ignored', async () => {
+    const file = { after: [call(20, 'get', null)], history };
+    expect(await check(file)).toMatchObject({ valid: false });
+    expect(await check(file, '--ignore-fields after')).toMatchObject({ valid: true });
+    expect(await check({ history: [history[1]], setup: [history[0]] })).toMatchObject({ valid: true });
+  });
+
+  it.each([[[call(11, 'get', 1)]], [[{ op: 'get', value: 1 }]], [{ reads: [call(20, 'get', 1)] }]])(
+    'is rejected if its place is unknown: %j',
+    (more) => {
+      expect(texts.errorMessageOf(JSON.stringify({ history, more }))).toContain('--ignore-fields more');
+    },
+  );
+
+  it('is neither a copy of operations nor a configuration', () => {
+    const file = { history, witness: [history[0]], mix: [{ op: 'get', weight: 2 }] };
+    expect(texts.read(JSON.stringify(file)).history.length).toBe(4);
+  });
+});
+
+describe('an unknown initial value', () => {
+  it.each([
+    ['read', 'write', 130, 1],
+    ['get', 'put', 'v0', 'v1'],
+    ['get', 'put', '130', '1'],
+  ])('leaves the verdict open after one %s, before a %s, of %j', async (read, write, value, next) => {
+    const file = [call(0, read, value), call(2, write, next)];
+    expect(await check(file)).toMatchObject({ valid: 'unknown' });
+    expect(await check(file, '-o anyInit=false')).toMatchObject({ valid: false });
+    expect(await check([...file, call(4, read, value)])).toMatchObject({ valid: false });
+  });
+
+  it('is not blamed for a stale read of 0', async () => {
+    const { valid, reasons } = await check([call(0, 'write', 1), call(2, 'read', 0)]);
+    expect(valid).toBe(false);
+    expect(reasons[0]).toContain('write of 1 had completed');
+  });
+});
