@@ -165,7 +165,8 @@ function afterBounds(
       );
   }
   if (checker.stats.reads === 0 && fromIndex > 0) {
-    const why = 'no final read succeeded (the option fromIndex=0 checks all reads)';
+    const why =
+      'no final read succeeded (the option fromIndex=0 checks all reads, and then allows no stale read)';
     return { ...nothingExamined(NAME, 'reads', why), stats: checker.stats };
   }
   const result = conclusion(checker, reads, comparison === 'on' && timelines.every(({ isExact }) => isExact));

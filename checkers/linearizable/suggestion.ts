@@ -38,6 +38,8 @@ export function suggestedModel(
   if (fs.size === 1 && fs.has('txn') && realtime !== false && writesOf(history) === 'repeated')
     return readsOnlyWritten(history) ? { model: 'multi-register' } : undefined;
   if (fs.size === 1 && fs.has('txn') && hasKnossosTxns(history)) return { model: 'multi-register' };
+  if (fs.size === 1 && fs.has('read') && realtime !== false && readsOnlyNull(history))
+    return { model: 'cas-register' };
   const kind = KINDS.find(
     (each) => [...fs].every((f) => each.fs.includes(f)) && each.needs.some((f) => fs.has(f)),
   );
@@ -59,6 +61,17 @@ export function suggestedModel(
   if (!seen.writesMaps && crdt.suggest?.(history) !== undefined) return undefined;
   if (seen.writesMaps && !seen.writesNonMaps && !fs.has('cas')) return { model: 'multi-register' };
   return { model: kind.model, ...(seen.hasRejections ? { failObserves: true } : {}) };
+}
+
+/** Reads that all find nothing fit a register that was never written. */
+function readsOnlyNull(history: History): boolean {
+  let hasResult = false;
+  for (const { type, process, value } of history) {
+    if (process === 'nemesis') continue;
+    if (value !== null) return false;
+    hasResult ||= type === 'ok';
+  }
+  return hasResult;
 }
 
 /** Knossos names the micro-operations of a multi-register `read` and `write`. */

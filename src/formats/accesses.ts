@@ -2,7 +2,7 @@
  * Reads a transaction whose reads and writes are records, such as `{"op": "read", "key": "x", "value": 1}`.
  */
 import { isRecord } from '../store/op-parser.ts';
-import { fieldNamed } from './field-names.ts';
+import { fieldNamed, nameWords } from './field-names.ts';
 import { usualFunction } from './vocabulary.ts';
 
 export const MICRO_NAMES: ReadonlyMap<unknown, string> = new Map([
@@ -15,6 +15,16 @@ export const MICRO_NAMES: ReadonlyMap<unknown, string> = new Map([
 function microName(word: unknown): string | undefined {
   const kind = usualFunction(word);
   return kind === 'append' ? kind : MICRO_NAMES.get(kind);
+}
+
+/** A name such as `point_read` qualifies a read. The qualifier of a write may be a condition. */
+function isQualifiedRead(name: string, cell: unknown): boolean {
+  const field = fieldNamed(name);
+  return (
+    (field === 'f' || field === 'type') &&
+    typeof cell === 'string' &&
+    microName(nameWords(cell).at(-1)) === 'r'
+  );
 }
 
 /** The micro-operations of a list of such records, or of triples; undefined for any other value. */
@@ -37,6 +47,14 @@ export function accessesIn(value: unknown): unknown[][] | undefined {
       else if (microName(cell) !== undefined) f = microName(cell);
       else hasOthers = true;
     }
+    // A read of one key that returns one value is no scan, whatever else its name says.
+    const isSingle = [key, content].every((each) => each === null || typeof each !== 'object');
+    if (
+      f === undefined &&
+      isSingle &&
+      Object.entries(record).some(([name, cell]) => isQualifiedRead(name, cell))
+    )
+      f = 'r';
     // A field with an unknown name may hold the missing value.
     if (f === undefined || key === undefined || (content === undefined && (hasOthers || f !== 'r')))
       return undefined;

@@ -356,6 +356,11 @@ function callName(name: unknown, record: OpFields): string {
   if (name === undefined) throw missingField('f', 'the name of a function', record);
   if (name === '') throw new LineError('the operation is empty; write a name such as "get" or "put"');
   if (typeof name === 'string') return /^set$/i.test(name) ? 'put' : /^del$/i.test(name) ? 'delete' : name;
+  if (typeof name === 'object' && name !== null)
+    throw new LineError(
+      `the operation is ${excerpt(JSON.stringify(name))}, which is no name; map the name with ` +
+        '--fields f=NAME, or the list of a transaction with --fields value=NAME',
+    );
   const choice =
     'so write a name such as "get" or "put", or pass one to check, as in --functions 0=get,1=put';
   throw new LineError(

@@ -5,6 +5,7 @@
 import { quoted } from '../core/escaping/shell-word.ts';
 import type { CompletionType } from '../core/history/op.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
+import { quotedNames } from './field-names.ts';
 import { EarlierLineError } from './line-order.ts';
 import type { Mapping } from './mapping/mapping.ts';
 import type { Question } from './mapping/question.ts';
@@ -76,6 +77,8 @@ interface Column {
 
 /** Where fields disagree, the first of these counts. */
 const PRECEDENCE: readonly Meaning[] = ['info', 'absent', 'fail', 'error', 'refused', 'failed', 'ok'];
+/** A column with more words than these holds data rather than outcomes. */
+const UNKNOWN_WORDS_MAX = 12;
 const MISMATCH = /mismatch|casfailed|preconditionfailed|^412$/;
 
 export class Outcomes {
@@ -83,6 +86,8 @@ export class Outcomes {
   readonly #line: () => number;
   readonly #columns = new Map<string, Column>();
   readonly #unclear = new Map<string, UnclearWord>();
+  /** The first cell with each word that is no known outcome. One error lists them all. */
+  readonly #unknown = new Map<string, { readonly cell: Cell; readonly line: number }>();
   #conflict: Question | undefined;
   /** Operations that pass as `ok` only because nothing says otherwise. */
   #unstated = 0;
@@ -282,9 +287,11 @@ export class Outcomes {
       const column = this.#column(cell);
       const isBlank = value === null || value === '';
       if (role === 'status' || role === 'code') {
-        if (!isBlank && this.#meaningOf(f, cell) === undefined)
-          throw cell.isType && this.#mapping.shape !== 'calls' ? unknownEventType(cell) : unknownWord(cell);
-      } else if (role === 'success' && !isBlank && flagOf(value) === undefined) throw unknownWord(cell);
+        if (!isBlank && this.#meaningOf(f, cell) === undefined) {
+          if (cell.isType && this.#mapping.shape !== 'calls') throw unknownEventType(cell);
+          this.#addUnknown(cell);
+        }
+      } else if (role === 'success' && !isBlank && flagOf(value) === undefined) this.#addUnknown(cell);
       if (isStated) continue;
       if (isBlank && cell.isType) column.blankLine ??= this.#line();
       if (role !== undefined) continue;
@@ -294,6 +301,28 @@ export class Outcomes {
         column.suspect ??= { cell, line: this.#line() };
       column.count++;
     }
+  }
+
+  #addUnknown(cell: Cell): void {
+    const word = String(cell.value);
+    if (!this.#unknown.has(word)) this.#unknown.set(word, { cell, line: this.#line() });
+    if (this.#unknown.size >= UNKNOWN_WORDS_MAX) this.rejectUnknownWords();
+  }
+
+  /** Throws `LineError` if an outcome so far was an unknown word. */
+  rejectUnknownWords(): void {
+    const all = [...this.#unknown.values()];
+    const [first] = all;
+    if (first === undefined) return;
+    const words = [...this.#unknown.keys()];
+    const others = words.length > 1 ? ` (also unknown: ${quotedNames(words.slice(1))})` : '';
+    const meanings = words.map((word) => `${quoted(excerpt(word))}=ok`).join();
+    const paths = [...new Set(all.map(({ cell }) => excerpt(cell.path)))].join();
+    const choice = `pass --outcomes ${meanings} (or =fail, =info, =absent), or --ignore-fields ${paths}`;
+    throw new EarlierLineError(
+      `${described(first.cell)}, which is not a known outcome${others}; ${choice}`,
+      first.line,
+    );
   }
 
   #countError(f: unknown, error: unknown): void {
@@ -354,10 +383,4 @@ export function unknownEventType(cell: Cell): LineError {
     `pass --outcomes ${word}=invoke if it starts an operation, ` +
     `${word}=return, ok, fail or info if it ends one, or ${word}=skip`;
   return new LineError(`${described(cell)}; it must be one of invoke, ok, fail, info; ${choice}`);
-}
-
-function unknownWord(cell: Cell): LineError {
-  const word = quoted(excerpt(String(cell.value)));
-  const choice = `pass --outcomes ${word}=ok, fail, info or absent, or --ignore-fields ${excerpt(cell.path)}`;
-  return new LineError(`${described(cell)}, which is not a known outcome; ${choice}`);
 }

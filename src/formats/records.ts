@@ -520,6 +520,7 @@ export class Records implements RecordSink {
   /** Throws `LineError`. */
   finish(): RecordedHistory {
     const clients = this.#processes.clients();
+    this.#outcomes.rejectUnknownWords();
     this.#checkFields();
     if (this.#options.isMerged) this.#times.endFile();
     const outcomeNotes = this.#outcomes.finish();

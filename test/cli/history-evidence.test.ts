@@ -78,3 +78,72 @@ describe('an unknown initial value', () => {
     expect(reasons[0]).toContain('write of 1 had completed');
   });
 });
+
+describe('without options', () => {
+  it.each([
+    ['ok', true],
+    ['fail', false],
+  ])('the tag %s in the place of the function is an outcome', async (tag, valid) => {
+    const event = (kind: string, op: number, payload: object) => ({ kind, op, thread: op, payload });
+    const file = [
+      event('invoke', 1, { kind: 'enqueue', value: 7 }),
+      event('invoke', 2, { kind: 'dequeue' }),
+      event('return', 1, { kind: tag }),
+      event('return', 2, { kind: 'value', value: 7 }),
+    ];
+    expect(await check(file)).toMatchObject({ valid });
+  });
+
+  it.each([
+    [null, false],
+    [1, true],
+  ])('a read with a qualified name that returns %j is checked', async (value, valid) => {
+    const txn = (from: string, to: string, read: unknown) => ({
+      start: 1,
+      end: 2,
+      steps: [
+        { type: 'point_read', key: from, value: read },
+        { type: 'put', key: to, value: 1 },
+      ],
+    });
+    expect(await check([txn('x', 'y', null), txn('y', 'x', value)])).toMatchObject({ valid });
+  });
+
+  it('the column that a delete leaves empty is the value', async () => {
+    const text = 'start,end,method,path,body\n0,1,PUT,/x,1\n2,3,DELETE,/x,\n4,5,GET,/x,1\n';
+    expect(await check(text)).toMatchObject({ valid: false });
+  });
+
+  it('reads of nothing are valid, with a warning', async () => {
+    const result = await check([call(0, 'read', null), call(2, 'read', null)]);
+    expect(result.valid).toBe(true);
+    expect(JSON.stringify(result)).toContain('has only reads');
+  });
+});
+
+describe('a message', () => {
+  it('names all unknown outcomes in an option that works', async () => {
+    const file = [
+      { ...call(0, 'put', 1), status: 'kept' },
+      { ...call(2, 'get', 1), status: 'seen' },
+    ];
+    const option = '--outcomes kept=ok,seen=ok';
+    expect(texts.errorMessageOf(JSON.stringify(file))).toContain(option);
+    expect(await check(file, option)).toMatchObject({ valid: true });
+  });
+
+  it('suggests the column that reads return as the value', () => {
+    const file = [
+      { client: 1, op: 'write', attempt: 5, version: 0 },
+      { client: 1, op: 'write', attempt: 6, version: 1 },
+      { client: 1, op: 'read', version: 0 },
+    ];
+    expect(texts.errorMessageOf(JSON.stringify(file))).toContain('--fields value=version');
+  });
+
+  it('shows one of many readings for each verdict', async () => {
+    const rows = ['1700000000,a,put,1,30', '1700000010,b,put,2,30', '1700000020,c,get,1,30'];
+    const { reasons } = await check(`timestamp,client,op,value,duration\n${rows.join('\n')}\n`);
+    expect(reasons[0]).toContain('(2 of 8 readings are shown): INVALID with');
+  });
+});

@@ -109,6 +109,6 @@ export function withSplitBatches(subject: LoadedHistory): LoadedHistory {
     if (end !== undefined) completions.set(end.index, atEnd);
   }
   const { positionOf: _, ...rest } = subject;
-  const note = 'lists are batches: each element is checked as an operation of its own';
+  const note = 'lists are batches: each element is checked, and numbered, as an operation of its own';
   return { ...rest, history: split, notes: [...subject.notes, note] };
 }

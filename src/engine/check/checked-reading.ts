@@ -18,12 +18,24 @@ export interface Disagreement {
   readonly hint: string;
 }
 
+/** Of more choices than these, a message shows one for each verdict. */
+export const CHOICES_SHOWN_MAX = 4;
+
 export function disputed(
   found: Pick<CheckVerdict, 'faults'>,
   { about, verdicts, hint }: Disagreement,
 ): CheckVerdict {
-  const listed = verdicts.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
-  return { ...undecided(found, `the verdict depends on ${about}: ${listed}`, hint), alternatives: verdicts };
+  const shown = verdicts.filter(
+    (each) =>
+      verdicts.length <= CHOICES_SHOWN_MAX || each === verdicts.find(({ valid }) => valid === each.valid),
+  );
+  const count =
+    shown.length < verdicts.length ? ` (${shown.length} of ${verdicts.length} readings are shown)` : '';
+  const listed = shown.map(({ valid, choice }) => `${verdictWord(valid)} with ${choice}`).join(', ');
+  return {
+    ...undecided(found, `the verdict depends on ${about}${count}: ${listed}`, hint),
+    alternatives: verdicts,
+  };
 }
 
 export function undecided(found: Pick<CheckVerdict, 'faults'>, reason: string, hint: string): CheckVerdict {

@@ -4,17 +4,20 @@
  */
 import { BadInputError } from '../../core/errors.ts';
 import type { History } from '../../core/history/history.ts';
+import { isRead } from '../../formats/vocabulary.ts';
 import { isRecord } from '../../store/op-parser.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import { adapted } from './adaptations.ts';
 import { check } from './check-verdict.ts';
 import {
+  CHOICES_SHOWN_MAX,
   type CheckedReading,
   type Disagreement,
   disputed,
   undecided,
   withoutNotes,
+  withWarnings,
 } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { doubtsAbout } from './doubts.ts';
@@ -41,10 +44,12 @@ export async function checkReadings(
   if (all.length === 0) return checked(candidates[0]!, context);
   const { subject, found } = all[0]!;
   const agree = all.every((each) => each.found.valid === found.valid);
+  const choices = all.map(({ choice }) => choice);
+  const shown = all.length > CHOICES_SHOWN_MAX ? [choices[0], `and ${all.length - 1} more`] : choices;
   const same =
     all.length === 1
       ? `the file is checked as with ${all[0]!.choice}`
-      : `the file has ${all.length} readings with the same verdict: ${all.map(({ choice }) => choice).join('; ')}`;
+      : `the file has ${all.length} readings with the same verdict: ${shown.join('; ')}`;
   const notes = agree ? [...subject.notes, same] : subject.notes;
   for (const note of [...notes, ...(agree && found.note !== undefined ? [found.note] : [])])
     context.observer.note(note);
@@ -104,6 +109,11 @@ async function checked(candidate: Candidate, context: Context): Promise<CheckedR
   const reading = { subject, found };
   if (subject.run !== undefined) return reading;
   if (found.valid === 'unknown') return withLessEvidence(reading, request, withoutNotes(context));
+  const isUnwritten = found.results[0]?.checker === 'linearizable' && clientFs(subject.history).every(isRead);
+  if (found.valid && isUnwritten)
+    reading.found = withWarnings(found, [
+      'the history has only reads, so it cannot show a lost or stale write',
+    ]);
   if (found.valid) return confirmed(reading, request, withoutNotes(context));
   // An option that the adaptation has applied to the history has still been decided by the user.
   const decided = await withoutDoubts(

@@ -144,7 +144,22 @@ export function bindArgument(draft: Draft): Question | undefined {
       );
     };
     const only = repeating.length === 1 && !mapping.has('value') ? repeating.filter(isReadBack) : [];
-    const candidates = [own, shared, only].find((each) => each.length > 0) ?? [];
+    // A delete has a key and a node, but no value.
+    const deletes = calls.filter((call) => call.kind === 'delete');
+    const omitted = filled.filter(
+      (column) =>
+        deletes.length > 0 &&
+        !mapping.has('value') &&
+        deletes.every(({ request }) => isBlank(column.in(request))) &&
+        isReadBack(column),
+    );
+    const candidates = [own, shared, omitted, only].find((each) => each.length > 0) ?? [];
+    // The message suggests the first candidate, so that is one which varies and which reads return.
+    const likelihood = (column: Column) => {
+      const written = new Set(requests.map((each) => column.in(each)));
+      return reads.some(({ response = {} }) => written.has(column.in(response))) ? written.size : 0;
+    };
+    candidates.sort((a, b) => likelihood(b) - likelihood(a));
     if (candidates.length > 1 && !mapping.has('value')) return whichColumn('value', candidates);
     if (candidates.length === 1) mapping.columns.value.push(...candidates);
     else if (filled.length > 0 && (kind === 'write' || kind === 'put')) {

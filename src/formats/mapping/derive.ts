@@ -14,7 +14,7 @@ import {
   releaseResponseIds,
 } from './data-columns.ts';
 import { Draft, JEPSEN_EXTRAS } from './draft.ts';
-import { bindEventTime, bindPairing, bindType, inferReturnWord } from './event-columns.ts';
+import { bindEventTime, bindPairing, bindResultTags, bindType, inferReturnWord } from './event-columns.ts';
 import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
 import { JEPSEN_FIELDS, type Mapping } from './mapping.ts';
@@ -34,6 +34,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   openEnvelopes,
   bindByName,
   bindType,
+  bindResultTags,
   bindAdjacentTimes,
   bindShape,
   releaseResponseIds,

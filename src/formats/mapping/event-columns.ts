@@ -4,7 +4,7 @@ import type { OpFields } from '../../store/op-parser.ts';
 import { fieldNamed, nameRank, quotedNames } from '../field-names.ts';
 import { isStrongWord, looksLikeError, meaningOfWord, roleOfName, wordOf } from '../outcome-words.ts';
 import { numericTime } from '../times.ts';
-import { argumentOf, isOpType, isRead } from '../vocabulary.ts';
+import { argumentOf, isOpType, isRead, usualFunction } from '../vocabulary.ts';
 import type { Draft } from './draft.ts';
 import { type Column, isBlank } from './profile.ts';
 import { ignoring, type Question, whichColumn } from './question.ts';
@@ -38,6 +38,26 @@ export function bindType(draft: Draft): Question | undefined {
   const unknown = named.filter(({ path }) => path === 'type' && !mapping.has('start'));
   const rank = ({ name }: Column) => nameRank(name) + (roleOfName(name) ? 0 : 0.5);
   return draft.bindOne('type', [...statuses.sort((a, b) => rank(a) - rank(b)), ...unknown].slice(0, 1));
+}
+
+/** A column that names functions only in invocations says in completions how they ended. */
+export function bindResultTags(draft: Draft): undefined {
+  const { mapping, records } = draft;
+  const [column] = mapping.columns.f;
+  if (column === undefined || column.path === 'f') return;
+  const words = (isInvocation: boolean) =>
+    records
+      .filter((each) => draft.isInvocation(each) === isInvocation)
+      .map((each) => column.in(each))
+      .filter((each) => !isBlank(each));
+  const [functions, tags] = [new Set(words(true)), words(false)];
+  const isTag = (word: unknown) => typeof word === 'string' && !functions.has(word) && !usualFunction(word);
+  if (functions.size === 0 || tags.length === 0 || !tags.every(isTag)) return;
+  mapping.hasResultTags = true;
+  mapping.outcomeColumns.push({ column, role: 'status', isOutput: true });
+  // In `{"kind": "value", "value": 5}`, the tag says that there is a result.
+  for (const { name } of [...mapping.columns.value, ...mapping.columns.output])
+    if (tags.includes(name) && !mapping.words.has(wordOf(name))) mapping.words.set(wordOf(name), 'ok');
 }
 
 /** Whatever its words are, a column holds the kind of event if it pairs up the records of each process. */

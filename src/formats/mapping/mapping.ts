@@ -60,6 +60,8 @@ export class Mapping {
   argumentForm: 'value' | 'list' | 'key-first' | 'accesses' = 'value';
   /** The key consists of all its columns. */
   isKeyComposite = false;
+  /** In a completion, the column of the function holds the kind of result, such as `ok`. */
+  hasResultTags = false;
   hasProcesses = false;
   /** Some client has no process number, such as -1 or a random id, so every number is only a name. */
   areProcessesNames = false;
@@ -121,6 +123,7 @@ export class Mapping {
     if (this.argumentForm === 'accesses' && Array.isArray(this.get('value', record))) return 'txn';
     if (this.options.fields?.f === '' && this.has('output') && !Array.isArray(this.get('value', record)))
       return isBlank(this.get('value', record)) ? 'read' : 'write';
+    if (this.hasResultTags && this.eventType(this.get('type', record)) !== 'invoke') return undefined;
     const f = variantName(this.get('f', record));
     return typeof f === 'number' && this.#functions.has(String(f)) ? String(f) : (functionOf(f) ?? undefined);
   }

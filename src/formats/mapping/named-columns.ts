@@ -77,6 +77,12 @@ export function bindFunction(draft: Draft): Question | undefined {
   const { mapping } = draft;
   const isFunction = (value: unknown) => usualFunction(mapping.kindOf(variantName(value)));
   const isOtherWord = (value: unknown) => mapping.eventType(value) ?? meaningOfWord(wordOf(value));
+  // A completion need not repeat the function, so invocations alone may show its column.
+  const invocations = draft.records.filter((record) =>
+    Object.values(record).some((each) => mapping.eventType(each) === 'invoke'),
+  );
+  const namesInvocations = (column: Column) =>
+    invocations.length > 0 && invocations.every((each) => isFunction(column.in(each)));
   const rank = (column: Column): number | undefined => {
     const field = /^kind$/i.test(column.name) ? 'type' : fieldNamed(column.name);
     const parent = column.parent && fieldNamed(column.parent.name);
@@ -87,7 +93,7 @@ export function bindFunction(draft: Draft): Question | undefined {
     const isInRequest = column.parent === undefined || parent === 'f' || parent === 'value';
     if (known > 0 && isInRequest && (field === 'f' || field === 'type')) return column.parent ? 2 : 1;
     if (field === 'f' && isInRequest && draft.share(column, (each) => typeof each === 'string') > 0) return 3;
-    if (known > 0.5 && field !== 'key' && field !== 'process') return 4;
+    if ((known > 0.5 || namesInvocations(column)) && field !== 'key' && field !== 'process') return 4;
     if (!isInRequest || draft.share(column, isRecord) > 0) return undefined;
     if (field === 'f') return 5;
     const isFree = roleOfName(column.name) === undefined && draft.share(column, isOtherWord) === 0;
