@@ -1,7 +1,7 @@
 /** The client of one process, from a description. */
 import type { AsyncClient } from '../core/client.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
-import { CHECK_CLIENT, FIND_DATA } from '../target/described-client.ts';
+import { CHECK_CLIENT, FIND_DATA, type Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { Link } from './link.ts';
 import type { Session } from './session.ts';
@@ -19,11 +19,11 @@ export class SessionClient implements AsyncClient {
     const session = this.#session;
     if (op.f === CHECK_CLIENT) {
       const { checkMapping } = await import('./check/scripts.ts');
-      return { type: 'ok', value: await checkMapping(session, this.#link, signal) };
+      return this.#withAllLinks((links) => checkMapping(session, links, signal));
     }
     if (op.f === FIND_DATA) {
       const { findOldData } = await import('./check/old-data.ts');
-      return { type: 'ok', value: await findOldData(session, this.#link, signal) };
+      return this.#withAllLinks((links) => findOldData(session, links, signal));
     }
     const { completion, exchanges } = await session.pipeline.perform(this.#link, op, { signal });
     if (completion.message === undefined) return completion;
@@ -35,5 +35,16 @@ export class SessionClient implements AsyncClient {
 
   close(): void {
     this.#link.close();
+  }
+
+  /** A check needs the other nodes if this client's node is a standby. A link connects at its first use. */
+  async #withAllLinks(check: (links: readonly Link[]) => Promise<Misfit | null>): Promise<Completion> {
+    const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
+    const others = nodes.map((node) => new Link(this.#session, node));
+    try {
+      return { type: 'ok', value: await check([this.#link, ...others]) };
+    } finally {
+      for (const link of others) link.close();
+    }
   }
 }

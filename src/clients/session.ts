@@ -29,6 +29,8 @@ export class Session implements ClientSession {
   readonly pipeline: Pipeline;
   /** The keys of a workload with fixed keys. */
   readonly keys: readonly number[];
+  /** The nodes that clients connect to, once `setUp` has been called. */
+  nodes: readonly ServerNode[] = [];
   readonly #secrets: Secrets;
   readonly #setUp: SetUp;
   readonly #saved = new Map<string, unknown>();
@@ -43,6 +45,7 @@ export class Session implements ClientSession {
   }
 
   setUp(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
+    this.nodes = nodes;
     return this.#setUp.run(nodes);
   }
 

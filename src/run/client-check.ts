@@ -37,7 +37,7 @@ export interface CheckRequest {
 type Finding = Misfit | null | undefined;
 
 const ADVICE =
-  'If your description is right, the system fails without faults; "check: false" lets the run show how.';
+  'If your description is right, the system fails without faults; "check: false" beside the protocol lets the run show how.';
 
 /**
  * Makes the run, unless the description does not fit: then it throws `BadInputError`. A description that has

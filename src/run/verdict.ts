@@ -10,6 +10,7 @@ import { HANG } from '../core/hang-error.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { FAILING_NS_MAX, hasSlowStart } from '../core/liveness/excuses.ts';
+import { Liveness } from '../core/liveness/liveness.ts';
 import { isShrunk, isSimulated, type Scenario } from '../core/scenario.ts';
 import { invalidBySeverity } from '../core/verdict/anomalies.ts';
 import { isUntested } from '../core/verdict/examined.ts';
@@ -159,6 +160,13 @@ function lastTimes(history: History): LastTimes {
   return { invokedNs, okNs, servedNs, workedNs };
 }
 
+function keptFailing({ history, faults }: RunRecord, { invokedNs, workedNs }: LastTimes): boolean {
+  const dueNs = workedNs! + FAILING_NS_MAX;
+  if (invokedNs! < dueNs) return false;
+  const liveness = new Liveness(history, faults);
+  return liveness.requests.some((each) => each.invokedNs >= dueNs && !liveness.isRedundant(each));
+}
+
 function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[] {
   const diagnostics = (run.evidence.lastWords ?? []).map(
     (message): Reason => ({ code: 'diagnostic', message }),
@@ -170,7 +178,7 @@ function untested(run: RunRecord, last: LastTimes, isCutShort: boolean): Reason[
       ...diagnostics,
     ];
   if (isCutShort) return [];
-  if (run.evidence.isExternal && last.invokedNs! - last.workedNs! >= FAILING_NS_MAX) {
+  if (run.evidence.isExternal && keptFailing(run, last)) {
     const message = `nothing has succeeded since ${(last.workedNs! / 1e9).toFixed(1)} s, so the final state could not be checked`;
     return [{ code: 'not-recovered', message }, ...diagnostics];
   }

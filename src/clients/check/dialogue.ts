@@ -36,16 +36,17 @@ export interface Expectation {
 
 export class Dialogue {
   readonly session: Session;
-  readonly #link: Link;
+  /** The first link is the one in use. */
+  readonly #links: Link[];
   readonly #signal: AbortSignal | undefined;
   /** The latest write, which a wrong read shows too: either may be the cause. */
   #write: { readonly f: string; readonly attempt: Attempt } | undefined;
   /** The latest read that has shown the effect of a write, and the name of that write. */
   #proof: { readonly f: string; readonly value: string } | undefined;
 
-  constructor(session: Session, link: Link, signal: AbortSignal | undefined) {
+  constructor(session: Session, links: readonly Link[], signal: AbortSignal | undefined) {
     this.session = session;
-    this.#link = link;
+    this.#links = [...links];
     this.#signal = signal;
   }
 
@@ -139,12 +140,14 @@ export class Dialogue {
     const deadlineMs = nowMs() + WARM_UP_MS;
     const limits = { signal: this.#signal, timeoutMs: REQUEST_TIMEOUT_MS };
     for (let wasUncertain = false; ; await sleep(RETRY_MS)) {
-      const attempt = await this.session.pipeline.perform(this.#link, op, limits);
+      const attempt = await this.session.pipeline.perform(this.#links[0]!, op, limits);
       const { completion } = attempt;
       if (this.#signal?.aborted || completion === STILL_GROWING) throw new Ended(null);
       if (completion.type === 'ok' || isRejected(attempt) || nowMs() >= deadlineMs)
         return { attempt, wasUncertain };
       wasUncertain ||= completion.type === 'info';
+      // A standby turns requests away for as long as another node is active.
+      if (completion.error === 'unavailable') this.#links.push(this.#links.shift()!);
     }
   }
 
@@ -217,6 +220,10 @@ function statusHint({ exchanges }: Attempt): string | undefined {
   const { status = 0 } = exchanges.at(-1)?.response ?? {};
   if (status === 404 || status === 405) return 'check the method and the path';
   if (status === 401 || status === 403) return 'check "headers", "user" and "password"';
-  if (status >= 500) return 'if the system was still starting, give it "ready" or a health check';
+  if (status >= 500)
+    return (
+      'if the system was still starting, give it "ready" or a health check; ' +
+      'if the node is a standby, describe this response under "unavailable"'
+    );
   return status >= 300 && status < 400 ? 'redirects are not followed' : undefined;
 }

@@ -22,10 +22,10 @@ function readsOf({ mapping: { workload }, keys }: Session): Invocation[] {
 /** Null unless a read shows data. It writes nothing. */
 export async function findOldData(
   session: Session,
-  link: Link,
+  links: readonly Link[],
   signal?: AbortSignal,
 ): Promise<Misfit | null> {
-  const dialogue = new Dialogue(session, link, signal);
+  const dialogue = new Dialogue(session, links, signal);
   try {
     for (const read of readsOf(session)) await dialogue.readNothing(read);
     return null;

@@ -207,11 +207,11 @@ const SCRIPTS: Readonly<Record<string, (dialogue: Dialogue, keys: readonly numbe
 /** Null if every outcome fits. */
 export async function checkMapping(
   session: Session,
-  link: Link,
+  links: readonly Link[],
   signal?: AbortSignal,
 ): Promise<Misfit | null> {
   try {
-    await SCRIPTS[session.mapping.workload]!(new Dialogue(session, link, signal), session.keys.slice(0, 3));
+    await SCRIPTS[session.mapping.workload]!(new Dialogue(session, links, signal), session.keys.slice(0, 3));
     return null;
   } catch (error) {
     if (error instanceof Ended) return error.misfit;

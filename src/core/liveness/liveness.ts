@@ -26,6 +26,7 @@ export class Liveness {
   readonly endNs: number;
   /** A long run has many periods, and the checks of each need the functions. */
   #functions: readonly SystemPart[] | undefined;
+  #redundant: ReadonlySet<ClientRequest> | undefined;
 
   constructor(history: History, faults: readonly FaultRecord[]) {
     this.history = history;
@@ -42,11 +43,15 @@ export class Liveness {
 
   system(responds: Responds): SystemPart {
     const firstServedNs = this.requests.find(isServed)?.completedNs ?? Infinity;
-    return { kind: 'system', name: '', firstServedNs, has: () => true, responds };
+    return { kind: 'system', name: '', firstServedNs, has: (each) => !this.isRedundant(each), responds };
   }
 
   functions(responds: Responds): SystemPart[] {
-    this.#functions ??= this.#parts('function', ({ f }) => f, responds);
+    this.#functions ??= this.#parts(
+      'function',
+      (each) => (this.isRedundant(each) ? undefined : each.f),
+      responds,
+    );
     return this.#functions.map((part) => ({ ...part, responds }));
   }
 
@@ -57,6 +62,16 @@ export class Liveness {
     const responds: Responds = (each) =>
       isDeliberate(each.response) || (each.response === 'unavailable' && !peers.has(node(each)!));
     return this.#parts('node', node, responds);
+  }
+
+  /**
+   * Whether a standby turned away a final read that another node served. A workload retries such a read long
+   * after its last request to the active node, so the refusal says nothing about the whole system.
+   */
+  isRedundant(request: ClientRequest): boolean {
+    if (request.response !== 'unavailable' && request.response !== 'redirected') return false;
+    this.#redundant ??= this.#redundantFinalReads();
+    return this.#redundant.has(request);
   }
 
   /** The services of a project whose load is probes. A probe that ended as `info` has observed nothing. */
@@ -131,6 +146,25 @@ export class Liveness {
       const has = (each: ClientRequest): boolean => owner(each) === name;
       return { kind, name, firstServedNs, has, responds };
     });
+  }
+
+  #redundantFinalReads(): Set<ClientRequest> {
+    const { history } = this;
+    const { requests = [] } = this.periods.at(-1) ?? {};
+    const reads = requests.slice(
+      requests.findLastIndex(({ index }) => history.accessAt(index) === 'write') + 1,
+    );
+    const question = ({ f, index }: ClientRequest): string => JSON.stringify([f, history.keyAt(index)]);
+    const served = reads.filter(showsProgress);
+    const answered = new Set(served.map(question));
+    const active = new Set([
+      ...this.#nodesServingSideBySide(),
+      ...served.map(({ index }) => history.nodeOf(index)),
+    ]);
+    const isStandby = (node: string | undefined): boolean => node !== undefined && !active.has(node);
+    return new Set(
+      reads.filter((each) => isStandby(history.nodeOf(each.index)) && answered.has(question(each))),
+    );
   }
 
   /** The nodes that served before and after another did, with no fault between, are not leaders in turn. */
