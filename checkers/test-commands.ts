@@ -27,7 +27,8 @@ const ADD_COMMAND =
   'add a test command, such as /opt/antithesis/test/v1/main/parallel_driver_NAME, to a service';
 const NOTHING_TESTED =
   'nothing was tested: the project has no test command, client, assertion, health check or open published ' +
-  `TCP port; to check its data, ${ADD_COMMAND}; to check that a service recovers, give it a \`healthcheck\``;
+  `TCP port; to check its data, ${ADD_COMMAND}; to check that a service recovers, give it a \`healthcheck\`, ` +
+  'or on Kubernetes a `readinessProbe`';
 const NO_DATA_CHECKED = `${LIVENESS_ONLY}, so wrong responses and lost data would go unnoticed; ${ADD_COMMAND}`;
 
 export function testCommands(): Checker {

@@ -177,7 +177,9 @@ describe('a heal that waits 20 s for a node', () => {
 
   it("misses the bound, or is the slowest recovery, if the node's own start took that time", () => {
     const [{ message, steps }] = boundResults(runWith(RECOVERY, faults(20_000), respond))[0].anomalies;
-    expect(message).toContain('node api-2 had no successful response for 20.26 s after the last heal');
+    expect(message).toContain(
+      'node api-2 had no successful response for 20.26 s after nodes began to restart',
+    );
     expect(steps[1]).toContain('waited 20 s for nodes to start');
     const { slowestRecovery } = observedRecoveryNotes(runWith({}, faults(20_000), respond));
     expect(slowestRecovery.durationMs).toBe(20_260);

@@ -209,6 +209,7 @@ function missAnomaly(
   const [part, begin, end] = [partName(outage.part), seconds(period.beginNs), seconds(period.endNs)];
   const length = `${hasEnded(outage) ? '' : 'at least '}${seconds(durationNs(outage))}`;
   const offset = isRecovery ? '' : `, starting ${seconds(sinceNs - period.beginNs)}`;
+  const startup = kind === 'recovery' && isRecovery ? startupSteps(outage, liveness) : [];
   const [situation, premise] =
     'node' in period
       ? [
@@ -217,7 +218,7 @@ function missAnomaly(
             `That was the only fault until ${end}.`,
         ]
       : [
-          `${offset} after ${PERIOD_BEGINNINGS[period.after]}`,
+          `${offset} after ${startup.length > 0 ? 'nodes began to restart' : PERIOD_BEGINNINGS[period.after]}`,
           `No fault was active from ${begin} to ${end}.`,
         ];
   const deadline = seconds(sinceNs + withinS * NS_PER_S);
@@ -230,7 +231,7 @@ function missAnomaly(
       `but the ${kind} bound is ${withinS} s`,
     steps: [
       premise,
-      ...(kind === 'recovery' && isRecovery ? startupSteps(outage, liveness) : []),
+      ...startup,
       `${isRecovery ? 'The' : `After a success, requests began to fail at ${seconds(sinceNs)}, so the`} ` +
         `bound required ${part} to work again by ${deadline}.`,
       `After that deadline, ${late.length} of its requests failed or still waited. ` +

@@ -123,6 +123,11 @@ export class Findings {
       problems.length === 1 ? problems : [`the manifests have ${problems.length} problems:`, ...problems];
     const advice = [
       ...this.#advice('omit', 'run without those objects'),
+      ...(this.#offered.verbatim.size > 0
+        ? [
+            'To test safely, add a copy of that Service and its pods to the manifests, and omit the namespace from its name.',
+          ]
+        : []),
       ...this.#advice('verbatim', 'keep a value that names no Service, without allowing a connection'),
       ...this.#advice('share', 'let the run affect what is outside its namespace'),
     ];
