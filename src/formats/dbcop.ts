@@ -5,7 +5,7 @@
 import { exactJson } from '../store/exact-json.ts';
 import { excerpt, LineError } from '../store/line-error.ts';
 import { isRecord } from '../store/op-parser.ts';
-import { type HistoryFormat, STANDARD_EVENT } from './format.ts';
+import { type HistoryFormat, type RecordSink, STANDARD_EVENT } from './format.ts';
 import { type MicroOp, Sessions } from './sessions.ts';
 
 export const dbcop: HistoryFormat = {
@@ -17,7 +17,8 @@ export const dbcop: HistoryFormat = {
 
   detect(head) {
     return (
-      /(?:^\s*|"data"\s*:\s*)\[\s*\[\s*\{[^[{]{0,100}"events"\s*:/.test(head) && head.includes('"variable"')
+      /(?:^\s*|"data"\s*:\s*)\[\s*\[\s*\{[^[{]{0,100}"events"\s*:/.test(head) &&
+      /"variable"|"committed"/.test(head)
     );
   },
 
@@ -25,7 +26,7 @@ export const dbcop: HistoryFormat = {
     while (window.more());
     const sessions = new Sessions();
     const written = new Set<unknown>();
-    sessionsIn(window.text).forEach((session, process) => {
+    sessionsIn(window.text, sink).forEach((session, process) => {
       for (const txn of session) {
         if (!isRecord(txn) || !Array.isArray(txn.events) || typeof txn.committed !== 'boolean')
           throw new LineError(`not a transaction with "events" and "committed": ${shown(txn)}`);
@@ -42,23 +43,35 @@ export const dbcop: HistoryFormat = {
   },
 };
 
-function sessionsIn(text: string): unknown[][] {
+function sessionsIn(text: string, sink: RecordSink): unknown[][] {
   let parsed: unknown;
   try {
     parsed = exactJson(text);
   } catch (thrown) {
     throw thrown instanceof LineError ? thrown : new LineError('not JSON');
   }
+  for (const [name, part] of isRecord(parsed) ? Object.entries(parsed) : [])
+    if (name !== 'data' && !sink.ignores(name) && /"events":\[[[{]/.test(JSON.stringify(part)))
+      throw new LineError(
+        `there are also transactions in "${excerpt(name)}"; move them into "data", or pass --ignore-fields`,
+      );
   const sessions = isRecord(parsed) ? parsed.data : parsed;
   if (Array.isArray(sessions) && sessions.every(Array.isArray)) return sessions;
   throw new LineError('not a list of sessions, each a list of transactions');
 }
 
 function microOpOf(event: unknown): MicroOp {
+  if (Array.isArray(event) && event.length === 3) {
+    const [f, variable, version] = event;
+    if ((f === 'r' || f === 'w') && isAtom(variable) && (version === null || isAtom(version)))
+      return [f, variable, version];
+  }
   const access = isRecord(event) ? (event.Read ?? event.Write) : undefined;
   if (isRecord(access) && isAtom(access.variable) && (access.version === null || isAtom(access.version)))
     return ['Read' in (event as object) ? 'r' : 'w', access.variable, access.version];
-  throw new LineError(`not a "Read" or "Write" with "variable" and "version": ${shown(event)}`);
+  throw new LineError(
+    `not a "Read" or "Write" with "variable" and "version", nor a triple such as ["w",0,1]: ${shown(event)}`,
+  );
 }
 
 function isAtom(value: unknown): value is number | string {

@@ -104,7 +104,7 @@ describe('the parsed history', () => {
       '2 info read null error timed-out',
     ]);
     expect(notes).toContain(
-      'a failed cas only had no effect; with -o failObserves=true it also found another value',
+      'a failed cas is taken to have had no effect; -o failObserves=true adds that it found another value',
     );
     expect(notes).toContain('lines without an operation were skipped: 1');
   });

@@ -242,7 +242,7 @@ export class Records implements RecordSink {
       if (INITIAL_STATE.test(name) && !this.ignores(name)) {
         this.#initial = value;
         this.note(
-          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}, which is not exported`,
+          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}; only "check" uses it`,
         );
       } else this.#mapping.ignored.add(name);
     }

@@ -4,7 +4,7 @@ import { accessesIn } from './accesses.ts';
 import { fieldNamed, quotedNames } from './field-names.ts';
 import type { RecordSink } from './format.ts';
 import { typeNamed, usualFunction } from './vocabulary.ts';
-import { furtherLists, listsInOrder } from './wrapped-lists.ts';
+import { furtherParts, partsInOrder } from './wrapped-lists.ts';
 
 const WRAPPERS: readonly string[] = ['history', 'operations', 'ops', 'events'];
 
@@ -15,12 +15,15 @@ export function addFirstRecord(record: OpFields, sink: RecordSink, isLast: () =>
     sink.add(record);
     return;
   }
-  const further = furtherLists(record, name).filter((each) => !sink.ignores(each));
-  const lists = further.length === 0 ? [name] : listsInOrder(record, name, further);
+  const main = { field: name, records: record[name] as OpFields[] };
+  const others = Object.keys(record).filter((each) => each !== name && !sink.ignores(each));
+  const further = furtherParts(record, others, main);
+  const parts = further.length === 0 ? [main] : partsInOrder(main, further);
+  const lists = [...new Set(parts.map(({ field }) => field))];
   if (further.length > 0)
-    sink.note(`the lists ${quotedNames(lists)} follow each other in time, and are read as one history`);
+    sink.note(`the parts ${quotedNames(lists)} follow each other in time, and are read as one history`);
   sink.addMetadata(Object.fromEntries(Object.entries(record).filter(([each]) => !lists.includes(each))));
-  for (const list of lists) for (const each of record[list] as OpFields[]) sink.add(each);
+  for (const { records } of parts) for (const each of records) sink.add(each);
 }
 
 /** The name of the record's list of operations; undefined if the record is an operation itself. */

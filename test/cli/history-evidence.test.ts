@@ -47,16 +47,76 @@ describe('a further list of operations', () => {
     expect(await check({ history: [history[1]], setup: [history[0]] })).toMatchObject({ valid: true });
   });
 
-  it.each([[[call(11, 'get', 1)]], [[{ op: 'get', value: 1 }]], [{ reads: [call(20, 'get', 1)] }]])(
-    'is rejected if its place is unknown: %j',
-    (more) => {
-      expect(texts.errorMessageOf(JSON.stringify({ history, more }))).toContain('--ignore-fields more');
-    },
-  );
+  it.each([
+    [[call(11, 'get', 1)]],
+    [[{ op: 'get', value: 1 }]],
+    [{ op: 'get', value: 1 }],
+    [[[1, 'get', 'x', 1, 20, 21]]],
+    [JSON.stringify(call(20, 'get', 1))],
+  ])('is rejected if its place is unknown: %j', (more) => {
+    expect(texts.errorMessageOf(JSON.stringify({ history, more }))).toContain('--ignore-fields more');
+  });
+
+  it.each<(read: object) => unknown>([
+    (read) => read,
+    (read) => ({ reads: [read] }),
+    (read) => ({ a: [[{ b: { c: { read } } }]] }),
+  ])('is checked in container %#', async (wrap) => {
+    expect(await check({ history, more: wrap(call(20, 'get', null)) })).toMatchObject({ valid: false });
+    expect(await check({ history, more: wrap(call(20, 'get', 7)) })).toMatchObject({ valid: true });
+  });
+
+  it('is no copy if nothing identifies a call', () => {
+    const last = { op: 'get', value: null };
+    const file = { history: [last, { op: 'put', value: 1 }], last };
+    expect(texts.errorMessageOf(JSON.stringify(file))).toContain('--ignore-fields last');
+  });
 
   it('is neither a copy of operations nor a configuration', () => {
     const file = { history, witness: [history[0]], mix: [{ op: 'get', weight: 2 }] };
     expect(texts.read(JSON.stringify(file)).history.length).toBe(4);
+  });
+});
+
+describe('a time with the name of a result', () => {
+  const file = (total: string) =>
+    ['1', '2', total].map((out, i) => ({
+      proc: 0,
+      op: i < 2 ? 'incr' : 'get',
+      arg: null,
+      out,
+      inv: 10 * i,
+      ret: 10 * i + 7,
+    }));
+
+  it.each(['', '--sequential yes', '--fields start=inv,end=ret'])(
+    'is no total with "%s"',
+    async (options) => {
+      expect(await check(file('2'), options)).toMatchObject({ valid: true });
+      expect(await check(file('1'), options)).toMatchObject({ valid: false });
+    },
+  );
+});
+
+describe("dbcop's triples", () => {
+  const session = (read: number | null, written: number) => [
+    {
+      events: [
+        ['r', 0, read],
+        ['w', 0, written],
+      ],
+      committed: true,
+    },
+  ];
+
+  it('are reads and writes', async () => {
+    expect(await check({ data: [session(null, 1), session(1, 2)] })).toMatchObject({ valid: true });
+    expect(await check({ data: [session(2, 1), session(1, 2)] })).toMatchObject({ valid: false });
+  });
+
+  it('are rejected outside the sessions', () => {
+    const file = { data: [session(null, 1)], more: session(1, 2) };
+    expect(texts.errorMessageOf(JSON.stringify(file))).toContain('also transactions in "more"');
   });
 });
 
@@ -139,6 +199,20 @@ describe('a message', () => {
       { client: 1, op: 'read', version: 0 },
     ];
     expect(texts.errorMessageOf(JSON.stringify(file))).toContain('--fields value=version');
+  });
+
+  it('shows the layout of a step that it cannot read', () => {
+    const file = { transactions: [{ status: 'ok', ops: [{ type: 'read', key: 'x', version: 'x0' }] }] };
+    expect(texts.errorMessageOf(JSON.stringify(file))).toContain('{"type":"read","key":"x","value":1}');
+  });
+
+  it('offers each possible duration, and none', async () => {
+    const rows = ['1700000000,a,put,1,5,60', '1700000010,b,put,2,7,30', '1700000020,c,get,1,4,58'];
+    const shown = JSON.stringify(
+      await check(`timestamp,client,op,value,latency,ttl_s\n${rows.join('\n')}\n`),
+    );
+    expect(shown).toContain('--fields start=timestamp,duration=latency:UNIT');
+    expect(shown).toContain('pass --sequential yes');
   });
 
   it('shows one of many readings for each verdict', async () => {

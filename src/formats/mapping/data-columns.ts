@@ -197,6 +197,7 @@ export function bindResult(draft: Draft): Question | undefined {
   const written = new Set(writes.map(({ request }) => valueId(mapping.get('value', request))));
   const filled = draft.spare().filter((column) => responses.some((each) => !isBlank(column.in(each))));
   const candidates = filled
+    .filter((column) => !draft.timePairs.flat().includes(column))
     .filter((column) =>
       writes.every(({ request, response = {} }) => {
         const value = column.in(response);

@@ -18,13 +18,21 @@ import { bindEventTime, bindPairing, bindResultTags, bindType, inferReturnWord }
 import { askAboutExpiry, askAboutPreviousValues, askAboutRevisions } from './extra-columns.ts';
 import { bindDuration, bindInterval, durationCandidates, orderList } from './interval-columns.ts';
 import { JEPSEN_FIELDS, type Mapping } from './mapping.ts';
-import { bindAccesses, bindByName, bindFunction, bindGiven, openEnvelopes } from './named-columns.ts';
+import {
+  bindAccesses,
+  bindByName,
+  bindFunction,
+  bindGiven,
+  openEnvelopes,
+  rejectUnknownAccesses,
+} from './named-columns.ts';
 import { askAboutOutcomes, bindOutcomes, openOutput } from './outcome-columns.ts';
 import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts';
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
 import { inferResults } from './result-conventions.ts';
+import { releaseTimedResults } from './timed-results.ts';
 
 /** Each step sees only the columns that the steps before it have left. */
 const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
@@ -33,6 +41,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   bindFunction,
   openEnvelopes,
   bindByName,
+  rejectUnknownAccesses,
   bindType,
   bindResultTags,
   bindAdjacentTimes,
@@ -110,6 +119,7 @@ function bindShape(draft: Draft): Question | undefined {
   const { columns } = mapping;
   if (records.length === 0 || records.some((record) => draft.isInvocation(record)))
     return inferReturnWord(draft) ?? bindPairing(draft) ?? bindEventTime(draft);
+  releaseTimedResults(draft);
   const question = bindInterval(draft) ?? bindDuration(draft);
   if (question !== undefined) return question;
   if (mapping.has('duration') || (mapping.has('start') && (mapping.has('end') || !mapping.has('time')))) {

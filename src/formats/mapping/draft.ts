@@ -33,6 +33,8 @@ export class Draft {
   readonly records: readonly OpFields[];
   /** Those of them between which none is missing. */
   readonly head: readonly OpFields[];
+  /** Columns that behave as a start and an end, though the second has the name of a result. */
+  readonly timePairs: (readonly [start: Column, end: Column])[] = [];
   /** Sorted by path, so that their order in the file decides nothing. */
   readonly #columns: readonly Column[];
   readonly #values = new Map<Column, unknown[]>();

@@ -20,7 +20,7 @@ import { typeNamed } from '../vocabulary.ts';
 import type { Draft } from './draft.ts';
 import { GIVEN_UNIT } from './named-columns.ts';
 import { type Column, isBlank } from './profile.ts';
-import { type Answer, ignoring, type Question } from './question.ts';
+import { type Answer, asFlags, ignoring, type Question } from './question.ts';
 
 type Interval = readonly [start: number, end: number];
 type Bounds = readonly [start: Column, end: Column];
@@ -31,13 +31,17 @@ const SUCCESSIONS_MIN = 12;
 const TIME_COLUMNS_MAX = 32;
 
 /** How often a call follows the previous one of its client, and how often it overlaps that call. */
-function successions(
+export function successions(
   draft: Draft,
   intervalIn: (record: OpFields, i: number) => Interval | undefined,
+  { isPerKey = false } = {},
 ): { count: number; overlaps: number } {
   const calls = draft.records.flatMap((record, i) => {
     const [interval, process] = [intervalIn(record, i), draft.mapping.get('process', record)];
-    return interval === undefined || isBlank(process) ? [] : [{ interval, process }];
+    if (interval === undefined || isBlank(process)) return [];
+    return [
+      { interval, process: isPerKey ? JSON.stringify([process, draft.mapping.get('key', record)]) : process },
+    ];
   });
   calls.sort((a, b) => a.interval[0] - b.interval[0] || a.interval[1] - b.interval[1]);
   const ends = new Map<unknown, number>();
@@ -50,7 +54,7 @@ function successions(
   return { count, overlaps };
 }
 
-function intervalBetween([from, to]: Bounds, record: OpFields): Interval | undefined {
+export function intervalBetween([from, to]: Bounds, record: OpFields): Interval | undefined {
   const [start, end] = [numericTime(from.in(record)), numericTime(to.in(record))];
   return start === undefined || end === undefined || isOpenEnd(end, start) ? undefined : [start, end];
 }
@@ -141,7 +145,8 @@ export function bindInterval(draft: Draft): Question | undefined {
       !outputs.includes(bounds[0]) &&
       bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
       ordersCalls(bounds) &&
-      evidence(bounds).overlaps === 0,
+      (evidence(bounds).overlaps === 0 ||
+        draft.timePairs.some(([start, end]) => start === bounds[0] && end === bounds[1])),
   );
   // A name such as `at` says that a column is a time, but not that it bounds the call.
   const isVague = (column: Column) => spare.includes(column) && nameWords(column.path).every(isTimeWord);
@@ -207,7 +212,7 @@ export function bindDuration(draft: Draft): Question | undefined {
   if (first === undefined) return undefined;
   if (readings.length > 1) {
     const subject = `"${excerpt(anchor.path)}" and the duration "${excerpt(first.column.path)}"`;
-    const choice = 'pass --fields start=NAME or end=NAME, duration=NAME:UNIT, and --time-unit';
+    const choice = `pass ${durationAdvice(anchor, readings)}`;
     return { message: `${subject} give a call's interval in several ways; ${choice}`, answers: readings };
   }
   columns.duration = [first.column];
@@ -245,13 +250,32 @@ function unprovenDurations(
     : { fields: { time: anchor.path }, sequential: 'yes' };
   const names = quotedNames([...new Set([...spans, ...others].map(({ column }) => column.path))]);
   return {
-    message: `${names} may hold the duration of a call, or something else; name it with --fields duration=NAME`,
+    message:
+      `${names} may hold the duration of a call, or another span, such as a TTL or a lag; ` +
+      `if no column says how long a call took, pass ${asFlags(instants)} for calls that never overlapped; ` +
+      `otherwise pass ${durationAdvice(anchor, [...spans, ...others])}`,
     answers: [
       ...spans.map(({ options }) => ({ options, isLiteral: spans.length === 1 })),
       { options: instants },
       ...[...longest.values()].map(({ options }) => ({ options, isRelaxed: true })),
     ],
   };
+}
+
+/** For each column, all the options that it takes to select one of its readings. */
+function durationAdvice(anchor: Column, readings: readonly DurationReading[]): string {
+  const choices = [...new Set(readings.map(({ column }) => column))].map((column) => {
+    const { side, options } = readings.find((each) => each.column === column)!;
+    const duration = excerpt(column.path) + (options.fields?.duration === column.path ? '' : ':UNIT');
+    const fields = { [side]: excerpt(anchor.path), duration };
+    return asFlags({ fields }) + (options.timeUnit === undefined ? '' : ' --time-unit UNIT');
+  });
+  const remarks = choices.some((each) => each.includes('UNIT'))
+    ? [`UNIT is one of ${TIME_UNITS.join(', ')}`]
+    : [];
+  if (new Set(readings.map(({ side }) => side)).size > 1)
+    remarks.push('write end= for start= if the time is that of the response');
+  return [choices.join(' or '), ...remarks].join('; ');
 }
 
 interface DurationReading extends Answer {

@@ -37,6 +37,8 @@ export interface ResultConventions {
   readonly withTotals: ReadonlySet<unknown>;
 }
 
+const SAFE_INTEGER = /^(0|-?[1-9]\d{0,14})$/;
+
 export class Mapping {
   readonly options: MappingOptions;
   /** A record is an invocation or a completion, a call with its interval, or a call without one. */
@@ -62,6 +64,8 @@ export class Mapping {
   isKeyComposite = false;
   /** In a completion, the column of the function holds the kind of result, such as `ok`. */
   hasResultTags = false;
+  /** The operations are those of a counter, whose totals may be returned as text, as in Redis. */
+  isOfCounters = false;
   hasProcesses = false;
   /** Some client has no process number, such as -1 or a random id, so every number is only a name. */
   areProcessesNames = false;
@@ -106,6 +110,8 @@ export class Mapping {
     let blank: unknown;
     for (const column of this.columns[field]) {
       const value = column.in(record);
+      if (this.isOfCounters && field === 'output' && typeof value === 'string' && SAFE_INTEGER.test(value))
+        return Number(value);
       if (value === null || value === '') blank ??= value;
       else if (value !== undefined && !(isRecord(value) && this.envelopes.has(column))) return value;
     }

@@ -72,6 +72,26 @@ export function bindAccesses(draft: Draft): undefined {
   mapping.assumptions.push(`each list in ${quotedNames([column.path])} is read as one transaction`);
 }
 
+/** No option maps the fields inside a transaction's steps, so the message shows the layout instead. */
+export function rejectUnknownAccesses(draft: Draft): undefined {
+  if (!draft.lacks('f') || !draft.lacks('value')) return;
+  const isUnknown = (step: unknown) =>
+    isRecord(step) &&
+    Object.values(step).some(usualFunction) &&
+    accessesIn([step]) === undefined &&
+    Object.keys(step).every((name) => fieldNamed(name) !== 'process' && fieldNamed(name) !== 'start');
+  for (const column of draft.unbound()) {
+    const step = draft.values(column).filter(Array.isArray).flat().find(isUnknown);
+    if (step === undefined) continue;
+    throw draft.rejection(
+      `${quotedNames([column.path])} lists steps with the fields ${quotedNames(Object.keys(step))}; ` +
+        'that layout is not supported, and --fields cannot map the fields of a step. Write each as ' +
+        '{"type":"read","key":"x","value":1} or ["r","x",1], likewise for writes, ' +
+        'with null for a read of the initial state',
+    );
+  }
+}
+
 export function bindFunction(draft: Draft): Question | undefined {
   if (!draft.lacks('f')) return undefined;
   const { mapping } = draft;

@@ -23,6 +23,8 @@ export function isCounterStep(kind: unknown): boolean {
 export function inferResults(draft: Draft): Question | undefined {
   const { mapping } = draft;
   const { words } = mapping;
+  const updates = draft.calls.filter(({ kind }) => !isRead(kind));
+  mapping.isOfCounters = updates.length > 0 && updates.every(({ kind }) => isCounterStep(kind));
   const calls = draft.calls.map(({ f, kind, request, response }) => {
     const value = mapping.get('value', request) ?? mapping.get('new', request);
     const argument = mapping.argumentForm !== 'value' && Array.isArray(value) ? value.at(-1) : value;
