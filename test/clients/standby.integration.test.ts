@@ -7,7 +7,8 @@ const SERVER = `
 const [host, active, stopAfterMs] = process.argv.slice(2);
 const sets = {};
 require('node:http').createServer(({ method, url }, response) => {
-  if (host !== active || performance.now() > Number(stopAfterMs)) return response.writeHead(503).end('standby');
+  if (host !== active || performance.now() > Number(stopAfterMs))
+    return response.writeHead(503).end('standby');
   const [, key, value] = url.split('/');
   sets[key] ??= [];
   if (method === 'POST') sets[key].push(Number(value));
