@@ -216,10 +216,12 @@ function outcomeText(op: Invocation, completion: Completion): string {
   return `returned ${text.length > VALUE_CHARS_MAX ? `${text.slice(0, VALUE_CHARS_MAX)}…` : text}`;
 }
 
-function statusHint({ exchanges }: Attempt): string | undefined {
+function statusHint({ completion, exchanges }: Attempt): string | undefined {
   const { status = 0 } = exchanges.at(-1)?.response ?? {};
   if (status === 404 || status === 405) return 'check the method and the path';
   if (status === 401 || status === 403) return 'check "headers", "user" and "password"';
+  if (status >= 500 && completion.error === 'unavailable')
+    return `no node served it within ${WARM_UP_MS / 1000} s`;
   if (status >= 500)
     return (
       'if the system was still starting, give it "ready" or a health check; ' +
