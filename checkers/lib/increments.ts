@@ -21,3 +21,16 @@ export function startsAboveZero(history: History): boolean {
   }
   return typeof first === 'number';
 }
+
+/** True if two increments without an argument returned the same total of one counter. */
+export function repeatsTotal(history: History): boolean {
+  const totals = new Set<string>();
+  for (const { index, type, f, key, value } of history) {
+    if (type !== 'ok' || !isIncrement(f) || typeof value !== 'number') continue;
+    if (history.valueAt(history.pairOf(index)) !== null) continue;
+    const total = JSON.stringify([key, value]);
+    if (totals.has(total)) return true;
+    totals.add(total);
+  }
+  return false;
+}

@@ -3,9 +3,11 @@
  * cases. Collections with their own checker (sets, queues) and histories that fit two models get no
  * suggestion.
  */
+
 import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
 import crdt from '../crdt/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
+import { isIncrement, repeatsTotal } from '../lib/increments.ts';
 import { writesOf } from '../rw-register/index.ts';
 
 interface Kind {
@@ -31,7 +33,7 @@ const LOOKED_AT_MAX = 2000;
 
 export function suggestedModel(
   history: History,
-  { realtime }: HistoryTraits = {},
+  { realtime, finalReadsFrom }: HistoryTraits = {},
 ): CheckerOptions | undefined {
   const fs = clientFs(history);
   // Linearizable transactions are strictly serializable, and the search needs no unique values.
@@ -40,6 +42,11 @@ export function suggestedModel(
   if (fs.size === 1 && fs.has('txn') && hasKnossosTxns(history)) return { model: 'multi-register' };
   if (fs.size === 1 && fs.has('read') && realtime !== false && readsOnlyNull(history))
     return { model: 'cas-register' };
+  // `monotonic` checks such a counter whatever its initial value, but accepts concurrent increments that
+  // return the same total. No atomic counter does that. A test that marks its final reads promises less.
+  const onlyGrows = [...fs].every((f) => f === 'read' || isIncrement(f));
+  if (onlyGrows && realtime !== false && finalReadsFrom === undefined && repeatsTotal(history))
+    return { model: 'counter' };
   const kind = KINDS.find(
     (each) => [...fs].every((f) => each.fs.includes(f)) && each.needs.some((f) => fs.has(f)),
   );

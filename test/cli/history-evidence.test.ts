@@ -98,6 +98,22 @@ describe('a time with the name of a result', () => {
   );
 });
 
+describe('increments that nothing reads', () => {
+  const file = (...totals: string[]) =>
+    totals.map((out, i) => ({ proc: i, op: 'incr', out, inv: [0, 1, 40][i], ret: [10, 11, 50][i] }));
+
+  it('do not pass by their end times', async () => {
+    const { error } = await check(file('1', '2', '3'), '--sequential yes');
+    expect(error.message).toContain('pass --fields output=out');
+  });
+
+  it('must not return the same total, even concurrently', async () => {
+    const options = '--fields start=inv,end=ret,output=out';
+    expect(await check(file('2', '1', '3'), options)).toMatchObject({ valid: true });
+    expect(await check(file('1', '1', '2'), options)).toMatchObject({ valid: false });
+  });
+});
+
 describe("dbcop's triples", () => {
   const session = (read: number | null, written: number) => [
     {

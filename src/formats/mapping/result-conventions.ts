@@ -6,7 +6,7 @@ import { isOverwrite, isRead } from '../vocabulary.ts';
 import { possiblePlaceholder } from './data-columns.ts';
 import type { Draft } from './draft.ts';
 import { isBlank } from './profile.ts';
-import type { Question } from './question.ts';
+import { asFlags, type Question } from './question.ts';
 
 /** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
 export const ADD_RESULT = 'addresult';
@@ -18,6 +18,24 @@ const UNWRITTEN = 'unwritten';
 
 export function isCounterStep(kind: unknown): boolean {
   return kind === 'increment' || kind === 'decrement';
+}
+
+/** A file with nothing but a counter's steps can be checked only by their totals, so it needs that column. */
+export function requireTotals(draft: Draft): undefined {
+  const { calls, mapping } = draft;
+  if (mapping.shape === 'events' || !draft.lacks('output') || !calls.every(({ kind }) => isCounterStep(kind)))
+    return;
+  if (calls.some(({ request }) => !isBlank(mapping.get('value', request)))) return;
+  const times = draft.timePairs.flat();
+  const isInteger = (value: unknown): boolean => /^-?\d+$/.test(String(value));
+  const choices = draft
+    .spare()
+    .filter((column) => !times.includes(column) && draft.share(column, isInteger) === 1)
+    .map(({ path }) => asFlags({ fields: { output: excerpt(path) } }));
+  if (choices.length > 0)
+    throw draft.rejection(
+      `no operation has a result; if they return the new total, pass ${choices.join(' or ')}`,
+    );
 }
 
 export function inferResults(draft: Draft): Question | undefined {

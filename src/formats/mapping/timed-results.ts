@@ -20,8 +20,11 @@ export function releaseTimedResults(draft: Draft): void {
     .reduce((sum, { request }) => sum + Math.abs(Number(mapping.get('value', request) ?? 1)), 0);
   const isExplained = (value: unknown) =>
     !isBlank(value) && (written.has(valueId(value)) || Math.abs(Number(value)) <= totalMax);
+  // Without reads, the totals that a counter's steps return are the only observations.
+  const hasReads = calls.some(observes);
+  const observers = calls.filter((call) => (hasReads ? observes(call) : isCounterStep(call.kind)));
   const explainedReads = (column: Column) =>
-    calls.filter((call) => observes(call) && isExplained(column.in(call.request))).length;
+    observers.filter((call) => isExplained(column.in(call.request))).length;
   const isNumeric = (column: Column) => draft.share(column, (each) => numericTime(each) !== undefined) === 1;
   const ignored = (mapping.options.ignoreFields ?? []).map((path) => profile.column(path));
   const clocks = [...mapping.columns.time, ...draft.spare(), ...ignored].filter(isNumeric);
