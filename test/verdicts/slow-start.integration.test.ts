@@ -36,7 +36,7 @@ function runWith(bootMs, schedule, options = '') {
 it('counts a slow restart as recovery time, and not as time under faults', async () => {
   const bounded = await runWith(20_000, [KILL_API], '--recover-within 5');
   expect(bounded.stdout, bounded.stderr).toMatch(
-    /no successful response for 2\d[.\d]* s after the last heal/,
+    /no successful response for 2\d[.\d]* s after nodes began to restart/,
   );
   expect(bounded.exitCode).toBe(1);
   const { stdout } = await runWith(20_000, [KILL_API]);
