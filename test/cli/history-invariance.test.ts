@@ -135,7 +135,7 @@ describe('a history never gets the wrong verdict', () => {
     await fc.assert(property, runs);
   });
 
-  // A column whose every value fits a real outcome cannot be told from one, so these do not fit.
+  // These columns do not fit an outcome, because one that fits is indistinguishable from a real outcome.
   it('from a column with the name of an outcome, if it has no status', async () => {
     const columns = fc.constantFrom<(call: Call) => Row>(
       ({ value }) => ({ code: value === 22 ? 500 : 210 + (value ?? 0) }),

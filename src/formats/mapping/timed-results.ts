@@ -47,7 +47,7 @@ function boundsCalls(draft: Draft, bounds: readonly [Column, Column]): boolean {
     ended.length > intervals.length / 2 &&
     ended.every(([start, end]) => start <= end) &&
     Math.min(...ended.map(([, end]) => end)) < Math.max(...ended.map(([start]) => start)) &&
-    // A recorder may number its clients anew for each key.
+    // A recorder may number its clients separately for each key.
     successions(draft, (_, i) => intervals[i], { isPerKey: true }).overlaps === 0
   );
 }
