@@ -107,6 +107,12 @@ describe('increments that nothing reads', () => {
     expect(error.message).toContain('pass --fields output=out');
   });
 
+  it('do not fail by their end times if all calls overlap', async () => {
+    const nested = file('1', '2').map((each, i) => ({ ...each, ret: 10 - i }));
+    const { error } = await check(nested, '--sequential yes');
+    expect(error.message).toContain('pass --fields output=out');
+  });
+
   it('must not return the same total, even concurrently', async () => {
     const options = '--fields start=inv,end=ret,output=out';
     expect(await check(file('2', '1', '3'), options)).toMatchObject({ valid: true });

@@ -46,7 +46,8 @@ function boundsCalls(draft: Draft, bounds: readonly [Column, Column]): boolean {
   return (
     ended.length > intervals.length / 2 &&
     ended.every(([start, end]) => start <= end) &&
-    Math.min(...ended.map(([, end]) => end)) < Math.max(...ended.map(([start]) => start)) &&
+    // All calls may overlap, but a constant is no clock.
+    ended.some(([start]) => start !== ended[0]![0]) &&
     // A recorder may number its clients separately for each key.
     successions(draft, (_, i) => intervals[i], { isPerKey: true }).overlaps === 0
   );
