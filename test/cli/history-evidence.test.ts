@@ -110,7 +110,7 @@ describe('increments that nothing reads', () => {
   it('do not fail by their end times if all calls overlap', async () => {
     const nested = file('1', '2').map((each, i) => ({ ...each, ret: 10 - i }));
     const { error } = await check(nested, '--sequential yes');
-    expect(error.message).toContain('pass --fields output=out');
+    expect(error.message).toContain('--fields output=inv or --fields output=out');
   });
 
   it('must not return the same total, even concurrently', async () => {

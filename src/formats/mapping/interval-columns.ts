@@ -59,6 +59,12 @@ export function intervalBetween([from, to]: Bounds, record: OpFields): Interval 
   return start === undefined || end === undefined || isOpenEnd(end, start) ? undefined : [start, end];
 }
 
+/** Whether some call starts after another has ended. */
+export function ordersCalls({ records }: Draft, bounds: Bounds): boolean {
+  const intervals = records.map((each) => intervalBetween(bounds, each)).filter((each) => !!each);
+  return Math.min(...intervals.map(([, end]) => end)) < Math.max(...intervals.map(([start]) => start));
+}
+
 function isTimeWord(word: string): boolean {
   return fieldNamed(word) === 'time' || word === 'at' || TIME_UNITS.includes(word as TimeUnit);
 }
@@ -135,16 +141,12 @@ export function bindInterval(draft: Draft): Question | undefined {
     nameWords(column.path).some(isTimeWord) ||
     epochUnitOf(numericTime(draft.values(column)[0]) ?? 0) !== undefined;
   const evidence = (bounds: Bounds) => successions(draft, (record) => intervalBetween(bounds, record));
-  const ordersCalls = (bounds: Bounds) => {
-    const all = intervals(bounds);
-    return Math.min(...all.map(([, end]) => end)) < Math.max(...all.map(([start]) => start));
-  };
   const plausible = ordered.filter(
     (bounds) =>
       bounds.some((each) => spare.includes(each)) &&
       !outputs.includes(bounds[0]) &&
       bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
-      ordersCalls(bounds) &&
+      ordersCalls(draft, bounds) &&
       (evidence(bounds).overlaps === 0 ||
         draft.timePairs.some(([start, end]) => start === bounds[0] && end === bounds[1])),
   );

@@ -2,7 +2,7 @@
 import { numericTime } from '../times.ts';
 import { observes, valueId } from './data-columns.ts';
 import type { Draft } from './draft.ts';
-import { intervalBetween, successions } from './interval-columns.ts';
+import { intervalBetween, ordersCalls, successions } from './interval-columns.ts';
 import { type Column, isBlank } from './profile.ts';
 import { isCounterStep } from './result-conventions.ts';
 
@@ -30,11 +30,13 @@ export function releaseTimedResults(draft: Draft): void {
   const clocks = [...mapping.columns.time, ...draft.spare(), ...ignored].filter(isNumeric);
   for (const end of mapping.columns.output.filter(isNumeric)) {
     if (draft.share(end, isExplained) >= 0.5 || !updates.some(({ request }) => end.in(request))) continue;
-    const starts = clocks.filter((start) => boundsCalls(draft, [start, end]));
+    const possibleStarts = clocks.filter((start) => boundsCalls(draft, [start, end]));
+    // Small results also look like the starts of calls that all overlap, so such a column may be either.
+    const starts = possibleStarts.filter((start) => ordersCalls(draft, [start, end]));
     const rivals = [...draft.spare(), ...ignored, ...mapping.columns.value].filter(
-      (each) => !starts.includes(each),
+      (each) => !starts.includes(each) && possibleStarts.some((start) => start !== each),
     );
-    if (starts.length === 0 || !rivals.some((each) => explainedReads(each) > explainedReads(end))) continue;
+    if (!rivals.some((each) => explainedReads(each) > explainedReads(end))) continue;
     mapping.columns.output = mapping.columns.output.filter((each) => each !== end);
     for (const start of starts) draft.timePairs.push([start, end]);
   }
