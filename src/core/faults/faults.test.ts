@@ -5,7 +5,7 @@ import type { CompletionType } from '../history/op.ts';
 import { evidenceTotals } from './evidence.ts';
 import { type FaultSource, faultsOf } from './faults.ts';
 
-const PARTITION: FaultSource = { name: 'partition', faults: [{ begin: 'cut', end: 'mend' }] };
+const PARTITION: FaultSource = { name: 'partition', faults: [{ begin: 'cut', end: 'heal' }] };
 const KILL: FaultSource = { name: 'kill', faults: [{ begin: 'kill', end: 'start' }] };
 
 interface Step {
@@ -44,7 +44,7 @@ describe('faultsOf', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },
       { f: 'cut', atMs: 20, nodes: ['n1'] },
-      { f: 'mend', atMs: 30, count: 2, evidence: { byFault } },
+      { f: 'heal', atMs: 30, count: 2, evidence: { byFault } },
     ]);
     const effects = faultsOf(history, [PARTITION]).map(({ effectCount, evidence }) => [
       effectCount,
@@ -64,7 +64,7 @@ describe('faultsOf', () => {
       { f: 'start', atMs: 40, evidence: { started: ['n2', 'n3'] } },
       { f: 'cut', atMs: 50, nodes: ['n1'] },
       { f: 'cut', atMs: 60, nodes: ['n2'] },
-      { f: 'mend', atMs: 70, count: 9, evidence: { packetsDropped: 9 } },
+      { f: 'heal', atMs: 70, count: 9, evidence: { packetsDropped: 9 } },
     ]);
     const proven = faultsOf(history, [KILL, PARTITION]).filter(({ effectCount }) => effectCount > 0);
     expect(proven).toHaveLength(4);
@@ -91,13 +91,13 @@ describe('faultsOf', () => {
   it('spans from the starting invocation to the healing completion, with the evidence of both', () => {
     const history = historyOf([
       { f: 'cut', atMs: 100, nodes: ['n1', 'n2'], evidence: { links: 6 } },
-      { f: 'mend', atMs: 400, count: 31, evidence: { dropped: 31 } },
+      { f: 'heal', atMs: 400, count: 31, evidence: { dropped: 31 } },
     ]);
     expect(faultsOf(history, [PARTITION])).toEqual([
       {
         nemesis: 'partition',
         f: 'cut',
-        healedBy: 'mend',
+        healedBy: 'heal',
         nodes: ['n1', 'n2'],
         atMs: 100,
         untilMs: 402,
@@ -136,7 +136,7 @@ describe('faultsOf', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },
       { f: 'cut', atMs: 20, nodes: ['n2'] },
-      { f: 'mend', atMs: 30, nodes: [], count: 4 },
+      { f: 'heal', atMs: 30, nodes: [], count: 4 },
     ]);
     expect(faultsOf(history, [PARTITION]).map((fault) => [fault.untilMs, fault.effectCount])).toEqual([
       [32, 4],
@@ -194,8 +194,8 @@ describe('faultsOf', () => {
   it('does not heal a fault twice, and ignores client operations and unknown functions', () => {
     const history = historyOf([
       { f: 'cut', atMs: 10, nodes: ['n1'] },
-      { f: 'mend', atMs: 20, count: 3 },
-      { f: 'mend', atMs: 30, count: 5 },
+      { f: 'heal', atMs: 20, count: 3 },
+      { f: 'heal', atMs: 30, count: 5 },
       { f: 'unknown-to-all', atMs: 40, nodes: ['n1'] },
     ]);
     history.append({ type: 'invoke', process: 0, f: 'cut', value: { nodes: ['n1'] }, timeNs: 50e6 });
@@ -206,8 +206,8 @@ describe('faultsOf', () => {
     const history = History.of([
       { process: 'nemesis', f: 'cut', type: 'invoke', value: null, timeNs: 0 },
       { process: 'nemesis', f: 'cut', type: 'info', value: ['n1'], timeNs: 1e6 },
-      { process: 'nemesis', f: 'mend', type: 'invoke', value: 7, timeNs: 2e6 },
-      { process: 'nemesis', f: 'mend', type: 'info', value: { effect: 'much' }, timeNs: 3e6 },
+      { process: 'nemesis', f: 'heal', type: 'invoke', value: 7, timeNs: 2e6 },
+      { process: 'nemesis', f: 'heal', type: 'info', value: { effect: 'much' }, timeNs: 3e6 },
     ]);
     expect(faultsOf(history, [PARTITION])).toMatchObject([{ nodes: [], untilMs: 3, effectCount: 0 }]);
   });
