@@ -32,6 +32,7 @@ it('reports a non-zero exit with the output of the command', () => {
       type: 'command-failed',
       message: 'anytime_a in s exited with code 3',
       ops: [2],
+      mayBeError: true,
       steps: ['Its output ended with:\nlost 7'],
     },
   ]);

@@ -91,6 +91,8 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
     findings.add('command-failed', () => ({
       message: `${name} exited with code ${exitCode}`,
       ops: [op],
+      // A command's exit code does not say whether the command saw a wrong result or an error.
+      mayBeError: true,
       ...(output.length === 0 ? {} : { steps: [['Its output ended with:', ...output].join('\n')] }),
     }));
   }

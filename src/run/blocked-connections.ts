@@ -3,7 +3,6 @@
  * result is wrong whatever was unreachable, so only errors and a lack of progress are excused.
  */
 import type { History } from '../core/history/history.ts';
-import { TEST_COMMANDS } from '../core/test-command.ts';
 import { anomalyTraits } from '../core/verdict/anomaly-traits.ts';
 import { describeConnections, type EgressEvidence, type OutsideDestination } from '../core/verdict/egress.ts';
 import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
@@ -15,20 +14,19 @@ export function unknownIfBlocked(
   history: History,
   egress: EgressEvidence | undefined,
 ): CheckResult {
-  const { checker, valid, anomalies, summary } = result;
+  const { valid, anomalies, summary } = result;
   if (valid !== false || egress === undefined || anomalies.length === 0) return result;
   const blocked = egress.destinations.filter(({ outcome }) => outcome === 'blocked');
   const causes = anomalies.map((anomaly) =>
-    blocked.filter((each) => mayCause(each, anomaly, checker) && each.firstNs <= endNs(anomaly, history)),
+    blocked.filter((each) => mayCause(each, anomaly) && each.firstNs <= endNs(anomaly, history)),
   );
   if (causes.some((each) => each.length === 0)) return result;
   const excuse = `the run had blocked ${describeConnections([...new Set(causes.flat())])}`;
   return { ...result, valid: 'unknown', summary: `${summary}; but ${excuse}`, anomalies: [] };
 }
 
-function mayCause({ sources }: OutsideDestination, anomaly: Anomaly, checker: string): boolean {
-  // A command's exit code does not say whether the command saw a wrong result or an error.
-  if (checker === TEST_COMMANDS || anomaly.span !== undefined) return true;
+function mayCause({ sources }: OutsideDestination, anomaly: Anomaly): boolean {
+  if (anomaly.mayBeError || anomaly.span !== undefined) return true;
   const { symptom, severity } = anomalyTraits(anomaly);
   if (symptom === 'exit')
     return sources.includes((anomaly.detail as { node?: string } | undefined)?.node ?? '');

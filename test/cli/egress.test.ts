@@ -84,6 +84,8 @@ it.each([
   ['an exit of the blocked node', [{ ...TRAITS.exit, detail: { node: 'db' } }], 'unknown'],
   ['an exit of another node', [{ ...TRAITS.exit, detail: { node: 'api' } }], false],
   ['an earlier outage', [{ ...TRAITS.outage, atNs: 4 }], false],
+  ['a wrong result', [TRAITS.inconsistent], false],
+  ['a failure that may be an error', [{ ...TRAITS.inconsistent, mayBeError: true }], 'unknown'],
   ['a failed assertion', [TRAITS.assertion], false],
   ['an outage with lost data', [TRAITS.outage, TRAITS.lost], false],
 ])('weighs %s against a blocked connection', (_, traits, expected) => {

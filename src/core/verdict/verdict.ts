@@ -55,6 +55,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly atNs?: number;
   /** Set if the system was too slow: the period in question. CPU starvation in that period excuses it. */
   readonly span?: TimeSpan;
+  /** The checker cannot tell a wrong result from an error, so an earlier blocked connection excuses it. */
+  readonly mayBeError?: boolean;
   readonly key?: Key;
   /** The edges of the cycle, or of the argument. */
   readonly edges?: readonly AnomalyEdge[];
