@@ -21,13 +21,14 @@ import {
   outageEndNs,
   outageExcuse,
   partName,
+  seconds,
   TRAITS,
   withoutAbandoned,
   withSlowStart,
 } from '../src/index.ts';
 import { nothingExamined, unknownResult, validResult } from './lib/findings.ts';
 import { onlyOptions, positiveOption } from './lib/options.ts';
-import { seconds, witnessOf } from './lib/outage-wording.ts';
+import { witnessOf } from './lib/outage-wording.ts';
 import { counted, msOf, unhealed } from './lib/wording.ts';
 
 const NAME = 'partial-outages';

@@ -273,7 +273,7 @@ export {
   TEST_COMMANDS,
   type TestCommand,
 } from './core/test-command.ts';
-export type { Time } from './core/time.ts';
+export { NS_PER_MS, seconds, type Time } from './core/time.ts';
 export {
   type AnomalyCount,
   anomalyCount,

@@ -1,6 +1,6 @@
 /** Describes the outages that have no excuse, of the whole system or of one function. */
-import { type Anomaly, earlyRequests, type Outage, outageEndNs } from '../../src/index.ts';
-import { seconds, witnessOf } from '../lib/outage-wording.ts';
+import { type Anomaly, earlyRequests, type Outage, outageEndNs, seconds } from '../../src/index.ts';
+import { witnessOf } from '../lib/outage-wording.ts';
 import { counted, msOf } from '../lib/wording.ts';
 
 /** `after` names the event from which the system had to recover. */

@@ -18,9 +18,11 @@ import {
   keepsFailing,
   Liveness,
   lastingOutage,
+  NS_PER_MS,
   outageExcuse,
   PERIOD_BEGINNINGS,
   type QuietPeriod,
+  seconds,
   seemsHung,
   showsProgress,
   TRAITS,
@@ -29,12 +31,10 @@ import {
   withSlowStart,
 } from '../../src/index.ts';
 import { onlyOptions, positiveOption } from '../lib/options.ts';
-import { seconds } from '../lib/outage-wording.ts';
 import { counted, msOf, unhealed } from '../lib/wording.ts';
 import { recoveryAnomaly, stallAnomaly } from './anomalies.ts';
 
 const NAME = 'availability';
-const NS_PER_MS = 1e6;
 
 /** Options of `availability`. */
 export interface AvailabilityOptions {

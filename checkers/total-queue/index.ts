@@ -22,6 +22,7 @@ import {
   type Examined,
   type History,
   lastHealMs,
+  NS_PER_MS,
   TRAITS,
   withExamined,
 } from '../../src/index.ts';
@@ -37,7 +38,6 @@ import { explainLoss, explainLosses } from './explain.ts';
 import { type Losses, lossesOf } from './losses.ts';
 import { tallyOf } from './tally.ts';
 
-const NS_PER_MS = 1e6;
 const NAME = 'total-queue';
 
 const ANOMALY_TRAITS: AnomalyTable = {

@@ -1,3 +1,13 @@
+/** The time of a run: its units, how messages quote it, and its clock. */
+
+export const NS_PER_MS = 1e6;
+export const NS_PER_S = 1e9;
+
+/** Formats a time or a duration to the millisecond, as in `1.25 s`. */
+export function seconds(ns: number): string {
+  return `${Math.round(ns / NS_PER_MS) / 1000} s`;
+}
+
 /** The interpreter's clock: virtual in the simulator, monotonic on real deployments. */
 export interface Time {
   /** Nanoseconds since the start of the run. */

@@ -1,8 +1,6 @@
 /** Checks the bounds that a target declares. For a target without one, it finds the slowest recovery. */
 
-import { isDeliberate } from '../core/errors.ts';
-import { startupMs } from '../core/faults/fault-record.ts';
-import { Deadlines, type Judgement, type MissedDeadline, servingParts } from '../core/liveness/deadlines.ts';
+import { Deadlines, type Judgement, servingParts } from '../core/liveness/deadlines.ts';
 import {
   type DeclaredBound,
   type KeptBound,
@@ -14,23 +12,21 @@ import {
 } from '../core/liveness/declared-bounds.ts';
 import { DEFAULT_BOUND_MS } from '../core/liveness/excuses.ts';
 import { Liveness } from '../core/liveness/liveness.ts';
-import { type Outage, outageEndNs, partName } from '../core/liveness/outages.ts';
-import { PERIOD_BEGINNINGS } from '../core/liveness/periods.ts';
+import { hasEnded, outageDurationNs, partName } from '../core/liveness/outages.ts';
 import type { ClientRequest } from '../core/liveness/requests.ts';
 import { isShrunk, nodeIds, type Scenario } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
-import { TRAITS } from '../core/verdict/anomaly-traits.ts';
+import { NS_PER_S } from '../core/time.ts';
 import type { Checker } from '../core/verdict/checker.ts';
-import type { Anomaly, CheckResult } from '../core/verdict/verdict.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
 import { runCheckers } from './analysis.ts';
 import { coveredNodes, failoverCommand } from './failover-schedule.ts';
+import { lateFailuresNote, missAnomaly } from './recovery-wording.ts';
 import { reproduceCommand } from './reproduce.ts';
 import type { RunRecord } from './verdict.ts';
 
 export const RECOVERY_BOUNDS = 'recovery-bounds';
 const DEFAULT_BOUND_S = DEFAULT_BOUND_MS / 1000;
-const NS_PER_S = 1e9;
-const WITNESS_OPS_MAX = 6;
 const ANOMALIES_MAX = 10;
 
 interface JudgedBound {
@@ -113,11 +109,11 @@ function slowestBeyondDefault(
   const [outage] = deadlines
     .recoveries(DEFAULT_BOUND_S * NS_PER_S)
     .flatMap(({ misses }) => misses.map((miss) => miss.outage))
-    .sort((a, b) => durationNs(b) - durationNs(a));
+    .sort((a, b) => outageDurationNs(b) - outageDurationNs(a));
   if (outage === undefined) return undefined;
   return {
     seed: scenario.seed,
-    durationMs: Math.round(durationNs(outage) / 1e6),
+    durationMs: Math.round(outageDurationNs(outage) / 1e6),
     isLowerBound: !hasEnded(outage),
     part: partName(outage.part),
     error: liveness.commonestError(outage.failed),
@@ -174,92 +170,4 @@ function boundsResult(tested: readonly JudgedBound[], liveness: Liveness): Check
     examined: { count: tested.flatMap(({ decided }) => decided).length, unit: 'recoveries and failovers' },
     stats: { bounds: tested.map(({ bound, decided }) => ({ ...bound, periods: decided.length })) },
   };
-}
-
-/** A system that fails most requests can keep its bound, and the summary must not hide those failures. */
-function lateFailuresNote(judgements: readonly Judgement[], withinS: number): string {
-  const late = judgements.flatMap(({ period: { requests, beginNs, endNs } }) =>
-    requests.filter((each) => each.invokedNs > beginNs + withinS * NS_PER_S && each.completedNs <= endNs),
-  );
-  const { length } = late.filter(({ response }) => !isDeliberate(response) && response !== 'abandoned');
-  if (length === 0) return '';
-  return `, counted to a single success, but ${length} of ${late.length} requests after the deadline failed`;
-}
-
-/** Other outputs date a heal by its completion, so a period that begins earlier needs an explanation. */
-function startupSteps({ period }: Outage, { faults }: Liveness): string[] {
-  const fault = faults.find((each) => {
-    const healedNs = (each.untilMs ?? Infinity) * 1e6;
-    return startupMs(each) > 0 && healedNs > period.beginNs && healedNs <= period.endNs;
-  });
-  if (fault === undefined) return [];
-  return [
-    `The heal completed at ${seconds(fault.untilMs! * 1e6)}, after it had waited ` +
-      `${seconds(startupMs(fault) * 1e6)} for nodes to start. That time counts against the bound.`,
-  ];
-}
-
-function missAnomaly(
-  { outage, late }: MissedDeadline,
-  period: Judgement['period'],
-  { kind, withinS }: DeclaredBound,
-  liveness: Liveness,
-): Anomaly {
-  const { sinceNs, failed, isRecovery } = outage;
-  const [part, begin, end] = [partName(outage.part), seconds(period.beginNs), seconds(period.endNs)];
-  const length = `${hasEnded(outage) ? '' : 'at least '}${seconds(durationNs(outage))}`;
-  const offset = isRecovery ? '' : `, starting ${seconds(sinceNs - period.beginNs)}`;
-  const startup = kind === 'recovery' && isRecovery ? startupSteps(outage, liveness) : [];
-  const [situation, premise] =
-    'node' in period
-      ? [
-          ` while ${period.node} was down`,
-          `The nemesis ${period.nemesis} took ${period.node} down at ${begin}. ` +
-            `That was the only fault until ${end}.`,
-        ]
-      : [
-          `${offset} after ${startup.length > 0 ? 'nodes began to restart' : PERIOD_BEGINNINGS[period.after]}`,
-          `No fault was active from ${begin} to ${end}.`,
-        ];
-  const deadline = seconds(sinceNs + withinS * NS_PER_S);
-  const error = liveness.commonestError(failed);
-  return {
-    type: kind === 'recovery' ? 'late-recovery' : 'late-failover',
-    ...TRAITS.outage,
-    message:
-      `${part} had no successful response for ${length}${situation}, ` +
-      `but the ${kind} bound is ${withinS} s`,
-    steps: [
-      premise,
-      ...startup,
-      `${isRecovery ? 'The' : `After a success, requests began to fail at ${seconds(sinceNs)}, so the`} ` +
-        `bound required ${part} to work again by ${deadline}.`,
-      `After that deadline, ${late.length} of its requests failed or still waited. ` +
-        `The most common error was: ${error}`,
-      hasEnded(outage)
-        ? `Its next successful response came at ${seconds(outage.recoveredNs)}.`
-        : `No request to it succeeded from ${seconds(sinceNs)} to ${end}.`,
-    ],
-    ops: late.slice(0, WITNESS_OPS_MAX).map(({ index }) => index),
-    span: { fromNs: sinceNs, untilNs: outageEndNs(outage) },
-    detail: {
-      part,
-      sinceMs: sinceNs / 1e6,
-      untilMs: outageEndNs(outage) / 1e6,
-      boundMs: withinS * 1000,
-      error,
-    },
-  };
-}
-
-function hasEnded({ recoveredNs, period }: Outage): boolean {
-  return recoveredNs <= period.endNs;
-}
-
-function durationNs(outage: Outage): number {
-  return outageEndNs(outage) - outage.sinceNs;
-}
-
-function seconds(ns: number): string {
-  return `${Math.round(ns / 1e6) / 1000} s`;
 }

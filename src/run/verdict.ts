@@ -160,6 +160,7 @@ function lastTimes(history: History): LastTimes {
   return { invokedNs, okNs, servedNs, workedNs };
 }
 
+/** Unlike an outage, this time spans faults and ignores rejections: only a success shows the final state. */
 function keptFailing({ history, faults }: RunRecord, { invokedNs, workedNs }: LastTimes): boolean {
   const dueNs = workedNs! + FAILING_NS_MAX;
   if (invokedNs! < dueNs) return false;

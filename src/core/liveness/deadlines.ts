@@ -5,13 +5,12 @@
  */
 import { startupMs, stoppedNodes } from '../faults/fault-record.ts';
 import type { NodeId } from '../node.ts';
+import { NS_PER_MS } from '../time.ts';
 import { REQUESTS_MIN } from './excuses.ts';
 import type { Liveness } from './liveness.ts';
 import { findOutages, lastingOutage, type Outage, type SystemPart } from './outages.ts';
 import { type QuietPeriod, quietPeriods, type ServicePeriod } from './periods.ts';
 import { type ClientRequest, invokedIn, showsProgress } from './requests.ts';
-
-const NS_PER_MS = 1e6;
 
 /** A period in which one node is down, and no other fault is active. */
 export interface FailoverPeriod extends ServicePeriod {

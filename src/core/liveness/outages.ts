@@ -63,6 +63,15 @@ export function outageEndNs({ part, period, sinceNs, recoveredNs, failed }: Outa
   return Math.min(period.endNs, isKnown ? recoveredNs : (failed.at(-1)?.completedNs ?? sinceNs));
 }
 
+/** Whether the part responded again before the end of the period. */
+export function hasEnded({ recoveredNs, period }: Outage): boolean {
+  return recoveredNs <= period.endNs;
+}
+
+export function outageDurationNs(outage: Outage): number {
+  return outageEndNs(outage) - outage.sinceNs;
+}
+
 /** What messages call the part. */
 export function partName({ kind, name }: Pick<SystemPart, 'kind' | 'name'>): string {
   return kind === 'system' ? 'the system' : kind === 'function' ? name : `${kind} ${name}`;

@@ -1,8 +1,7 @@
 /** The periods in which a system is obliged to serve. */
 import type { FaultRecord } from '../faults/fault-record.ts';
+import { NS_PER_MS } from '../time.ts';
 import { type ClientRequest, invokedIn } from './requests.ts';
-
-const NS_PER_MS = 1e6;
 
 export interface ServicePeriod {
   readonly beginNs: number;
