@@ -2,6 +2,9 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import path from 'node:path';
 
+/** Servers are often installed here, outside a user's PATH. */
+export const SYSTEM_DIRECTORIES: readonly string[] = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+
 /** Every look-up goes through this object, so that a test can decide which programs a machine has. */
 export const hostPrograms = {
   /** Returns the first of the candidate paths that is an executable file. */

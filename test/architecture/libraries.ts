@@ -49,6 +49,8 @@ const LAYERS = [
   'runtimes/native',
   'runtimes/real-disk',
   'runtimes/host-programs',
+  'runtimes/package-manifest',
+  'runtimes/script-problem',
   'runtimes/shebang',
   'runtimes/data-directory',
   'roles',

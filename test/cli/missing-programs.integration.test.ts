@@ -12,9 +12,11 @@ const noNetns = (await netns.available()).reason;
 const TARGET = {
   run: 'node {dir}/server.cjs {host} {port}',
   ports: [18473],
+  environment: { npm_config_update_notifier: 'false' },
   clients: { counter: { check: false, http: { add: 'POST /{value}', read: 'GET /' } } },
 };
 const SCRIPTS = {
+  'wrapper.sh': '#!/bin/sh\nabsent\n',
   script: '#!/usr/bin/env absent\n',
   variable: '#!/usr/bin/env -S WORD=given node\nconsole.log("it was", process.env.WORD);',
   'crlf.js': '#!/usr/bin/env node\r\n',
@@ -26,6 +28,7 @@ async function outputOf(command, fields) {
   const user = new InProcessUser({
     'target.yaml': stringify({ ...TARGET, ...fields }),
     'server.cjs': "require('node:net').createServer().listen(process.argv[3], process.argv[2]);",
+    'package.json': JSON.stringify({ scripts: { start: 'absent' } }),
     ...SCRIPTS,
   });
   for (const name of Object.keys(SCRIPTS)) chmodSync(path.join(user.dir, name), 0o755);
@@ -39,6 +42,8 @@ it.for([
   ['netns', { run: 'absent', restart: 'always' }],
   ['local', { run: '{dir}/script' }],
   ['sim', { run: 'absent' }],
+  ['sim', { run: 'npm --prefix {dir} start' }],
+  ['local', { run: 'npm --prefix {dir} start' }],
   ['sim', { run: '{dir}/script' }],
   ['local', { prepare: ['absent'] }],
   ['local', { clients: { counter: { command: ['absent'] } } }],
@@ -47,6 +52,24 @@ it.for([
   expect(await outputOf(`test ./target.yaml --on ${on}`, fields)).toMatch(
     /^(faultline:| +\?) install absent: /m,
   );
+});
+
+describe.each(['local', 'sim'])('a script does not find its program, on %s', (on) => {
+  it.for([
+    { run: 'sh {dir}/wrapper.sh' },
+    { run: 'sh {dir}/wrapper.sh', restart: 'always', startTimeoutS: 2 },
+    { prepare: ['sh {dir}/wrapper.sh'] },
+  ])('%j', async (fields, { skip }) => {
+    const obstacle = tracerObstacle();
+    skip(on === 'sim' && obstacle !== undefined, `NOT TESTED, ${obstacle?.reason}`);
+    const output = await outputOf(`test ./target.yaml --on ${on}`, fields);
+    expect(output.replace(/\s+/g, ' ')).toMatch(/\? install absent: .*absent: (command )?not found/);
+  });
+});
+
+it.each(['./a=b/run', 'a=b/run'])('%s is found in the data directory', async (run) => {
+  const fields = { run, prepare: ['mkdir a=b', 'cp {dir}/variable a=b/run'] };
+  expect(await outputOf('test ./target.yaml --on local', fields)).toMatch(/it was given/);
 });
 
 it('a Maelstrom node', async () => {
@@ -89,11 +112,16 @@ it.each([
   ['app/target.yaml', 'npm start', /the target's package is \S+app\/package.json; name its directory/],
   ['app/target.yaml', 'npm --prefix {dir} start', /started app/],
   ['target.yaml', 'npm start', /started root/],
+  ['app/target.yaml', 'sh {dir}/start.sh', /package\s+is\s+\S+app\/package.json/],
+  ['app/target.yaml', 'sh {dir}/start.sh --workspace app', /started app/],
+  ['target.yaml', 'sh {dir}/app/start.sh', /started root/],
 ])('%s with "%s" runs no other package than its own', async (file, run, message) => {
-  const manifest = (name) => JSON.stringify({ scripts: { start: `echo started ${name}` } });
+  const manifest = (name, workspaces) =>
+    JSON.stringify({ name, workspaces, scripts: { start: `echo started ${name}` } });
   const user = new InProcessUser({
-    [file]: stringify({ ...TARGET, run, environment: { npm_config_update_notifier: 'false' } }),
-    'package.json': manifest('root'),
+    [file]: stringify({ ...TARGET, run }),
+    'package.json': manifest('root', ['app']),
+    'app/start.sh': 'exec npm start "$@"',
     'app/package.json': manifest('app'),
   });
   expect((await user.run(`test ./${file} --on local --no-report`)).stdout).toMatch(message);

@@ -25,7 +25,11 @@ export function lastLogLines(lines: readonly string[]): string {
   if (lines.length === 0) return 'it logged nothing';
   // The line that says "error" may be only a heading, so the very last lines are always shown.
   const errors = lines.flatMap((line, i) => (ERROR_LINE.test(line) ? i : [])).slice(-SHOWN_LINES);
-  const shown = lines.filter((_, i) => errors.includes(i) || i >= lines.length - SHOWN_LINES);
+  // A package manager's own errors may follow the line in which a shell names a missing program.
+  const missing = lines.findLastIndex((line) => /: (command )?not found$/.test(line));
+  const shown = lines.filter(
+    (_, i) => errors.includes(i) || i === missing || i >= lines.length - SHOWN_LINES,
+  );
   return `last log lines: ${shown.map((line) => line.slice(0, SHOWN_CHARS_MAX)).join(' | ')}`;
 }
 

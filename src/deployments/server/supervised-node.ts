@@ -56,6 +56,8 @@ export class SupervisedNode {
   phase: Phase = 'down';
   /** Why it has failed or exited. */
   error: FaultlineError | undefined;
+  /** What its latest failed start was missing. */
+  toInstall: string | undefined;
   /** Why it last exited by itself. */
   exitReason = '';
   /** The driver is starting its process. */
@@ -122,6 +124,7 @@ export class SupervisedNode {
       if (!isAbandoned()) this.enter('up');
     } catch (error) {
       if (!isNodesFault(error)) throw error;
+      this.toInstall = error instanceof StartError ? error.toInstall : undefined;
       if (!isAbandoned()) this.enter('failed');
       if (this.phase === 'failed' || this.phase === 'exited') this.error = error;
     } finally {

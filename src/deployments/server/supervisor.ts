@@ -3,12 +3,12 @@
  * alike. At every start, a node waits until the nodes that it starts `after` are ready and reachable.
  */
 import type { Link, NodeHealth } from '../../core/cluster.ts';
-import { FaultlineError } from '../../core/errors.ts';
 import type { StartEvidence } from '../../core/faults/fault-record.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { LifeCycle } from './definition.ts';
 import { healthOf } from './health.ts';
+import { StartError } from './start-error.ts';
 import { StartupClock } from './startup-clock.ts';
 import { type NodeDriver, SupervisedNode } from './supervised-node.ts';
 import { type ControlClock, sleep } from './timeout.ts';
@@ -91,7 +91,7 @@ export class Supervisor {
     const { id, lifeCycle, restarts } = failed;
     const { noun = 'node', timeoutName = 'startTimeoutS', startTimeoutS } = lifeCycle;
     const predicate = `kept exiting for ${startTimeoutS} s (${timeoutName}): ${restarts.lastReason}`;
-    throw new FaultlineError('start-timeout', `${noun} ${id} ${predicate}`);
+    throw new StartError('start-timeout', id, predicate, undefined, noun).advise(failed.toInstall);
   }
 
   /** Starts these nodes, which are down, as soon as their order allows. */

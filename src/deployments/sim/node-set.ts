@@ -1,5 +1,7 @@
 /** What differs between the nodes of a server target and the containers of a Compose project. */
+
 import type { NodeView } from '../../core/context.ts';
+import type { ExecProblem } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { NodeProgram } from '../../runtimes/node/program.ts';
 import type { CommandIo, Launcher, ProgramExit, RunningCommand } from '../../runtimes/program-runtime.ts';
@@ -24,6 +26,8 @@ export interface SimNode {
   readonly view?: Pick<NodeView, 'isSpared'>;
   /** Starts a new incarnation. */
   boot(): void;
+  /** The problem behind its latest exit, if a script did not find a program. */
+  exitProblem?(): ExecProblem | undefined;
   /** Signals its main program. If the node then exits, that is reported here and not as a crash. */
   requestStop(signal: string, onStopped: (exit: ProgramExit) => void): void;
   /** Runs a command natively, with the node's environment and directory. */

@@ -42,7 +42,11 @@ function whyNotCommand(
   const runtime = runtimeFor(words, context);
   const obstacle = runtime.whyNot(words, context);
   if (programFile(program, context) !== undefined) {
-    if (obstacle?.mayRunNatively) return { reason: `${obstacle.reason}; ${NATIVE_ADVICE}` };
+    if (obstacle?.mayRunNatively) {
+      // An earlier command may create the program.
+      const toInstall = isFirst ? obstacle.toInstall : undefined;
+      return { toInstall, reason: `${obstacle.reason}; ${NATIVE_ADVICE}` };
+    }
     // An earlier command may create the interpreter, as `python3 -m venv` does.
     if (runtime !== NATIVE || !isFirst) return obstacle;
     const problem = execProblem(program, (name) => programFile(name, context));

@@ -293,6 +293,10 @@ export class ServerSystem implements SimSystem {
       const toInstall = await toInstallHere(this.#spec.target);
       if (toInstall !== undefined)
         throw new FaultlineError(error.code, withInstallAdvice(toInstall, error.message));
+      if (error instanceof StartError) {
+        const problem = this.#servers.get(error.node)?.exitProblem?.();
+        if (problem !== undefined) throw error.explain(problem);
+      }
       const exited = this.#world.exits.map(({ node }) => node);
       const hint = this.#gapHint(exited.length > 0 ? exited : this.#world.nodes);
       throw hint === undefined

@@ -1,6 +1,8 @@
 /** One node of a server target in the simulator: prepares its data directory and runs its programs. */
+
 import path from 'node:path';
 import { messageOf } from '../../core/errors.ts';
+import type { ExecProblem } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
@@ -11,6 +13,7 @@ import type {
   ProgramExit,
   RunningCommand,
 } from '../../runtimes/program-runtime.ts';
+import { exitProblem } from '../../runtimes/script-problem.ts';
 import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
@@ -47,6 +50,7 @@ export class SimServer implements SimNode {
   #onStopped: ((exit: ProgramExit) => void) | undefined;
   #isPrepared = false;
   #lastLines: string[] = [];
+  #lastExit: { readonly words: readonly string[]; readonly code: number | null } | undefined;
 
   /** `commandOf` may return another command after a stop. */
   constructor(host: SimServerHost, node: NodeId, commandOf: () => ServerCommand, events: SimNodeEvents) {
@@ -78,7 +82,16 @@ export class SimServer implements SimNode {
     return this.#host.launcher.run(process, words, { ...this.#context, ...io, runtime: 'native' });
   }
 
+  /** The result depends on the real machine, so it is no part of the exit's reason, which is in the trace. */
+  exitProblem(): ExecProblem | undefined {
+    if (this.#lastExit === undefined) return undefined;
+    const { words, code } = this.#lastExit;
+    const { PATH } = this.#context.environment;
+    return exitProblem(code, this.#lastLines, { words, PATH, projects: this.#host.projects });
+  }
+
   boot(): void {
+    this.#lastExit = undefined;
     this.#onStopped = undefined;
     const { isNative } = this;
     const { disk = isNative ? 'ext4' : 'posix' } = this.#command;
@@ -131,14 +144,18 @@ export class SimServer implements SimNode {
   }
 
   #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): RunningCommand {
-    return this.#host.launcher.run(process, commandLine.map(String), {
+    const words = commandLine.map(String);
+    return this.#host.launcher.run(process, words, {
       ...this.#context,
       ...logOutput((text) => {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);
       }),
       isServer: true,
-      onExit,
+      onExit: (exit) => {
+        this.#lastExit = { words, code: exit.code };
+        onExit(exit);
+      },
     });
   }
 

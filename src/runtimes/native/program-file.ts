@@ -2,11 +2,9 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { hostPrograms } from '../host-programs.ts';
+import { hostPrograms, SYSTEM_DIRECTORIES } from '../host-programs.ts';
 import type { CommandContext } from '../program-runtime.ts';
 
-/** Servers are often installed here, outside a user's PATH. */
-export const SYSTEM_DIRECTORIES: readonly string[] = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 const NODE_TOOL = /(?<![\w.$-])(node(js)?|npm|npx|yarn|pnpm|tsx|ts-node)(?![\w./=:-])/;
 const WRAPPER = /^((ba|da|a)?sh|env|tini|dumb-init)$/;
 const SCRIPT_BYTES_MAX = 64 * 1024;

@@ -4,6 +4,7 @@ import type { FunctionWatch } from '../../core/function-watch.ts';
 import { attempt, Errno } from '../../sim/kernel/errno.ts';
 import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
+import { SYSTEM_DIRECTORIES } from '../host-programs.ts';
 import type { CommandOptions, Environment, Launcher, Refusal, RunningCommand } from '../program-runtime.ts';
 import { CALLS } from './calls/index.ts';
 import { startInContainer } from './container-start.ts';
@@ -14,7 +15,7 @@ import { GuestMachine } from './guest/machine.ts';
 import { unsupported } from './guest/outcome.ts';
 import { GuestProcess } from './guest/process.ts';
 import { SharedState } from './guest/shared-state.ts';
-import { programFile, SYSTEM_DIRECTORIES } from './program-file.ts';
+import { programFile } from './program-file.ts';
 import { spawnTracee } from './tracer/bootstrap.ts';
 
 /** RDRAND and RDSEED cannot be trapped, so OpenSSL is told that the CPU lacks them. */

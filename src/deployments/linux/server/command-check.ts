@@ -1,13 +1,16 @@
-/** Checks a server's command on the node's machine, before its first start. */
+/** Checks a server's command on the node's machine, before its first start and after a failed one. */
 
 import fs from 'node:fs';
 import path from 'node:path';
+import type { ExecProblem } from '../../../core/install-advice.ts';
 import { execProblem } from '../../../runtimes/exec-problem.ts';
 import { findInPath, isFile } from '../../../runtimes/host-programs.ts';
-import { nearest, runsNearestPackage } from '../../../runtimes/node/launch/package-command.ts';
+import { runsNearestPackage } from '../../../runtimes/node/launch/package-command.ts';
+import { exitProblem } from '../../../runtimes/script-problem.ts';
 import type { CommandLine } from '../../../target/server-target.ts';
 import { StartError } from '../../server/start-error.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
+import { packageMismatch } from './package-fence.ts';
 import { environmentOf, type ServerSpec } from './spec.ts';
 
 /** Throws a `StartError` if the command is wrong. A restart policy would only repeat its start. */
@@ -16,26 +19,31 @@ export function checkCommand(spec: ServerSpec, command: CommandLine): void {
   if (runsNearestPackage(command)) checkPackage(spec, command);
 }
 
-/** The data directory is in the run's directory, above which a package manager may find any package. */
-function checkPackage({ id, dataDirectory, projectDirectory }: ServerSpec, [manager]: CommandLine): void {
-  if (projectDirectory === undefined || fs.existsSync(path.join(dataDirectory, 'package.json'))) return;
-  const [found, meant] = [dataDirectory, projectDirectory].map((directory) => {
-    const file = nearest('package.json', [directory], fs);
-    return file && fs.realpathSync(file);
-  });
-  if (meant === undefined || found === meant) return;
-  const predicate =
-    `cannot start, because ${manager} would find ${found ?? 'no package'} from the node's data directory, ` +
-    `and the target's package is ${meant}; name its directory, as in "npm --prefix {dir} start"`;
-  throw new StartError('node-died', id, predicate);
+/** The problem of a command that has exited because one of its scripts did not find a program. */
+export function commandExitProblem(
+  spec: ServerSpec,
+  words: CommandLine,
+  code: number | null,
+  lines: readonly string[],
+): ExecProblem | undefined {
+  const { PATH } = { ...inheritedEnvironment(spec), ...environmentOf(spec) };
+  const projects = spec.projectDirectory === undefined ? [] : [spec.projectDirectory];
+  return exitProblem(code, lines, { words: words.map(String), PATH, projects });
+}
+
+function checkPackage(spec: ServerSpec, [manager]: CommandLine): void {
+  if (fs.existsSync(path.join(spec.dataDirectory, 'package.json'))) return;
+  const mismatch = packageMismatch(spec, manager);
+  if (mismatch !== undefined) throw new StartError('node-died', spec.id, mismatch.predicate);
 }
 
 function checkExecutable(spec: ServerSpec, [program = '']: CommandLine): void {
   const { PATH } = { ...inheritedEnvironment(spec), ...environmentOf(spec) };
   const resolved = (file: string): string => path.resolve(spec.dataDirectory, file);
   const directories = PATH?.split(path.delimiter).map(resolved).join(path.delimiter);
+  // `DATA=/tmp` is a misplaced variable, unless there is such a file.
   const located = (name: string): string =>
-    name.includes('/') && !name.includes('=') ? resolved(name) : name;
+    name.includes('/') && (!/^\w+=/.test(name) || isFile(resolved(name))) ? resolved(name) : name;
   const problem = execProblem(located(program), (name) => findInPath(located(name), directories));
   if (problem === undefined) return;
   const isWrongPath = located(program) !== program && !isFile(resolved(program));

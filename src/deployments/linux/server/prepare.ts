@@ -7,12 +7,14 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { EXIT_LINES, lastLogLines } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
-import { checkCommand } from './command-check.ts';
+import { checkCommand, commandExitProblem } from './command-check.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { spawnLogged } from './logged-program.ts';
+import { packageFence } from './package-fence.ts';
 import { isOpen } from './process.ts';
 import { environmentOf, prepareTimeoutMs, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
@@ -41,6 +43,9 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
   if (existsSync(join(dataDirectory, MARK))) return;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
   try {
+    const fence = packageFence(spec);
+    // Nodes may share a fence, which another node may be reading.
+    if (fence !== undefined && !existsSync(fence.file)) writeDurably(fence.file, fence.text);
     for (const [name, text] of Object.entries(command.files ?? {}))
       writeDurably(join(dataDirectory, name), text);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
@@ -55,9 +60,9 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
 /** Throws with the last line of the command's standard error. */
 async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: readonly string[]): Promise<void> {
   checkCommand(spec, argv);
-  let diagnostic = '';
+  const lines: string[] = [];
   const onStderr = (line: string): void => {
-    diagnostic = line.trim() || diagnostic;
+    if (line.trim() !== '' && lines.push(line.trim()) > EXIT_LINES) lines.shift();
   };
   const { child, ended } = spawnLogged(
     [...wrapper, ...serverWrapper(spec), ...argv],
@@ -70,7 +75,11 @@ async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: reado
   clearTimeout(timer);
   if (code === 0) return;
   if (child.killed) throw new Error(`"${argv.join(' ')}" did not end within ${timeoutMs / 1000} s`);
-  throw new Error(`"${argv.join(' ')}" failed: ${diagnostic || (signal ?? `exit code ${code}`)}`);
+  const problem = commandExitProblem(spec, argv, code, lines);
+  // A package manager may log lines of its own after the shell's.
+  const diagnostic = problem ? lastLogLines(lines) : (lines.at(-1) ?? signal ?? `exit code ${code}`);
+  const predicate = `could not be prepared: "${argv.join(' ')}" failed: ${diagnostic}`;
+  throw new StartError('node-died', spec.id, predicate).explain(problem);
 }
 
 /** Synced, so that a simulated power failure cannot take the server's configuration. */

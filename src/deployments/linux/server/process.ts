@@ -13,6 +13,7 @@ import { markedPids } from '../cleanup/resources.ts';
 import type { Incarnation, IncarnationEvents, ProcessExit } from '../incarnation.ts';
 import { killOrphansOf, type ProcessRef, refOf } from '../proc.ts';
 import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
+import { commandExitProblem } from './command-check.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { type LoggedProgram, spawnLogged } from './logged-program.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
@@ -135,7 +136,8 @@ export class ServerProcess implements Incarnation {
         const status =
           signal ?? `exit code ${code}${code === 0 ? '; a server must stay in the foreground' : ''}`;
         const predicate = `exited before it opened port ${listen.port} (${status}); ${this.lastWords}`;
-        throw new StartError('node-died', id, predicate);
+        const problem = commandExitProblem(this.#spec, this.#spec.command.run, code, this.#lastLines);
+        throw new StartError('node-died', id, predicate).explain(problem);
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }

@@ -1,10 +1,11 @@
 /** Follows a command line to the Node programs behind it, through package scripts and shell scripts. */
 
 import path from 'node:path';
+import { nearest } from '../../package-manifest.ts';
 import { shebangOf } from '../../shebang.ts';
 import type { Disk, Job, JobContext } from './job.ts';
 import { isRunner, LaunchError, parseNodeCommand, UnsupportedError } from './node-command.ts';
-import { nearest, packageManagerName, parseRunArguments } from './package-command.ts';
+import { packageManagerName, parseRunArguments } from './package-command.ts';
 import { runShell } from './shell.ts';
 import { ASSIGNMENT } from './shell-words.ts';
 
@@ -13,6 +14,18 @@ export class NotInProjectError extends LaunchError {}
 
 /** No deployment could run the command. */
 export class NoProgramError extends LaunchError {}
+
+/** A script runs a program that is no Node program of the project, and that may not exist at all. */
+export class ForeignProgramError extends UnsupportedError {
+  readonly program: string;
+  readonly context: JobContext;
+
+  constructor(message: string, program: string, context: JobContext) {
+    super(message);
+    this.program = program;
+    this.context = context;
+  }
+}
 
 interface Manifest {
   readonly name?: string;
@@ -78,7 +91,7 @@ function interpreted([program = '', ...args]: readonly string[], context: JobCon
         ? `its command is "${name}", not "node SCRIPT" or an installed native program`
         : `its command runs "${name}", which is not a Node program of the project`;
     if (file === undefined && /^[^/]+\/.*\.sh$/.test(program)) throw new NotInProjectError(message);
-    if (context.depth > 1) throw new UnsupportedError(message);
+    if (context.depth > 1) throw new ForeignProgramError(message, program, context);
     if (program.includes('/')) checkProgram(program, file, disk);
     throw new LaunchError(message);
   }

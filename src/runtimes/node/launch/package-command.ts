@@ -1,6 +1,5 @@
 /** Reads a command line of npm, Yarn or pnpm that runs a package script. */
 import path from 'node:path';
-import type { Disk } from './job.ts';
 import { LaunchError, UnsupportedError } from './node-command.ts';
 
 const PACKAGE_MANAGER = /^(npm(?=(-cli\.js)?$)|(yarn|pnpm)$)/;
@@ -46,16 +45,4 @@ export function parseRunArguments(
   if (name === undefined || (manager === 'npm' && nameAt() === 0 && !/^(start|test)$/.test(name)))
     throw new LaunchError(`"${[manager, ...words].join(' ')}" runs no package script`);
   return { prefix, name, args };
-}
-
-/** The first file of this name in or above one of the directories. */
-export function nearest(
-  name: string,
-  directories: readonly string[],
-  disk: Pick<Disk, 'existsSync'>,
-): string | undefined {
-  for (let directory of directories)
-    for (; directory !== path.dirname(directory); directory = path.dirname(directory))
-      if (disk.existsSync(path.join(directory, name))) return path.join(directory, name);
-  return undefined;
 }
