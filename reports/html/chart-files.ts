@@ -40,7 +40,7 @@ interface Key {
 
 /** Empty if there are no client operations. */
 export async function chartFiles(input: ReportInput): Promise<ChartFile[]> {
-  const { default: Handlebars } = await import('handlebars');
+  const { default: Handlebars } = await import('#handlebars');
   const { renderAsync } = await import('@resvg/resvg-js');
   const render = Handlebars.compile(readAsset('templates/chart-file.hbs'), { strict: true });
   const { scenario } = input.result;

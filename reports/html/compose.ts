@@ -38,7 +38,7 @@ export async function composed(files: PageFiles, view: object): Promise<string> 
 }
 
 async function compiled(files: PageFiles): Promise<Template> {
-  const { default: Handlebars } = await import('handlebars');
+  const { default: Handlebars } = await import('#handlebars');
   const engine = Handlebars.create();
   // Controls where lines break, without changing the text: not before a unit, and in JSON after a comma.
   const marked = (pattern: RegExp, markup: string) => (text: string) =>

@@ -28,6 +28,7 @@ async function bundle() {
     writeBundle('entries/d3-node.mjs', {
       resolve: { alias: { d3: beside('substitutes/d3.mjs'), jsdom: beside('substitutes/chart-dom.mjs') } },
     }),
+    writeBundle('entries/handlebars.mjs'),
     writeBundle('entries/standalone.mjs', {
       // Lets the bundle drop the parts of the SDK that no checker uses.
       treeshake: { moduleSideEffects: false },
