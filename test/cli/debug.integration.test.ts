@@ -216,10 +216,12 @@ it.each(
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
 });
 
-it('rejects a port that is in use', async () => {
-  const server = createServer();
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { exitCode, stderr } = await debug(`--op 1 --port ${server.address().port}`);
-  server.close();
-  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('choose another --port')]);
+nightly(() => {
+  it('rejects a port that is in use', async () => {
+    const server = createServer();
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const { exitCode, stderr } = await debug(`--op 1 --port ${server.address().port}`);
+    server.close();
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('choose another --port')]);
+  });
 });

@@ -1,29 +1,31 @@
 /** `faultline explain` on a user's own target. Planted bugs are explained in the nightly tier. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 
 const TIMEOUT_MS = 1_200_000;
 /** Enough time for every step, so that the suspects do not depend on the machine. */
 const NO_HURRY = '--budget 3600';
 
-it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
-  const correct = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
-  const user = new InProcessUser({
-    'hopeful.ts': correct.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
+nightly(() => {
+  it("finds a mistake in the client of a user's own system", { timeout: TIMEOUT_MS }, async () => {
+    const correct = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
+    const user = new InProcessUser({
+      'hopeful.ts': correct.replace('if (message.done)', 'if (message.done || this.#id > 3)'),
+    });
+    const result = await user.runJson('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
+    expect(result).toMatchObject({ valid: false });
+    const suspects = (await user.runJson(`explain latest -j 1 ${NO_HURRY}`)).suspects as object[];
+    expect(suspects).toContainEqual(
+      expect.objectContaining({
+        name: 'RegisterClient.onMessage',
+        evidence: expect.stringMatching(
+          /^With `this.#id > 3` in line \d+ (always false|negated), .* 0\/\d+ new seeds fail instead of 7/,
+        ),
+      }),
+    );
   });
-  const result = await user.runJson('test ./hopeful.ts --time-limit 2 --seed 1 --no-report');
-  expect(result).toMatchObject({ valid: false });
-  const suspects = (await user.runJson(`explain latest -j 1 ${NO_HURRY}`)).suspects as object[];
-  expect(suspects).toContainEqual(
-    expect.objectContaining({
-      name: 'RegisterClient.onMessage',
-      evidence: expect.stringMatching(
-        /^With `this.#id > 3` in line \d+ (always false|negated), .* 0\/\d+ new seeds fail instead of 7/,
-      ),
-    }),
-  );
 });
 
 it('names a violated assertion, and finds the bug in an unmodified Node server', {

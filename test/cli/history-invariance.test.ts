@@ -92,7 +92,7 @@ describe.each(Object.entries(RECORDERS))('a history with %s', (_, record) => {
         expect(await verdict(rows, isCsv), jsonLines(rows)).toBe(valid);
       },
     );
-    await fc.assert(property, { numRuns: scaled(6, 60) });
+    await fc.assert(property, { numRuns: scaled(4, 60) });
   });
 });
 
@@ -108,13 +108,13 @@ describe.each(Object.entries({ ...RECORDERS, ...VAGUE_RECORDERS }))('a history w
         expect(await verdict(rows, isCsv), jsonLines(rows)).not.toBe(!valid);
       },
     );
-    await fc.assert(property, { numRuns: scaled(10, 200) });
+    await fc.assert(property, { numRuns: scaled(5, 200) });
   });
 });
 
 describe('a history never gets the wrong verdict', () => {
   const record = RECORDERS['start and end']!;
-  const runs = { numRuns: scaled(10, 200) };
+  const runs = { numRuns: scaled(5, 200) };
   const anyName = fc.constantFrom('ttl', 'rev', 'was', 'x_ms', 'extra');
 
   it('from a span of time that is not its duration', async () => {

@@ -1,6 +1,7 @@
 /** Signals, errors and full disks cut a command short: none of them may end green or lose a failure. */
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { sample } from '../tiers.ts';
 import { faultline, register, started } from './faulty-register.ts';
 import { InProcessUser } from './in-process.ts';
 import { FORGETFUL } from './modules.ts';
@@ -47,19 +48,18 @@ describe('incomplete work', () => {
     expect(exitCode).toBe(2);
   });
 
-  it.each(['soak ./t.mjs --nemesis none -t 5 -j 1', 'test ./t.mjs -t 5 -s 1', 'suite s.yaml -j 1'])(
-    'a full disk does not hide the failure that %s found',
-    async (args) => {
-      const suite = 'shrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 5, seeds: 1 }]';
-      const user = new User({ 't.mjs': FORGETFUL, 's.yaml': suite });
-      const script = `ulimit -f 8; exec "${process.execPath}" "${COMMAND}" ${args} --json`;
-      const { stdout, stderr, exitCode } = await execa('bash', ['-c', script], {
-        cwd: user.dir,
-        reject: false,
-      });
-      expect(stderr).toMatch(/cannot write/);
-      expect(JSON.parse(stdout).valid, stderr).toBe(false);
-      expect(exitCode).toBe(1);
-    },
-  );
+  it.each(
+    sample(['soak ./t.mjs --nemesis none -t 5 -j 1', 'test ./t.mjs -t 5 -s 1', 'suite s.yaml -j 1'], 1),
+  )('a full disk does not hide the failure that %s found', async (args) => {
+    const suite = 'shrink: 0\ntests: [{ targets: ./t.mjs, nemeses: [none], time-limit: 5, seeds: 1 }]';
+    const user = new User({ 't.mjs': FORGETFUL, 's.yaml': suite });
+    const script = `ulimit -f 8; exec "${process.execPath}" "${COMMAND}" ${args} --json`;
+    const { stdout, stderr, exitCode } = await execa('bash', ['-c', script], {
+      cwd: user.dir,
+      reject: false,
+    });
+    expect(stderr).toMatch(/cannot write/);
+    expect(JSON.parse(stdout).valid, stderr).toBe(false);
+    expect(exitCode).toBe(1);
+  });
 });

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
+import { nightly } from '../tiers.ts';
 import { COMMAND, User } from './user.ts';
 
 const operation = (f, value) =>
@@ -33,14 +34,18 @@ it('rejects a history that fills the heap while it is read, and still checks the
   expect(exitCode).toBe(1);
 });
 
-it('rejects a history whose check fills the heap', async () => {
-  const greedy = `export default { name: 'greedy', description: 'Fills the heap.',
-    create: () => ({ name: 'greedy',
-      check() { for (const all = []; ; ) all.push(new Array(1e4).fill(0)); } }) };`;
-  const files = { 'h.jsonl': STALE_READ, 'greedy.mjs': greedy };
-  const { exitCode, stderr } = await check(files, '- --checker ./greedy.mjs < h.jsonl');
-  expect(stderr).toContain('standard input is too large: memory ran out during the check, after all 6 lines');
-  expect(exitCode).toBe(254);
+nightly(() => {
+  it('rejects a history whose check fills the heap', async () => {
+    const greedy = `export default { name: 'greedy', description: 'Fills the heap.',
+      create: () => ({ name: 'greedy',
+        check() { for (const all = []; ; ) all.push(new Array(1e4).fill(0)); } }) };`;
+    const files = { 'h.jsonl': STALE_READ, 'greedy.mjs': greedy };
+    const { exitCode, stderr } = await check(files, '- --checker ./greedy.mjs < h.jsonl');
+    expect(stderr).toContain(
+      'standard input is too large: memory ran out during the check, after all 6 lines',
+    );
+    expect(exitCode).toBe(254);
+  });
 });
 
 it("relays the verdict on a history from the shell's process substitution", async () => {

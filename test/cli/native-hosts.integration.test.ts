@@ -11,7 +11,7 @@ import { readReproduction } from '../../src/store/reproduction-file.ts';
 import { readRun } from '../../src/store/stored-run.ts';
 import { inlineWorkers } from '../inline-workers.ts';
 import { isInstalled } from '../installed.ts';
-import { scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 import { CAN_TRACE, withTracer } from '../tracer.ts';
 import { InProcessUser } from './in-process.ts';
 import { COMMAND } from './user.ts';
@@ -90,12 +90,14 @@ describe.runIf(canRun)(
       expect(exitCode).toBe(1);
     });
 
-    it('does not search if the diverged replay fails too', async () => {
-      const edit = (result) => onOldKernel(Object.assign(result, { traceHash: '0' }));
-      const { search, comparison } = await user.runJson(`replay ${copy('fails', { 'result.json': edit })}`);
-      expect(search.foundIn).toBe('replay');
-      expect(comparison.summary).toContain('the fingerprint differs');
-      expect(comparison.summary).not.toContain('code under test');
+    nightly(() => {
+      it('does not search if the diverged replay fails too', async () => {
+        const edit = (result) => onOldKernel(Object.assign(result, { traceHash: '0' }));
+        const { search, comparison } = await user.runJson(`replay ${copy('fails', { 'result.json': edit })}`);
+        expect(search.foundIn).toBe('replay');
+        expect(comparison.summary).toContain('the fingerprint differs');
+        expect(comparison.summary).not.toContain('code under test');
+      });
     });
 
     it('finds it in a variant if the diverged replay passes', async () => {
@@ -121,17 +123,19 @@ describe.runIf(canRun)(
       expect(error).toMatchObject({ code: 'malformed-run', message: expect.stringContaining('fingerprint') });
     });
 
-    it('gives the shrunk run the fingerprint of the host that shrank it', async () => {
-      const stored = readRun(path.join(user.dir, copy('shrunk', { 'result.json': onOldKernel })));
-      // The command would also measure a baseline. The sample has a budget of ten trials.
-      const { file } = await withShrunk(
-        { stored, budgetMs: 250_000, jobs: 1 },
-        { ...quietContext(), ...inlineWorkers({ jobMs: scaled(25_000, 0) }) },
-        async (each) => each,
-      );
-      const { paths: _, ...ofCode } = readRun(original).result.fingerprint;
-      expect(readReproduction(file).fingerprint).toEqual(ofCode);
-      expect(user.read('shrunk', 'trials.jsonl')).not.toContain('nativeFiles');
-    }, 300_000);
+    nightly(() => {
+      it('gives the shrunk run the fingerprint of the host that shrank it', async () => {
+        const stored = readRun(path.join(user.dir, copy('shrunk', { 'result.json': onOldKernel })));
+        // The command would also measure a baseline. The sample has a budget of ten trials.
+        const { file } = await withShrunk(
+          { stored, budgetMs: 250_000, jobs: 1 },
+          { ...quietContext(), ...inlineWorkers({ jobMs: scaled(25_000, 0) }) },
+          async (each) => each,
+        );
+        const { paths: _, ...ofCode } = readRun(original).result.fingerprint;
+        expect(readReproduction(file).fingerprint).toEqual(ofCode);
+        expect(user.read('shrunk', 'trials.jsonl')).not.toContain('nativeFiles');
+      }, 300_000);
+    });
   },
 );

@@ -81,19 +81,24 @@ describe('a suite', () => {
     expect(JSON.parse(explained.stdout).conclusion).not.toHaveLength(0);
   });
 
-  it('compares each suite run with the previous one', async () => {
-    const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'nights.yaml': FORGETFUL_ONLY });
-    const first = await outcomeOf(user, 'suite nights.yaml --night one');
-    expect(first).toMatchObject({ previous: null, failures: [{ isNew: true, shrunk: null }] });
-    const old = await outcomeOf(user, 'suite nights.yaml --night two');
-    expect(old.failures).toMatchObject([{ isNew: false, since: 'one' }]);
-    user.write('forgetful.ts', CORRECT);
-    // Only a new process loads the edited module.
-    const fixed = JSON.parse((await user.start('suite nights.yaml --night three -j 1 --json')).stdout);
-    expect(fixed).toMatchObject({ valid: true, previous: 'two', failures: [], gone: [{ wasTested: true }] });
-  });
-
   nightly(() => {
+    it('compares each suite run with the previous one', async () => {
+      const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'nights.yaml': FORGETFUL_ONLY });
+      const first = await outcomeOf(user, 'suite nights.yaml --night one');
+      expect(first).toMatchObject({ previous: null, failures: [{ isNew: true, shrunk: null }] });
+      const old = await outcomeOf(user, 'suite nights.yaml --night two');
+      expect(old.failures).toMatchObject([{ isNew: false, since: 'one' }]);
+      user.write('forgetful.ts', CORRECT);
+      // Only a new process loads the edited module.
+      const fixed = JSON.parse((await user.start('suite nights.yaml --night three -j 1 --json')).stdout);
+      expect(fixed).toMatchObject({
+        valid: true,
+        previous: 'two',
+        failures: [],
+        gone: [{ wasTested: true }],
+      });
+    });
+
     it('has the same outcome when resumed or sharded', async () => {
       const matrix = `shrink: 0${MATRIX}  - { targets: ./held.ts, nemeses: none, seeds: 1, ${LOAD} }`;
       const user = new InProcessUser({ 'forgetful.ts': FORGETFUL, 'held.ts': HELD, 'matrix.yaml': matrix });

@@ -1,6 +1,7 @@
 /** The final read of a described `effects` client waits for a slow worker, but not for lost work. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
+import { sample } from '../tiers.ts';
 
 const SERVER = `import { createServer } from 'node:http';
 const [host, lostId] = process.argv.slice(2);
@@ -13,10 +14,16 @@ createServer(({ method, url }, response) => {
   response.end(JSON.stringify(done));
 }).listen(8080, host);`;
 
-it.each([
-  ['none', 0, /each took effect once/],
-  ['7', 1, /: 1 lost-effect/],
-])('a worker that needs longer than wait, and loses %s', async (lostId, exitCode, summary) => {
+it.each(
+  sample(
+    [
+      ['none', 0, /each took effect once/],
+      ['7', 1, /: 1 lost-effect/],
+    ],
+    1,
+    1,
+  ),
+)('a worker that needs longer than wait, and loses %s', async (lostId, exitCode, summary) => {
   const user = new InProcessUser({
     'server.mjs': SERVER,
     'target.yaml': `run: node {dir}/server.mjs {host} ${lostId}

@@ -77,12 +77,14 @@ describe.runIf(CAN_RUN)(title('a service'), { timeout: RUN_MS_MAX }, () => {
     expect(stderr).toMatch(/disk faults need a volume .* none in api/);
   });
 
-  it('keeps the unsynced files of its first start by default', async () => {
-    const { user } = await tested(
-      { services: { db: observer('data') }, volumes: { data: null } },
-      '- { at: 0.1, fault: power, on: [db], for: 0.1 }',
-    );
-    expect(observations(user)).toEqual(['start with nothing', 'start with table and unsynced']);
+  nightly(() => {
+    it('keeps the unsynced files of its first start by default', async () => {
+      const { user } = await tested(
+        { services: { db: observer('data') }, volumes: { data: null } },
+        '- { at: 0.1, fault: power, on: [db], for: 0.1 }',
+      );
+      expect(observations(user)).toEqual(['start with nothing', 'start with table and unsynced']);
+    });
   });
 
   it('gets its own volumes corrupted and wiped, and no other', async () => {

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { User } from '../cli/user.ts';
+import { nightly, sample } from '../tiers.ts';
 import {
   CAN_RUN,
   DRIVER_TIME_LIMIT,
@@ -50,10 +51,15 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
     };
   }, RUN_MS_MAX);
 
-  it.each([
-    ['block', 'blocked', []],
-    ['allow', 'allowed', ['allow-ipv6', 'allow-tcp', 'allow-udp']],
-  ])('with egress=%s are %s and listed', async (egress, outcome, messages) => {
+  it.each(
+    sample(
+      [
+        ['block', 'blocked', []],
+        ['allow', 'allowed', ['allow-ipv6', 'allow-tcp', 'allow-udp']],
+      ],
+      1,
+    ),
+  )('with egress=%s are %s and listed', async (egress, outcome, messages) => {
     const { IPAddress: ipv4, GlobalIPv6Address: ipv6 } = outside;
     const send = `echo ${egress}-udp >/dev/udp/${ipv4}/7000; echo ${egress}-ipv6 >/dev/udp/${ipv6}/7000
       echo ${egress}-tcp >/dev/tcp/${ipv4}/7000; touch /sent; exec sleep infinity`;
@@ -97,10 +103,12 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
     expect(stdout).toContain('as "share" requests, the run allowed a connection from app');
   });
 
-  it('make a failed command unknown if they were blocked', async () => {
-    const { exitCode, stdout, stderr } = await connect('app', []);
-    expect(exitCode, stdout + stderr).toBe(2);
-    expect(stdout).toMatch(/but the run had blocked .* to "share"/);
+  nightly(() => {
+    it('make a failed command unknown if they were blocked', async () => {
+      const { exitCode, stdout, stderr } = await connect('app', []);
+      expect(exitCode, stdout + stderr).toBe(2);
+      expect(stdout).toMatch(/but the run had blocked .* to "share"/);
+    });
   });
 
   it('cannot be confused with those to a service of the same name', async () => {

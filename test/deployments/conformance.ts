@@ -51,6 +51,8 @@ export async function conformance(deployment: Deployment): Promise<void> {
   const { echo, needs, obstacles } = await start(deployment);
   /** Defines no test for a fault that the deployment never has, and skips one that this machine prevents. */
   const testWith = (capability: Capability) => (name: string, body: () => Promise<void>) => {
+    // Hosts run the same agent as namespaces and containers, so in CI they get only the basic faults.
+    if (!EXHAUSTIVE && deployment.name === 'ssh') return;
     if (needs.includes(capability)) test(name, body);
     else if (obstacles.has(capability)) test.skip(`${name}: NOT TESTED, ${obstacles.get(capability)}`, body);
   };

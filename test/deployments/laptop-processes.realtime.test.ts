@@ -10,7 +10,7 @@ import { LONG_BOUND, succeedsAfter } from './gates.ts';
 import { effective, Laptop, NO_LAPTOP } from './laptop.ts';
 
 describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), () => {
-  // In CI, the next test injects the same faults.
+  // In CI, the test of orphans pauses and kills processes without /proc.
   nightly(() => {
     it('raft is killed and paused', async () => {
       const laptop = new Laptop('darwin');
@@ -24,19 +24,19 @@ describe.skipIf(NO_LAPTOP)(titled('local processes without /proc', NO_LAPTOP), (
       );
       expect(effective(run)).toEqual(['kill', 'pause']);
     });
-  });
 
-  it('Maelstrom nodes are killed and paused', async () => {
-    const laptop = new Laptop('darwin').with('examples/maelstrom/js');
-    const faults = laptop.schedule(
-      ['at: 0.5, fault: pause, on: [n0], for: 0.5', 'at: 1, fault: kill, on: [n1], for: 0.5'],
-      succeedsAfter('start', 'echo'),
-    );
-    const load = '--node-count 2 --time-limit 2 --rate 50 --init-timeout 60 --recovery 2';
-    const run = await laptop.pass(
-      `maelstrom test -w echo --bin echo.mjs --on local --runs runs ${load} ${faults}`,
-    );
-    expect(effective(run)).toEqual(['kill', 'pause']);
+    it('Maelstrom nodes are killed and paused', async () => {
+      const laptop = new Laptop('darwin').with('examples/maelstrom/js');
+      const faults = laptop.schedule(
+        ['at: 0.5, fault: pause, on: [n0], for: 0.5', 'at: 1, fault: kill, on: [n1], for: 0.5'],
+        succeedsAfter('start', 'echo'),
+      );
+      const load = '--node-count 2 --time-limit 2 --rate 50 --init-timeout 60 --recovery 2';
+      const run = await laptop.pass(
+        `maelstrom test -w echo --bin echo.mjs --on local --runs runs ${load} ${faults}`,
+      );
+      expect(effective(run)).toEqual(['kill', 'pause']);
+    });
   });
 
   it('a server with more nodes than loopback addresses is rejected with the command that adds them', async () => {

@@ -114,10 +114,12 @@ describe('a server that', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('hangs for longer than the liveness bound is invalid', async () => {
-    const words = 'troubled-server.ts --set trouble=hangs-later --time-limit 7 --recovery 3 --op-timeout 2';
-    const { exitCode, reasons } = await tested(words);
-    expect(reasons.join('\n')).toMatch(/availability: no successful response for/);
-    expect(exitCode).toBe(1);
+  nightly(() => {
+    it('hangs for longer than the liveness bound is invalid', async () => {
+      const words = 'troubled-server.ts --set trouble=hangs-later --time-limit 7 --recovery 3 --op-timeout 2';
+      const { exitCode, reasons } = await tested(words);
+      expect(reasons.join('\n')).toMatch(/availability: no successful response for/);
+      expect(exitCode).toBe(1);
+    });
   });
 });

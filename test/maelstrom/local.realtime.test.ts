@@ -37,13 +37,17 @@ describe('real nodes', () => {
     expectValid(workload, `${EXAMPLES}/js/${file}`),
   );
 
-  it('a node whose every response is wrong fails', async () => {
-    const user = new User({
-      'node.mjs': `import { Node } from '${EXAMPLES}/js/node.mjs';\nnew Node().on('echo', () => ({ echo: 'no' }));`,
+  nightly(() => {
+    it('a node whose every response is wrong fails', async () => {
+      const user = new User({
+        'node.mjs': `import { Node } from '${EXAMPLES}/js/node.mjs';\nnew Node().on('echo', () => ({ echo: 'no' }));`,
+      });
+      const { exitCode, stdout } = await user.run(
+        `maelstrom test -w echo --bin node.mjs ${LOAD} --recovery 1`,
+      );
+      expect(stdout).toMatch(/wrong-echo: .* received "no"/);
+      expect(exitCode).toBe(1);
     });
-    const { exitCode, stdout } = await user.run(`maelstrom test -w echo --bin node.mjs ${LOAD} --recovery 1`);
-    expect(stdout).toMatch(/wrong-echo: .* received "no"/);
-    expect(exitCode).toBe(1);
   });
 
   const python = [

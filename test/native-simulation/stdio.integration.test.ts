@@ -8,7 +8,7 @@ import { Catalog } from '../../src/catalog.ts';
 import { cellsOf } from '../../src/cli/suite/cells.ts';
 import { readSuite } from '../../src/cli/suite/suite-file.ts';
 import { COMMAND } from '../cli/user.ts';
-import { sample } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import { MAELSTROM, needing, Project } from './project.ts';
 
 const { title, ...options } = needing('programs on standard streams', ['/usr/bin/python3']);
@@ -26,17 +26,19 @@ describe(title, options, () => {
     expect(stdout).toMatch(/duplicate-id[\s\S]*Shrunk to 1 fault, 2 operations, 1 node/);
   });
 
-  it("a script with a variable named node runs on the user's interpreter, and replays once compiled", async () => {
-    user.write('bin/echo.py', user.read('python/echo.py').replace('python3', 'own-python'));
-    user.write('bin/node.py', user.read('python/node.py'));
-    chmodSync(path.join(user.dir, 'bin/echo.py'), 0o755);
-    symlinkSync('/usr/bin/python3', path.join(user.dir, 'bin/own-python'));
-    vi.stubEnv('PATH', `${user.dir}/bin:${process.env.PATH}`);
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const result = await user.runJson(`${MAELSTROM} -w echo --bin bin/echo.py`);
-    expect(result.valid).toBe(true);
-    execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', 'bin'], { cwd: user.dir });
-    await user.expectReplay(result);
+  nightly(() => {
+    it("a script with a variable named node runs on the user's interpreter, and replays once compiled", async () => {
+      user.write('bin/echo.py', user.read('python/echo.py').replace('python3', 'own-python'));
+      user.write('bin/node.py', user.read('python/node.py'));
+      chmodSync(path.join(user.dir, 'bin/echo.py'), 0o755);
+      symlinkSync('/usr/bin/python3', path.join(user.dir, 'bin/own-python'));
+      vi.stubEnv('PATH', `${user.dir}/bin:${process.env.PATH}`);
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const result = await user.runJson(`${MAELSTROM} -w echo --bin bin/echo.py`);
+      expect(result.valid).toBe(true);
+      execFileSync('/usr/bin/python3', ['-m', 'compileall', '-q', 'bin'], { cwd: user.dir });
+      await user.expectReplay(result);
+    });
   });
 
   it('a node that exits is reported with its last words', async () => {

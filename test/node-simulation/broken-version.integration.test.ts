@@ -3,6 +3,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { faultSummaries } from '../../src/text/faults.ts';
 import { runShutdown, scheduled } from '../deployments/shutdown.ts';
+import { sample } from '../tiers.ts';
 
 const UPGRADE = { fault: 'upgrade', atS: 1 };
 const ROLLBACK = { fault: 'rollback', atS: 3 };
@@ -31,11 +32,14 @@ it.each([
   expect(health.stats.nodes.filter(({ problem }) => problem)).toEqual([]);
 });
 
-it.each(['kill', 'pause'])('a start that a %s of its dependency holds up is valid', async (fault) => {
-  const faults = [{ fault, on: ['db'], atS: 0.5, forS: 10 }, UPGRADE, { ...ROLLBACK, atS: 13 }];
-  const { valid, reasons } = await deploy('correct', faults);
-  expect(valid, reasons.join()).toBe(true);
-});
+it.each(sample(['kill', 'pause'], 1))(
+  'a start that a %s of its dependency holds up is valid',
+  async (fault) => {
+    const faults = [{ fault, on: ['db'], atS: 0.5, forS: 10 }, UPGRADE, { ...ROLLBACK, atS: 13 }];
+    const { valid, reasons } = await deploy('correct', faults);
+    expect(valid, reasons.join()).toBe(true);
+  },
+);
 
 it('a version that comes and goes during another fault is unknown', async () => {
   const faults = [{ fault: 'kill', on: ['db'], atS: 0.5, forS: 10 }, UPGRADE, ROLLBACK];

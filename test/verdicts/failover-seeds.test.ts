@@ -5,6 +5,7 @@ import { mergedRecoveryNotes } from '../../src/core/liveness/declared-bounds.ts'
 import { failoverSeeds } from '../../src/engine/search/failover-seeds.ts';
 import { CellSearches } from '../../src/engine/suite/cell-searches.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { sample } from '../tiers.ts';
 
 /** Each client sends its requests to `server`, which is an expression. */
 function userWith(server) {
@@ -44,7 +45,7 @@ it.each(['guided', 'random'])('a %s soak finds the node that all clients depend 
   });
 });
 
-it.each(['soak ./target.mjs --seeds 3 --rate 10', 'suite suite.yaml --night 1'])(
+it.each(sample(['soak ./target.mjs --seeds 3 --rate 10', 'suite suite.yaml --night 1'], 1, 1))(
   'reports a bound that was kept: %s',
   async (command) => {
     const { exitCode, stdout, stderr } = await userWith('node').run(command);

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { Catalog } from '../../src/catalog.ts';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { InProcessUser } from '../cli/in-process.ts';
+import { nightly, sample } from '../tiers.ts';
 
 const LOAD =
   './target.mjs --nemesis pause --nemesis-interval 8 -t 8 --rate 4 -c 1 --nodes 1 --op-timeout 0.2';
@@ -50,29 +51,28 @@ function userWith(declaration = '') {
   });
 }
 
-it.each([`test ${LOAD} -s 1 --recovery 30`, `soak ${LOAD} --seeds 3`, 'suite suite.yaml --night 1'])(
-  'names the slowest recovery, with a command that fails: %s',
-  async (command) => {
-    const user = userWith();
-    const { exitCode, stdout, stderr } = await user.run(`${command} --results ${FILES}`);
-    expect(exitCode, stdout + stderr).toBe(0);
-    expect(stderr).not.toContain('confirming the failure');
-    const [xml, markdown, json] = FILES.map((file) => user.read(file));
-    const { slowestRecovery: slow, report, page = report } = JSON.parse(json);
-    expect(slow).toMatchObject({ part: 'the system', error: 'NOSCRIPT <img>', isLowerBound: false });
-    expect(slow.durationMs).toBeGreaterThan(14_000);
-    const pages = command.startsWith('soak') ? [] : [readFileSync(page, 'utf8')];
-    for (const text of [stdout, xml, markdown, ...pages])
-      expect(text).toMatch(new RegExp(`slowest recovery that was excused.*seed ${slow.seed}:.*NOSCRIPT`));
-    for (const text of [stdout, xml, markdown]) expect(text).toContain(slow.reproduce);
-    for (const text of [xml, markdown, ...pages]) expect(text).not.toContain('<img>');
-    const again = await user.run(`${slow.reproduce.replace(/.*?faultline /, '')} --no-report`);
-    expect(again).toMatchObject({
-      exitCode: 1,
-      stdout: expect.stringContaining('the recovery bound is 10 s'),
-    });
-  },
-);
+it.each(
+  sample([`test ${LOAD} -s 1 --recovery 30`, `soak ${LOAD} --seeds 3`, 'suite suite.yaml --night 1'], 2, 1),
+)('names the slowest recovery, with a command that fails: %s', async (command) => {
+  const user = userWith();
+  const { exitCode, stdout, stderr } = await user.run(`${command} --results ${FILES}`);
+  expect(exitCode, stdout + stderr).toBe(0);
+  expect(stderr).not.toContain('confirming the failure');
+  const [xml, markdown, json] = FILES.map((file) => user.read(file));
+  const { slowestRecovery: slow, report, page = report } = JSON.parse(json);
+  expect(slow).toMatchObject({ part: 'the system', error: 'NOSCRIPT <img>', isLowerBound: false });
+  expect(slow.durationMs).toBeGreaterThan(14_000);
+  const pages = command.startsWith('soak') ? [] : [readFileSync(page, 'utf8')];
+  for (const text of [stdout, xml, markdown, ...pages])
+    expect(text).toMatch(new RegExp(`slowest recovery that was excused.*seed ${slow.seed}:.*NOSCRIPT`));
+  for (const text of [stdout, xml, markdown]) expect(text).toContain(slow.reproduce);
+  for (const text of [xml, markdown, ...pages]) expect(text).not.toContain('<img>');
+  const again = await user.run(`${slow.reproduce.replace(/.*?faultline /, '')} --no-report`);
+  expect(again).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining('the recovery bound is 10 s'),
+  });
+});
 
 it('does not excuse a declared bound, and checks the stored run by it', async () => {
   const user = userWith("recoverWithinS: '12s',");
@@ -83,14 +83,16 @@ it('does not excuse a declared bound, and checks the stored run by it', async ()
   }
 });
 
-it('shrinks a missed bound to a run that still misses it', async () => {
-  const user = userWith('recoverWithinS: 12,');
-  await user.run(`test ${LOAD} -s 1 --no-report`);
-  const shrunk = await user.run('shrink latest --json');
-  const { stdout } = await user.run(
-    `test ${JSON.parse(shrunk.stdout).file} --module ./target.mjs --no-report`,
-  );
-  expect(stdout, shrunk.stdout).toContain('late-recovery');
+nightly(() => {
+  it('shrinks a missed bound to a run that still misses it', async () => {
+    const user = userWith('recoverWithinS: 12,');
+    await user.run(`test ${LOAD} -s 1 --no-report`);
+    const shrunk = await user.run('shrink latest --json');
+    const { stdout } = await user.run(
+      `test ${JSON.parse(shrunk.stdout).file} --module ./target.mjs --no-report`,
+    );
+    expect(stdout, shrunk.stdout).toContain('late-recovery');
+  });
 });
 
 it('allows what the target declares, and says which bound no seed has tested', async () => {

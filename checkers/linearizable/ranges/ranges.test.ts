@@ -69,7 +69,7 @@ describe('keys that range reads join', () => {
 
   it('are valid in histories of a correct store that are too long for the reference', () => {
     const isValid = (load: KvLoad) => check(kvHistory({ ...load, ops: 80, defect: 'none' })).valid === true;
-    fc.assert(fc.property(smallLoads, isValid), { numRuns: scaled(300, 5000) });
+    fc.assert(fc.property(smallLoads, isValid), { numRuns: scaled(100, 5000) });
   });
 
   it('show a range that is no snapshot, although each key is linearizable', () => {

@@ -31,8 +31,10 @@ function patch(method, wrapper) {
   });
 }
 
-it('small chunks and batches violate nothing', async () => {
-  expect(await violations()).toEqual([]);
+nightly(() => {
+  it('small chunks and batches violate nothing', async () => {
+    expect(await violations()).toEqual([]);
+  });
 });
 
 it('an operator that omits its fence violates fencing', async () => {
@@ -40,14 +42,14 @@ it('an operator that omits its fence violates fencing', async () => {
   expect(await violations({ settings: {} })).toEqual(['fencing']);
 });
 
-it('a sweep that takes its cache to be current violates backup-retention', async () => {
-  patch('vault/vault DiskVault clear', (clear, informer) =>
-    clear({ revision: Infinity, list: (kind) => informer.list(kind) }),
-  );
-  expect(await violations()).toEqual(['backup-retention']);
-});
-
 nightly(() => {
+  it('a sweep that takes its cache to be current violates backup-retention', async () => {
+    patch('vault/vault DiskVault clear', (clear, informer) =>
+      clear({ revision: Infinity, list: (kind) => informer.list(kind) }),
+    );
+    expect(await violations()).toEqual(['backup-retention']);
+  });
+
   it('a vault that does not report a missing file violates backup-retention', async () => {
     patch('vault/vault DiskVault get', (get, file, done) =>
       get(file, (fetched) => done(fetched === 'missing' ? 'silent' : fetched)),

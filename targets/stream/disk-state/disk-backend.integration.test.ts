@@ -1,6 +1,7 @@
 /** A job whose state is many times its budget, and what it recovers from. */
 import { afterEach, expect, it, vi } from 'vitest';
 import { scopedEnv } from '../../../src/index.ts';
+import { sample } from '../../../test/tiers.ts';
 import { TestCluster } from '../../shared/testing/test-cluster.ts';
 import { CounterClient } from '../clients/counter.ts';
 import { counter } from '../jobs/counter.ts';
@@ -98,10 +99,15 @@ it('recovers from its local files, and writes only the changed keys to a checkpo
   expect(logged('state-discarded')).toEqual([]);
 });
 
-it.each([
-  ['damaged', (storage, file) => storage.file(file).write(20, Uint8Array.of(1, 2, 3))],
-  ['lost', (storage, file) => storage.remove(file)],
-])('rebuilds only the key group of a %s file, at a restart or while it runs', async (_, damage) => {
+it.each(
+  sample(
+    [
+      ['damaged', (storage, file) => storage.file(file).write(20, Uint8Array.of(1, 2, 3))],
+      ['lost', (storage, file) => storage.remove(file)],
+    ],
+    1,
+  ),
+)('rebuilds only the key group of a %s file, at a restart or while it runs', async (_, damage) => {
   const { advance, logged, restart, storage, sums, tables } = start();
   await sums();
   await restart(() => damage(storage, tables()[0]));
