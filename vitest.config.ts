@@ -41,6 +41,12 @@ function tier({ exclude = [], setupFiles = [], ...options }: Options): TestProje
   };
 }
 
+/** Node parses extra certificates again in each process. Only a test that installs packages needs them. */
+const NO_EXTRA_CERTIFICATES = {
+  NODE_EXTRA_CA_CERTS: '',
+  REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
+};
+
 /** For the tiers that mostly compute. */
 const SHARED_PROCESS: Options = {
   // Files share a process, because loading and warming up the modules takes longer than most tests.
@@ -52,8 +58,7 @@ const SHARED_PROCESS: Options = {
     '--max-semi-space-size=32',
     '--initial-old-space-size=512',
   ]),
-  // Node parses extra certificates again in each process. Only a test that installs packages needs them.
-  env: { NODE_EXTRA_CA_CERTS: '', REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '' },
+  env: NO_EXTRA_CERTIFICATES,
 };
 
 export default defineConfig({
@@ -69,7 +74,7 @@ export default defineConfig({
       }),
       tier({ name: 'golden', include: [GOLDEN], ...SHARED_PROCESS }),
       tier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
-      tier({ name: 'realtime', include: [REALTIME] }),
+      tier({ name: 'realtime', include: [REALTIME], env: NO_EXTRA_CERTIFICATES }),
       tier({ name: 'nightly', include: [NIGHTLY], execArgv: SHARED_PROCESS.execArgv }),
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],
