@@ -22,15 +22,27 @@ export function startsAboveZero(history: History): boolean {
   return typeof first === 'number';
 }
 
-/** True if two increments without an argument returned the same total of one counter. */
-export function repeatsTotal(history: History): boolean {
-  const totals = new Set<string>();
+/**
+ * Whether the totals that increments by one returned can be judged without being told the initial value. That
+ * is so if every counter returned 1, or if some totals fit no initial value: they repeat or leave a gap.
+ */
+export function hasDecisiveTotals(history: History): boolean {
+  const counters = new Map<unknown, { attempts: number; totals: number[] }>();
   for (const { index, type, f, key, value } of history) {
-    if (type !== 'ok' || !isIncrement(f) || typeof value !== 'number') continue;
-    if (history.valueAt(history.pairOf(index)) !== null) continue;
-    const total = JSON.stringify([key, value]);
-    if (totals.has(total)) return true;
-    totals.add(total);
+    if (type !== 'invoke' || !isIncrement(f)) continue;
+    const counter = counters.get(key) ?? { attempts: 0, totals: [] };
+    counters.set(key, counter);
+    const end = history.pairOf(index);
+    const [outcome, total] = end < 0 ? ['info'] : [history.typeAt(end), history.valueAt(end)];
+    if (outcome !== 'fail') counter.attempts += typeof value === 'number' ? value : 1;
+    if (outcome === 'ok' && value === null && typeof total === 'number') counter.totals.push(total);
   }
-  return false;
+  const all = [...counters.values()];
+  for (const { attempts, totals } of all) {
+    totals.sort((a, b) => a - b);
+    // Numbers far above the count of increments may be timestamps, which leave gaps by design.
+    const hasGap = totals[0]! <= EXCESS_RATIO * attempts && totals.at(-1)! - totals[0]! >= attempts;
+    if (hasGap || new Set(totals).size < totals.length) return true;
+  }
+  return all.length > 0 && all.every(({ totals }) => totals[0] === 1);
 }

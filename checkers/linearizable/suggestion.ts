@@ -7,7 +7,7 @@
 import type { CheckerOptions, History, HistoryTraits } from '../../src/index.ts';
 import crdt from '../crdt/index.ts';
 import { clientFs } from '../lib/client-ops.ts';
-import { isIncrement, repeatsTotal } from '../lib/increments.ts';
+import { hasDecisiveTotals, isIncrement } from '../lib/increments.ts';
 import { writesOf } from '../rw-register/index.ts';
 
 interface Kind {
@@ -42,10 +42,10 @@ export function suggestedModel(
   if (fs.size === 1 && fs.has('txn') && hasKnossosTxns(history)) return { model: 'multi-register' };
   if (fs.size === 1 && fs.has('read') && realtime !== false && readsOnlyNull(history))
     return { model: 'cas-register' };
-  // `monotonic` checks such a counter whatever its initial value, but accepts concurrent increments that
-  // return the same total. No atomic counter does that. A test that marks its final reads promises less.
+  // `monotonic` checks such a counter whatever its initial value, but accepts totals that repeat or
+  // leave a gap. No atomic counter does that. A test that marks its final reads promises less.
   const onlyGrows = [...fs].every((f) => f === 'read' || isIncrement(f));
-  if (onlyGrows && realtime !== false && finalReadsFrom === undefined && repeatsTotal(history))
+  if (onlyGrows && realtime !== false && finalReadsFrom === undefined && hasDecisiveTotals(history))
     return { model: 'counter' };
   const kind = KINDS.find(
     (each) => [...fs].every((f) => each.fs.includes(f)) && each.needs.some((f) => fs.has(f)),

@@ -113,10 +113,31 @@ describe('increments that nothing reads', () => {
     expect(error.message).toContain('--fields output=inv or --fields output=out');
   });
 
+  it('must leave no gap, unless they may be timestamps', async () => {
+    const options = '--fields start=inv,end=ret,output=out';
+    expect(await check(file('1', '2', '4'), options)).toMatchObject({ valid: false });
+    expect(await check(file('5', '6', '8'), options)).toMatchObject({ valid: false });
+    expect(await check(file('9001', '9002', '9050'), options)).toMatchObject({ valid: true });
+  });
+
   it('must not return the same total, even concurrently', async () => {
     const options = '--fields start=inv,end=ret,output=out';
     expect(await check(file('2', '1', '3'), options)).toMatchObject({ valid: true });
     expect(await check(file('1', '1', '2'), options)).toMatchObject({ valid: false });
+  });
+});
+
+describe('the only number of an increment', () => {
+  const file = (read: number) => [call(0, 'incr', 1), call(2, 'incr', 2), call(4, 'get', read)];
+
+  it('may be the new total if reads return it', async () => {
+    expect(await check(file(2))).toMatchObject({ valid: 'unknown' });
+    expect(await check(file(2), '--fields value=,output=value')).toMatchObject({ valid: true });
+    expect(await check(file(2), '--fields value=value')).toMatchObject({ valid: false });
+  });
+
+  it('is otherwise the amount', async () => {
+    expect(await check(file(4))).toMatchObject({ valid: false });
   });
 });
 

@@ -10,7 +10,7 @@ import { withSplitBatches } from './batches.ts';
 import { type CheckerRequest, fittingNames, REGISTER_TXN_CHECKERS } from './checker-selection.ts';
 import { mapped } from './client-events.ts';
 import { withDeclaredState } from './declared-state.ts';
-import { withFunctionNames } from './function-names.ts';
+import { asTimestamps, withFunctionNames } from './function-names.ts';
 import { asRegisters, needsRegisters, withEquatedValues } from './key-value.ts';
 import { ECHO_CHECKERS, shapeMismatch, withOpaqueValues, withUnwrappedResults } from './result-shapes.ts';
 
@@ -33,6 +33,15 @@ export async function adapted(
     );
   }
   const named = await withFunctionNames(file, given, catalog);
+  const timestamps = asTimestamps(named, request);
+  if (timestamps !== undefined) {
+    // Timestamps may skip numbers, so the checkers of counters do not apply.
+    const checkerOptions = {
+      order: named.realtime === false ? 'process' : 'realtime',
+      ...request.checkerOptions,
+    };
+    return { subject: timestamps, request: { ...request, checkers: ['monotonic'], checkerOptions } };
+  }
   const subject = withDeclaredState(await withPlainValues(named, request, catalog), request);
   if (needsRegisters(subject, request))
     return { subject: asRegisters(subject), request: { ...request, model: request.model ?? 'register' } };

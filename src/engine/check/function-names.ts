@@ -30,8 +30,12 @@ export async function withFunctionNames(
         'bad-option',
         `--functions: ${unknownName('function', f, clientFs(file.history))}`,
       );
-  if ((request.checkers ?? request.model) !== undefined || !isOfTimestamps(known.history))
-    return renamed(known, usual);
+  return renamed(known, usual);
+}
+
+/** The history as increments, if its calls return timestamps. */
+export function asTimestamps(known: LoadedHistory, request: CheckerRequest): LoadedHistory | undefined {
+  if ((request.checkers ?? request.model) !== undefined || !isOfTimestamps(known.history)) return undefined;
   const note = 'every call returns another number, so the numbers are checked as timestamps that must rise';
   return renamed({ ...known, notes: [...known.notes, note] }, [[clientFs(known.history)[0]!, 'increment']]);
 }

@@ -145,6 +145,7 @@ export function bindInterval(draft: Draft): Question | undefined {
     (bounds) =>
       bounds.some((each) => spare.includes(each)) &&
       !outputs.includes(bounds[0]) &&
+      !draft.timePairs.some(([start]) => start === bounds[1]) &&
       bounds.every((each) => isClock(each) || new Set(draft.values(each)).size > records.length / 2) &&
       ordersCalls(draft, bounds) &&
       (evidence(bounds).overlaps === 0 ||

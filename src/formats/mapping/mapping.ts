@@ -64,7 +64,7 @@ export class Mapping {
   isKeyComposite = false;
   /** In a completion, the column of the function holds the kind of result, such as `ok`. */
   hasResultTags = false;
-  /** The operations are those of a counter, whose totals may be returned as text, as in Redis. */
+  /** The operations are those of a counter, whose amounts and totals may be text, as in Redis. */
   isOfCounters = false;
   hasProcesses = false;
   /** Some client has no process number, such as -1 or a random id, so every number is only a name. */
@@ -107,11 +107,11 @@ export class Mapping {
       const parts = this.columns.key.map((column) => column.in(record));
       return parts.includes(undefined) ? undefined : JSON.stringify(parts);
     }
+    const isNumber = this.isOfCounters && (field === 'output' || field === 'value');
     let blank: unknown;
     for (const column of this.columns[field]) {
       const value = column.in(record);
-      if (this.isOfCounters && field === 'output' && typeof value === 'string' && SAFE_INTEGER.test(value))
-        return Number(value);
+      if (isNumber && typeof value === 'string' && SAFE_INTEGER.test(value)) return Number(value);
       if (value === null || value === '') blank ??= value;
       else if (value !== undefined && !(isRecord(value) && this.envelopes.has(column))) return value;
     }

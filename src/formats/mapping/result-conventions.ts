@@ -38,6 +38,32 @@ export function requireTotals(draft: Draft): undefined {
     );
 }
 
+/** In a file with one column of data, the number of an increment is either its amount or the new total. */
+function amountsOrTotals(draft: Draft): Question | undefined {
+  const { calls, mapping } = draft;
+  if (mapping.shape === 'events' || !mapping.isOfCounters) return undefined;
+  if (!draft.lacks('output') || mapping.isGiven('value')) return undefined;
+  const numbers = (isOfKind: (kind: unknown) => boolean): number[] =>
+    calls
+      .filter(({ kind }) => isOfKind(kind))
+      .map(({ request }) => mapping.get('value', request))
+      .filter((value) => typeof value === 'number');
+  const steps = new Set(numbers(isCounterStep));
+  const reads = numbers(isRead).filter((value) => value !== 0);
+  // Sums of amounts soon leave the amounts behind, whereas reads return the totals of the steps.
+  const fitsTotals =
+    reads.length === 0 || reads.filter((value) => steps.has(value)).length > reads.length / 2;
+  if (steps.size < 2 || !fitsTotals) return undefined;
+  const path = mapping.path('value');
+  const [amounts, totals] = [{ fields: { value: path } }, { fields: { value: '', output: path } }];
+  return {
+    message:
+      `"${excerpt(path)}" may hold the amount of an increment, or the new total; ` +
+      `pass ${asFlags(amounts)} for amounts, or ${asFlags(totals)} for totals`,
+    answers: [{ options: amounts, isLiteral: true }, { options: totals }],
+  };
+}
+
 export function inferResults(draft: Draft): Question | undefined {
   const { mapping } = draft;
   const { words } = mapping;
@@ -111,5 +137,9 @@ export function inferResults(draft: Draft): Question | undefined {
   // The first write of a key replaces nothing, whereas every write has a revision or a status code.
   const returnsPrevious =
     replaced.length > returning.length / 2 && !writes[0]!.output && replaced.some(({ output }) => output);
-  return ask(ADD_RESULT, total) ?? ask(WRITE_RESULT, returnsPrevious ? replaced[0] : undefined);
+  return (
+    amountsOrTotals(draft) ??
+    ask(ADD_RESULT, total) ??
+    ask(WRITE_RESULT, returnsPrevious ? replaced[0] : undefined)
+  );
 }
