@@ -7,6 +7,7 @@ import type { GeneratorLike } from './generator.ts';
 import type { Access } from './history/access.ts';
 import type { History } from './history/history.ts';
 import type { PlanOp } from './plan.ts';
+import type { ResourceShape } from './resources.ts';
 import type { Settings } from './setting.ts';
 import type { Simplifier } from './simplifier.ts';
 import type { Checker } from './verdict/checker.ts';
@@ -38,6 +39,8 @@ export interface WorkloadOptions extends KeyPoolOptions {
   readonly smallCounters?: boolean;
   /** The optional functions that the description of the client leaves out. */
   readonly omittedFunctions?: readonly string[];
+  /** The resources that the description of the client has. */
+  readonly resources?: readonly ResourceShape[];
   /** Seconds of load with faults. */
   readonly timeLimitS?: number;
   /** Set if the run has no nemesis. */

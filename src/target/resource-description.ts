@@ -1,0 +1,46 @@
+/** A resource of an application as plain data. See docs/reference/resources.md. */
+import type { WeakerPromise } from '../core/resources.ts';
+
+/** The body of a request that creates a record. */
+export type ExampleRecord = Readonly<Record<string, unknown>>;
+
+/** The steps of an operation, or `false` if the resource does not have that operation. */
+type ResourceSteps<Step> = false | string | Step | readonly (string | Step)[];
+
+/**
+ * One kind of record. The check of the client learns the fields that are left out. In `create` and `read`,
+ * `result` is the path of the record; in `list`, it is the path of the records.
+ */
+export interface ResourceDescription<Step> {
+  readonly example: ExampleRecord;
+  /** The path of the id in a record. */
+  readonly id?: string;
+  /** The paths in `example`, and in a record that was read, of the fields that hold marks. */
+  readonly fields?: readonly string[];
+  /** Those of `fields` that an update cannot change. */
+  readonly immutable?: readonly string[];
+  /** Those of `fields` in which no two records may have the same value. */
+  readonly unique?: readonly string[];
+  /** The header in which a create carries its idempotency key. */
+  readonly idempotencyKey?: string;
+  /** A record that has these fields counts as deleted. The value `'*'` matches any value but null. */
+  readonly deleted?: ExampleRecord;
+  /** An update of a missing record creates that record. */
+  readonly upsert?: boolean;
+  /** The number of records that a list is known to return in full. A longer list may be cut. */
+  readonly listLimit?: number;
+  readonly accept?: WeakerPromise | readonly WeakerPromise[];
+  readonly create?: ResourceSteps<Step>;
+  readonly read?: ResourceSteps<Step>;
+  readonly update?: ResourceSteps<Step>;
+  /** An update that requires `{version}`, which `read` saves. */
+  readonly conditionalUpdate?: ResourceSteps<Step>;
+  readonly delete?: ResourceSteps<Step>;
+  readonly list?: ResourceSteps<Step>;
+}
+
+/** Resources by their path or name. An entry without the field `example` is itself the example. */
+export type ResourceDescriptions<Step> = Readonly<Record<string, ResourceDescription<Step> | ExampleRecord>>;
+
+/** Descriptions that leave nothing to learn, by the name of the resource. A run stores them. */
+export type LearnedResources<Step = unknown> = Readonly<Record<string, ResourceDescription<Step>>>;
