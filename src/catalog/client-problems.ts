@@ -1,12 +1,11 @@
 /** Validates client descriptions: their shape, and that their operations and placeholders make sense. */
-import { alternativesOf, hasValue } from '../clients/condition.ts';
+import { alternativesOf, hasValue, REJECTIONS } from '../clients/condition.ts';
 import { CONTRACTS, type Contract } from '../clients/contracts.ts';
-import { REJECTIONS } from '../clients/operation.ts';
 import type { Step } from '../clients/protocol.ts';
 import { PROTOCOL_NAMES, PROTOCOLS } from '../clients/protocols.ts';
 import { type Section, sectionsOf } from '../clients/sections.ts';
 import { ISOLATION_LEVELS, statementProblem } from '../clients/sql/statement.ts';
-import { FILTERS, isObject, placeholdersIn } from '../clients/template.ts';
+import { FILTERS, isObject, linkNameIn, placeholdersIn, templatesIn } from '../clients/template.ts';
 import { messageOf } from '../core/errors.ts';
 import { unknownName } from '../core/nearest.ts';
 import { dottedPath, findProblem, type Path, type Problem } from '../core/schema.ts';
@@ -27,6 +26,7 @@ export interface Surroundings {
 type Problems = Generator<Problem, void>;
 
 const REQUEST = /^\s*[A-Z]+\s+\//;
+const LIST_READS: readonly string[] = ['read', 'effects', 'list'];
 
 function problemAt(path: Path, predicate: string): Problem {
   return { path, message: `${dottedPath(path)} ${predicate}` };
@@ -108,7 +108,7 @@ function* operationProblems(
 ): Problems {
   const { operations, hasFixedKeys } = CONTRACTS[workload]!;
   const usedBy = ({ given, operations: all }: Section, f: string): string[] =>
-    placeholdersIn([all.get(f), given.headers]).map(({ name }) => name);
+    placeholdersIn([all.get(f)?.map(templatesIn), given.headers]).map(({ name }) => name);
   const hasKeys =
     hasFixedKeys &&
     sections.some((each) => [...each.operations.keys()].some((f) => usedBy(each, f).includes('key')));
@@ -170,40 +170,75 @@ function* stepsProblems(section: Section, f: string, known: readonly string[], a
   for (const [i, step] of steps.entries()) {
     const path = Array.isArray(given) ? [...at, f, i] : [...at, f];
     const earlier = steps.slice(0, i).flatMap(savedBy);
-    const { pattern: _, ...templates } = step;
-    yield* placeholderProblems(templates, [...known, ...earlier, ...(step.next ? ['next'] : [])], path);
+    const paging = [...(step.next ? ['next'] : []), ...(LIST_READS.includes(f) ? ['page', 'offset'] : [])];
+    yield* placeholderProblems(templatesIn(step), [...known, ...earlier, ...paging], path);
+    if (section.protocol === 'http' && (step.request ?? step.graphql) === undefined)
+      yield problemAt(path, 'needs "request" or "graphql"');
     const predicate = stepProblem(step, f);
     if (predicate !== undefined) yield problemAt(path, predicate);
   }
 }
 
 function stepProblem(step: Step, f: string): string | undefined {
-  const { request, sql, json, form, body, pattern, next, until, empty } = step;
-  if (request !== undefined && !REQUEST.test(request))
+  const {
+    request,
+    sql,
+    json,
+    form,
+    body,
+    graphql,
+    variables,
+    pattern,
+    save = {},
+    until,
+    within,
+    empty,
+  } = step;
+  if (request !== undefined && !REQUEST.test(request) && linkNameIn(request) === undefined)
     return `must be a method and a path, such as "GET /items/{key}", not ${JSON.stringify(request.split('?')[0])}`;
   if ([json, form, body].filter((each) => each !== undefined).length > 1)
     return 'must have only one of "json", "form" and "body"';
-  const unquoted = unquotedPlaceholder(json);
+  if (graphql !== undefined && (json ?? form ?? body) !== undefined)
+    return 'has "graphql", which is the body of the request; put its values under "variables"';
+  if (variables !== undefined && graphql === undefined) return 'has "variables", which is only for "graphql"';
+  const argument = /:\s*"?(\{[\w.|]+\})/.exec(graphql ?? '')?.[1];
+  if (argument !== undefined) return `has ${argument} in "graphql", which is sent as it is; use "variables"`;
+  const unquoted = unquotedPlaceholder(json ?? variables);
   if (unquoted !== undefined)
     return `has {${unquoted}} without quotes, which YAML reads as an object; write '{${unquoted}}'`;
-  if (until !== undefined && f !== 'effects') return 'has "until", which is only for "effects"';
+  if (within !== undefined && (until === undefined || f === 'effects'))
+    return 'has "within", which is only for a step with "until" outside "effects"';
   if (empty !== undefined && f !== 'dequeue')
     return 'has "empty", which is only for "dequeue"; for a read, use "notFound"';
-  if (next !== undefined && !['read', 'effects'].includes(f))
-    return 'has "next", which is only for reads of a list';
-  if (next !== undefined && !placeholdersIn(step).some(({ name }) => name === 'next'))
-    return 'has "next", and so must use {next}';
+  const paging = pagingProblem(step, f);
+  if (paging !== undefined) return paging;
   const vague = Object.keys(REJECTIONS).find(
-    (name) => request !== undefined && hasBare5xx(step[name as 'conflict']),
+    (name) => (request ?? graphql) !== undefined && hasBare5xx(step[name as 'conflict']),
   );
   if (vague !== undefined)
     return `lists a status of 5xx under "${vague}", but such a request may have taken effect; add the error's "body" or "contains"`;
   try {
     new RegExp(pattern ?? '');
+    for (const source of Object.values(save)) if (typeof source !== 'string') new RegExp(source.pattern);
   } catch (error) {
     return `has a bad "pattern": ${messageOf(error)}`;
   }
   return sql === undefined ? undefined : statementProblem(sql, f !== 'setUp');
+}
+
+function pagingProblem(step: Step, f: string): string | undefined {
+  const { request, next, nextLink, firstPage } = step;
+  const used = placeholdersIn(templatesIn(step)).map(({ name }) => name);
+  if ((next ?? nextLink) !== undefined && !LIST_READS.includes(f))
+    return `has "${next === undefined ? 'nextLink' : 'next'}", which is only for reads of a list`;
+  if (next !== undefined && nextLink !== undefined) return 'must have only one of "next" and "nextLink"';
+  if (next !== undefined && !used.includes('next'))
+    return 'has "next", and so must use {next}; to follow a URL, write "nextLink"';
+  if (next !== undefined && linkNameIn(request) === 'next')
+    return 'must request the first page by its path, and name the URL of the next page with "nextLink"';
+  if (nextLink !== undefined && request === undefined) return 'has "nextLink", which needs an HTTP "request"';
+  if (firstPage !== undefined && !used.includes('page')) return 'has "firstPage", and so must use {page}';
+  return undefined;
 }
 
 function hasBare5xx(condition: Step['conflict']): boolean {

@@ -48,10 +48,17 @@ export const CONDITIONS = {
   ...{ expect: condition, ok: condition, notFound: condition, empty: condition },
   ...{ preconditionFailed: condition, conflict: condition, unavailable: condition, until: condition },
 };
+const SAVED = oneOf(
+  { string: text, object: strictFields({ from: optionalText, pattern: text }) },
+  'a path, or { from, pattern }',
+);
 const MAPPING = {
   ...RESULT,
-  save: v.optional(v.record(v.string(), text)),
+  save: v.optional(v.record(v.string(), SAVED)),
   next: optionalText,
+  nextLink: optionalText,
+  firstPage: v.optional(integerFrom(0)),
+  within: v.optional(duration('at least 0')),
   ...CONDITIONS,
 } satisfies Fields<ResponseMapping>;
 
@@ -70,8 +77,18 @@ function stepsOf(own: v.ObjectEntries, noun: string): v.GenericSchema {
 
 const json = v.optional(v.unknown());
 const body = v.optional(v.string(QUOTE));
+const variables = v.optional(v.union([text, v.record(v.string(), v.unknown())], 'an object'));
 const HTTP_STEPS = stepsOf(
-  { request: text, query: fields, headers: fields, json, form: fields, body },
+  {
+    request: optionalText,
+    graphql: optionalText,
+    variables,
+    query: fields,
+    headers: fields,
+    json,
+    form: fields,
+    body,
+  },
   'a request',
 );
 const SQL_STEPS = stepsOf({ sql: text }, 'a statement');

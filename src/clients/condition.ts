@@ -1,7 +1,22 @@
 /** Decides whether a response matches a condition of a description. */
 import type { ResponseCondition, ResponsePattern } from '../target/client-description.ts';
+import { ExactNumber } from './exact-number.ts';
 import type { Response } from './protocol.ts';
 import { fillData, fillText, isObject, type Variables } from './template.ts';
+
+/** The conditions with which a description says that an operation had no effect. */
+export const REJECTIONS = {
+  empty: 'empty',
+  preconditionFailed: 'precondition-failed',
+  conflict: 'txn-conflict',
+  unavailable: 'unavailable',
+  notFound: 'key-does-not-exist',
+} as const;
+
+export type Rejection = keyof typeof REJECTIONS;
+
+export const REJECTION_NAMES = Object.keys(REJECTIONS) as Rejection[];
+export const CONDITION_NAMES = [...REJECTION_NAMES, 'ok', 'expect', 'until'] as const;
 
 export function alternativesOf(
   condition: ResponseCondition | undefined,
@@ -15,12 +30,30 @@ export function matches(
   variables: Variables,
 ): boolean {
   return alternativesOf(condition).some((each) => {
+    if (response.hasErrorsOnlyInBody) return matchesErrors(each, response, variables);
     if (typeof each !== 'object') return String(response.status) === String(each) || hasError(response, each);
     // An error page has none of the expected fields either, so it matches only a pattern that names it.
     const namesError = (each.status ?? each.error) !== undefined;
     const quotesError = each.contains !== undefined || hasValue(each.body);
     return (response.isSuccess || namesError || quotesError) && hasParts(each, response, variables);
   });
+}
+
+/** Beside GraphQL errors, the status and the data say nothing, so the condition must refer to the errors. */
+function matchesErrors(
+  condition: number | string | ResponsePattern,
+  response: Response,
+  variables: Variables,
+): boolean {
+  if (typeof condition !== 'object') return hasError(response, condition);
+  const refersToErrors = (condition.error ?? condition.contains) !== undefined || testsErrors(condition);
+  const plain = { ...response, isSuccess: true, hasErrorsOnlyInBody: false };
+  return refersToErrors && hasParts(condition, plain, variables);
+}
+
+function testsErrors({ body, not }: ResponsePattern): boolean {
+  if (isObject(body) && Object.hasOwn(body, 'errors')) return true;
+  return alternativesOf(not).some((each) => typeof each === 'object' && testsErrors(each));
 }
 
 function hasParts(pattern: ResponsePattern, response: Response, variables: Variables): boolean {
@@ -58,5 +91,6 @@ function includes(actual: unknown, expected: unknown): boolean {
     return Object.entries(expected).every(([name, each]) =>
       includes(isObject(actual) ? actual[name] : undefined, each),
     );
+  if (actual instanceof ExactNumber) return actual.text === String(expected) || Number(actual) === expected;
   return actual !== undefined && typeof actual !== 'object' && String(actual).trim() === String(expected);
 }

@@ -2,7 +2,21 @@
 import type { Invocation } from '../core/history/op.ts';
 import type { OperationName } from '../target/client-description.ts';
 
-export type ResultKind = 'register' | 'counter' | 'elements' | 'balances' | 'message' | 'effects' | 'list';
+export type ResultKind =
+  | 'register'
+  | 'counter'
+  | 'elements'
+  | 'balances'
+  | 'message'
+  | 'effects'
+  | 'list'
+  | 'record'
+  | 'records';
+
+/** Whether such a result has several items, and so may come in pages. */
+export function isListKind(kind: ResultKind | undefined): boolean {
+  return kind !== undefined && ['elements', 'balances', 'effects', 'list', 'records'].includes(kind);
+}
 
 export interface Contract {
   /** The placeholders that its requests must use. */

@@ -4,6 +4,7 @@ import type { Completion, Invocation } from '../core/history/op.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
 import { type Exchange, Operation } from './operation.ts';
+import { pollingMs } from './polling.ts';
 import { type Connection, NotSent, type Step } from './protocol.ts';
 import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
@@ -14,6 +15,10 @@ export interface Attempt {
   readonly exchanges: readonly Exchange[];
   /** False if a response did not match its `until`. */
   readonly isFinished: boolean;
+  /** The number of pages that had items. */
+  readonly pages: number;
+  /** No response had the field that `next` or `nextLink` names. */
+  readonly lacksPointer?: boolean;
   readonly saved: ReadonlyMap<string, unknown>;
   /** Set if the description does not cover a response. */
   readonly unexpected?: UnexpectedDetails | undefined;
@@ -81,7 +86,8 @@ export class Link {
       abort.signal.onabort = () => resolve({ type: 'info', error: 'timeout' });
     });
     const stop = (): void => abort.abort();
-    const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs);
+    const waitMs = pollingMs(calls.flatMap(({ steps, result }) => (result === 'effects' ? [] : steps)));
+    const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs + waitMs);
     if (outer?.aborted) stop();
     outer?.addEventListener('abort', stop);
     const { signal } = abort;
@@ -118,7 +124,8 @@ export class Link {
     // A failure with a message may be a lost connection, which not every library notes.
     if (completion.type === 'info' || completion.message !== undefined || isMidway) this.close();
     const isFinished = operations.every((each) => each.isFinished);
-    return { completion, exchanges, isFinished, unexpected, saved: operations.at(-1)?.saved ?? new Map() };
+    const { saved = new Map(), pages = 0, lacksPointer = false } = operations.at(-1) ?? {};
+    return { completion, exchanges, isFinished, unexpected, saved, pages, lacksPointer };
   }
 
   close(): void {
@@ -141,7 +148,7 @@ export class Link {
 }
 
 export function unsent(completion: Completion): Attempt {
-  return { completion, exchanges: [], isFinished: true, saved: new Map() };
+  return { completion, exchanges: [], isFinished: true, pages: 0, saved: new Map() };
 }
 
 export function notConnected(error: unknown): Completion {

@@ -4,11 +4,16 @@
  */
 import { messageOf } from '../core/errors.ts';
 import type { Completion } from '../core/history/op.ts';
-import { matches } from './condition.ts';
+import { rejectCutBody } from './completeness.ts';
+import { matches, REJECTION_NAMES, REJECTIONS, type Rejection } from './condition.ts';
 import type { ResultKind } from './contracts.ts';
+import { graphqlRequest, isGraphql } from './graphql.ts';
+import { Pages } from './pages.ts';
+import { pauseMsAfter, pollingMs } from './polling.ts';
 import { type Connection, NotSent, type Request, type Response, type Step } from './protocol.ts';
-import { initialResult, resultOf, single, Unexpected, valueAt } from './result.ts';
-import { fillText, type Variables } from './template.ts';
+import { initialResult, resultOf, savedValue, Unexpected } from './result.ts';
+import { fillText, linkNameIn, type Variables } from './template.ts';
+import { nowMs, sleep } from './timers.ts';
 
 export interface Exchange {
   readonly request: string;
@@ -31,26 +36,16 @@ export interface OperationOptions {
   readonly mayHaveActed?: boolean;
 }
 
-/** The conditions with which a description says that an operation had no effect. */
-export const REJECTIONS = {
-  empty: 'empty',
-  preconditionFailed: 'precondition-failed',
-  conflict: 'txn-conflict',
-  unavailable: 'unavailable',
-  notFound: 'key-does-not-exist',
-} as const;
-
-type Rejection = keyof typeof REJECTIONS;
-
-const REJECTION_NAMES = Object.keys(REJECTIONS) as Rejection[];
-const PAGES_MAX = 100_000;
-
 export class Operation {
   readonly saved = new Map<string, unknown>();
   /** False if a response did not match its `until`. */
   isFinished = true;
   /** False if a later step was not sent. */
   hasRunAllSteps = false;
+  /** The number of pages that had items. */
+  pages = 0;
+  /** No response had the field that `next` or `nextLink` names. */
+  lacksPointer = false;
   readonly #options: OperationOptions;
   readonly #variables: Variables = (name) => this.saved.get(name) ?? this.#options.variables(name);
   #mayHaveActed: boolean;
@@ -94,22 +89,81 @@ export class Operation {
     hasResult: boolean,
     isTransaction: boolean,
   ): Promise<{ readonly ended?: Completion; readonly value?: unknown }> {
-    const pages: unknown[] = [];
-    for (let cursor: unknown = ''; pages.length < PAGES_MAX; ) {
-      if (step.next !== undefined) this.saved.set('next', cursor);
-      const request = this.#options.connection.request(step, this.#variables);
-      const response = await this.#send(request);
-      const ended = this.#endingOf(step, response, isTransaction);
+    const kind = hasResult ? this.#options.result : undefined;
+    const pages = new Pages(step, kind, this.#variables);
+    let ended: Completion | undefined;
+    for (;;) {
+      const { request, response } = await this.#poll(step, pages, hasResult);
+      const declared = this.#declaredMeaning(step, response);
+      const isNotFound = declared === 'notFound';
+      if ((declared === undefined || isNotFound) && pages.isPastEnd(response, isNotFound)) break;
+      ended = this.#endingOf(step, response, isTransaction);
       if (ended !== undefined && (ended.type === 'fail' || 'value' in ended || !hasResult)) return { ended };
       this.#mayHaveActed ||= !request.isReadOnly;
       this.#save(step, response);
-      if (!hasResult) return {};
-      pages.push(resultOf(this.#options.result!, step, response, this.#variables));
-      cursor = cursorOf(step, response);
-      if (cursor === null)
-        return { value: pages.length === 1 ? pages[0] : pages.flat(), ...(ended && { ended }) };
+      if (kind === undefined) return {};
+      if (!(await pages.add(resultOf(kind, step, response, this.#variables), response))) break;
     }
-    throw new Unexpected(`the result has more than ${PAGES_MAX} pages`);
+    this.pages = pages.count;
+    this.lacksPointer = !pages.hasSeenPointer;
+    const { value } = pages;
+    // The checker needs the total and the number of accounts, so balances are numbered by their position.
+    return {
+      value: kind === 'balances' && Array.isArray(value) ? { ...value } : value,
+      ...(ended && { ended }),
+    };
+  }
+
+  /** Sends the step's request, and repeats it while the response says that a task is pending. */
+  async #poll(
+    step: Step,
+    pages: Pages,
+    hasResult: boolean,
+  ): Promise<{ readonly request: Request; readonly response: Response }> {
+    const startMs = nowMs();
+    for (;;) {
+      const request = this.#request(step, pages);
+      const response = await this.#send(request);
+      rejectCutBody(step, response, hasResult);
+      if (!this.#isPending(step, response)) return { request, response };
+      this.#mayHaveActed ||= !request.isReadOnly;
+      const [elapsedMs, withinMs] = [nowMs() - startMs, pollingMs([step])];
+      if (elapsedMs >= withinMs)
+        throw new Unexpected(
+          `no response matched "until" in ${withinMs / 1000} s; check it, or raise "within"`,
+        );
+      await sleep(Math.min(pauseMsAfter(elapsedMs), Math.ceil(withinMs - elapsedMs)));
+      this.#options.signal.throwIfAborted();
+      // Messages show the last few exchanges, and polls would crowd out the request that started the task.
+      this.#options.exchanges.pop();
+    }
+  }
+
+  #request(given: Step, { link, variables }: Pages): Request {
+    const { connection } = this.#options;
+    const name = linkNameIn(given.request);
+    const url = link ?? (name && fillText(`{${name}}`, variables));
+    const step = url === undefined ? given : { ...given, link: url };
+    return isGraphql(step)
+      ? graphqlRequest(connection, step, variables)
+      : connection.request(step, variables);
+  }
+
+  /** The pipeline repeats `effects` as a whole, so the steps of that operation do not poll. */
+  #polls({ until }: Step): boolean {
+    return until !== undefined && this.#options.result !== 'effects';
+  }
+
+  #isPending(step: Step, response: Response): boolean {
+    if (!this.#polls(step) || matches(step.until, response, this.#variables)) return false;
+    // What a task creates is not found until the task has run.
+    return (response.isSuccess || response.status === 404) && !this.#declaredMeaning(step, response);
+  }
+
+  #declaredMeaning(step: Step, response: Response): Rejection | 'ok' | undefined {
+    return (['ok', ...REJECTION_NAMES] as const).find((name) =>
+      matches(step[name], response, this.#variables),
+    );
   }
 
   async #send(request: Request): Promise<Response> {
@@ -129,7 +183,8 @@ export class Operation {
   /** Undefined if the operation continues. */
   #endingOf(step: Step, response: Response, isTransaction: boolean): Completion | undefined {
     const { result } = this.#options;
-    const is = (name: Rejection | 'ok' | 'expect') => matches(step[name], response, this.#variables);
+    const is = (name: Rejection | 'ok' | 'expect' | 'until') =>
+      matches(step[name], response, this.#variables);
     if (is('ok')) return { type: 'ok' };
     if (result !== undefined && result !== 'balances' && is('notFound')) {
       this.#options.exchanges.at(-1)!.isNotFound = true;
@@ -146,17 +201,19 @@ export class Operation {
         matches(step.defaults?.[name], response, this.#variables),
     );
     if (implied !== undefined) return defaultFailure(implied, canFail);
-    if (step.expect === undefined ? response.isSuccess : is('expect')) return undefined;
+    const isSuccess = response.isSuccess || (this.#polls(step) && is('until'));
+    if (step.expect === undefined ? isSuccess : is('expect')) return undefined;
     if (response.definite !== undefined && canFail) return { type: 'fail', error: response.definite };
     if (response.isSuccess) throw new Unexpected('the response does not match "expect"');
+    if (response.hasErrorsOnlyInBody) throw new Unexpected('the response has GraphQL errors');
     const { status } = response;
     const message = status === undefined ? 'the server returned an error' : `the status is ${status}`;
     throw new Unexpected(message, { status });
   }
 
   #save({ save = {}, until }: Step, response: Response): void {
-    for (const [name, path] of Object.entries(save)) {
-      const value = single(valueAt(fillText(path, this.#variables), response));
+    for (const [name, source] of Object.entries(save)) {
+      const value = savedValue(source, response, this.#variables);
       if (value !== null) this.saved.set(name, value);
     }
     if (until !== undefined && !matches(until, response, this.#variables)) this.isFinished = false;
@@ -170,15 +227,4 @@ function defaultFailure(name: Rejection, canFail: boolean): Completion {
     `the response looks like "${name}", but an earlier step may have taken effect; ` +
       `if it cannot have, list the response under "${name}"`,
   );
-}
-
-/** Null on the last page, which may also lack the field. */
-function cursorOf({ next }: Step, response: Response): unknown {
-  if (next === undefined) return null;
-  try {
-    return single(valueAt(next, response)) || null;
-  } catch (error) {
-    if (error instanceof Unexpected) return null;
-    throw error;
-  }
 }

@@ -2,6 +2,7 @@
 import type { Completion } from '../core/history/op.ts';
 import type {
   AmqpDescription,
+  GraphqlStep,
   HttpDescription,
   HttpStep,
   MessageStep,
@@ -15,9 +16,11 @@ import type {
 import type { Variables } from './template.ts';
 
 /** A step of any protocol. The schema has ensured that it has the fields of its own. */
-export type Step = Partial<HttpStep & SqlStep & RedisStep & MessageStep> & {
+export type Step = Partial<HttpStep & GraphqlStep & SqlStep & RedisStep & MessageStep> & {
   /** The protocol's conditions. Unlike those of the description, they say nothing about earlier steps. */
   readonly defaults?: ResponseMapping | undefined;
+  /** A URL from a response. It replaces the path and the query of `request`. */
+  readonly link?: string;
 };
 
 export interface Response {
@@ -28,6 +31,10 @@ export interface Response {
   readonly errorCodes?: readonly string[];
   /** The operation error, if the protocol guarantees that this failed request had no effect. */
   readonly definite?: string | undefined;
+  /** The status is 2xx, but the body has GraphQL errors. */
+  readonly hasErrorsOnlyInBody?: boolean;
+  /** Only the closing of the connection has ended the body. */
+  readonly mayBeCut?: boolean;
   readonly rows?: number;
   readonly headers?: Readonly<Record<string, unknown>>;
   /** Parsed if possible. For SQL, the list of rows. */

@@ -2,8 +2,10 @@
  * Finds an operation's result in a response. A value that is not an integer is passed on as it is, so that
  * the checkers see corrupted data.
  */
+import { parse as parseLossless } from 'lossless-json';
 import { nearest } from '../core/nearest.ts';
 import type { ResultKind } from './contracts.ts';
+import { ExactNumber } from './exact-number.ts';
 import type { Response, Step } from './protocol.ts';
 import { fillText, isObject, textOf, type Variables } from './template.ts';
 
@@ -22,10 +24,16 @@ export interface UnexpectedDetails {
   readonly status?: number | undefined;
   /** A field that the body lacks, and that resembles none of its fields. */
   readonly missingField?: string;
+  /** The response lacks a field, but has a value in a field with a similar name. */
+  readonly hasSimilarValue?: boolean;
+  /** The responses hold only a part of the result. */
+  readonly isPartial?: boolean;
 }
 
 const HEADER = 'header:';
 const FIELDS_SHOWN_MAX = 12;
+/** A double holds every number of up to 15 digits, so only a text with a longer one needs the slow parser. */
+const LONG_NUMBER = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+[eE][+-]?\d{3})/;
 
 /** JSON, JSON Lines, or else the text itself. An empty text is null. */
 export function parseBody(text: string): unknown {
@@ -41,10 +49,21 @@ function parseJson(text: string): unknown {
   // An exception for each item of a long list would be slow.
   if (!/^\s*([[{"\d-]|true|false|null)/.test(text)) return undefined;
   try {
-    return JSON.parse(text);
+    if (!LONG_NUMBER.test(text)) return JSON.parse(text);
+    return parseLossless(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
   } catch {
     return undefined;
   }
+}
+
+function parseNumber(text: string): number | ExactNumber {
+  const value = Number(text);
+  const isKept = String(value) === text && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  return isKept || !LONG_NUMBER.test(text) ? value : new ExactNumber(text);
+}
+
+export function isBodyPath(path: string | undefined): boolean {
+  return path !== undefined && !path.startsWith(HEADER);
 }
 
 /** Throws `Unexpected` if the response lacks a field of the path. */
@@ -70,7 +89,8 @@ function follow(given: unknown, path: readonly string[], noun = 'field'): unknow
   const near = nearest(name, known);
   const listed = known.length === 0 ? '' : `; it has ${known.slice(0, FIELDS_SHOWN_MAX).join(', ')}`;
   const message = `the response has no ${noun} "${name}"${near ? `; did you mean "${near}"?` : listed}`;
-  throw new Unexpected(message, noun === 'field' && !near ? { missingField: name } : {});
+  if (near && isObject(value)) throw new Unexpected(message, { hasSimilarValue: Boolean(value[near]) });
+  throw new Unexpected(message, noun === 'field' ? { missingField: name } : {});
 }
 
 /** The only item of a list, such as the one row of a query. Null if there is none. */
@@ -81,13 +101,33 @@ export function single(value: unknown): unknown {
 /** The result of a key that was never written. */
 export function initialResult(kind: ResultKind): unknown {
   if (kind === 'counter') return 0;
-  return kind === 'elements' || kind === 'effects' ? [] : null;
+  return kind === 'elements' || kind === 'effects' || kind === 'records' ? [] : null;
 }
 
+/** The value for an entry of `save`, or null if the response has none. */
+export function savedValue(
+  source: NonNullable<Step['save']>[string],
+  response: Response,
+  variables: Variables,
+): unknown {
+  if (typeof source === 'string') return single(valueAt(fillText(source, variables), response));
+  const { from, pattern } = source;
+  const value = from === undefined ? response.text : savedValue(from, response, variables);
+  if (value === null) return null;
+  for (const each of [value].flat()) {
+    const match = new RegExp(pattern).exec(textOf(each));
+    if (match !== null) return match[1] ?? match[0];
+  }
+  throw new Unexpected(`${from === undefined ? 'the response' : `"${from}"`} does not match /${pattern}/`);
+}
+
+/** The result in one response. Balances are a list here, since more pages may follow. */
 export function resultOf(kind: ResultKind, step: Step, response: Response, variables: Variables): unknown {
+  rejectEmptyBody(kind, step, response);
+  if (kind === 'record' || kind === 'records') return recordsIn(kind, step, response, variables);
   const found = selected(kind, step, response, variables);
   if (found === null) return initialResult(kind);
-  if (kind === 'balances') return balancesOf(found);
+  if (kind === 'balances') return integers(isObject(found) ? Object.values(found) : itemsOf(found));
   if (kind === 'effects' && isObject(found)) return Object.entries(found).map(integers);
   if (kind === 'list' && single(found) === null) return null;
   if (kind === 'elements' || kind === 'effects' || kind === 'list') return integers(itemsOf(found));
@@ -95,6 +135,33 @@ export function resultOf(kind: ResultKind, step: Step, response: Response, varia
   if (kind === 'message' && Array.isArray(value))
     throw new Unexpected(`the response has ${value.length} messages, but a dequeue must take only one`);
   return value === null ? initialResult(kind) : integers(value);
+}
+
+/** A body without any field does not show that a key was never written, unless the status 204 says so. */
+function rejectEmptyBody(kind: ResultKind, { result }: Step, response: Response): void {
+  const { status, body } = response;
+  if (status === undefined || body !== null || response.text.trim() !== '') return;
+  if (kind === 'message' || (status === 204 && kind !== 'record')) return;
+  if (kind === 'record' || kind === 'records' || isBodyPath(result))
+    throw new Unexpected('the body is empty; if that means "not found", add "notFound: { body: null }"');
+}
+
+function recordsIn(
+  kind: 'record' | 'records',
+  { result }: Step,
+  response: Response,
+  variables: Variables,
+): unknown {
+  const found = result === undefined ? response.body : valueAt(fillText(result, variables), response);
+  if (found === null) return initialResult(kind);
+  const records = [found].flat().map((each) => (typeof each === 'string' ? parseJson(each) : each));
+  if (!records.every(isObject) || (kind === 'records' && !Array.isArray(found))) {
+    const expected = kind === 'record' ? 'a record' : 'a list of records';
+    throw new Unexpected(`the result is not ${expected}; give its path with "result"`);
+  }
+  if (kind === 'records') return records;
+  if (records.length > 1) throw new Unexpected(`the response has ${records.length} records, and not one`);
+  return records[0] ?? null;
 }
 
 function selected(kind: ResultKind, step: Step, response: Response, variables: Variables): unknown {
@@ -131,15 +198,11 @@ function itemsOf(value: unknown): unknown {
   });
 }
 
-/** The checker needs the total and the number of accounts, so balances are numbered by their position. */
-function balancesOf(value: unknown): unknown {
-  const balances = isObject(value) ? Object.values(value) : (itemsOf(value) as unknown[]);
-  return Object.fromEntries(balances.map((balance, account) => [account, integers(balance)]));
-}
-
 function integers(value: unknown): unknown {
   return mapLeaves(value, (each) =>
-    typeof each === 'string' && /^\s*-?\d{1,15}(\.0+)?\s*$/.test(each) ? Number(each) : each,
+    each instanceof ExactNumber || (typeof each === 'string' && /^\s*-?\d{1,15}(\.0+)?\s*$/.test(each))
+      ? Number(each)
+      : each,
   );
 }
 

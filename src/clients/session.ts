@@ -12,7 +12,7 @@ import { PROTOCOLS } from './protocols.ts';
 import { Secrets } from './secrets.ts';
 import type { Section } from './sections.ts';
 import { SetUp } from './set-up.ts';
-import { fillText, globalValue, type Variables } from './template.ts';
+import { dottedValue, fillText, globalValue, type Variables } from './template.ts';
 
 /** A description, and what the target adds to it. */
 export interface Mapping {
@@ -73,8 +73,10 @@ export class Session implements ClientSession {
 
   variables(node: ServerNode, values: Readonly<Record<string, unknown>> = {}): Variables {
     let uuid: string | undefined;
+    const whole: Variables = (name) =>
+      values[name] === undefined ? (this.#saved.get(name) ?? globalValue(name, node.settings)) : values[name];
     return (name) => {
-      if (name !== 'uuid') return values[name] ?? this.#saved.get(name) ?? globalValue(name, node.settings);
+      if (name !== 'uuid') return dottedValue(name, whole);
       uuid ??= crypto.randomUUID();
       return uuid;
     };

@@ -3,6 +3,7 @@
  * Other braces, and a shell's `${name}`, are ordinary text.
  */
 import { BadInputError } from '../core/errors.ts';
+import { ExactNumber, jsonText } from './exact-number.ts';
 
 /** The value of a placeholder, or undefined if it has none. */
 export type Variables = (name: string) => unknown;
@@ -14,18 +15,19 @@ export interface Placeholder {
 
 const NAME = String.raw`[A-Za-z][\w.-]*`;
 const PLACEHOLDER = new RegExp(String.raw`\{(\{${NAME}\})\}|(?<!\$)\{(${NAME})(?:\|(\w+))?\}`, 'g');
+const LINK_REQUEST = new RegExp(String.raw`^\s*[A-Z]+\s+\{(${NAME})\}\s*$`);
 const UUID_DIGITS = 12;
 
 export const FILTERS: Readonly<Record<string, (value: unknown) => string>> = {
   string: textOf,
-  json: (value) => JSON.stringify(value),
+  json: jsonText,
   url: (value) => encodeURIComponent(textOf(value)),
   base64: (value) => Buffer.from(textOf(value)).toString('base64'),
   uuid: (value) => `00000000-0000-4000-8000-${textOf(value).padStart(UUID_DIGITS, '0')}`,
 };
 
 export function textOf(value: unknown): string {
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
+  return typeof value === 'object' ? jsonText(value) : String(value);
 }
 
 /** A placeholder stands between each two texts. */
@@ -80,7 +82,9 @@ export function fillData(data: unknown, variables: Variables): unknown {
 }
 
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return (
+    typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof ExactNumber)
+  );
 }
 
 export interface Occurrence extends Placeholder {
@@ -96,6 +100,29 @@ export function placeholdersIn(data: unknown, path: Occurrence['path'] = []): Oc
     ...placeholdersIn(name, [...path, name]),
     ...placeholdersIn(each, [...path, name]),
   ]);
+}
+
+/** A step without the texts in which braces have a meaning of their own. */
+export function templatesIn(step: object): object {
+  const { pattern: _pattern, graphql: _graphql, save, ...rest } = step as Record<string, unknown>;
+  const paths = Object.entries(save ?? {}).map(([name, each]) => [name, isObject(each) ? each.from : each]);
+  return { ...rest, save: Object.fromEntries(paths) };
+}
+
+/** The name of the placeholder that is the whole URL of a request, as in `GET {task}`. */
+export function linkNameIn(request = ''): string | undefined {
+  return LINK_REQUEST.exec(request)?.[1];
+}
+
+/** The value of a name such as `record.title`. A value under the whole name comes before a field. */
+export function dottedValue(name: string, variables: Variables): unknown {
+  const value = variables(name);
+  const dot = name.lastIndexOf('.');
+  if (value !== undefined || dot < 0) return value;
+  const parent = dottedValue(name.slice(0, dot), variables);
+  const field = name.slice(dot + 1);
+  const hasField = (isObject(parent) || Array.isArray(parent)) && Object.hasOwn(parent, field);
+  return hasField ? (parent as Record<string, unknown>)[field] : undefined;
 }
 
 /** The value of `{env.NAME}` or `{settings.NAME}`. */

@@ -34,10 +34,14 @@ export interface ResponseMapping {
   readonly decode?: 'base64';
   /** A regular expression whose first group is the value in a text. */
   readonly pattern?: string;
-  /** Paths in the response, by the name under which later steps can use their values. */
-  readonly save?: Readonly<Record<string, string>>;
+  /** Paths in the response, by the name under which later steps can use their values or a part of them. */
+  readonly save?: Readonly<Record<string, string | { readonly from?: string; readonly pattern: string }>>;
   /** The path of the next page's cursor, which the request then gets as `{next}`. */
   readonly next?: string;
+  /** The path of the next page's URL, or `header:link`. */
+  readonly nextLink?: string;
+  /** The first value of `{page}`. Default: 1. */
+  readonly firstPage?: number;
   /** Any other response is indeterminate, even with a status of 2xx. */
   readonly expect?: ResponseCondition;
   /** The operation has succeeded, and needs no further step. */
@@ -52,8 +56,10 @@ export interface ResponseMapping {
   readonly conflict?: ResponseCondition;
   /** The system has rejected the request without attempting it. Nothing has changed. */
   readonly unavailable?: ResponseCondition;
-  /** For `effects`: the background work is finished. */
+  /** The background work is finished. Until then the step is repeated, or all steps of `effects`. */
   readonly until?: ResponseCondition;
+  /** How long a step with `until` is repeated. Default: 10 s. */
+  readonly within?: Duration;
 }
 
 /** One HTTP request. */
@@ -65,6 +71,17 @@ export interface HttpStep extends ResponseMapping {
   readonly json?: unknown;
   readonly form?: Fields;
   readonly body?: string;
+}
+
+/** One GraphQL query or mutation. */
+export interface GraphqlStep extends ResponseMapping {
+  /** The document, which is sent as it is. Placeholders belong in `variables`. */
+  readonly graphql: string;
+  readonly variables?: Readonly<Record<string, unknown>> | string;
+  /** Default: `POST /graphql`. */
+  readonly request?: string;
+  readonly query?: Fields;
+  readonly headers?: Fields;
 }
 
 /** One SQL statement. Its placeholders become parameters. */
@@ -104,7 +121,7 @@ export interface Endpoint {
 }
 
 /** Operations as HTTP requests. */
-export interface HttpDescription extends Endpoint, Operations<HttpStep> {
+export interface HttpDescription extends Endpoint, Operations<HttpStep | GraphqlStep> {
   /** Headers of every request. */
   readonly headers?: Fields;
 }
