@@ -12,6 +12,7 @@ import { dottedPath, findProblem, type Path, type Problem } from '../core/schema
 import type { ClientDescription } from '../target/client-description.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import { DESCRIPTIONS } from './client-schema.ts';
+import { resourcesProblems } from './resource-problems.ts';
 
 /** What the descriptions of a target may refer to. */
 export interface Surroundings {
@@ -84,7 +85,7 @@ function* problemsOf(
       .flatMap(({ setUp }) => setUp.flatMap(savedBy));
     yield* stepsProblems(section, 'setUp', [...globals, ...perRun, ...earlier], path);
     const common = Object.entries(section.given).filter(
-      ([name]) => name !== 'setUp' && !section.operations.has(name),
+      ([name]) => name !== 'setUp' && name !== 'resources' && !section.operations.has(name),
     );
     yield* placeholderProblems(
       Object.fromEntries(common),
@@ -93,6 +94,14 @@ function* problemsOf(
     );
   }
   yield* operationProblems(workload, sections, [...globals, ...saved], at);
+  if (workload !== 'resources') return;
+  if (sections.length > 1) yield problemAt(at, 'must have only one protocol');
+  const section = sections[0]!;
+  const checks = { problemAt, placeholderProblems, stepsProblems };
+  yield* resourcesProblems(
+    { section, known: [...globals, ...saved], isChecked: description.check !== false, checks },
+    [...at, section.protocol, 'resources'],
+  );
 }
 
 /** A header of every request may name the key only if every operation has one. */
@@ -253,9 +262,10 @@ function hasBare5xx(condition: Step['conflict']): boolean {
 function unquotedPlaceholder(data: unknown): string | undefined {
   if (typeof data !== 'object' || data === null) return undefined;
   const [[name = '', value] = [], other] = Object.entries(data);
-  const isPlaceholder = /^(key|value|expected|from|to|amount|account|balance|uuid|(env|settings)\..*)$/.test(
-    name,
-  );
+  const isPlaceholder =
+    /^(key|value|expected|from|to|amount|account|balance|uuid|record|changes|(env|settings|record|changes|key)\..*)$/.test(
+      name,
+    );
   if (isObject(data) && other === undefined && value === null && isPlaceholder) return name;
   return Object.values(data)
     .map(unquotedPlaceholder)

@@ -1,6 +1,9 @@
 /** The shape of a client description, in TypeScript and in YAML. `client-problems.ts` checks its meaning. */
 import * as v from 'valibot';
 import { CONTRACTS } from '../clients/contracts.ts';
+import { hasExample } from '../clients/resources/descriptions.ts';
+import { isObject } from '../clients/template.ts';
+import { WEAKER_PROMISES } from '../core/resources.ts';
 import { duration, flag, integerFrom, listOf, strictFields, text } from '../core/schema.ts';
 import type {
   AmqpDescription,
@@ -9,6 +12,7 @@ import type {
   ResponseMapping,
   ResponsePattern,
 } from '../target/client-description.ts';
+import type { ResourceDescription } from '../target/resource-description.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */
 export type Fields<T> = Record<keyof T, v.GenericSchema>;
@@ -125,25 +129,75 @@ const OPTIONS: Readonly<Record<string, v.ObjectEntries>> = {
   effects: { wait, settle: wait },
 };
 
+const HEADER_NAME = 'the name of a header, such as Idempotency-Key';
+const A_PROMISE = `one of ${WEAKER_PROMISES.join(', ')}`;
+const PROMISE = v.picklist(WEAKER_PROMISES, A_PROMISE);
+const accept = v.optional(oneOf({ string: PROMISE, list: listOf(PROMISE) }, A_PROMISE));
+
+/** Unlike `v.record`, this schema rejects a list. */
+function mapOf(value: v.GenericSchema, expected: string): v.GenericSchema {
+  const map = v.record(v.string(), value, expected);
+  return v.lazy((given) => (given === undefined || isObject(given) ? map : v.never(expected)));
+}
+
+function resourceFields(steps: v.GenericSchema): v.ObjectEntries {
+  // The JSON Schema is generated without a value, and gets all forms.
+  const stepsOrFalse = v.union([v.literal(false), steps]);
+  const operation = v.optional(
+    v.lazy((given) => (given === undefined || given === false ? stepsOrFalse : steps)),
+  );
+  const paths = listOf(text, 'a list of fields, such as [title]');
+  const example = mapOf(v.unknown(), 'an example of a record, such as { title: a }');
+  const DELETED = 'the fields of a deleted record, such as { archived: true }';
+  const description = strictFields({
+    example,
+    id: optionalText,
+    fields: v.optional(v.pipe(paths, v.minLength(1, 'a list with at least one field'))),
+    immutable: v.optional(paths),
+    unique: v.optional(paths),
+    idempotencyKey: v.optional(v.pipe(v.string(HEADER_NAME), v.regex(/^[\w-]+$/, HEADER_NAME))),
+    deleted: v.optional(
+      v.pipe(
+        mapOf(v.unknown(), DELETED),
+        v.check((given) => Object.keys(Object(given)).length > 0, DELETED),
+      ),
+    ),
+    upsert: v.optional(flag),
+    listLimit: v.optional(integerFrom(1)),
+    accept,
+    create: operation,
+    read: operation,
+    update: operation,
+    conditionalUpdate: operation,
+    delete: operation,
+    list: operation,
+  } satisfies Fields<ResourceDescription<unknown>>);
+  const either = v.union([description, example]);
+  const entry = v.lazy((given) => (given === undefined ? either : hasExample(given) ? description : example));
+  return { resources: mapOf(entry, 'examples by path, such as { /notes: { title: a } }'), accept };
+}
+
 function schemaOf(workload: string): v.GenericSchema {
   const section = (steps: v.GenericSchema, own: v.ObjectEntries) => {
     const names = [...Object.keys(CONTRACTS[workload]!.operations), 'setUp'];
+    const resources = workload === 'resources' ? resourceFields(steps) : {};
     return v.optional(
-      strictFields({ ...Object.fromEntries(names.map((name) => [name, steps])), ...ENDPOINT, ...own }),
+      strictFields({
+        ...Object.fromEntries(names.map((name) => [name, steps])),
+        ...resources,
+        ...ENDPOINT,
+        ...own,
+      }),
     );
   };
   const sql = section(SQL_STEPS, { database: optionalText, isolation: optionalText });
   const check = v.optional(flag);
   // Only SQL can run the operations of `append` as one transaction.
   if (workload === 'append') return strictFields({ postgres: sql, mysql: sql, check });
-  return strictFields({
-    http: section(HTTP_STEPS, { headers: fields }),
-    postgres: sql,
-    mysql: sql,
-    redis: section(REDIS_STEPS, { database: v.optional(integerFrom(0)) }),
-    ...OPTIONS[workload],
-    check,
-  });
+  const http = section(HTTP_STEPS, { headers: fields });
+  if (workload === 'resources') return strictFields({ http, postgres: sql, mysql: sql, check });
+  const redis = section(REDIS_STEPS, { database: v.optional(integerFrom(0)) });
+  return strictFields({ http, postgres: sql, mysql: sql, redis, ...OPTIONS[workload], check });
 }
 
 /** By workload. */

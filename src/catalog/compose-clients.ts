@@ -7,6 +7,7 @@ import type { ComposeModel } from '../deployments/compose/model.ts';
 import type { ClientSources } from '../deployments/compose/stack.ts';
 import type { GivenClients as Clients, ServerTarget } from '../target/server-target.ts';
 import { projectClients } from './project-clients.ts';
+import { asWritten, type ShortForm, shortFormProblem } from './short-form.ts';
 import { readYaml, type YamlFile } from './yaml-file.ts';
 
 const AT = ['x-faultline', 'clients'];
@@ -21,6 +22,8 @@ export interface ComposeClientsInput {
   readonly settings: readonly string[];
   /** The clients of `x-faultline`, as Compose prints them. */
   readonly inFile: Clients;
+  /** The fields of `x-faultline`, whose short form `inFile` has as the long form. */
+  readonly written: ShortForm;
   readonly module: { readonly file: string; readonly clients: Clients };
 }
 
@@ -28,14 +31,17 @@ export interface ComposeClientsInput {
 export async function composeClients(
   input: ComposeClientsInput,
 ): Promise<Pick<ServerTarget, 'clients' | 'clientRole'> & Omit<ClientSources, 'hasModule'>> {
-  const { model, services, settings, module } = input;
+  const { model, services, settings, module, written } = input;
   const ports = Object.fromEntries(services.map((name) => [name, portsOf(model, name)]));
+  const at = AT.slice(0, 1);
+  const misplaced = shortFormProblem(written, at);
+  if (misplaced !== undefined) throw located(misplaced, await readAll(input.files));
   const sources = Object.keys(input.inFile).length === 0 ? [] : await readAll(input.files);
   const inFile = inWrittenOrder(unescaped(input.inFile) as Clients, sources);
   const file = {
     clients: inFile,
-    at: AT.slice(0, 1),
-    errorOf: (problem: Problem) => located(problem, sources),
+    at,
+    errorOf: (problem: Problem) => located(asWritten(problem, written, at), sources),
   };
   return {
     ...projectClients({ ports, clientRole: input.clientService, settings, file, module }),
@@ -69,9 +75,10 @@ function valueAt(value: unknown, at: Path): unknown {
   return at.reduce((parent, key) => (parent as Record<string, unknown> | undefined)?.[key], value);
 }
 
-/** Compose sorts the keys, but the first client is the default one. */
+/** Compose sorts the keys, but the first client is the default one. The short form comes first. */
 function inWrittenOrder(clients: Clients, sources: readonly YamlFile[]): Clients {
   const written = sources.flatMap(({ value }) => Object.keys(valueAt(value, AT) ?? {}));
+  if (!written.includes('resources')) written.unshift('resources');
   const names = [...written.filter((name) => name in clients), ...Object.keys(clients)];
   return Object.fromEntries(names.map((name) => [name, clients[name]!]));
 }

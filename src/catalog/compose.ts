@@ -17,12 +17,13 @@ import { LIST_SEPARATOR } from '../deployments/compose/isolation/sharing.ts';
 import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
-import type { GivenClients, LoadedComposeTarget } from '../target/server-target.ts';
+import type { LoadedComposeTarget } from '../target/server-target.ts';
 import { withProgramsIn } from './client-programs.ts';
 import { composeClients } from './compose-clients.ts';
 import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
+import { SHORT_FORM_FIELDS, withLongForm } from './short-form.ts';
 import { CLIENTS } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
 
@@ -34,6 +35,7 @@ const UPGRADE = v.optional(v.union([text, v.record(v.string(), text)], 'a file, 
 
 export const OPTIONS = strictFields({
   clients: v.optional(CLIENTS),
+  ...SHORT_FORM_FIELDS,
   clientService: v.optional(text),
   upgrade: UPGRADE,
   jobs: v.optional(listOf(text)),
@@ -92,7 +94,8 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
   const { clients, inFile, ports, ...clientRole } = await composeClients({
     ...{ model, services, clientService, settings: Object.keys(given.settings ?? {}) },
     files: source.files.length > 0 ? files : defaultFilesIn(directory),
-    inFile: withProgramsIn(directory, (options.clients ?? {}) as GivenClients),
+    inFile: withProgramsIn(directory, withLongForm(options).clients),
+    written: options,
     module: { file, clients: given.clients },
   });
   const upgrade = resolved(ownUpgrade, path.dirname(file)) ?? resolved(options.upgrade, directory);

@@ -27,6 +27,13 @@ import { projectClients } from './project-clients.ts';
 import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
+import {
+  asWritten,
+  SHORT_FORM_FIELDS,
+  type ShortForm,
+  shortFormProblem,
+  withLongForm,
+} from './short-form.ts';
 import { CLIENTS } from './target-schema.ts';
 import { readYaml } from './yaml-file.ts';
 
@@ -43,10 +50,14 @@ const FIELDS = {
 };
 
 /** The shape of a target file with `manifests`. */
-export function manifestsFileSchema(clients: v.GenericSchema): v.GenericSchema {
+export function manifestsFileSchema(
+  clients: v.GenericSchema,
+  shortForm = SHORT_FORM_FIELDS,
+): v.GenericSchema {
   return strictFields({
     ...FIELDS,
     clients: v.optional(clients),
+    ...shortForm,
     name: v.optional(text),
     summary: v.optional(text),
   });
@@ -83,14 +94,19 @@ export async function loadManifestsFile(file: string, stdin?: InputSource): Prom
     option: 'the target',
     code: 'bad-target-file',
   });
-  const given = yaml.parse(manifestsFileSchema(CLIENTS), { nameOf: dottedPath }) as Omit<
+  const written = yaml.parse(manifestsFileSchema(CLIENTS), { nameOf: dottedPath }) as Omit<
     ManifestsTarget,
-    'name'
-  >;
+    'name' | 'setUp'
+  > &
+    ShortForm;
+  const errorAt = ({ path: at, message }: Problem): BadInputError => yaml.error(yaml.lineOf(at), message);
+  const problem = shortFormProblem(written);
+  if (problem !== undefined) throw errorAt(problem);
+  const given = withLongForm(written);
   const directory = path.dirname(file);
   return load(
-    { name: path.basename(file), ...given, clients: withProgramsIn(directory, given.clients ?? {}) },
-    { directory, stdin, errorOf: ({ path: at, message }) => yaml.error(yaml.lineOf(at), message) },
+    { name: path.basename(file), ...given, clients: withProgramsIn(directory, given.clients) },
+    { directory, stdin, errorOf: (each) => errorAt(asWritten(each, written)) },
   );
 }
 

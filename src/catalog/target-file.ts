@@ -21,6 +21,7 @@ import {
   withAbsolutePaths,
 } from './ready-made-roles.ts';
 import { roleProblem, surroundingsOf } from './server.ts';
+import { asWritten, type ShortForm, shortFormProblem, withLongForm } from './short-form.ts';
 import { CLIENTS, targetSchemas } from './target-schema.ts';
 import { unfinishedProblem } from './unfinished.ts';
 import { readYaml } from './yaml-file.ts';
@@ -35,8 +36,12 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const { uniform, withRoles, readyMade } = targetSchemas(CLIENTS);
   const isOneRole = isReadyMade(yaml.value);
   const schema = 'roles' in Object(yaml.value) ? withRoles : isOneRole ? readyMade : uniform;
-  const given = withReadyMadeRoles(yaml.parse(schema, { nameOf: dottedPath }) as object, path.dirname(file));
-  const [problem] = problemsOf(given, (role) => (isOneRole ? [] : ['roles', role]));
+  const written = yaml.parse(schema, { nameOf: dottedPath }) as ShortForm;
+  if (!('clients' in written || 'resources' in written))
+    throw yaml.error(1, '"resources" or "clients" is missing');
+  const given = withReadyMadeRoles(withLongForm(written), path.dirname(file));
+  const [first] = problemsOf(given, (role) => (isOneRole ? [] : ['roles', role]));
+  const problem = shortFormProblem(written) ?? (first && asWritten(first, written));
   if (problem !== undefined) throw yaml.error(yaml.lineOf(problem.path), problem.message);
   const { clients, install, roles = {}, ...rest } = given;
   // A schema has no placeholders.

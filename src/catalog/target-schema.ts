@@ -13,6 +13,7 @@ import { type Fields, oneOf, port, scalar } from './client-schema.ts';
 import { isReadyMade, READY_MADE_FIELDS } from './ready-made-roles.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
+import { SHORT_FORM_FIELDS } from './short-form.ts';
 
 const WORDS = 'a program and its arguments, as a text or a list';
 const words = oneOf({ string: text, list: v.pipe(listOf(scalar), v.minLength(1, WORDS)) }, WORDS);
@@ -91,17 +92,20 @@ export const CLIENTS: v.GenericSchema = v.record(
 
 /** The forms of a target file, without and with roles, and with `use` at the top. */
 export function targetSchemas(
-  clients: v.GenericSchema,
+  anyClients: v.GenericSchema,
+  shortForm = SHORT_FORM_FIELDS,
 ): Record<'uniform' | 'withRoles' | 'readyMade', v.GenericSchema> {
-  const uniform = { ...NODE, clients, ...COMMON };
+  const clients = v.optional(anyClients);
+  const uniform = { ...NODE, clients, ...shortForm, ...COMMON };
   const withRoles = {
     roles: v.record(v.string(), ROLE),
     clientRole: v.optional(text),
     clients,
+    ...shortForm,
     ...COMMON,
     ...LIFE_CYCLE,
   };
   ({ ...uniform, ...withRoles }) satisfies Fields<TargetDescription>;
-  const readyMade = strictFields({ ...READY_MADE_FIELDS, clients, ...COMMON });
+  const readyMade = strictFields({ ...READY_MADE_FIELDS, clients, ...shortForm, ...COMMON });
   return { uniform: strictFields(uniform), withRoles: strictFields(withRoles), readyMade };
 }

@@ -22,10 +22,14 @@ export class SessionClient implements AsyncClient {
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
     }
     if (op.f === FIND_DATA) {
+      // Marks tell the records of a run from all others, so the system need not be empty.
+      if (session.resources !== undefined) return { type: 'ok', value: null };
       const { findOldData } = await import('./check/old-data.ts');
       return this.#withAllLinks((links) => findOldData(session, links, signal));
     }
-    const { completion, exchanges } = await session.pipeline.perform(this.#link, op, { signal });
+    const { completion, exchanges } = await (session.resources ?? session.pipeline).perform(this.#link, op, {
+      signal,
+    });
     if (completion.message === undefined) return completion;
     // Errors are grouped by their message, so it leaves out the request, which has the operation's values.
     const response = exchanges.at(-1)?.response;

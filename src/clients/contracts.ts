@@ -57,6 +57,8 @@ export const CONTRACTS: Readonly<Record<string, WorkloadContract>> = {
   queue: { operations: { enqueue: { needs: ['value'] }, dequeue: { needs: [], result: 'message' } } },
   effects: { operations: { submit: { needs: ['value'] }, effects: { needs: [], result: 'effects' } } },
   append: { operations: { append: { needs: ['key', 'value'] }, read: { needs: ['key'], result: 'list' } } },
+  // Each resource has operations of its own; see resources/descriptions.ts.
+  resources: { operations: {} },
 };
 
 /** The accounts of the `bank` workload, and the balance with which each starts. */

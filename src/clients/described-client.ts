@@ -6,6 +6,7 @@ import type { GivenClients, ServerClient, ServerClientFactory, ServerNode } from
 import { CONTRACTS } from './contracts.ts';
 import { waitsMsOf } from './pipeline.ts';
 import { PROTOCOLS } from './protocols.ts';
+import { givenResources, resourceWaitsMs } from './resources/descriptions.ts';
 import { type Section, sectionsOf } from './sections.ts';
 import { type Mapping, Session } from './session.ts';
 import { placeholdersIn } from './template.ts';
@@ -36,7 +37,8 @@ function factoryOf(
   } = description;
   const described: DescribedClient = {
     description,
-    waitsMs: waitsMsOf(description),
+    resources: workload === 'resources' ? givenResources(sections[0]!) : undefined,
+    waitsMs: workload === 'resources' ? resourceWaitsMs(sections[0]!) : waitsMsOf(description),
     hasOneKey: CONTRACTS[workload]!.hasFixedKeys === true && !sections.some(namesKey),
     isAtLeastOnce: atLeastOnce,
     omittedFunctions: Object.keys(CONTRACTS[workload]!.operations).filter(

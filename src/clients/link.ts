@@ -27,6 +27,8 @@ export interface Attempt {
 export interface Limits {
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number;
+  /** The timeout starts again as long as responses keep arriving, as for the pages of a long list. */
+  readonly isRenewed?: boolean;
 }
 
 /** Steps, with the values of their placeholders. */
@@ -78,7 +80,7 @@ export class Link {
   async call(
     section: Section,
     calls: readonly Call[],
-    { signal: outer, timeoutMs }: Limits,
+    { signal: outer, timeoutMs, isRenewed }: Limits,
     combine?: (completions: readonly Completion[]) => Completion,
   ): Promise<Attempt> {
     const abort = new AbortController();
@@ -87,7 +89,12 @@ export class Link {
     });
     const stop = (): void => abort.abort();
     const waitMs = pollingMs(calls.flatMap(({ steps, result }) => (result === 'effects' ? [] : steps)));
-    const timer = timeoutMs === undefined ? undefined : setTimeout(stop, timeoutMs + waitMs);
+    const startTimer = (ms: number, requests: number): NodeJS.Timeout =>
+      setTimeout(() => {
+        if (isRenewed && exchanges.length > requests) timer = startTimer(ms, exchanges.length);
+        else stop();
+      }, ms);
+    let timer = timeoutMs === undefined ? undefined : startTimer(timeoutMs + waitMs, 1);
     if (outer?.aborted) stop();
     outer?.addEventListener('abort', stop);
     const { signal } = abort;

@@ -9,6 +9,7 @@ import type { Exchange } from './operation.ts';
 import { Pipeline } from './pipeline.ts';
 import type { Address, Connection, Driver } from './protocol.ts';
 import { PROTOCOLS } from './protocols.ts';
+import { ResourceSession } from './resources/resource-session.ts';
 import { Secrets } from './secrets.ts';
 import type { Section } from './sections.ts';
 import { SetUp } from './set-up.ts';
@@ -27,6 +28,8 @@ const SHOWN_CHARS_MAX = 300;
 export class Session implements ClientSession {
   readonly mapping: Mapping;
   readonly pipeline: Pipeline;
+  /** Only the workload `resources` has this part. */
+  readonly resources: ResourceSession | undefined;
   /** The keys of a workload with fixed keys. */
   readonly keys: readonly number[];
   /** The nodes that clients connect to, once `setUp` has been called. */
@@ -41,6 +44,7 @@ export class Session implements ClientSession {
     this.pipeline = new Pipeline(mapping.description, options.opTimeoutMs);
     this.#secrets = new Secrets(mapping.description);
     this.keys = Array.from({ length: options.keyCount || FIXED_KEYS }, (_, key) => key);
+    this.resources = mapping.workload === 'resources' ? new ResourceSession(this, options) : undefined;
     this.#setUp = new SetUp(this);
   }
 

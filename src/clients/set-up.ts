@@ -47,14 +47,20 @@ export class SetUp {
         } while (calls.length > 0);
         this.#pending.delete(section);
       }
+      const { resources } = this.#session;
+      for (const parent of resources?.missingParents() ?? []) {
+        const attempt = await resources!.createParent(link, parent, { timeoutMs: STEP_TIMEOUT_MS });
+        if (attempt.completion.type !== 'ok')
+          return this.#onFailure(resources!.section, attempt, `resources.${parent.name}.create`);
+      }
       return undefined;
     } finally {
       link.close();
     }
   }
 
-  #onFailure({ protocol }: Section, attempt: Attempt): Misfit {
-    const misfit = misfitOf(this.#session, attempt.exchanges.length > 0 ? `${protocol}.setUp` : protocol, [
+  #onFailure({ protocol }: Section, attempt: Attempt, field = 'setUp'): Misfit {
+    const misfit = misfitOf(this.#session, attempt.exchanges.length > 0 ? `${protocol}.${field}` : protocol, [
       attempt,
     ]);
     this.#rejectedSinceMs = isRejected(attempt) ? (this.#rejectedSinceMs ?? nowMs()) : undefined;

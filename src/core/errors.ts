@@ -18,7 +18,7 @@ export type ResponseKind =
   | 'malformed'
   /** The node said that it cannot serve at present. */
   | 'unavailable'
-  /** faultline stopped waiting, so the operation shows nothing. */
+  /** faultline stopped waiting or sent nothing, so the operation shows nothing. */
   | 'abandoned'
   | 'none';
 
@@ -47,6 +47,11 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
     definite: false,
     response: 'abandoned',
     doc: 'A test command was ended by a fault or at the time limit.',
+  },
+  'not-sent': {
+    definite: true,
+    response: 'abandoned',
+    doc: 'The client sent nothing, because it had no id or version of the record that was safe to use.',
   },
   'connection-refused': { definite: true, doc: 'No connection could be made, so nothing was sent.' },
   'not-leader': {

@@ -1,4 +1,5 @@
 /** A client as plain data, the same in TypeScript and YAML. See docs/reference/client-descriptions.md. */
+import type { ResourceSection } from './resource-description.ts';
 
 type Scalar = string | number | boolean;
 type Fields = Readonly<Record<string, Scalar>>;
@@ -121,13 +122,16 @@ export interface Endpoint {
 }
 
 /** Operations as HTTP requests. */
-export interface HttpDescription extends Endpoint, Operations<HttpStep | GraphqlStep> {
+export interface HttpDescription
+  extends Endpoint,
+    Operations<HttpStep | GraphqlStep>,
+    ResourceSection<HttpStep | GraphqlStep> {
   /** Headers of every request. */
   readonly headers?: Fields;
 }
 
 /** Operations as SQL statements. A list of statements is one transaction. */
-export interface SqlDescription extends Endpoint, Operations<SqlStep> {
+export interface SqlDescription extends Endpoint, Operations<SqlStep>, ResourceSection<SqlStep> {
   readonly database?: string;
   /** An isolation level, such as `repeatable read`. Default: that of the server. */
   readonly isolation?: string;

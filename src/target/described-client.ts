@@ -1,6 +1,7 @@
 /** A client description after loading: a client factory that also has what a run needs to know about it. */
 import type { AsyncClient } from '../core/client.ts';
 import type { ClientDescription } from './client-description.ts';
+import type { LearnedResources } from './resource-description.ts';
 import type { ServerNode } from './server-target.ts';
 
 /** The function with which a run has a described client check itself. It returns a `Misfit` or null. */
@@ -23,6 +24,8 @@ export interface SessionOptions {
   /** The number of active keys; 0 if the workload chooses. */
   readonly keyCount?: number | undefined;
   readonly opTimeoutMs?: number | undefined;
+  /** What the check has learned. Default: the resources of the description. */
+  readonly resources?: LearnedResources | undefined;
 }
 
 /** The clients of one run. */
@@ -35,6 +38,8 @@ export interface ClientSession {
 
 export interface DescribedClient {
   readonly description: ClientDescription;
+  /** The given resources, each with its `example`. With `check: false`, they leave nothing to learn. */
+  readonly resources?: LearnedResources | undefined;
   /** By function, how much longer than `--op-timeout` an operation may take, because it waits. */
   readonly waitsMs: Readonly<Record<string, number>>;
   /** The requests name no key, so the system has only one. */

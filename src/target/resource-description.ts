@@ -42,5 +42,12 @@ export interface ResourceDescription<Step> {
 /** Resources by their path or name. An entry without the field `example` is itself the example. */
 export type ResourceDescriptions<Step> = Readonly<Record<string, ResourceDescription<Step> | ExampleRecord>>;
 
+/** The fields of a protocol's section for the workload `resources`. */
+export interface ResourceSection<Step> {
+  readonly resources?: ResourceDescriptions<Step>;
+  /** The weaker promises that all resources make. */
+  readonly accept?: WeakerPromise | readonly WeakerPromise[];
+}
+
 /** Descriptions that leave nothing to learn, by the name of the resource. A run stores them. */
 export type LearnedResources<Step = unknown> = Readonly<Record<string, ResourceDescription<Step>>>;
