@@ -227,6 +227,18 @@ export {
   seedBits,
   TimeKeyedRandom,
 } from './core/random.ts';
+export {
+  type CreateValue,
+  type ListValue,
+  type ReadFields,
+  type ReadValue,
+  type RecordValue,
+  type ResourceShape,
+  type UpdateValue,
+  WEAKER_PROMISES,
+  type WeakerPromise,
+  type WrittenFields,
+} from './core/resources.ts';
 export { isSimulated, loadMsOf, nodeIds, type QuietWindows, type Scenario } from './core/scenario.ts';
 export {
   type ChosenSetting,

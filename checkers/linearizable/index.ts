@@ -29,6 +29,12 @@ import { bySimplicity, hasShape, withoutFailures } from './simplest.ts';
 import { suggestedModel } from './suggestion.ts';
 import { witnessOf } from './witness.ts';
 
+// The engine, for a checker that partitions and explains a history in its own way.
+export { NEVER } from './calls.ts';
+export { search } from './engine.ts';
+export { problemOf } from './problem.ts';
+export { Semantics } from './semantics.ts';
+
 const NAME = 'linearizable';
 /** Further failing keys are counted but not explained. */
 const EXPLAINED_MAX = 8;

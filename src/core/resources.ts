@@ -59,6 +59,8 @@ export interface CreateValue extends RecordValue {
 export interface ReadValue extends RecordValue {
   /** The result, which is null if the record does not exist. */
   readonly fields?: ReadFields | null;
+  /** The load has ended, so the result must be up to date even if the resource accepts stale reads. */
+  readonly isFinal?: true;
 }
 
 export interface UpdateValue extends RecordValue {

@@ -1,0 +1,138 @@
+/** Checks one resource: each id by itself, and then the rules that span several ids. */
+import type { ResourceShape } from '../../src/index.ts';
+import { decide, lagTest, type Rules, smallProof } from './decide.ts';
+import { diagnose, type Failure, remedy, sourceWrite } from './diagnose.ts';
+import type { Finding } from './explain.ts';
+import { type Access, isObservation, type Operations } from './operations.ts';
+import { type RecordHistory, Records } from './records.ts';
+import { UniqueValues } from './unique-values.ts';
+
+export type Resource = Pick<ResourceShape, 'name' | 'accept' | 'hasUpsert' | 'uniqueFields'>;
+
+export interface ResourceResult {
+  readonly findings: Finding[];
+  readonly records: number;
+  /** The records that an observation had to show up to date, after they were known to exist. */
+  examined: number;
+  undecided: number;
+}
+
+/** Explanations have a budget of their own, so that they cannot change a verdict. */
+export type Budgets = Readonly<Record<'verdict' | 'explanation', Rules['budget']>>;
+
+/** The steps for the diagnosis of one record, and again for its witness. */
+const EXPLANATION_STEPS_MAX = 200_000;
+
+export function checkResource(resource: Resource, operations: Operations, budgets: Budgets): ResourceResult {
+  const { accept, hasUpsert, uniqueFields } = resource;
+  const records = new Records(operations);
+  const rules: Rules = { accept, hasUpsert, unresolved: records.unresolved, budget: budgets.verdict };
+  const creates = [...records.creations.values()].map(({ first }) => first);
+  const uniques = [...new Set([...uniqueFields, ...operations.contestedFields])].map(
+    (field) => new UniqueValues(field, creates),
+  );
+  const findings = duplicateCreates(records);
+  const result: ResourceResult = { findings, records: records.byId.size, examined: 0, undecided: 0 };
+  for (const record of records.byId.values()) {
+    const accesses = records.accesses(record);
+    const mayLag = lagTest(accesses, rules);
+    const decision = decide(accesses, rules);
+    const isLegal = decision.outcome === 'legal';
+    if (isExamined(accesses, mayLag)) result.examined++;
+    if (decision.outcome === 'unknown') result.undecided++;
+    if (decision.outcome === 'illegal') {
+      const steps = Math.min(EXPLANATION_STEPS_MAX, budgets.explanation.steps);
+      const own: Rules = { ...rules, budget: { steps } };
+      const failure = { accesses, culprit: decision.culprit, rules: own, rejected: operations.rejected };
+      findings.push(illegalRecord(record, records, failure));
+      budgets.explanation.steps -= steps - own.budget.steps;
+    }
+    if (record.owners.length > 1 && !accept.includes('reused-ids'))
+      findings.push(reusedId(record, accesses, isLegal));
+    const repeated = repeatedEntry(record, records, accesses, mayLag);
+    if (repeated !== undefined) findings.push(repeated);
+    // A lost record frees its unique values, and the copy of a duplicated one has no rival.
+    if (isLegal && record.owners.every(({ proofs }) => proofs.length === 1))
+      for (const unique of uniques) findings.push(...unique.add(record.id, accesses, mayLag));
+  }
+  return result;
+}
+
+function isExamined(accesses: readonly Access[], mayLag: (access: Access) => boolean): boolean {
+  const last = accesses.findLast((access) => isObservation(access) && !mayLag(access));
+  return last !== undefined && accesses.some(({ fields, end }) => fields !== null && end < last.op);
+}
+
+function illegalRecord(record: RecordHistory, records: Records, failure: Failure): Finding {
+  const { accesses, culprit, rules } = failure;
+  const diagnosis = diagnose(failure);
+  const { type, against = culprit } = diagnosis;
+  const possible = accesses.concat(rules.unresolved);
+  const withSources = (chosen: readonly Access[]): Access[] => {
+    const sources = chosen.flatMap((access) => {
+      const seen = isObservation(access) ? access.fields : access.ifMatch?.fields;
+      return Object.keys(seen ?? {}).flatMap((field) => sourceWrite(possible, access, field) ?? []);
+    });
+    return [...new Set([...chosen, ...sources])];
+  };
+  const support = (): Access[] => {
+    const create = accesses.findLast(({ kind, op }) => kind === 'create' && op <= against.op) ?? culprit;
+    const own: Rules = { ...rules, budget: { steps: EXPLANATION_STEPS_MAX } };
+    const proof = smallProof(withSources([create, against, culprit]), accesses, own);
+    return withSources([...proof, diagnosis.later ?? culprit]);
+  };
+  const failedDeletes = (type === 'lost-create' ? records.operations.rejected : [])
+    .filter(({ kind, op }) => kind === 'delete' && op > against.op && op < culprit.end && op !== culprit.op)
+    .filter(({ key }) => records.addressedBy(key).includes(record))
+    .map(({ op }) => op)
+    .slice(-1);
+  return { ...diagnosis, id: record.id, remedy: remedy(failure, diagnosis), support, failedDeletes };
+}
+
+function duplicateCreates({ creations, operations }: Records): Finding[] {
+  return [...creations.values()]
+    .filter(({ proofs }) => proofs.length > 1)
+    .map(({ first, proofs: [original, copy] }) => ({
+      type: 'duplicate-create',
+      form: 'copied',
+      id: copy!.id,
+      otherId: original!.id,
+      culprit: copy!.access,
+      against: original!.access,
+      support: () => operations.accesses.filter(({ kind, key }) => kind === 'create' && key === first.key),
+    }));
+}
+
+function reusedId({ id, owners }: RecordHistory, accesses: readonly Access[], isLegal: boolean): Finding {
+  const pair = owners.toSorted((a, b) => a.first.op - b.first.op).slice(0, 2);
+  const [against, culprit] = pair.map(({ proofs }) => proofs.find((proof) => proof.id === id)!.access);
+  const deletes = accesses.filter(({ kind, op }) => kind === 'delete' && op < culprit!.end);
+  return {
+    type: 'reused-id',
+    form: 'reused',
+    id,
+    culprit: culprit!,
+    against: against!,
+    remedy: isLegal ? 'reused-ids' : undefined,
+    support: () => [...pair.map(({ first }) => first), ...deletes.slice(0, 1)],
+  };
+}
+
+function repeatedEntry(
+  { id, listings, owners }: RecordHistory,
+  { operations }: Records,
+  accesses: readonly Access[],
+  mayLag: (access: Access) => boolean,
+): Finding | undefined {
+  // The search runs backwards, because no promise accepts a repetition in the final list.
+  for (let i = listings.length - 2; i > 0; i -= 2) {
+    const list = operations.lists[listings[i]!]!;
+    if (listings[i] !== listings[i - 2] || !list.isComplete) continue;
+    const culprit = accesses.find(({ op }) => op === list.op)!;
+    if (mayLag(culprit)) continue;
+    const support = (): Access[] => owners.slice(0, 1).map(({ first }) => first);
+    const remedy = list.isFinal ? undefined : 'lagging-lists';
+    return { type: 'list-disagrees', form: 'repeated', id, culprit, remedy, support };
+  }
+  return undefined;
+}

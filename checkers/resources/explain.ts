@@ -1,0 +1,199 @@
+/** Puts an anomaly of a resource into sentences: the record, the field, and who wrote or saw what and when. */
+import type { Anomaly, History, ReadFields, WeakerPromise } from '../../src/index.ts';
+import { describeOp, inOrder, timesOf } from '../lib/describe-op.ts';
+import { abridged, fitting } from '../lib/wording.ts';
+import { NEVER } from '../linearizable/index.ts';
+import type { AnomalyType } from './anomalies.ts';
+import { type Access, isObservation } from './operations.ts';
+
+export interface Diagnosis {
+  readonly type: AnomalyType;
+  /** The kind of contradiction, which selects the sentence. */
+  readonly form: keyof typeof SENTENCES;
+  readonly culprit: Access;
+  /** The access that the culprit contradicts. */
+  readonly against?: Access;
+  /** An observation that agrees with `against`, and so shows that nothing was lost. */
+  readonly later?: Access | undefined;
+  readonly field?: string;
+}
+
+export interface Finding extends Diagnosis {
+  readonly id: string;
+  /** The id that `against` is about, if it is another one. */
+  readonly otherId?: string;
+  /** A further promise that accepts the finding. */
+  readonly remedy?: WeakerPromise | undefined;
+  /** The rest of the witness. It can take searches, so only a finding that is shown computes it. */
+  readonly support?: () => readonly Access[];
+  readonly failedDeletes?: readonly number[];
+}
+
+/** One operation of a witness, reduced to the record in question. */
+export interface WitnessRow {
+  readonly op: number;
+  /** Omitted for a write whose response did not name the id. */
+  readonly id?: string;
+  readonly kind: Access['kind'];
+  readonly fields: ReadFields | null;
+}
+
+/** The `detail` of an anomaly. */
+export interface ResourceDetail {
+  readonly resource: string;
+  readonly id: string;
+  readonly field?: string;
+  readonly culprit: number;
+  readonly against?: number;
+  readonly rows: readonly WitnessRow[];
+  /** The whole `accept` line that accepts the anomaly. */
+  readonly accept?: readonly WeakerPromise[];
+}
+
+/** `culprit` and `against` name those operations, `got` and `had` are their values of the field. */
+type Words = Readonly<Record<'culprit' | 'against' | 'got' | 'had' | 'otherId', string>> & {
+  /** Whether `against` is a write. */
+  readonly wrote: boolean;
+};
+
+const SENTENCES = {
+  missing: (w: Words) =>
+    `${w.culprit} did not find the record, although ${w.against} had ${w.wrote ? 'made' : 'found'} it and nothing had deleted it`,
+  replaced: (w: Words) =>
+    `${w.culprit} got the id of the record that ${w.against} had ${w.wrote ? 'made' : 'found'}, which nothing had deleted`,
+  returned: (w: Words) =>
+    `${w.culprit} returned the record after ${w.against} had ${w.wrote ? 'removed it' : 'found it absent'}`,
+  old: (w: Words) =>
+    `${w.culprit} returned ${w.got}, although ${w.against} had ${w.wrote ? 'since written' : 'already returned'} ${w.had}`,
+  outdated: (w: Words) =>
+    `${w.culprit} required the version with ${w.got}, and succeeded after ${w.against} had ${w.wrote ? 'written' : 'returned'} ${w.had}`,
+  winners: (w: Words) => `${w.against} and ${w.culprit} required the same version, and both succeeded`,
+  rejected: (w: Words) => `${w.culprit} returned ${w.got} from ${w.against}, which was reported as failed`,
+  unwritten: (w: Words) => `${w.culprit} returned ${w.got}, which no client had written to this record`,
+  unordered: (w: Words) => `no order of the operations on the record explains the result of ${w.culprit}`,
+  copied: (w: Words) =>
+    `one create made two records: ${w.culprit} returned this one, and ${w.against} returned id ${w.otherId}`,
+  reused: (w: Words) =>
+    `${w.against} and ${w.culprit} returned this id for the records of two different creates`,
+  repeated: (w: Words) => `${w.culprit} returned the record more than once`,
+  shared: (w: Words) =>
+    `this record and id ${w.otherId} both have the unique value ${w.got}, as ${w.against} and ${w.culprit} show`,
+};
+
+const CONDITIONS: Readonly<Record<WeakerPromise, string>> = {
+  'last-writer-wins': 'an update may write back the whole record over concurrent changes',
+  'lagging-lists': 'lists may lag behind writes',
+  'stale-reads': 'reads and lists may lag behind writes',
+  'reused-ids': 'a new record may get the id of a deleted one',
+};
+
+const VALUE_CHARS_MAX = 40;
+
+export function acceptLine(promises: readonly WeakerPromise[]): string {
+  return `accept: [${promises.join(', ')}]`;
+}
+
+/** `#7` for a mark, or else the JSON text that was read. */
+export function markText(value: number | string): string {
+  if (typeof value === 'number') return `#${value}`;
+  return value.length > VALUE_CHARS_MAX ? `${value.slice(0, VALUE_CHARS_MAX)}…` : value;
+}
+
+export function explain(
+  history: History,
+  resource: { readonly name: string; readonly accept: readonly WeakerPromise[] },
+  finding: Finding,
+): Omit<Anomaly, 'type'> {
+  const { id, field, culprit, against, remedy, failedDeletes = [] } = finding;
+  const rows = witnessRows(history, finding);
+  const ops = inOrder(rows.map(({ op }) => op));
+  const clock = timesOf(
+    history,
+    ops.flatMap((op) => [op, history.pairOf(op)]).filter((index) => index >= 0),
+  );
+  const accept = remedy && [...resource.accept, remedy];
+  const steps = rows.map((row) => stepSentence(history, row, clock));
+  for (const op of failedDeletes)
+    steps.push(
+      `The record would be absent if ${describeOp(history, op)} took effect, but it was reported as failed.`,
+    );
+  steps.push('Each write puts a number into its values: #N stands for the value with the number N.');
+  if (accept)
+    steps.push(`If ${CONDITIONS[remedy]}, describe ${resource.name} with \`${acceptLine(accept)}\`.`);
+  const detail: ResourceDetail = {
+    resource: resource.name,
+    id,
+    culprit: completedOp(history, culprit),
+    rows,
+    ...(against && { against: completedOp(history, against) }),
+    ...(field !== undefined && { field }),
+    ...(accept && { accept }),
+  };
+  const message = fitting(
+    ...[describeOp, briefOp].map(
+      (name) => `${resource.name} id ${id}: ${contradiction(history, finding, name)}`,
+    ),
+  );
+  return { message, steps, ops, detail, ...(failedDeletes.length > 0 && { failedOps: failedDeletes }) };
+}
+
+function briefOp(history: History, op: number): string {
+  return `the ${history.fAt(op)} (op ${op})`;
+}
+
+/** A create with retries begins with its first attempt, and another attempt may complete it. */
+function completedOp(history: History, { op, end }: Access): number {
+  return end === NEVER ? op : history.pairOf(end);
+}
+
+function contradiction(history: History, finding: Finding, name: typeof describeOp): string {
+  const { form, culprit, against = culprit, field, otherId = '' } = finding;
+  const value = ({ fields }: Pick<Access, 'fields'>): string =>
+    field === undefined ? '' : `${field} ${markText(fields![field]!)}`;
+  return SENTENCES[form]({
+    culprit: name(history, completedOp(history, culprit)),
+    against: name(history, completedOp(history, against)),
+    got: value(culprit.ifMatch ?? culprit),
+    had: value(against),
+    otherId,
+    wrote: !isObservation(against),
+  });
+}
+
+function witnessRows(history: History, finding: Finding): WitnessRow[] {
+  const { culprit, against, later, otherId = finding.id, support } = finding;
+  const rows = new Map<string, WitnessRow>();
+  for (const access of [against, culprit, later, ...(support?.() ?? [])]) {
+    if (access === undefined) continue;
+    const { kind, fields } = access;
+    for (const op of [access.op, completedOp(history, access)]) {
+      const response = history.outcomeOf(op) === 'ok' ? history.valueAt(history.pairOf(op)) : undefined;
+      const observedId = access === against ? otherId : finding.id;
+      const id = isObservation(access) ? observedId : (response as { id: string } | undefined)?.id;
+      const row: WitnessRow = { op, kind, fields, ...(id !== undefined && { id }) };
+      rows.set(JSON.stringify(row), row);
+    }
+  }
+  return [...rows.values()].sort((a, b) => a.op - b.op);
+}
+
+function stepSentence(history: History, row: WitnessRow, clock: (index: number) => string): string {
+  const { op, kind, id } = row;
+  const outcome = history.outcomeOf(op);
+  const end = history.pairOf(op);
+  const when = outcome === 'info' ? `At ${clock(op)}` : `From ${clock(op)} to ${clock(end)}`;
+  const subject = `${when}, ${describeOp(history, op)}`;
+  const values = abridged(
+    Object.entries(row.fields ?? {}).map(([field, mark]) => `${field} ${markText(mark)}`),
+  );
+  const record = values ? `id ${id} with ${values}` : `id ${id}`;
+  if (kind === 'read' || kind === 'list' || kind === 'miss')
+    return `${subject} ${row.fields === null ? 'did not find' : 'returned'} ${record}.`;
+  const sent = values ? `sent ${values}` : 'was sent';
+  if (outcome === 'info') return `${subject} ${sent}; its outcome is unknown.`;
+  if (outcome === 'fail') return `${subject} ${sent}, and failed with ${history.errorAt(end) ?? 'an error'}.`;
+  if (kind !== 'update') return `${subject} ${kind === 'create' ? 'made' : 'removed'} ${record}.`;
+  const { ifMatch } = history.valueAt(end) as Pick<Access, 'ifMatch'>;
+  const condition = ifMatch ? `, on condition that its version was ${ifMatch.version}` : '';
+  return `${subject} wrote ${values} to id ${id}${condition}.`;
+}

@@ -1,0 +1,152 @@
+/**
+ * Checks the records of an ordinary application, which clients create, read, update, delete and list. Each id
+ * must be linearizable, unless its resource accepts a weaker promise. A list reads each record separately,
+ * so it need not be a snapshot. `src/core/resources.ts` defines the operations.
+ */
+import {
+  BadInputError,
+  type CheckContext,
+  type Checker,
+  type CheckerOptions,
+  type CheckerPlugin,
+  type CheckResult,
+  configurable,
+  type Examined,
+  type History,
+  type ResourceShape,
+  WEAKER_PROMISES,
+  type WeakerPromise,
+} from '../../src/index.ts';
+import { clientFs } from '../lib/client-ops.ts';
+import { Findings, unknownResult, validResult } from '../lib/findings.ts';
+import { skippingMalformed } from '../lib/malformed-responses.ts';
+import { choiceOption, namesOption, onlyOptions } from '../lib/options.ts';
+import { counted } from '../lib/wording.ts';
+import { ANOMALIES, ANOMALY_TRAITS, LAG_ANOMALIES } from './anomalies.ts';
+import { type Budgets, checkResource, type Resource } from './check-resource.ts';
+import { acceptLine, explain } from './explain.ts';
+import { operationsByResource, requestDefect, responseDefect } from './operations.ts';
+
+const NAME = 'resources';
+
+/** Options of `resources`. */
+export interface ResourcesOptions {
+  /** What is known about each resource. One that is omitted has no upsert, and accepts only `accept`. */
+  readonly resources?: readonly ResourceShape[];
+  /** The weaker promises that all resources accept, besides their own. */
+  readonly accept?: readonly WeakerPromise[];
+}
+
+/** Checks that each record behaves as a single copy. Throws `BadInputError` for an unknown promise. */
+export function resources(options: ResourcesOptions = {}): Checker {
+  const { resources: shapes = [] } = options;
+  const common = acceptOption(options.accept);
+  const described = (name: string): Resource => {
+    const {
+      accept = [],
+      hasUpsert = false,
+      uniqueFields = [],
+    } = shapes.find((each) => each.name === name) ?? {};
+    return { name, accept: [...new Set([...accept, ...common])], hasUpsert, uniqueFields };
+  };
+  return {
+    name: NAME,
+    anomalyTraits: ANOMALY_TRAITS,
+    curableByWaiting: allowsLag([...common, ...shapes.flatMap(({ accept }) => accept)]) ? LAG_ANOMALIES : [],
+    ...configurable(resources, options),
+    check: skippingMalformed(
+      ({ f, value }) => responseDefect(f, value) !== null,
+      (history, context) => check(history, context, described),
+    ),
+  };
+}
+
+const plugin: CheckerPlugin = {
+  name: NAME,
+  summary: 'records that are created, read, updated, deleted and listed each behave as a single copy',
+  anomalies: ANOMALIES,
+  create(options) {
+    onlyOptions(NAME, options, ['accept', 'resources']);
+    return resources({ accept: acceptOption(options.accept), resources: shapesOption(options) });
+  },
+  suggest(history, known) {
+    if (known?.realtime === false || !clientFs(history).has('create')) return undefined;
+    let op = 0;
+    while (!history.isClient(op) || history.fAt(op) !== 'create') op++;
+    return requestDefect('create', history.keyAt(op), history.valueAt(op)) === null ? {} : undefined;
+  },
+};
+export default plugin;
+
+function acceptOption(accept: unknown): WeakerPromise[] {
+  if (Array.isArray(accept) && accept.length === 0) return [];
+  const option = { checker: NAME, name: 'accept' };
+  return namesOption({ ...option, options: { accept }, fallback: [] }).map((name) =>
+    choiceOption({
+      ...option,
+      options: { accept: name.trim() },
+      fallback: WEAKER_PROMISES[0],
+      among: WEAKER_PROMISES,
+    }),
+  );
+}
+
+function shapesOption({ resources: shapes = [] }: CheckerOptions): ResourceShape[] {
+  if (Array.isArray(shapes) && shapes.every((shape) => typeof shape?.name === 'string'))
+    return shapes.map((shape) => ({ ...shape, accept: acceptOption(shape.accept) }));
+  const message = `option "resources" of checker ${NAME} must be a list of resources, each with a name`;
+  throw new BadInputError('bad-argument', message);
+}
+
+function allowsLag(accept: readonly WeakerPromise[]): boolean {
+  return accept.includes('lagging-lists') || accept.includes('stale-reads');
+}
+
+function check(history: History, context: CheckContext, described: (name: string) => Resource): CheckResult {
+  if (context.realtime === false)
+    return unknownResult(NAME, 'the history has no real-time order, so what a read must show is unknown');
+  const byResource = operationsByResource(history);
+  if (typeof byResource === 'string') return unknownResult(NAME, byResource);
+  const budgets: Budgets = { verdict: { steps: context.stepsMax }, explanation: { steps: context.stepsMax } };
+  const findings = new Findings(ANOMALY_TRAITS);
+  const stats = { resources: byResource.size, records: 0, examinedRecords: 0, undecidedRecords: 0 };
+  const accepted = new Set<WeakerPromise>();
+  const remedies = new Set<WeakerPromise | undefined>();
+  const warnings: string[] = [];
+  for (const [name, operations] of byResource) {
+    const resource = described(name);
+    const result = checkResource(resource, operations, budgets);
+    for (const finding of result.findings) {
+      findings.add(finding.type, () => explain(history, resource, finding));
+      remedies.add(finding.remedy);
+    }
+    for (const promise of resource.accept) accepted.add(promise);
+    stats.records += result.records;
+    stats.examinedRecords += result.examined;
+    stats.undecidedRecords += result.undecided;
+    const { lists } = operations;
+    if (result.examined === 0) warnings.push(`no record of ${name} was checked after its creation`);
+    else if (allowsLag(resource.accept) && lists.length > 0 && !lists.some(({ isFinal }) => isFinal))
+      warnings.push(`no final list of ${name} succeeded, so its lists may never catch up`);
+  }
+  const scope = `${counted(stats.records, 'record')} of ${counted(stats.resources, 'resource')}`;
+  const observer = allowsLag([...accepted]) ? 'read or list that must be up to date' : 'read or list';
+  const examined: Examined = {
+    count: stats.examinedRecords,
+    unit: 'records',
+    ifNone: `no ${observer} followed the creation of a record, so there is nothing to check`,
+  };
+  if (findings.count > 0) {
+    const result = findings.result({ checker: NAME, scope, stats, examined });
+    if (remedies.has(undefined)) return result;
+    const line = acceptLine(WEAKER_PROMISES.filter((each) => remedies.has(each) || accepted.has(each)));
+    return { ...result, summary: `${result.summary}; \`${line}\` accepts that` };
+  }
+  if (stats.undecidedRecords > 0) {
+    const reason = `no violation found, but the search reached its limit on ${stats.undecidedRecords} of ${scope}`;
+    return { ...unknownResult(NAME, reason), stats };
+  }
+  const summary = `${scope}: no anomaly${accepted.size > 0 ? ` under \`${acceptLine([...accepted])}\`` : ''}`;
+  const isLimited = examined.count > 0 && warnings.length > 0;
+  return validResult({ checker: NAME, summary, stats, examined, ...(isLimited && { warnings }) });
+}

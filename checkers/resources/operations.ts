@@ -1,0 +1,137 @@
+/** Reads the operations of a history by resource, and rejects values that do not have the expected form. */
+import type { CreateValue, History, Key, ListValue, ReadFields, UpdateValue } from '../../src/index.ts';
+import { eachClientOp } from '../lib/client-ops.ts';
+import { formatValue, malformed } from '../lib/findings.ts';
+import { NEVER } from '../linearizable/index.ts';
+
+export const FUNCTIONS: readonly string[] = ['create', 'read', 'update', 'delete', 'list'];
+
+/** What one operation did to one record, or saw of it. */
+export interface Access {
+  /** A `miss` is an update or a delete that found no record. */
+  readonly kind: 'create' | 'update' | 'delete' | 'read' | 'list' | 'miss';
+  /** The history index of the invocation. */
+  readonly op: number;
+  /** The history index of the completion, or `NEVER` if the outcome is unknown. */
+  readonly end: number;
+  /** What was written or seen. Null stands for an absent record. */
+  readonly fields: ReadFields | null;
+  readonly isFinal: boolean;
+  readonly ifMatch?: UpdateValue['ifMatch'];
+}
+
+/** An operation on one record. Only its completion can name the id. */
+export interface KeyedAccess extends Access {
+  readonly key: Key;
+  readonly id: string | undefined;
+}
+
+export interface List extends Required<Pick<ListValue, 'records' | 'isComplete'>> {
+  readonly op: number;
+  readonly end: number;
+  readonly isFinal: boolean;
+}
+
+/** The operations on one resource, each kind in the order of invocation. */
+export interface Operations {
+  readonly accesses: KeyedAccess[];
+  readonly rejected: KeyedAccess[];
+  readonly lists: List[];
+  readonly contestedFields: Set<string>;
+}
+
+type Value = Partial<CreateValue & UpdateValue & ListValue>;
+
+export function isObservation({ kind }: Access): boolean {
+  return kind === 'read' || kind === 'list' || kind === 'miss';
+}
+
+export function byInvocation(a: Access, b: Access): number {
+  return a.op - b.op;
+}
+
+/** The access that completed first. */
+export function earliest(accesses: readonly Access[]): Access | undefined {
+  let first: Access | undefined;
+  for (const access of accesses) if (access.end < (first?.end ?? NEVER)) first = access;
+  return first;
+}
+
+/** The operations by the name of their resource, or the reason why the history cannot be checked. */
+export function operationsByResource(history: History): Map<string, Operations> | string {
+  const resources = new Map<string, Operations>();
+  let inputError: string | undefined;
+  let hasLoadEnded = false;
+  eachClientOp(history, ({ index: op, completion, outcome }) => {
+    const f = history.fAt(op) as Access['kind'];
+    if (inputError !== undefined || !FUNCTIONS.includes(f)) return;
+    const request = history.valueAt(op) as Value;
+    const key = history.keyAt(op)!;
+    const response = (completion < 0 ? undefined : history.valueAt(completion)) as Value | undefined;
+    const defect = requestDefect(f, key, request) ?? (outcome === 'ok' ? responseDefect(f, response) : null);
+    if (defect !== null) {
+      inputError = malformed({ index: op, f }, defect);
+      return;
+    }
+    let operations = resources.get(request.resource!);
+    if (operations === undefined) {
+      operations = { accesses: [], rejected: [], lists: [], contestedFields: new Set() };
+      resources.set(request.resource!, operations);
+    }
+    const end = outcome === 'info' ? NEVER : completion;
+    if (f === 'list') {
+      hasLoadEnded ||= request.isFinal === true;
+      if (outcome !== 'ok') return;
+      const { records = [], isComplete = true } = response!;
+      operations.lists.push({ op, end, records, isComplete, isFinal: request.isFinal === true });
+      return;
+    }
+    if (typeof request.contested === 'string') operations.contestedFields.add(request.contested);
+    const error = outcome === 'fail' ? history.errorAt(completion) : undefined;
+    const id = typeof response?.id === 'string' ? response.id : undefined;
+    const isFinal = f === 'read' && (hasLoadEnded || request.isFinal === true);
+    const ifMatch = outcome === 'ok' && f === 'update' ? response!.ifMatch : undefined;
+    const fields = f === 'delete' ? null : ((f === 'read' ? response : request)?.fields ?? null);
+    const access: KeyedAccess = { kind: f, op, end, fields, isFinal, ifMatch, key, id };
+    if (error === 'key-does-not-exist' && f !== 'create')
+      operations.accesses.push({ ...access, kind: f === 'read' ? 'read' : 'miss', fields: null });
+    if (error === 'not-sent' || (f === 'read' && outcome !== 'ok')) return;
+    (outcome === 'fail' ? operations.rejected : operations.accesses).push(access);
+  });
+  return inputError ?? resources;
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+function isFields(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  for (const field in value)
+    if (typeof value[field] !== 'number' && typeof value[field] !== 'string') return false;
+  return true;
+}
+
+export function requestDefect(f: string, key: Key | undefined, value: unknown): string | null {
+  if (!isObject(value) || typeof value.resource !== 'string')
+    return `has the value ${formatValue(value)}, which names no resource`;
+  if (f !== 'list' && key === undefined) return 'has no key, which is the number of its record';
+  const isWrite = f === 'create' || f === 'update';
+  return isWrite && !isFields(value.fields) ? `has no fields to write in ${formatValue(value)}` : null;
+}
+
+export function responseDefect(f: string, value: unknown): string | null {
+  if (!FUNCTIONS.includes(f) || (isObject(value) && isResponse(f, value))) return null;
+  const expected = f === 'list' ? '{records: [{id, fields}]}' : f === 'delete' ? '{id}' : '{id, fields}';
+  return `returned ${formatValue(value)}, which is not ${expected} with a string as the id`;
+}
+
+function isResponse(f: string, { id, fields, records, ifMatch }: Readonly<Record<string, unknown>>): boolean {
+  if (f === 'list')
+    return (
+      Array.isArray(records) && records.every((each) => typeof each?.id === 'string' && isFields(each.fields))
+    );
+  if (typeof id !== 'string') return false;
+  if (f === 'read') return fields === null || isFields(fields);
+  return ifMatch === undefined || (isObject(ifMatch) && isFields(ifMatch.fields));
+}

@@ -1,0 +1,148 @@
+import { describe, expect, it } from 'vitest';
+import { type CheckResult, WEAKER_PROMISES, type WeakerPromise } from '../../src/index.ts';
+import { contextOf, historyOf } from '../testing/history.ts';
+import { onlyOps } from '../testing/witness.ts';
+import type { ResourceDetail } from './explain.ts';
+import plugin, { resources } from './index.ts';
+import {
+  claim,
+  create,
+  EXAMPLES,
+  failed,
+  final,
+  list,
+  note,
+  read,
+  remove,
+  type Script,
+  scripted,
+  timedOut,
+  update,
+  updateIf,
+} from './testing/examples.ts';
+
+const check = (script: Script, ...accept: WeakerPromise[]): CheckResult =>
+  resources({ accept }).check(historyOf(scripted(script)), contextOf());
+const types = ({ anomalies }: CheckResult): string[] => anomalies.map(({ type }) => type);
+
+describe('anomalies', () => {
+  it.each(EXAMPLES.map(([name, type, script, remedy]) => ({ name, type, script, remedy })))(
+    '$type: $name',
+    ({ type, script, remedy }) => {
+      const result = check(script);
+      expect(types(result)).toEqual([type]);
+      const { ops, detail } = result.anomalies[0]!;
+      expect(resources().check(onlyOps(historyOf(scripted(script)), ops), contextOf()).valid).toBe(false);
+      expect((detail as ResourceDetail).accept).toEqual(remedy && [remedy]);
+      expect(/accept: \[(.*)\]/.exec(result.summary)?.[1]).toBe(remedy);
+      if (remedy) expect(check(script, remedy).valid).toBe(true);
+    },
+  );
+
+  it('all have an example', () => {
+    expect([...new Set(EXAMPLES.map(([, type]) => type))]).toEqual([
+      'lost-create',
+      'duplicate-create',
+      'lost-update',
+      'stale-read',
+      'deleted-record-returns',
+      'reused-id',
+      'rejected-write-applied',
+      'list-disagrees',
+      'duplicate-unique-value',
+      'two-if-match-winners',
+      'inconsistent-record',
+    ]);
+  });
+
+  it('name the record, the field and only the operations that matter', () => {
+    const race = [update({ title: 2 }), update({ text: 3 })];
+    const { anomalies } = check([create(), read(note(1)), race, read(note(1, 3)), read(note(1, 3))]);
+    expect(anomalies[0]).toMatchObject({
+      ops: [0, 4, 5, 8],
+      message:
+        "/notes/ id 7: process 4's read (op 8) returned title #1, although process 2's update (op 4) had since written title #2",
+    });
+  });
+});
+
+it.each<[string, Script]>([
+  ['two deletes that succeed', [create(), remove(), remove(), read(null)]],
+  ['an update of a deleted record', [create(), remove(), update(note(2)), read(null)]],
+  [
+    'an incomplete list',
+    [
+      create(),
+      list([], false),
+      list(
+        [
+          ['7', {}],
+          ['7', { title: 1 }],
+        ],
+        false,
+      ),
+    ],
+  ],
+  ['a late create', [timedOut(create()), list([]), list([['7', note(1)]]), read(note(1))]],
+  ['a retry', [timedOut(create()), create(), update(note(2)), create(), read(note(2))]],
+  [
+    'a refused condition',
+    [create(), failed(updateIf(note(1), note(2)), 'precondition-failed'), read(note(1))],
+  ],
+  ['a unique value that was released', [claim(1, '7'), remove(), claim(2, '8'), read(null)]],
+])('accepts %s', (_, script) => {
+  expect(check(script).valid).toBe(true);
+});
+
+describe('weaker promises', () => {
+  it('let a late request hit the next owner of an id', () => {
+    const script = [create(), timedOut(update({ title: 3 })), remove(), create(2), list([['7', note(3, 2)]])];
+    expect(check(script, 'reused-ids').valid).toBe(true);
+  });
+
+  it('do not hide a loss, even amid many indeterminate updates', () => {
+    const pending = Array.from({ length: 12 }, (_, i) =>
+      timedOut(update({ [i % 2 ? 'title' : 'text']: 10 + i })),
+    );
+    const script = [create(), ...pending, update({ title: 2 }), final(read(note(1)))];
+    expect(types(check(script, ...WEAKER_PROMISES))).toEqual(['lost-update']);
+    expect(types(check([create(), create(2)], ...WEAKER_PROMISES))).toEqual(['lost-create']);
+  });
+
+  it('hold only the last of the final observations to the present', () => {
+    const [early, late] = [
+      [final(list([])), read(null)],
+      [final(list([['7', note(1)]])), read(note(1))],
+    ];
+    expect(check([create(), ...early, ...late], 'stale-reads').valid).toBe(true);
+    expect(check([create(), ...late, ...early], 'stale-reads').valid).toBe(false);
+  });
+
+  it('make waiting a cure only if they allow lag', () => {
+    expect(resources({ accept: ['reused-ids'] }).curableByWaiting).toEqual([]);
+    expect(resources({ accept: ['lagging-lists'] }).curableByWaiting).toContain('list-disagrees');
+  });
+
+  it('come from the resource and from the command line', () => {
+    const history = historyOf(scripted([create(), remove(), create(2), list([]), read(note(2))]));
+    const verdict = (name: string) =>
+      plugin
+        .create({ accept: 'last-writer-wins, reused-ids', resources: [{ name, accept: ['lagging-lists'] }] })
+        .check(history, contextOf()).valid;
+    expect([verdict('/notes/'), verdict('/posts/')]).toEqual([true, false]);
+    expect(() => plugin.create({ accept: 'anything' })).toThrow('must be one of last-writer-wins');
+    expect(plugin.suggest!(history)).toEqual({});
+  });
+});
+
+it('examines only the records that something observed later', () => {
+  expect(check([create()]).valid).toBe('unknown');
+  expect(check([create(), read(note(1))], 'stale-reads').valid).toBe('unknown');
+  expect(check([create(), create(2, '8'), read(note(1))]).examined?.count).toBe(1);
+});
+
+it('is never valid with a malformed response, which hides no anomaly', () => {
+  const broken = { ...read(null), output: 'oops' };
+  expect(check([create(), broken, read(note(1))]).valid).toBe('unknown');
+  expect(types(check([create(), broken, read(null)]))).toEqual(['lost-create']);
+});
