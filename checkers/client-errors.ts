@@ -32,6 +32,7 @@ import { counted } from './lib/wording.ts';
 const NAME = 'client-errors';
 /** Without `strict`, this many unexpected errors leave too little of the system tested. */
 const TOLERATED = { count: 4, ratio: 0.1 } as const;
+const UNEXPECTED_CODES: readonly string[] = ['client-error', 'response-too-large', 'unauthenticated'];
 const GROUPS_MAX = 50;
 const GROUPS_SHOWN_MAX = 3;
 const OPS_SHOWN_MAX = 3;
@@ -103,20 +104,47 @@ function check(
   const isExcused = (fromMs: number, toMs: number): boolean =>
     faults.some(({ atMs, untilMs }) => atMs <= toMs && fromMs <= (untilMs ?? Infinity) + options.recoveryMs);
   const groups = new Map<string, Group>();
+  const lockedOut = lockedOutOperations(history);
   let operations = 0;
   eachClientOp(history, ({ index, completion, outcome }) => {
     if (index < firstOk || completion === NONE || isExcused(timeNs[index]! / 1e6, timeNs[completion]! / 1e6))
       return;
     operations++;
     const response = responseKind(outcome, history.errorAt(completion));
-    if (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned')
+    // A credential that works again later had not expired, so its refusal is an error of the system.
+    const isSpurious = history.errorAt(completion) === 'unauthenticated' && !lockedOut.has(index);
+    if (isSpurious || (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned'))
       add(groups, history, index);
   });
   const sorted = [...groups.values()].sort(
     (a, b) => Number(b.isUnexpected) - Number(a.isUnexpected) || b.count - a.count,
   );
   const examined: Examined = { count: operations, unit: 'operations outside faults', isSituational: true };
-  return withExamined(resultOf(operations, sorted, options.strict), examined);
+  const result = resultOf(operations, sorted, options.strict);
+  if (lockedOut.size === 0 || result.valid === false) return withExamined(result, examined);
+  const first = history.pairOf([...lockedOut].at(-1)!);
+  const summary =
+    `from ${(timeNs[first]! / 1e9).toFixed(1)} s on, ${counted(lockedOut.size, 'operation')} tested nothing, ` +
+    `because the credential was refused: ${history.messageAt(first) ?? 'the client must log in again'}`;
+  const stats = { ...result.stats, errors: Number(result.stats?.errors) + lockedOut.size };
+  return { ...result, valid: 'unknown', summary, stats };
+}
+
+/**
+ * The invocations whose credential was refused, and after which the same function never succeeded on the same
+ * node. The latest comes first. No fault excuses them, because the client stayed logged out after the heal.
+ */
+function lockedOutOperations(history: History): Set<number> {
+  const refused: number[] = [];
+  const lastSuccess = new Map<string, number>();
+  const kindAt = (completion: number): string => `${history.fAt(completion)} ${history.op(completion).node}`;
+  eachClientOp(history, ({ index, completion, outcome }) => {
+    if (completion === NONE) return;
+    if (history.errorAt(completion) === 'unauthenticated') refused.push(index);
+    else if (refused.length > 0 && outcome === 'ok') lastSuccess.set(kindAt(completion), index);
+  });
+  const isLasting = (completion: number): boolean => (lastSuccess.get(kindAt(completion)) ?? -1) < completion;
+  return new Set(refused.filter((index) => isLasting(history.pairOf(index))).reverse());
 }
 
 function add(groups: Map<string, Group>, history: History, invocation: number): void {
@@ -124,7 +152,7 @@ function add(groups: Map<string, Group>, history: History, invocation: number): 
   const code = history.errorAt(completion);
   const message = history.messageAt(completion) ?? code ?? 'an error without a code';
   const isUnexpected =
-    code === undefined || code === 'client-error' || !Object.hasOwn(OPERATION_ERRORS, code);
+    code === undefined || UNEXPECTED_CODES.includes(code) || !Object.hasOwn(OPERATION_ERRORS, code);
   const name = `${code} ${errorTemplate(message)}`;
   const group = groups.get(name) ?? { message, isUnexpected, fs: [], count: 0, ops: [] };
   groups.set(name, group);

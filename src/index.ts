@@ -386,6 +386,7 @@ export type {
   MqttDescription,
   RedisDescription,
   SqlDescription,
+  TlsDescription,
 } from './target/client-description.ts';
 export type { ComposeTarget } from './target/compose-target.ts';
 export type { ManifestsTarget } from './target/manifests-target.ts';

@@ -296,6 +296,7 @@ export {
   type ThreadId,
   type Time,
   type Timer,
+  type TlsDescription,
   type TraceView,
   type TriggerAim,
   TYPE,

@@ -70,7 +70,9 @@ function* problemsOf(
   }
   const sections = sectionsOf(workload, description);
   if (sections.length === 0) return yield problemAt(at, `needs a protocol: ${PROTOCOL_NAMES.join(', ')}`);
-  const saved = sections.flatMap(({ setUp }) => setUp.flatMap(savedBy));
+  const fromSetUp = sections.flatMap(({ setUp }) => setUp.flatMap(savedBy));
+  const fromLogin = sections.flatMap(({ login }) => login.flatMap(savedBy));
+  const saved = [...fromSetUp, ...fromLogin];
   const globals = [...around.settings.map((name) => `settings.${name}`), 'uuid'];
   for (const section of sections) {
     const path = [...at, section.protocol];
@@ -83,9 +85,13 @@ function* problemsOf(
     const earlier = sections
       .slice(0, sections.indexOf(section))
       .flatMap(({ setUp }) => setUp.flatMap(savedBy));
-    yield* stepsProblems(section, 'setUp', [...globals, ...perRun, ...earlier], path);
+    yield* stepsProblems(section, 'setUp', [...globals, ...perRun, ...earlier, ...fromLogin], path);
+    yield* stepsProblems(section, 'login', [...globals, ...fromSetUp], path);
+    yield* placeholderProblems(section.given.tls, ['dir'], [...path, 'tls']);
+    if (hasBare5xx(section.given.loggedOut as Step['conflict']))
+      yield problemAt([...path, 'loggedOut'], 'may list a status of 5xx only with "body" or "contains"');
     const common = Object.entries(section.given).filter(
-      ([name]) => name !== 'setUp' && name !== 'resources' && !section.operations.has(name),
+      ([name]) => !['setUp', 'login', 'tls', 'resources'].includes(name) && !section.operations.has(name),
     );
     yield* placeholderProblems(
       Object.fromEntries(common),
@@ -174,7 +180,7 @@ function savedBy({ save = {} }: Step): string[] {
 }
 
 function* stepsProblems(section: Section, f: string, known: readonly string[], at: Path): Problems {
-  const steps = f === 'setUp' ? section.setUp : section.operations.get(f)!;
+  const steps = f === 'setUp' || f === 'login' ? section[f] : section.operations.get(f)!;
   const given = section.given[f];
   for (const [i, step] of steps.entries()) {
     const path = Array.isArray(given) ? [...at, f, i] : [...at, f];

@@ -11,13 +11,16 @@ import type {
   MqttDescription,
   ResponseMapping,
   ResponsePattern,
+  TlsDescription,
 } from '../target/client-description.ts';
 import type { ResourceDescription } from '../target/resource-description.ts';
 
 /** A schema for every field of `T`: adding a field to the type without one is a compile error. */
 export type Fields<T> = Record<keyof T, v.GenericSchema>;
 
-type Forms = Partial<Record<'string' | 'number' | 'list' | 'object' | 'function', v.GenericSchema>>;
+type Forms = Partial<
+  Record<'boolean' | 'string' | 'number' | 'list' | 'object' | 'function', v.GenericSchema>
+>;
 
 /** A union that reports the problem of the form that the value has, and not just that none fits. */
 export function oneOf(forms: Forms, expected: string): v.GenericSchema {
@@ -95,6 +98,19 @@ const HTTP_STEPS = stepsOf(
   },
   'a request',
 );
+const TLS = strictFields({
+  ca: optionalText,
+  serverName: optionalText,
+  cert: optionalText,
+  key: optionalText,
+} satisfies Fields<TlsDescription>);
+const HTTP_OPTIONS = {
+  headers: fields,
+  login: HTTP_STEPS,
+  loggedOut: condition,
+  cookies: v.optional(flag),
+  tls: v.optional(oneOf({ boolean: flag, object: TLS }, 'true, or { ca, serverName, cert, key }')),
+};
 const SQL_STEPS = stepsOf({ sql: text }, 'a statement');
 const COMMAND = v.union(
   [text, v.pipe(listOf(scalar), v.minLength(1))],
@@ -194,7 +210,7 @@ function schemaOf(workload: string): v.GenericSchema {
   const check = v.optional(flag);
   // Only SQL can run the operations of `append` as one transaction.
   if (workload === 'append') return strictFields({ postgres: sql, mysql: sql, check });
-  const http = section(HTTP_STEPS, { headers: fields });
+  const http = section(HTTP_STEPS, HTTP_OPTIONS);
   if (workload === 'resources') return strictFields({ http, postgres: sql, mysql: sql, check });
   const redis = section(REDIS_STEPS, { database: v.optional(integerFrom(0)) });
   return strictFields({ http, postgres: sql, mysql: sql, redis, ...OPTIONS[workload], check });

@@ -64,6 +64,7 @@ async function checkRequirements(workload: string, sections: readonly Section[])
         'bad-description',
         `${place} needs the environment variable ${unset}, which is not set`,
       );
+    if (given.tls) await (await import('./http/tls.ts')).tlsOptions(given.tls);
     const { library } = PROTOCOLS[protocol];
     await library?.load().catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;

@@ -5,7 +5,7 @@ import type { ServerNode } from '../target/server-target.ts';
 import { argumentsOf, type ResultKind } from './contracts.ts';
 import { type Exchange, Operation } from './operation.ts';
 import { pollingMs } from './polling.ts';
-import { type Connection, NotSent, type Step } from './protocol.ts';
+import { type Connection, NotSent, Obstacle, type Step } from './protocol.ts';
 import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
 import type { Session } from './session.ts';
@@ -48,6 +48,12 @@ export class Link {
   constructor(session: Session, node: ServerNode) {
     this.#session = session;
     this.node = node;
+  }
+
+  /** Makes the next call use a connection that a driver has opened. */
+  use(section: Section, connection: Connection): this {
+    this.#connections.set(section, connection);
+    return this;
   }
 
   /** Never rejects. */
@@ -121,6 +127,7 @@ export class Link {
     let unexpected: UnexpectedDetails | undefined;
     const onError = (error: unknown): Completion => {
       if (error instanceof Unexpected) unexpected = error.details;
+      if (error instanceof Obstacle && error.response) exchanges.at(-1)!.response = error.response;
       return completionOf(error);
     };
     const completion = await Promise.race([perform().catch(onError), aborted]);
@@ -165,6 +172,7 @@ export function notConnected(error: unknown): Completion {
 function completionOf(error: unknown): Completion {
   const message = messageOf(error);
   if (error instanceof NotSent) return notConnected(error);
+  if (error instanceof Obstacle) return { type: 'info', error: error.code, message };
   const isMapping = error instanceof Unexpected || error instanceof BadInputError;
   return { type: 'info', error: isMapping ? 'client-error' : 'connection-lost', message };
 }

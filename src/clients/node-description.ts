@@ -1,4 +1,5 @@
 /** Turns the description of a role into a role, whose command fills the placeholders for each node. */
+import type { TlsDescription } from '../target/client-description.ts';
 import type { ServerAddress, ServerCommand, ServerNode, ServerRole } from '../target/server-target.ts';
 import type {
   NodeDescription,
@@ -18,6 +19,8 @@ export type ReadyMade = Readonly<Record<ReadyMadeName, (options: object) => Serv
 export interface Surroundings {
   readonly lists: TargetDescription['lists'];
   portsOf(node: ServerAddress): readonly number[];
+  /** How clients secure their connections to the node's first port. */
+  tlsAt(node: ServerAddress): boolean | TlsDescription;
 }
 
 export function roleFrom(description: NodeDescription, surroundings: Surroundings): ServerRole {
@@ -66,9 +69,10 @@ export function readyMadeFrom(
 }
 
 async function probe(request: string, node: ServerNode, surroundings: Surroundings): Promise<void> {
-  const { httpDriver } = await import('./http.ts');
+  const { httpDriver } = await import('./http/driver.ts');
   const variables = variablesOf(node, node, surroundings);
-  const connection = await httpDriver({}).connect(
+  const driver = await httpDriver({ tls: surroundings.tlsAt(node) });
+  const connection = await driver.connect(
     { host: node.host, port: surroundings.portsOf(node)[0]! },
     variables,
   );

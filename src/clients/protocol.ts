@@ -13,6 +13,7 @@ import type {
   SqlDescription,
   SqlStep,
 } from '../target/client-description.ts';
+import type { Attempt } from './link.ts';
 import type { Variables } from './template.ts';
 
 /** A step of any protocol. The schema has ensured that it has the fields of its own. */
@@ -37,6 +38,8 @@ export interface Response {
   readonly mayBeCut?: boolean;
   readonly rows?: number;
   readonly headers?: Readonly<Record<string, unknown>>;
+  /** The values of paths such as `cookie:NAME`. */
+  readonly named?: Readonly<Record<'cookie' | 'input' | 'meta', Readonly<Record<string, string>>>>;
   /** Parsed if possible. For SQL, the list of rows. */
   readonly body: unknown;
   readonly text: string;
@@ -67,6 +70,19 @@ export interface Connection {
 /** The request has certainly not reached the server. */
 export class NotSent extends Error {}
 
+/** The server has responded, but in a way that keeps the client from testing it. */
+export class Obstacle extends Error {
+  /** The error of the operation. */
+  readonly code: 'unauthenticated' | 'response-too-large';
+  readonly response: Response | undefined;
+
+  constructor(code: Obstacle['code'], message: string, response?: Response) {
+    super(message);
+    this.code = code;
+    this.response = response;
+  }
+}
+
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -92,7 +108,19 @@ export interface Driver {
   connect(address: Address, variables: Variables): Promise<Connection>;
   /** Runs once, before the steps of `setUp`. */
   setUp?(address: Address, variables: Variables): Promise<void>;
+  /** Present if the description has `login`. The driver repeats the login by itself. */
+  logIn?(address: Address): Promise<Attempt>;
   close?(): void;
+}
+
+/** What a session does for its drivers. */
+export interface DriverHost {
+  /** Runs the steps of `login`. It never rejects. */
+  runLogin(connection: Connection): Promise<Attempt>;
+  /** Gives a placeholder a value in all later steps. */
+  share(name: string, value: unknown): void;
+  /** Masks cookies and tokens in messages. */
+  hide(secrets: readonly string[]): void;
 }
 
 /** What the responses to an operation's last step mean, unless the step says otherwise. */

@@ -1,5 +1,5 @@
 /** The protocols of descriptions. A driver is loaded when it is first used. */
-import type { DefaultMapping, Descriptions, Driver, ProtocolName } from './protocol.ts';
+import type { DefaultMapping, Descriptions, Driver, DriverHost, ProtocolName } from './protocol.ts';
 
 export interface Protocol<Description> {
   readonly port?: number;
@@ -8,7 +8,7 @@ export interface Protocol<Description> {
   /** The optional peer dependency that it needs. */
   readonly library?: { readonly name: string; load(): Promise<unknown> };
   readonly defaults?: DefaultMapping;
-  driver(description: Description): Promise<Driver>;
+  driver(description: Description, host: DriverHost): Promise<Driver>;
 }
 
 const sqlDefaults: DefaultMapping = (f, steps) => {
@@ -26,7 +26,7 @@ const redisDefaults: DefaultMapping = (f, steps) => {
 export const PROTOCOLS: { readonly [Name in ProtocolName]: Protocol<Descriptions[Name]> } = {
   http: {
     shorthand: 'request',
-    driver: async (description) => (await import('./http.ts')).httpDriver(description),
+    driver: async (description, host) => (await import('./http/driver.ts')).httpDriver(description, host),
   },
   postgres: {
     port: 5432,

@@ -72,7 +72,16 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
       ...(typeof each === 'object' ? each : { default: each }),
     })),
   };
-  const surroundings: Surroundings = { lists, portsOf: (address) => portsIn(target)(address) };
+  const tlsAt: Surroundings['tlsAt'] = (address) => {
+    const [firstPort] = portsIn(target)(address);
+    for (const client of Object.values(clients)) {
+      const http = isClientDescription(client) ? client.http : undefined;
+      const { tls, role = target.clientRole ?? address.role, port = firstPort } = http ?? {};
+      if (tls && role === address.role && port === firstPort) return tls;
+    }
+    return false;
+  };
+  const surroundings: Surroundings = { lists, tlsAt, portsOf: (address) => portsIn(target)(address) };
   const uniform = (): ServerTarget<ClientDescription> => {
     const { count = 1, ports = [], ...definition } = roleFrom(node as NodeDescription, surroundings);
     return { ...common, ...definition, nodeCount: count, ports };

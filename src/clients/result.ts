@@ -67,7 +67,11 @@ export function isBodyPath(path: string | undefined): boolean {
 }
 
 /** Throws `Unexpected` if the response lacks a field of the path. */
-export function valueAt(path: string, { body, headers }: Response): unknown {
+export function valueAt(path: string, { body, headers, named }: Response): unknown {
+  const [, source, name = ''] = /^(cookie|input|meta):\s*(.+)/.exec(path) ?? [];
+  // A field of a JSON body may have such a name too.
+  const isField = isObject(body) && Object.hasOwn(body, path.split(/[.[]/)[0]!);
+  if (named && source && !isField) return follow(named[source as 'cookie'], [name], source);
   if (!path.startsWith(HEADER)) return follow(body, path.match(/[^.[\]]+/g) ?? []);
   return follow(headers ?? {}, [path.slice(HEADER.length).trim().toLowerCase()], 'header');
 }

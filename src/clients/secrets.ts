@@ -5,6 +5,9 @@ export const SECRET_NAME = /pass|secret|token|auth|api.?key|credential|cookie|si
 /** A shorter text would also match numbers and parts of words. */
 export const LENGTH_MIN = 4;
 export const MASK = '***';
+/** Shorter cookies are preferences, such as `true` or `en-US`. */
+const RECENT_LENGTH_MIN = 8;
+const RECENT_MAX = 256;
 
 /** The ways in which a text may spell a secret. */
 export function formsOf(secret: string): string[] {
@@ -18,8 +21,9 @@ export function formsOf(secret: string): string[] {
 }
 
 export class Secrets {
-  /** Longest first, so that no part of a secret is left over. */
   #known: readonly string[] = [];
+  /** The forms of each cookie and token. The one that was used last comes last. */
+  readonly #recent = new Map<string, readonly string[]>();
 
   /** Collects the environment variables that the description uses, and its fields with a telling name. */
   constructor(description: unknown) {
@@ -30,11 +34,25 @@ export class Secrets {
 
   add(secret: unknown): void {
     if (typeof secret !== 'string' || secret.length < LENGTH_MIN) return;
-    this.#known = [...new Set([...this.#known, ...formsOf(secret)])].sort((a, b) => b.length - a.length);
+    this.#known = [...new Set([...this.#known, ...formsOf(secret)])];
   }
 
+  /** A server may set a new cookie in every response, so only those in recent use are retained. */
+  addRecent(secrets: readonly string[]): void {
+    for (const secret of secrets.filter(({ length }) => length >= RECENT_LENGTH_MIN)) {
+      const forms = this.#recent.get(secret) ?? [...new Set(formsOf(secret))];
+      this.#recent.delete(secret);
+      this.#recent.set(secret, forms);
+      if (this.#recent.size > RECENT_MAX) this.#recent.delete(this.#recent.keys().next().value!);
+    }
+  }
+
+  /** The longest secret is replaced first, so that no part of it is left over. */
   mask(text: string): string {
-    return this.#known
+    return [this.#known, ...this.#recent.values()]
+      .flat()
+      .filter((secret) => text.includes(secret))
+      .sort((a, b) => b.length - a.length)
       .reduce((masked, secret) => masked.replaceAll(secret, MASK), text)
       .replace(/\b(Basic|Bearer) [\w+/=.~-]{8,}/g, `$1 ${MASK}`)
       .replace(/"([^"]*)":\s*"(?:[^"\\]|\\.)*"/g, (field, name: string) =>
@@ -47,7 +65,7 @@ export class Secrets {
     else if (isObject(data)) {
       // The values of `save` are paths.
       for (const [name, each] of Object.entries(data))
-        if (name !== 'save') this.#collect(each, SECRET_NAME.test(name));
+        if (name !== 'save' && typeof each !== 'boolean') this.#collect(each, SECRET_NAME.test(name));
     } else if (isSecret) this.add(String(data).replace(/^(Basic|Bearer|Token) /, ''));
     else
       for (const [, name, value] of String(data).matchAll(/[?&]([^=&]+)=([^&\s]+)/g))

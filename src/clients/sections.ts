@@ -8,6 +8,7 @@ export interface Section {
   readonly protocol: ProtocolName;
   readonly given: Endpoint & Readonly<Record<string, unknown>>;
   readonly setUp: readonly Step[];
+  readonly login: readonly Step[];
   readonly operations: ReadonlyMap<string, readonly Step[]>;
 }
 
@@ -30,7 +31,13 @@ export function sectionsOf(workload: string, description: ClientDescription): Se
       if (steps.length === 0) return [];
       return [[f, steps.with(-1, { ...steps.at(-1), defaults: defaults?.(f, steps) })]];
     });
-    return { protocol, given, setUp: stepsOf('setUp'), operations: new Map(operations) };
+    return {
+      protocol,
+      given,
+      setUp: stepsOf('setUp'),
+      login: stepsOf('login'),
+      operations: new Map(operations),
+    };
   });
 }
 

@@ -5,9 +5,10 @@ import type { ClientSession, Misfit, SessionOptions } from '../target/described-
 import type { ServerAddress, ServerNode } from '../target/server-target.ts';
 import { SessionClient } from './client.ts';
 import { CONTRACTS, FIXED_KEYS, type ResultKind } from './contracts.ts';
+import { type Attempt, Link } from './link.ts';
 import type { Exchange } from './operation.ts';
 import { Pipeline } from './pipeline.ts';
-import type { Address, Connection, Driver } from './protocol.ts';
+import type { Address, Connection, Driver, DriverHost } from './protocol.ts';
 import { PROTOCOLS } from './protocols.ts';
 import { ResourceSession } from './resources/resource-session.ts';
 import { Secrets } from './secrets.ts';
@@ -23,6 +24,7 @@ export interface Mapping {
   portsOf(node: ServerAddress): readonly number[];
 }
 
+const LOGIN_TIMEOUT_MS = 10_000;
 const SHOWN_CHARS_MAX = 300;
 
 export class Session implements ClientSession {
@@ -87,11 +89,16 @@ export class Session implements ClientSession {
   }
 
   async connect(section: Section, node: ServerNode): Promise<Connection> {
-    return (await this.#driver(section)).connect(this.#address(section, node), this.variables(node));
+    return (await this.#driver(section, node)).connect(this.#address(section, node), this.variables(node));
   }
 
   async setUpDriver(section: Section, node: ServerNode): Promise<void> {
-    await (await this.#driver(section)).setUp?.(this.#address(section, node), this.variables(node));
+    await (await this.#driver(section, node)).setUp?.(this.#address(section, node), this.variables(node));
+  }
+
+  /** The section must have `login`. */
+  async logIn(section: Section, node: ServerNode): Promise<Attempt> {
+    return (await this.#driver(section, node)).logIn!(this.#address(section, node));
   }
 
   /** The text on one line, shortened and without credentials. */
@@ -105,8 +112,16 @@ export class Session implements ClientSession {
     return { request: this.shown(request), response: this.shown(text) };
   }
 
-  #driver(section: Section): Promise<Driver> {
-    const driver = this.#drivers.get(section) ?? PROTOCOLS[section.protocol].driver(section.given as never);
+  #driver(section: Section, node: ServerNode): Promise<Driver> {
+    const calls = [{ steps: section.login, values: {} }];
+    const host: DriverHost = {
+      runLogin: (connection) =>
+        new Link(this, node).use(section, connection).call(section, calls, { timeoutMs: LOGIN_TIMEOUT_MS }),
+      share: (name, value) => this.save(name, value),
+      hide: (secrets) => this.#secrets.addRecent(secrets),
+    };
+    const driver =
+      this.#drivers.get(section) ?? PROTOCOLS[section.protocol].driver(section.given as never, host);
     this.#drivers.set(section, driver);
     return driver;
   }

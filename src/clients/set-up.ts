@@ -1,4 +1,4 @@
-/** Runs the `setUp` steps of a description. A retry continues with the step that has not succeeded yet. */
+/** Runs the first `login` and the `setUp` steps. A retry continues with the step that has not succeeded. */
 import type { Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { ACCOUNTS, BALANCE } from './contracts.ts';
@@ -13,10 +13,19 @@ import { nowMs } from './timers.ts';
 const STEP_TIMEOUT_MS = 30_000;
 /** A system may reject a correct step while it is still starting, as before its migrations have run. */
 const REJECTED_MS_MAX = 10_000;
+/** A step that gets one of these statuses is wrong in itself, and has not just failed for lack of a login. */
+const INVALID_STATUSES: readonly unknown[] = [400, 404, 405, 409, 415, 422];
+
+interface Failure {
+  readonly section: Section;
+  readonly field: 'login' | 'setUp';
+  readonly attempt: Attempt;
+}
 
 export class SetUp {
   readonly #session: Session;
   readonly #pending: Map<Section, Call[]>;
+  readonly #loggedIn = new Set<Section>();
   #rejectedSinceMs: number | undefined;
 
   constructor(session: Session) {
@@ -31,22 +40,15 @@ export class SetUp {
   async run(nodes: readonly ServerNode[]): Promise<Misfit | undefined> {
     const link = new Link(this.#session, nodes[0]!);
     try {
+      let first: Failure | undefined;
       for (const [section, calls] of this.#pending) {
-        try {
-          await this.#session.setUpDriver(section, link.node);
-        } catch (error) {
-          return this.#onFailure(section, unsent(notConnected(error)));
-        }
-        // Without any call, this only waits until the server accepts the connection.
-        do {
-          const attempt = await link.call(section, calls.slice(0, 1), { timeoutMs: STEP_TIMEOUT_MS });
-          if (attempt.completion.type !== 'ok') return this.#onFailure(section, attempt);
-          for (const [name, value] of attempt.saved) this.#session.save(name, value);
-          this.#rejectedSinceMs = undefined;
-          calls.shift();
-        } while (calls.length > 0);
-        this.#pending.delete(section);
+        const failure = await this.#runSection(link, section, calls);
+        first ??= failure;
+        if (failure === undefined) this.#pending.delete(section);
+        // A later section may create the user, as with an INSERT.
+        else if (failure.field !== 'login') return this.#onFailure(section, failure.attempt);
       }
+      if (first !== undefined) return this.#onFailure(first.section, first.attempt, first.field);
       const { resources } = this.#session;
       for (const parent of resources?.missingParents() ?? []) {
         const attempt = await resources!.createParent(link, parent, { timeoutMs: STEP_TIMEOUT_MS });
@@ -67,6 +69,37 @@ export class SetUp {
     if (nowMs() - (this.#rejectedSinceMs ?? Infinity) >= REJECTED_MS_MAX) return misfit;
     const shown = misfit.exchanges.map(({ request, response }) => `${request}: ${response}`);
     throw new Error(shown.at(-1) ?? misfit.problem);
+  }
+
+  /** Any step may be the one that registers the user, so a failed login is tried again after each. */
+  async #runSection(link: Link, section: Section, calls: Call[]): Promise<Failure | undefined> {
+    try {
+      await this.#session.setUpDriver(section, link.node);
+    } catch (error) {
+      return { section, field: 'setUp', attempt: unsent(notConnected(error)) };
+    }
+    let failedLogin = await this.#logIn(link, section);
+    // Without any call, this only waits until the server accepts the connection.
+    do {
+      const attempt = await link.call(section, calls.slice(0, 1), { timeoutMs: STEP_TIMEOUT_MS });
+      if (attempt.completion.type !== 'ok') {
+        const isInvalid = INVALID_STATUSES.includes(attempt.unexpected?.status);
+        return failedLogin === undefined || isInvalid ? { section, field: 'setUp', attempt } : failedLogin;
+      }
+      for (const [name, value] of attempt.saved) this.#session.save(name, value);
+      const done = calls.shift();
+      if (done !== undefined || failedLogin === undefined) this.#rejectedSinceMs = undefined;
+      if (done?.steps[0] !== calls[0]?.steps[0]) failedLogin = await this.#logIn(link, section);
+    } while (calls.length > 0);
+    return failedLogin;
+  }
+
+  async #logIn(link: Link, section: Section): Promise<Failure | undefined> {
+    if (section.login.length === 0 || this.#loggedIn.has(section)) return undefined;
+    const attempt = await this.#session.logIn(section, link.node);
+    if (attempt.completion.type !== 'ok') return { section, field: 'login', attempt };
+    this.#loggedIn.add(section);
+    return undefined;
   }
 
   /** A step that names a key or an account runs once for each. */

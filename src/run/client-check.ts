@@ -52,6 +52,12 @@ export async function withClientCheck<Outcome extends { readonly valid: Verdict 
   const { target, workload, deployment } = parts;
   const described = describedClientOf(target.plugin, workload.name);
   if (described === undefined) return run();
+  if (deployment.deterministic && described.description.http?.tls)
+    throw new BadInputError(
+      'bad-description',
+      `clients.${workload.name}.http has "tls", but the simulator cannot replay a client's TLS; ` +
+        'use --on local, or let the server offer plain HTTP and remove "tls"',
+    );
   await described.checkRequirements();
   // A run that repeats or varies another has the description of that one.
   const isRepeated = (plan ?? scenario.file ?? scenario.whatIf) !== undefined;

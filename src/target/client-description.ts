@@ -128,6 +128,26 @@ export interface HttpDescription
     ResourceSection<HttpStep | GraphqlStep> {
   /** Headers of every request. */
   readonly headers?: Fields;
+  /** Steps that run first, and again whenever the system no longer accepts the credential. */
+  readonly login?: Steps<HttpStep | GraphqlStep>;
+  /** A further response with which the system refuses a credential. Nothing has changed. */
+  readonly loggedOut?: ResponseCondition;
+  /** Whether requests return the server's cookies and CSRF tokens. Default: true with `login`. */
+  readonly cookies?: boolean;
+  /** Connects with TLS. `true` trusts the CAs that Node trusts. */
+  readonly tls?: boolean | TlsDescription;
+}
+
+/** How a client verifies a server, and identifies itself. The files are in PEM format. */
+export interface TlsDescription {
+  /** The file of the CA, or of the server's self-signed certificate. */
+  readonly ca?: string;
+  /** The name in the server's certificate. Default: the node's address. */
+  readonly serverName?: string;
+  /** The file of the client's certificate. */
+  readonly cert?: string;
+  /** The file of that certificate's key. Default: `cert`. */
+  readonly key?: string;
 }
 
 /** Operations as SQL statements. A list of statements is one transaction. */

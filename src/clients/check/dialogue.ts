@@ -218,8 +218,9 @@ function outcomeText(op: Invocation, completion: Completion): string {
 
 function statusHint({ completion, exchanges }: Attempt): string | undefined {
   const { status = 0 } = exchanges.at(-1)?.response ?? {};
+  if (completion.error === 'unauthenticated') return undefined;
   if (status === 404 || status === 405) return 'check the method and the path';
-  if (status === 401 || status === 403) return 'check "headers", "user" and "password"';
+  if (status === 401 || status === 403) return 'check "headers", "user" and "password", or add "login"';
   if (status >= 500 && completion.error === 'unavailable')
     return `no node served it within ${WARM_UP_MS / 1000} s`;
   if (status >= 500)
@@ -227,5 +228,7 @@ function statusHint({ completion, exchanges }: Attempt): string | undefined {
       'if the system was still starting, give it "ready" or a health check; ' +
       'if the node is a standby, describe this response under "unavailable"'
     );
-  return status >= 300 && status < 400 ? 'redirects are not followed' : undefined;
+  return status >= 300 && status < 400
+    ? 'this redirect is not followed; correct the path, add "login", or list the status under "expect"'
+    : undefined;
 }

@@ -25,7 +25,8 @@ class UntilOk extends Combinator {
     const inner = this.#inner?.update(context, event) ?? null;
     const isOurs = event.op.type !== 'invoke' && this.#active.includes(event.thread);
     if (!isOurs) return inner === this.#inner ? this : new UntilOk(inner, this.#active);
-    if (event.op.type === 'ok') return null;
+    // Another attempt would transfer the same oversized response.
+    if (event.op.type === 'ok' || event.op.error === 'response-too-large') return null;
     return new UntilOk(
       inner,
       this.#active.filter((thread) => thread !== event.thread),
@@ -33,7 +34,7 @@ class UntilOk extends Combinator {
   }
 }
 
-/** Operations of the generator until one of them completes as `ok`. */
+/** Operations of the generator until one of them completes as `ok`, or gets too large a response. */
 export function untilOk(generator: GeneratorLike): GeneratorLike {
   const inner = lift(generator);
   return inner === null ? null : new UntilOk(inner, []);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { httpDriver } from './http.ts';
+import { httpDriver } from './driver.ts';
 
 const AWKWARD = 'a/b?c=d&e "f"\r\n#';
 
@@ -15,6 +15,6 @@ it.each([
   ],
   [{ request: 'PUT /', form: { a: '{v}' } }, `PUT / ${new URLSearchParams({ a: AWKWARD })}`],
 ])('encodes the values of %j', async (step, text) => {
-  const connection = await httpDriver({}).connect({ host: '127.0.0.1', port: 1 });
+  const connection = await (await httpDriver({})).connect({ host: '127.0.0.1', port: 1 });
   expect(connection.request(step, (name) => ({ v: AWKWARD, n: 1 })[name]).text).toBe(text);
 });
