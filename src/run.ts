@@ -41,7 +41,13 @@ import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { unknownIfBlocked } from './run/blocked-connections.ts';
 import { usedCapabilities } from './run/capabilities.ts';
 import { notingChangedFiles } from './run/changed-files.ts';
-import { type CheckRequest, rejectOldData, withClientCheck } from './run/client-check.ts';
+import {
+  type CheckRequest,
+  rejectOldData,
+  resourceFindings,
+  unlearnedReason,
+  withClientCheck,
+} from './run/client-check.ts';
 import {
   exitResults,
   healthResult,
@@ -51,6 +57,7 @@ import {
 } from './run/cluster-results.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
+import { type LearningRequest, scenarioWithResources } from './run/learned-resources.ts';
 import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
@@ -61,7 +68,9 @@ import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
+import { describedClientOf, type ResourceFindings } from './target/described-client.ts';
 import { traitsOf } from './target/kinds.ts';
+import type { LearnedResources } from './target/resource-description.ts';
 
 /** Records a run as it happens. */
 export interface Recorder {
@@ -71,7 +80,7 @@ export interface Recorder {
   message?(event: MessageEvent): void;
 }
 
-export interface RunRequest {
+export interface RunRequest extends Pick<LearningRequest, 'onLearned'> {
   readonly scenario: Scenario;
   readonly catalog?: Catalog;
   /** Operations to perform, in place of the generators. */
@@ -91,6 +100,8 @@ export interface RunRequest {
   onPhase?(doing: string): void;
   /** Reports how the run departs from what the user wrote. */
   onNote?(text: string): void;
+  /** Receives the scenario with its resources, if it has any, before the nodes start. */
+  onResources?(scenario: Scenario): Promise<void>;
   /** Called for each message between nodes; simulated runs only. */
   readonly onSend?: (sent: SentMessage) => void;
   /** Called before each turn, and with null after it; simulated runs only. */
@@ -152,6 +163,52 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
   const parts = await assemble(request.scenario, catalog);
   for (const note of ineffectiveFaults(request.scenario, parts.nemeses, parts.capabilities))
     request.onNote?.(note);
+  const mask = maskOf(parts.target.plugin, parts.workload.name);
+  const checked = async (): Promise<RunOutcome> => {
+    const check = checkRequest(request, catalog, mask);
+    const scenario = await scenarioWithResources(check, parts);
+    const isSame = scenario === request.scenario;
+    const complete = isSame ? parts : await assemble(scenario, catalog);
+    if (scenario.resources !== undefined) await request.onResources?.(scenario);
+    return withClientCheck(check, complete, () => {
+      const userErrors = new UserErrors(parts.hasUserCode);
+      return userErrors.watch(() => runAssembled({ ...request, scenario }, complete, userErrors, mask));
+    });
+  };
+  return notingChangedFiles(parts, request.onNote?.bind(request), checked).catch((thrown) => {
+    throw mask.error(thrown);
+  });
+}
+
+/**
+ * Only checks the resources of a scenario, and returns those that fit and the misfits of the others. Throws
+ * a `FaultlineError` if the system does not start or exits. Undefined if the check is interrupted.
+ */
+export function checkResources(request: RunRequest): Promise<ResourceFindings | undefined> {
+  return withoutRun(request, async (check, parts) => {
+    await describedClientOf(parts.target.plugin, parts.workload.name)?.checkRequirements();
+    return resourceFindings(check, parts);
+  });
+}
+
+/** Returns the scenario with the resources that a run of it would use. The catalog retains the check. */
+export function learnedScenario(request: RunRequest): Promise<Scenario> {
+  return withoutRun(request, scenarioWithResources);
+}
+
+async function withoutRun<T>(
+  request: RunRequest,
+  work: (check: LearningRequest, parts: Parts) => Promise<T>,
+): Promise<T> {
+  const { catalog = new Catalog() } = request;
+  const parts = await assemble(request.scenario, catalog);
+  const mask = maskOf(parts.target.plugin, parts.workload.name);
+  return work(checkRequest(request, catalog, mask), parts).catch((thrown) => {
+    throw mask.error(thrown);
+  });
+}
+
+function checkRequest(request: RunRequest, catalog: Catalog, mask: EnvironmentMask): LearningRequest {
   const onPhase = (doing: string): void => request.onPhase?.(`checking the client: ${doing}`);
   const start: CheckRequest['start'] = (scenario, calm, userErrors) =>
     startCluster(
@@ -161,15 +218,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
       userErrors,
       (text) => request.onNote?.(`checking the client: ${mask.text(text)}`),
     );
-  const mask = maskOf(parts.target.plugin, parts.workload.name);
-  const checked = (): Promise<RunOutcome> =>
-    withClientCheck({ ...request, catalog, start }, parts, () => {
-      const userErrors = new UserErrors(parts.hasUserCode);
-      return userErrors.watch(() => runAssembled(request, parts, userErrors, mask));
-    });
-  return notingChangedFiles(parts, request.onNote?.bind(request), checked).catch((thrown) => {
-    throw mask.error(thrown);
-  });
+  return { ...request, catalog, start };
 }
 
 /** A shrunk plan may have a nemesis only for a leftover heal, and then does not claim to test it. */
@@ -286,7 +335,9 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
   const asClient = <T>(fn: () => T): T =>
     traitsOf(parts.target.plugin).isExternal ? withClientAssertions(cluster.time, onLog, fn) : fn();
   try {
-    const notReady = await asClient(() => getReady(cluster, parts));
+    const notReady =
+      (await asClient(() => getReady(cluster, parts))) ??
+      (await asClient(() => unlearnedReason(cluster, stage.request, parts)));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
     await asClient(() => rejectOldData(cluster, stage.request, parts));
     const abort = await asClient(() => drive(stage));
@@ -347,6 +398,7 @@ async function startCluster(
     ...(scenario.kubernetes && { kubernetes: scenario.kubernetes }),
     concurrency: scenario.concurrency,
     keyCount: scenario.keyCount,
+    resources: scenario.resources as LearnedResources | undefined,
     opTimeoutMs: scenario.opTimeoutS * 1000,
     startTimeoutS: scenario.startTimeoutS,
     testsFirstStart: scenario.testsFirstStart,

@@ -123,6 +123,7 @@ export async function checkFix(
     causes,
     warnings: [
       ...egressWarnings(outcome.evidence.egress),
+      ...(outcome.scenario.learning?.notes ?? []),
       ...checkerWarnings(valid, outcome.results),
       ...recoveryWarnings(outcome),
     ],

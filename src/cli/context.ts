@@ -20,6 +20,7 @@ export function contextOf(session: Session): Context {
   const { signal } = interrupt;
   const observer: Observer = {
     note: (message) => terminal.note(message),
+    listing: (lines) => terminal.verbatim(lines.join('\n'), 'stderr'),
     trackRun(scenario, position) {
       terminal.note(announcement(scenario, position));
       return new RunProgress(scenario, terminal, signal);

@@ -96,6 +96,10 @@ export interface Scenario extends KeyPoolOptions {
   readonly smallCounters?: boolean;
   /** Consistency models that transactions must satisfy; empty for the workload's default. */
   readonly consistencyModels: readonly string[];
+  /** For the workload `resources`: the complete description of each resource, with its placeholders. */
+  readonly resources?: Readonly<Record<string, unknown>>;
+  /** The digest of the descriptions from which `resources` was learned, and the warnings of that check. */
+  readonly learning?: { readonly digest: string; readonly notes: readonly string[] };
   readonly seed: number;
   /** The reproduction file that is being replayed. */
   readonly file?: string;

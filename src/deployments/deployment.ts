@@ -18,6 +18,7 @@ import type { StateInvariants } from '../core/state-invariant.ts';
 import type { Turn } from '../core/turn.ts';
 import type { WhatIf } from '../core/what-if.ts';
 import type { LoadedTarget, ServerKind } from '../target/kinds.ts';
+import type { LearnedResources } from '../target/resource-description.ts';
 import type { Bug } from '../target/target.ts';
 
 export interface ClusterSpec {
@@ -40,6 +41,8 @@ export interface ClusterSpec {
   readonly concurrency: number;
   /** The number of active keys, which a described client may have to create. */
   readonly keyCount?: number;
+  /** See `Scenario.resources`. */
+  readonly resources?: LearnedResources | undefined;
   /** How long a client waits for a response. */
   readonly opTimeoutMs?: number;
   /** Real runs: the user's limit on the start of a node, which replaces all others. */

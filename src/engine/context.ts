@@ -27,6 +27,8 @@ export interface Context {
 export interface Observer {
   /** A message that is not part of the result. */
   note(message: string): void;
+  /** Lines that the user may copy, and that must therefore not be wrapped. */
+  listing?(lines: readonly string[]): void;
   /** A run starts in this process. */
   trackRun(scenario: Scenario, position?: Position): RunTracker;
   /** Receives the log lines of a run that is being recorded in this process. */

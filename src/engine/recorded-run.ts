@@ -2,8 +2,10 @@
  * Runs a scenario with a run directory: the history is written as it happens, a failure is replayed to prove
  * that it is deterministic, and then the result and the report are added.
  */
+
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import { resourcesYaml } from '../catalog/resources-yaml.ts';
 import { BadInputError, FaultlineError, messageOf } from '../core/errors.ts';
 import type { Plan } from '../core/plan.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -13,10 +15,12 @@ import { planOfRun } from '../run/plan-of-run.ts';
 import { run } from '../run.ts';
 import { FILES, latestRun, linkLatest, removeRun } from '../store/run-directory.ts';
 import { RunWriter } from '../store/run-writer.ts';
+import { storedText } from '../store/stored-json.ts';
 import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';
 import type { Context, Position, RunTracker } from './context.ts';
 import { replayOf } from './determinism-check.ts';
+import { learnedPrinter } from './learning.ts';
 import { renderReport } from './report.ts';
 import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
@@ -98,6 +102,11 @@ async function record(
     recorder,
     onPhase: (activity) => tracker.phase(activity),
     onNote: (text) => observer.note(`faultline: ${text}`),
+    onLearned: learnedPrinter(context),
+    async onResources(complete) {
+      writer.file(FILES.scenario, storedText('scenario', complete));
+      writer.file(FILES.resources, await resourcesYaml(complete.resources!));
+    },
     onBegin: (progress) => tracker.begin(progress),
   }).finally(() => recorder.stop());
   const wallMs = performance.now() - startMs;

@@ -4,6 +4,7 @@ import { recoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { DISK_MODEL } from '../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
+import { learnedFields } from '../run/learned-resources.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunOutcome } from '../run.ts';
 import type { Replayed } from '../views/seed.ts';
@@ -31,7 +32,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     evidence,
     warnings: warningsOfRun(valid, outcome),
     ...recoveryNotes(outcome),
-    scenario,
+    scenario: { ...scenario, ...learnedFields(outcome.scenario) },
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
     faults: outcome.faults,

@@ -24,6 +24,7 @@ export function warningsOfRun(
   const { scenario, history, faults, results } = run;
   const ofCheckers = [
     ...egressWarnings(run.evidence?.egress),
+    ...(scenario.learning?.notes ?? []),
     ...checkerWarnings(valid, results),
     ...singleRunWarnings(valid, results),
     ...(valid === false ? [] : recoveryWarnings(run)),

@@ -73,6 +73,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     throw new BadInputError('unavailable', `${introduction}${reason}`);
   }
   if (target.plugin.kind === 'maelstrom') checkProgram(target.plugin.maelstrom);
+  const checkers = await checkersOf(scenario, catalog);
   const { omittedFunctions } = describedClientOf(target.plugin, workload.name) ?? {};
   const workloadOptions = { ...workloadOptionsOf(scenario), ...(omittedFunctions && { omittedFunctions }) };
   return {
@@ -86,7 +87,7 @@ export async function assemble(scenario: Scenario, catalog: Catalog): Promise<Pa
     eligibleNodes,
     deployment,
     capabilities,
-    checkers: await checkersOf(scenario, catalog),
+    checkers,
     hasUserCode:
       traitsOf(target.plugin).isExternal ||
       [scenario.target, scenario.workload, scenario.bug ?? '', ...scenario.nemeses].some(isPath),

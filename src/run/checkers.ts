@@ -12,6 +12,9 @@ import {
   UnknownOptionError,
 } from '../core/verdict/checker.ts';
 import type { WorkloadOptions } from '../core/workload.ts';
+import type { LearnedResources } from '../target/resource-description.ts';
+import { resourceShapes } from '../target/resource-shapes.ts';
+import { validateResources } from './stored-resources.ts';
 import { attributed } from './user-errors.ts';
 
 /** What a workload may know about the scenario. */
@@ -26,6 +29,7 @@ export function workloadOptionsOf(scenario: Scenario): WorkloadOptions {
     ...(scenario.maxWritesPerKey === undefined ? {} : { maxWritesPerKey: scenario.maxWritesPerKey }),
     ...(scenario.backlog !== undefined && { backlog: scenario.backlog }),
     ...(scenario.smallCounters === true && { smallCounters: true }),
+    ...(scenario.resources && { resources: resourceShapes(scenario.resources as LearnedResources) }),
     timeLimitS: scenario.timeLimitS,
     ...(scenario.nemeses.length === 0 && { isFaultFree: true }),
     recoveryS: scenario.recoveryS,
@@ -37,6 +41,7 @@ export function workloadOptionsOf(scenario: Scenario): WorkloadOptions {
 /** Throws `BadInputError` for an option that no checker of the workload takes. */
 export async function checkersOf(scenario: Scenario, catalog: Catalog): Promise<readonly Checker[]> {
   const workload = await catalog.workload(scenario);
+  if (scenario.resources !== undefined) await validateResources(scenario.resources);
   let checkers: readonly Checker[];
   try {
     checkers = workload.checkers(workloadOptionsOf(scenario));

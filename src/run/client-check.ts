@@ -16,6 +16,7 @@ import {
   FIND_DATA,
   type Misfit,
   misfitMessage,
+  type ResourceFindings,
   setUpNameOf,
 } from '../target/described-client.ts';
 import { clientNodesOf } from '../target/server-target.ts';
@@ -59,6 +60,8 @@ export async function withClientCheck<Outcome extends { readonly valid: Verdict 
         'use --on local, or let the server offer plain HTTP and remove "tls"',
     );
   await described.checkRequirements();
+  // Resources were checked when they were learned, and their workload ignores old data.
+  if (described.resources !== undefined) return run();
   // A run that repeats or varies another has the description of that one.
   const isRepeated = (plan ?? scenario.file ?? scenario.whatIf) !== undefined;
   if (isRepeated || !isPath(scenario.target)) return run();
@@ -68,7 +71,9 @@ export async function withClientCheck<Outcome extends { readonly valid: Verdict 
     : checkedRun(request, parts, key, run));
   // Each simulated start has the same data, so another cluster shows what this run began with.
   if (outcome.valid === false && deployment.deterministic && !signal?.aborted)
-    await catalog.once(`data ${key}`, async () => reject(parts, await misfitIn(request, parts, FIND_DATA)));
+    await catalog.once(`data ${key}`, async () =>
+      throwIfMisfit(parts, await misfitIn(request, parts, FIND_DATA)),
+    );
   return outcome;
 }
 
@@ -81,8 +86,52 @@ export async function rejectOldData(
   request: Pick<CheckRequest, 'scenario' | 'signal'>,
   parts: Parts,
 ): Promise<void> {
-  if (parts.deployment.deterministic || !describedClientOf(parts.target.plugin, parts.workload.name)) return;
-  reject(parts, await ask(cluster, request, parts, FIND_DATA));
+  const described = describedClientOf(parts.target.plugin, parts.workload.name);
+  if (parts.deployment.deterministic || described === undefined || described.resources !== undefined) return;
+  throwIfMisfit(parts, await ask(cluster, request, parts, FIND_DATA));
+}
+
+/** Checks the resources on a cluster of their own. Throws `SystemFailure`; undefined if interrupted. */
+export async function resourceFindings(
+  request: CheckRequest,
+  parts: Parts,
+): Promise<ResourceFindings | undefined> {
+  const value = await ownClusterReply<Partial<Misfit & ResourceFindings>>(request, parts, CHECK_CLIENT);
+  if (value === undefined) return undefined;
+  // The copy has no object of a simulated machine, and equals what a stored scenario will hold.
+  const { learned = {}, notes = [], misfits, ...misfit } = JSON.parse(JSON.stringify(value)) as typeof value;
+  return { learned, notes, misfits: misfits ?? ('problem' in misfit ? [misfit as Misfit] : []) };
+}
+
+/**
+ * Returns why a run whose resources could not be learned has no load. It repeats the check on the run's own
+ * cluster, so that the logs show an exit that the requests of the check cause.
+ */
+export async function unlearnedReason(
+  cluster: Cluster,
+  request: Pick<CheckRequest, 'scenario' | 'signal'>,
+  parts: Parts,
+): Promise<string | undefined> {
+  const described = describedClientOf(parts.target.plugin, parts.workload.name);
+  if (described?.resources === undefined || request.scenario.resources !== undefined) return undefined;
+  await ask(cluster, request, parts, CHECK_CLIENT);
+  const cause = exitDuringCheck(cluster) ?? 'the check of the client did not finish on its own cluster';
+  return `the resources could not be learned: ${cause}`;
+}
+
+function exitDuringCheck({ exits }: Cluster): string | undefined {
+  const exit = exits.find(({ isRestarted }) => !isRestarted);
+  return exit && `node ${exit.node} exited during the check of the client: ${exit.reason}`;
+}
+
+/** The cluster of a check did not start, or one of its nodes exited. */
+class SystemFailure extends FaultlineError {}
+
+export function unlessSystemFails<T>(check: Promise<T>): Promise<T | undefined> {
+  return check.catch((error: unknown) => {
+    if (error instanceof SystemFailure) return undefined;
+    throw error;
+  });
 }
 
 async function checkedRun<Outcome extends { readonly valid: Verdict }>(
@@ -101,14 +150,14 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
   });
   const check = () => catalog.once(`check ${key}`, () => checkClient(request, parts, record));
   if (!hasPassed) {
-    reject(parts, await check());
+    throwIfMisfit(parts, await check());
     request.onPhase?.('starting the nodes');
   }
   const outcome = await run();
   if (outcome.valid === true || signal?.aborted) return outcome;
   const misfit = await check();
   // Data that the run itself has left says nothing against its verdict.
-  if (!misfit?.isOldData) reject(parts, misfit);
+  if (!misfit?.isOldData) throwIfMisfit(parts, misfit);
   return outcome;
 }
 
@@ -120,23 +169,27 @@ async function checkClient(request: CheckRequest, parts: Parts, record: PassReco
   return misfit;
 }
 
-function reject({ workload }: Parts, misfit: Finding): void {
+export function throwIfMisfit({ workload }: Parts, misfit: Finding): void {
   if (!misfit) return;
   const message = misfitMessage(workload.name, misfit);
   throw new BadInputError('client-misfit', misfit.isOldData ? message : `${message}\n${ADVICE}`);
 }
 
 function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Finding> {
-  const userErrors = new UserErrors(parts.hasUserCode);
-  return userErrors.watch(() => askOwnCluster(request, parts, userErrors, f));
+  return unlessSystemFails(ownClusterReply<Misfit | null>(request, parts, f));
 }
 
-async function ask(
+function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: string): Promise<T | undefined> {
+  const userErrors = new UserErrors(parts.hasUserCode);
+  return userErrors.watch(() => askOwnCluster<T>(request, parts, userErrors, f));
+}
+
+async function ask<T = Misfit | null>(
   cluster: Cluster,
   { scenario, signal }: Pick<CheckRequest, 'scenario' | 'signal'>,
   parts: Parts,
   f: string,
-): Promise<Finding> {
+): Promise<T | undefined> {
   const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
   let completion: Completion | undefined;
   client.invoke({ f }, (done) => {
@@ -148,26 +201,31 @@ async function ask(
   client.close();
   if (signal?.aborted) return undefined;
   if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
-  return isCutShort() ? undefined : (completion!.value as Misfit | null);
+  return isCutShort() ? undefined : (completion!.value as T);
 }
 
-async function askOwnCluster(
+async function askOwnCluster<T>(
   request: CheckRequest,
   parts: Parts,
   userErrors: UserErrors,
   f: string,
-): Promise<Finding> {
+): Promise<T | undefined> {
   const { scenario, start } = request;
-  const { triggers: _triggers, forks: _forks, ...rest } = scenario;
+  const { triggers: _triggers, forks: _forks, whatIf: _whatIf, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     await cluster.ready();
-    return await ask(cluster, request, parts, f);
+    const reply = await ask<T>(cluster, request, parts, f);
+    const exit = exitDuringCheck(cluster);
+    if (exit !== undefined) throw new FaultlineError('node-died', exit);
+    return reply;
   } catch (error) {
     const isOfSystem = error instanceof NodeFailure || error instanceof FaultlineError;
     if (!isOfSystem || error instanceof BadInputError) throw error;
-    if (!error.message.includes(setUpNameOf(parts.workload.name))) return undefined;
+    if (request.signal?.aborted) return undefined;
+    if (!error.message.includes(setUpNameOf(parts.workload.name)))
+      throw new SystemFailure('node-died', error.message, error);
     const advice = 'if the system has started, the address or a step of the description is the likely cause';
     throw new BadInputError('client-misfit', `${error.message}; ${advice}`, error);
   } finally {

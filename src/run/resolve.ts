@@ -272,6 +272,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(input.backlog !== undefined && {
       backlog: checked('backlog', input.backlog, { min: 1, max: BACKLOG_MAX, isInteger: true }),
     }),
+    ...(input.resources && input.learning && { resources: input.resources, learning: input.learning }),
     ...resolveKeyOptions(input, workloadPlugin),
     consistencyModels: await consistencyModels(input.consistencyModels ?? [], workload, catalog),
     seed,

@@ -24,6 +24,7 @@ export const LATEST = 'latest';
 
 export const FILES = {
   scenario: 'scenario.json',
+  resources: 'resources.yaml',
   history: 'history.jsonl',
   plan: 'plan.json',
   result: 'result.json',

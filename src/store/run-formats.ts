@@ -148,6 +148,9 @@ const scenario = v.object({
   smallCounters: v.optional(v.boolean()),
   backlog: v.optional(inRange({ min: 1, max: BACKLOG_MAX, isInteger: true })),
   consistencyModels: v.optional(strings),
+  // `checkersOf` validates each resource with the schema of a description, before any use.
+  resources: v.optional(v.record(string, v.object({}))),
+  learning: v.optional(v.object({ digest: string, notes: strings })),
   file: v.optional(string),
   forks: v.optional(v.array(v.object({ atNs: number, seed: number, aheadNs: v.optional(number) }))),
   whatIf: v.optional(

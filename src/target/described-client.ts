@@ -18,6 +18,20 @@ export interface Misfit {
   readonly exchanges: readonly { readonly request: string; readonly response: string }[];
   /** The system has data before the first write, so the description may be right. */
   readonly isOldData?: true;
+  /** The name of the resource, for the workload `resources`. */
+  readonly resource?: string;
+}
+
+/** What `CHECK_CLIENT` returns for resources that fit. */
+export interface Learning {
+  readonly learned: LearnedResources;
+  /** What a run will not test, and why. */
+  readonly notes: readonly string[];
+}
+
+/** The resources that fit, and a misfit for each of the others. */
+export interface ResourceFindings extends Learning {
+  readonly misfits: readonly Misfit[];
 }
 
 export interface SessionOptions {

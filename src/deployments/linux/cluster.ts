@@ -285,6 +285,7 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     balancerHost: backend.balancerHost,
     concurrency: spec.concurrency,
     keyCount: spec.keyCount,
+    resources: spec.resources,
     opTimeoutMs: spec.opTimeoutMs,
     readyTimeoutS: startLimitS(spec, target.readyTimeoutS),
     exits: () =>

@@ -307,7 +307,7 @@ export class ServerSystem implements SimSystem {
 
   /** Runs as the control program. */
   async #start(): Promise<void> {
-    const { workload, concurrency, keyCount, opTimeoutMs } = this.#spec;
+    const { workload, concurrency, keyCount, resources, opTimeoutMs } = this.#spec;
     const [clock, nodeSet] = [this.#clock, this.#nodeSet];
     const target = await nodeSet.loadTarget();
     for (const node of this.#nodes) {
@@ -334,6 +334,7 @@ export class ServerSystem implements SimSystem {
       launchClient: this.#launchClient,
       concurrency,
       keyCount,
+      resources,
       opTimeoutMs,
       readyTimeoutS: this.#spec.startTimeoutS ?? simulatedLimitS(target.readyTimeoutS),
       clock,

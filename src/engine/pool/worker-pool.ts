@@ -20,6 +20,8 @@ export interface PoolOptions<Job, Result, Wire> {
   readonly purpose: string;
   /** A worker that sends nothing for this long is killed. `isCold`: this is its first job. */
   timeoutMs?(job: Job, isCold: boolean): number;
+  /** Returns what the worker gets in place of the job. The other callbacks get the job itself. */
+  prepare?(job: Job): Promise<Job>;
   /** The result of a job whose worker died. Without it, a death fails the batch. */
   onCrash?(job: Job, cause: string): MaybePromise<Result>;
   /** Receives what a job reports before its result. */
@@ -31,7 +33,8 @@ export interface PoolOptions<Job, Result, Wire> {
 interface Assignment<Job, Result> {
   readonly batch: Batch<Job, Result>;
   readonly task: Task<Job>;
-  readonly timeout: NodeJS.Timeout | undefined;
+  timeout?: NodeJS.Timeout;
+  isCancelled?: true;
 }
 
 interface Worker<Job, Result> {
@@ -61,8 +64,11 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
     this.#batch = batch;
     const cancel = () => {
       batch.drain();
-      for (const worker of this.#workers)
-        if (worker.assignment?.batch === batch) worker.handle.send({ kind: 'cancel' });
+      for (const worker of this.#workers) {
+        if (worker.assignment?.batch !== batch) continue;
+        worker.assignment.isCancelled = true;
+        worker.handle.send({ kind: 'cancel' });
+      }
     };
     deadline?.addEventListener('abort', cancel);
     this.growTo(this.#options.size);
@@ -107,14 +113,24 @@ export class WorkerPool<Job extends object, Result, Wire = Result> {
     if (batch === null || worker.state === 'starting' || worker.assignment !== null) return;
     const task = this.#workers.has(worker) ? batch.next() : null;
     if (task === null) return;
-    const timeoutMs = this.#options.timeoutMs?.(task.job, worker.state === 'cold');
+    const assignment = { batch, task };
+    worker.assignment = assignment;
+    const { prepare } = this.#options;
+    if (prepare === undefined) this.#send(worker, assignment, task.job);
+    else this.#guard(prepare(task.job).then((job) => this.#send(worker, assignment, job)));
+  }
+
+  #send(worker: Worker<Job, Result>, assignment: Assignment<Job, Result>, job: Job): void {
+    // While a job is prepared, its worker may die, and its batch may be cancelled.
+    if (!this.#workers.has(worker)) return;
+    const timeoutMs = this.#options.timeoutMs?.(assignment.task.job, worker.state === 'cold');
     const kill = (ms: number) => {
       worker.cause = `killed after ${Math.round(ms / 1000)} s without a response`;
       worker.handle.kill();
     };
-    const timeout = timeoutMs === undefined ? undefined : setTimeout(kill, timeoutMs, timeoutMs);
-    worker.assignment = { batch, task, timeout };
-    worker.handle.send({ kind: 'job', job: task.job });
+    if (timeoutMs !== undefined) assignment.timeout = setTimeout(kill, timeoutMs, timeoutMs);
+    worker.handle.send({ kind: 'job', job });
+    if (assignment.isCancelled) worker.handle.send({ kind: 'cancel' });
   }
 
   async #receive(worker: Worker<Job, Result>, message: WorkerMessage<Wire>): Promise<void> {

@@ -3,14 +3,17 @@
  * which seeds they ask for and when they stop. A seed that cannot be run is an outcome too, so that the
  * results before it are never lost.
  */
+
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Catalog } from '../../catalog.ts';
 import { assert, FaultlineError, messageOf } from '../../core/errors.ts';
+import type { SharedCheck } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { RecordedRun, SeedResult } from '../../views/seed.ts';
 import type { Context, Position, SeedTracker } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
+import { checkForSeed } from '../learning.ts';
 import { WAIT } from '../pool/batch.ts';
 import { deserializeError, type SerializedError } from '../pool/serialized-error.ts';
 import { WorkerPool } from '../pool/worker-pool.ts';
@@ -35,6 +38,8 @@ export const WORKER_SILENCE_MS = 300_000;
 
 export interface SeedJob extends UnrecordedSeed {
   readonly position?: Position;
+  /** The check of the seed's resources, which the main process has made for a worker. */
+  readonly check?: SharedCheck;
 }
 
 export interface SeedSuccess {
@@ -144,7 +149,10 @@ async function runHere(
   const { spec, position } = job;
   const { catalog, signal } = context;
   try {
-    if (recording === null) return await runWatched(job, { catalog, signal, onProvisional });
+    if (recording === null) {
+      await checkForSeed(spec, context);
+      return await runWatched(job, { catalog, signal, onProvisional });
+    }
     const subject = 'scenario' in spec ? spec : { scenario: await scenarioOf(spec, catalog) };
     const { seed, ...run } = await recordedRun({ ...subject, ...recording, position }, context);
     return { result: seed, run };
@@ -156,8 +164,12 @@ async function runHere(
 async function runInWorkers<Job extends SeedJob>(
   loop: SeedLoop<Job>,
   { workers, ordered }: Extract<Execution, { kind: 'parallel' }>,
-  { catalog, signal, observer, launcher, clock }: Context,
+  context: Context,
 ): Promise<void> {
+  const { catalog, signal, observer, launcher, clock } = context;
+  const ended = new AbortController();
+  const checking = { ...context, signal: AbortSignal.any([signal, ended.signal, loop.deadline ?? signal]) };
+  let lastCheck: Promise<SharedCheck | undefined> = Promise.resolve(undefined);
   const outstanding = new OutstandingSeeds<Job>(clock, loop.tracker);
   const pool = new WorkerPool<Job | StoreJob, UntimedOutcome | StoreOutcome, WorkerOutcome>({
     module: WORKER,
@@ -165,6 +177,13 @@ async function runInWorkers<Job extends SeedJob>(
     size: workers,
     purpose: 'runs seeds',
     timeoutMs: () => WORKER_SILENCE_MS,
+    async prepare(job) {
+      if ('store' in job) return job;
+      // A process simulates one cluster at a time.
+      lastCheck = lastCheck.then(() => checkForSeed(job.spec, checking));
+      const check = await lastCheck;
+      return check === undefined ? job : { ...job, check };
+    },
     onInterim: (provisional, job) => outstanding.update(job as Job, provisional as Provisional),
     decode(outcome, job) {
       if (outcome === null || !('error' in outcome)) return outcome;
@@ -205,6 +224,8 @@ async function runInWorkers<Job extends SeedJob>(
     await pool.run({ jobs: [{ store }], signal, inOrder: (outcome) => onStored(outcome as StoreOutcome) });
   } finally {
     pool.close();
+    ended.abort();
+    await lastCheck;
   }
 }
 

@@ -1,6 +1,8 @@
 /** A worker process of the seed loop: runs simulated seeds, one at a time. */
+
 import { Catalog } from '../../catalog.ts';
 import { HANG } from '../../core/hang-error.ts';
+import { adoptCheck } from '../../run/learned-resources.ts';
 import { quietContext } from '../context.ts';
 import { runWatched } from '../coverage/watched-seed.ts';
 import { serializeError } from '../pool/serialized-error.ts';
@@ -25,6 +27,7 @@ async function handle(
 ): Promise<WorkerOutcome> {
   try {
     if ('store' in job) return await store(job, catalog, signal);
+    if (job.check !== undefined) await adoptCheck(job.check, catalog);
     const outcome = await runWatched(job, { catalog, deadline: signal, onProvisional });
     const { result } = outcome;
     const isHung = result.anomalies.some(({ checker }) => checker === HANG);

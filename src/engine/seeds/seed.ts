@@ -12,6 +12,7 @@ import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
+import { learnedFields } from '../../run/learned-resources.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
@@ -227,6 +228,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
   const { egress } = outcome.evidence;
   const warnings = [
     ...egressWarnings(egress),
+    ...(outcome.scenario.learning?.notes ?? []),
     ...checkerWarnings(valid, results),
     ...scheduleWarnings(valid, outcome),
   ];
@@ -245,7 +247,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),
-    scenario,
+    scenario: { ...scenario, ...learnedFields(outcome.scenario) },
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
     ...(probes && { probes }),

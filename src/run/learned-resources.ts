@@ -1,0 +1,99 @@
+/**
+ * Gives a scenario the descriptions of its resources. The check of the client learns them once per command.
+ * No file caches them, because the application may offer more operations than it did at the last command.
+ */
+import { hash } from 'node:crypto';
+import type { Catalog } from '../catalog.ts';
+import type { Scenario } from '../core/scenario.ts';
+import { settingValues } from '../core/setting.ts';
+import { describedClientOf, type ResourceFindings } from '../target/described-client.ts';
+import type { LearnedResources } from '../target/resource-description.ts';
+import type { Parts } from './assemble.ts';
+import { type CheckRequest, resourceFindings, throwIfMisfit, unlessSystemFails } from './client-check.ts';
+import { overreach } from './stored-resources.ts';
+
+/** The fields of a scenario that hold what was learned. Both are absent if the system did not start. */
+export type LearnedFields = Pick<Scenario, 'resources' | 'learning'>;
+
+export interface LearningRequest extends CheckRequest {
+  onNote?(text: string): void;
+  /** Called if this request made the check, and not if it used the findings of an earlier one. */
+  onLearned?(learned: LearnedResources, given: LearnedResources): Promise<void>;
+}
+
+export function learnedFields({ resources, learning }: LearnedFields): LearnedFields {
+  return { ...(resources && { resources }), ...(learning && { learning }) };
+}
+
+/** The resources as the target describes them. Undefined if the client of the workload has none. */
+export function givenResources({ target, workload }: Parts): LearnedResources | undefined {
+  return describedClientOf(target.plugin, workload.name)?.resources;
+}
+
+/** Returns `request.scenario` itself if it needs no change. Throws `BadInputError` for a misfit. */
+export async function scenarioWithResources(request: LearningRequest, parts: Parts): Promise<Scenario> {
+  const given = givenResources(parts);
+  if (given === undefined) return request.scenario;
+  const { resources: stored, learning, ...scenario } = request.scenario;
+  const described = describedClientOf(parts.target.plugin, parts.workload.name)!;
+  const digest = hash('sha256', JSON.stringify(given));
+  if (described.description.check === false)
+    return { ...scenario, resources: given, learning: { digest, notes: [] } };
+  if (stored !== undefined) {
+    const problem =
+      learning?.digest === digest
+        ? overreach(stored as LearnedResources, given)
+        : 'the target now describes them differently';
+    if (problem === undefined) return request.scenario;
+    request.onNote?.(`the stored resources are learned again, because ${problem}`);
+  }
+  await described.checkRequirements();
+  const findings = await findingsOnce({ ...request, scenario }, parts);
+  if (findings === undefined) return scenario;
+  throwIfMisfit(parts, findings.misfits[0]);
+  return { ...scenario, resources: findings.learned, learning: { digest, notes: findings.notes } };
+}
+
+async function findingsOnce(request: LearningRequest, parts: Parts): Promise<ResourceFindings | undefined> {
+  const checks = await checksIn(request.catalog);
+  const key = checkKey(request.scenario);
+  if (checks.has(key)) return checks.get(key);
+  request.onPhase?.('checking the client');
+  checks.set(key, unlessSystemFails(resourceFindings(request, parts)));
+  const findings = await checks.get(key);
+  // A real system that did not start may start for the next seed.
+  if (findings === undefined && (!parts.deployment.deterministic || request.signal?.aborted))
+    checks.delete(key);
+  if (findings?.misfits.length === 0) await request.onLearned?.(findings.learned, givenResources(parts)!);
+  request.onPhase?.('starting the nodes');
+  return findings;
+}
+
+/** The result of a check as plain data, which a worker process gets so that it does not repeat the check. */
+export interface SharedCheck {
+  readonly key: string;
+  readonly findings: ResourceFindings | undefined;
+}
+
+/** Undefined unless this catalog has made the check of the scenario. */
+export async function sharedCheck(scenario: Scenario, catalog: Catalog): Promise<SharedCheck | undefined> {
+  const checks = await checksIn(catalog);
+  const key = checkKey(scenario);
+  return checks.has(key) ? { key, findings: await checks.get(key) } : undefined;
+}
+
+export async function adoptCheck({ key, findings }: SharedCheck, catalog: Catalog): Promise<void> {
+  (await checksIn(catalog)).set(key, Promise.resolve(findings));
+}
+
+function checksIn(catalog: Catalog): Promise<Map<string, Promise<ResourceFindings | undefined>>> {
+  return catalog.once('checks of resources', async () => new Map());
+}
+
+/**
+ * A setting can change what the application offers. A seed must use what its reproduce command will learn, so
+ * seeds share a check only if they run the same system.
+ */
+function checkKey({ target, workload, on, bug, nodes, settings }: Scenario): string {
+  return JSON.stringify([target, workload, on, bug, nodes, settingValues(settings)]);
+}
