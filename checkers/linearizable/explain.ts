@@ -274,7 +274,7 @@ class Explainer {
       steps.unshift(`${counted(calls.length - described.length, 'earlier operation')} had completed before.`);
     }
     if (since !== undefined) steps.unshift(`${WHATEVER} ${this.#clock(history.timeNsAt(since))}.`);
-    steps.push(...this.#argument(shape), ...this.#furthest());
+    steps.push(...this.#argument(shape), ...this.#furthest(), ...this.#leftOut(shape));
     if (!minimal) steps.push('The search ran out of steps: fewer operations may show the contradiction.');
     else if (calls.length > LISTED_MAX) {
       steps.push(`It takes all ${calls.length} operations to show that; the last ${LISTED_MAX} are listed.`);
@@ -380,6 +380,22 @@ class Explainer {
         ? `At the start the state is ${here}`
         : `The longest valid linearization is ${names.join(', then ')}; the state is then ${here}`;
     return [`${start}, where ${impossible}.`, ...(this.#isRelaxed() ? [RELAXED] : [])];
+  }
+
+  /** Says so if the state after the order lacks completed updates, which a reader finds in the history. */
+  #leftOut(shape: Shape): string[] {
+    const { order, last, since } = this.#witness;
+    const semantics = this.#semantics;
+    const isOverwritten = order.some(({ cls }) => semantics.overwrites(cls));
+    if (shape.kind !== 'contradiction' || since !== undefined || isOverwritten) return [];
+    const applied = new Set(order.map(({ call }) => call));
+    const skipped = this.#input.part.calls.filter(
+      ({ call, ret, cls }) => ret < last.call && !semantics.isPure(cls) && !applied.has(call),
+    );
+    if (skipped.length === 0) return [];
+    return [
+      `That state leaves out ${counted(skipped.length, 'earlier update')}; no order of all updates helps.`,
+    ];
   }
 
   /** Whether the order has a call after one that began only when it had succeeded. */

@@ -1,8 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { defineModel } from '../../src/api/checkers/define-model.ts';
 import { cases, scaled } from '../../test/tiers.ts';
 import { MODELS } from '../lib/models/by-name.ts';
+import { counter } from '../lib/models/counter.ts';
 import { kv } from '../lib/models/kv.ts';
+import type { ModelOp } from '../lib/models/model.ts';
 import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf, lines } from '../testing/history.ts';
 import { randomHistory } from '../testing/random-history.ts';
@@ -71,6 +74,39 @@ describe('the witness', () => {
     // The last put and the range read are what contradict each other.
     expect(result.anomalies[0]!.ops).toEqual(expect.arrayContaining([118, 120]));
     expect(result.anomalies[0]!.detail).toMatchObject({ minimal: false, last: 120 });
+  });
+});
+
+describe('the state that a witness names', () => {
+  const sequential = (...ops: (readonly [f: string, value: unknown, output?: unknown])[]) =>
+    historyOf(
+      ops.map(([f, value, output], i) => ({ process: i, f, value, output, fromMs: 2 * i, toMs: 2 * i + 1 })),
+    );
+
+  it('includes the earlier increments of a counter', () => {
+    const history = sequential(['increment', null, 1], ['increment', null, 2], ['increment', null, 4]);
+    const { steps } = linearizable({ model: counter }).check(history, contextOf()).anomalies[0]!;
+    expect(steps!.at(-1)).toContain(
+      "the state is then 2, where process 2's increment of 1 that returned 4 is",
+    );
+  });
+
+  it("includes the create of a record in a user's model", () => {
+    const step = (state: unknown, { f, value, output }: ModelOp): unknown => {
+      if (f === 'read') return JSON.stringify(state) === JSON.stringify(output) ? state : undefined;
+      return f === 'create' ? value : state && { ...state, ...(value as object) };
+    };
+    const history = sequential(
+      ['create', { a: 0, b: 0 }],
+      ['update', { a: 1 }],
+      ['update', { b: 2 }],
+      ['read', null, { a: 3, b: 2 }],
+    );
+    const { steps } = linearizable({ model: defineModel<unknown>({ init: null, step }) }).check(
+      history,
+      contextOf(),
+    ).anomalies[0]!;
+    expect(steps!.at(-1)).toMatch(/is process 0's create.* the state is then \{"a":1,"b":2\}/);
   });
 });
 

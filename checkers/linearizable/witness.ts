@@ -68,7 +68,7 @@ export function prefixOf({
 
 export function witnessOf(options: WitnessOptions): Witness {
   const { semantics } = options;
-  const { window, last, steps } = windowOf(options);
+  const { window, last, steps, realOrder } = windowOf(options);
   const stepsMax = options.stepsMax - steps;
   const workLimit = semantics.work + (options.workMax ?? options.stepsMax);
   const trials = new Trials(semantics, window, { stepsMax, workLimit, fast: options.fast ?? false });
@@ -80,9 +80,14 @@ export function witnessOf(options: WitnessOptions): Witness {
     shrinking.giveUp(removable(true), () => undefined);
     shrinking.giveUp(removable(false), optional);
   }
-  const problem = problemOf(semantics, shrinking.calls);
-  const { trace, from } = searchFromAny(problem, window.states, { stepsMax: options.stepsMax, trace: true });
-  const order = trace?.applied.map((i) => problem.calls[i]!) ?? [];
+  const kept = new Set(shrinking.calls.map(({ call }) => call));
+  // Without declared effects, a state may depend on every earlier mutator. An order of the weakened calls
+  // could then skip a create, and name a state that the object never had.
+  const isCumulative = !options.fast && window.calls.some(({ cls }) => !semantics.hasEffect(cls));
+  const { order, from } =
+    isCumulative && realOrder !== undefined
+      ? { order: realOrder.filter(({ call }) => kept.has(call)), from: semantics.init }
+      : longestOrder({ ...window, calls: shrinking.calls }, options);
   return {
     calls: shrinking.calls.filter(isMandatory),
     optional: shrinking.calls.filter((call) => !isMandatory(call)),
@@ -96,8 +101,23 @@ export function witnessOf(options: WitnessOptions): Witness {
   };
 }
 
+function longestOrder(
+  { calls, states }: Window,
+  { semantics, stepsMax }: WitnessOptions,
+): Pick<Witness, 'order' | 'from'> {
+  const problem = problemOf(semantics, calls);
+  const { trace, from } = searchFromAny(problem, states, { stepsMax, trace: true });
+  return { order: trace?.applied.map((i) => problem.calls[i]!) ?? [], from };
+}
+
+interface Impasse {
+  readonly last: Call;
+  /** A linearization of the calls as they were, up to the return of `last`, if the search has found one. */
+  readonly realOrder?: readonly Call[] | undefined;
+}
+
 /** An illegal window if there is one, otherwise the whole prefix. */
-function windowOf(options: WitnessOptions): { window: Window; last: Call; steps: number } {
+function windowOf(options: WitnessOptions): Impasse & { window: Window; steps: number } {
   const { semantics, calls, stepsMax, fast = false } = options;
   const sizes = options.windowSizes ?? (calls.length > LONG && !fast ? WINDOW_SIZES : []);
   const { window, last, steps } = refute({ semantics, calls, last: options.last, stepsMax, sizes });
@@ -105,17 +125,18 @@ function windowOf(options: WitnessOptions): { window: Window; last: Call; steps:
     return { window: { ...window, calls: prefixOf({ semantics, calls: window.calls, last }) }, last, steps };
   }
   const first = firstImpossible(options);
-  const whole = prefixOf({ semantics, calls, last: first });
-  return { window: { calls: whole, states: [semantics.init] }, last: first, steps };
+  const whole = prefixOf({ semantics, calls, last: first.last });
+  return { window: { calls: whole, states: [semantics.init] }, ...first, steps };
 }
 
 /** Because of pruning, the search may name a later return than the first that cannot be linearized. */
-function firstImpossible({ semantics, calls, last, stepsMax }: WitnessOptions): Call {
+function firstImpossible({ semantics, calls, last, stepsMax }: WitnessOptions): Impasse {
   const problem = problemOf(semantics, prefixOf({ semantics, calls, last }));
-  const { outcome, furthest } = search(problem, { stepsMax, trace: true });
-  if (outcome !== 'illegal') return last;
+  const { outcome, furthest, trace } = search(problem, { stepsMax, trace: true });
+  if (outcome !== 'illegal') return { last };
   const { call } = problem.calls[~problem.events[furthest]!]!;
-  return calls.find((each) => each.call === call)!;
+  const realOrder = trace?.applied.map((i) => problem.calls[i]!);
+  return { last: calls.find((each) => each.call === call)!, realOrder };
 }
 
 /** Checks weakened calls. `spent` means that the budget allows no further check. */

@@ -111,7 +111,7 @@ export const counter: Model = {
     if (op.f === 'read')
       return { noun: described === '' ? 'read' : `read of${described}`, did: `read${described}` };
     const by = formatValue(Math.abs(change?.by ?? 0));
-    const that = described === '' ? '' : ` to${described}`;
+    const that = described === '' ? '' : ` that returned${described}`;
     const did = (change?.by ?? 0) < 0 ? `took ${by} away` : `added ${by}`;
     return { noun: `${op.f} of ${by}${that}`, did: described === '' ? did : `${did} and got${described}` };
   },
