@@ -179,6 +179,7 @@ export type {
   Invocation,
   Key,
   Op,
+  OpExchange,
   OpType,
   ProcessId,
 } from './core/history/op.ts';
@@ -328,6 +329,7 @@ export {
   type PlotLine,
   type ServedOp,
   type Verdict,
+  type WitnessExchange,
 } from './core/verdict/verdict.ts';
 export { isLivenessOnly, LIVENESS_ONLY } from './core/verdict/warnings.ts';
 export {

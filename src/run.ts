@@ -479,6 +479,7 @@ async function drive({
     opTimeoutMs: scenario.opTimeoutS * 1000,
     waitsMs: waitsMsOf(parts.target.plugin, parts.workload.name),
     record(op) {
+      if (op.exchanges !== undefined) Object.assign(op, { exchanges: mask.excerpts(op.exchanges) });
       // A fault that fails may quote the log of a node, and a test command that fails has its output.
       const mayQuote = op.process === 'nemesis' || parts.workload.name === TEST_COMMANDS;
       const shown = mayQuote && op.type !== 'invoke' ? mask.messages(op) : op;

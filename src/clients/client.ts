@@ -1,6 +1,6 @@
 /** The client of one process, from a description. */
 import type { AsyncClient } from '../core/client.ts';
-import type { Completion, Invocation } from '../core/history/op.ts';
+import type { Completion, Invocation, OpExchange } from '../core/history/op.ts';
 import { CHECK_CLIENT, FIND_DATA, type Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { Link } from './link.ts';
@@ -35,6 +35,10 @@ export class SessionClient implements AsyncClient {
     const response = exchanges.at(-1)?.response;
     const detail = response?.isSuccess === false ? `: ${response.text}` : '';
     return { ...completion, message: session.shown(completion.message + detail) };
+  }
+
+  shownExchanges(value: unknown): readonly OpExchange[] {
+    return this.#link.transcript.take(value, (text) => this.#session.shown(text));
   }
 
   close(): void {

@@ -1,4 +1,5 @@
 /** The connections of one client, and one attempt of an operation over them. */
+
 import { BadInputError, messageOf } from '../core/errors.ts';
 import type { Completion, Invocation } from '../core/history/op.ts';
 import type { ServerNode } from '../target/server-target.ts';
@@ -9,6 +10,7 @@ import { type Connection, NotSent, Obstacle, type Step } from './protocol.ts';
 import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
 import type { Session } from './session.ts';
+import { Transcript } from './transcript.ts';
 
 export interface Attempt {
   readonly completion: Completion;
@@ -42,6 +44,7 @@ type Micro = readonly [f: 'append' | 'r', key: number, value: unknown];
 
 export class Link {
   readonly node: ServerNode;
+  readonly transcript = new Transcript();
   readonly #session: Session;
   readonly #connections = new Map<Section, Connection>();
 
@@ -105,6 +108,7 @@ export class Link {
     outer?.addEventListener('abort', stop);
     const { signal } = abort;
     const exchanges: Exchange[] = [];
+    this.transcript.add(exchanges);
     const operations: Operation[] = [];
     const perform = async (): Promise<Completion> => {
       const connection = await this.#connection(section, signal);

@@ -1,7 +1,7 @@
 /** Performs the operations of one process against the system under test. */
 
 import type { Effect } from './cluster.ts';
-import type { Completion, Invocation } from './history/op.ts';
+import type { Completion, Invocation, OpExchange } from './history/op.ts';
 import type { NodeId } from './node.ts';
 
 export interface Client {
@@ -19,6 +19,11 @@ export interface Client {
    * to. Read when the operation completes, and recorded for reports; no checker depends on it.
    */
   readonly servingNode?: NodeId | undefined;
+  /**
+   * The requests of the current operation and their responses so far, if its completion has no `exchanges`,
+   * as after a timeout. `value` is the value that the history records.
+   */
+  shownExchanges?(value: unknown): readonly OpExchange[] | undefined;
 }
 
 /** Faults of the clients themselves. The interpreter injects them, so they are alike on all deployments. */
@@ -37,6 +42,8 @@ export interface AsyncClient {
    */
   invoke(op: Invocation, signal?: AbortSignal): Promise<Completion>;
   close?(): void | Promise<void>;
+  /** See `Client.shownExchanges`. */
+  shownExchanges?(value: unknown): readonly OpExchange[] | undefined;
   /** For a client that routes requests itself: its current node. Default: the one it was opened for. */
   readonly servingNode?: NodeId | undefined;
 }

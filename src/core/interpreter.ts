@@ -4,6 +4,7 @@
  * which is ordered after every other event of that instant, so replaying a plan starts each at exactly the
  * same point and gives the same trace.
  */
+
 import type { Cluster } from './cluster.ts';
 import { NEMESIS_THREAD, type ThreadId } from './context.ts';
 import { FaultlineError, isDefinite, messageOf } from './errors.ts';
@@ -13,6 +14,7 @@ import { restrictedView } from './faults/victims.ts';
 import type { GeneratorLike, PlannedOp } from './generator.ts';
 import { type Combinator, isStep, type NoStep, type Step } from './generators/combinator.ts';
 import { lift } from './generators/lift.ts';
+import { boundedExchanges } from './history/exchanges.ts';
 import type { NewOp } from './history/history.ts';
 import type { Completion, Op, OpType } from './history/op.ts';
 import { ClientPool } from './interpreter/client-pool.ts';
@@ -358,6 +360,10 @@ export class Interpreter {
     const node =
       type === 'invoke' || thread === NEMESIS_THREAD ? undefined : this.#clients.servingNodeOf(thread);
     if (node !== undefined) op.node = node;
+    if (completion !== undefined && thread !== NEMESIS_THREAD) {
+      const exchanges = boundedExchanges(completion.exchanges ?? this.#clients.shownExchanges(thread, value));
+      if (exchanges !== undefined) op.exchanges = exchanges;
+    }
     this.#isRecording = true;
     op.index = this.#options.record(op);
     this.#isRecording = false;

@@ -22,6 +22,7 @@ export class OpEncoder {
     if (op.error !== undefined) line += `,"error":${this.#quote(op.error)}`;
     if (op.message !== undefined) line += `,"message":${this.#quote(op.message)}`;
     if (op.node !== undefined) line += `,"node":${this.#quote(op.node)}`;
+    if (op.exchanges !== undefined) line += `,"exchanges":${JSON.stringify(op.exchanges)}`;
     return `${line}}\n`;
   }
 

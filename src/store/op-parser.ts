@@ -2,6 +2,7 @@
  * Converts a parsed record into an operation, with a specific error for each field. Unknown fields are
  * ignored. This runs once per line of a history, so it does not go through the schema library.
  */
+import { boundedExchanges } from '../core/history/exchanges.ts';
 import { type NewOp, OP_TYPES } from '../core/history/history.ts';
 import type { Key, OpType, ProcessId } from '../core/history/op.ts';
 import { exactJson } from './exact-json.ts';
@@ -27,6 +28,7 @@ export function opOf(fields: OpFields): ParsedOp {
   const { error, message } = fields;
   const key = keyField(fields.key);
   const node = nodeField(fields.node);
+  const exchanges = boundedExchanges(fields.exchanges);
   return {
     index: indexField(fields.index),
     type: typeField(fields.type),
@@ -38,6 +40,7 @@ export function opOf(fields: OpFields): ParsedOp {
     ...(error === undefined || error === null ? {} : { error: errorField(error) }),
     ...(typeof message === 'string' ? { message } : {}),
     ...(node === undefined ? {} : { node }),
+    ...(exchanges && { exchanges }),
   };
 }
 

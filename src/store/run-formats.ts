@@ -190,6 +190,7 @@ const anomaly = v.object({
   ops: numbers,
   failedOps: v.optional(numbers),
   servedBy: v.optional(v.array(v.object({ op: number, f: string, node: string }))),
+  exchanges: v.optional(v.array(v.object({ op: number, f: string, request: string, response: string }))),
   atNs: v.nullish(number),
   edges: v.optional(v.array(v.object({ from: number, to: number, type: string, why: string }))),
   rulesOut: v.optional(strings),

@@ -21,6 +21,8 @@ import { qualifiedVerdict, warningLines } from './warnings.ts';
 
 const ANOMALIES_MAX = 3;
 const SERVED_MAX = 4;
+const EXCHANGES_MAX = 5;
+const EXCHANGE_COLUMNS_MAX = 140;
 const STEPS_MAX = 16;
 const MARKS = { true: '✓', false: '✗', unknown: '?' } as const;
 
@@ -103,7 +105,9 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
     const parts = invariantParts(anomaly);
     const text = parts === undefined ? anomaly.message : `violated ${datedText(parts)}`;
     const line = `      ${paint.in(anomaly.type, 'red')}: ${text}`;
-    return i === 0 ? [line, ...stepLines(anomaly), ...servedLines(anomaly)] : [line];
+    return i === 0
+      ? [line, ...stepLines(anomaly), ...exchangeLines(anomaly), ...servedLines(anomaly)]
+      : [line];
   });
   const counts = [...new Set(anomalies.map(({ type }) => type))].map((type) => anomalyCount(check, type));
   // A lower bound stands for anomalies that its one witness already covers.
@@ -112,6 +116,20 @@ function witnessLines(check: CheckResult, paint: Painter): string[] {
     : counts.reduce((sum, { count }) => sum + count, 0);
   const left = total - shownCount;
   return left > 0 ? [...lines, `      … and ${grouped(left)} more`] : lines;
+}
+
+/** The last requests of the witness, each with its response. */
+function exchangeLines({ exchanges = [] }: Anomaly): string[] {
+  const brief = (text: string): string =>
+    text.length > EXCHANGE_COLUMNS_MAX ? `${text.slice(0, EXCHANGE_COLUMNS_MAX)}…` : text;
+  const lines = exchanges
+    .slice(-EXCHANGES_MAX)
+    .flatMap(({ op, process, request, response }) => [
+      `        process ${process}, op ${op}: ${brief(request)}`,
+      `          → ${brief(response)}`,
+    ]);
+  const left = exchanges.length - EXCHANGES_MAX;
+  return left > 0 ? [`        … ${plural(left, 'earlier request')}`, ...lines] : lines;
 }
 
 /** One line for each node, with the operations of the witness that it served. */

@@ -12,6 +12,7 @@ import {
   type History,
   type LogLine,
   NONE,
+  type OpExchange,
 } from '../../../src/index.ts';
 import type { Explain } from '../explained.ts';
 import {
@@ -59,6 +60,7 @@ interface WitnessRow {
   readonly width: number;
   /** Its end is unknown: it may take effect at any later time. */
   readonly open: boolean;
+  readonly exchanges: readonly OpExchange[];
 }
 
 export interface Witness {
@@ -77,6 +79,9 @@ export interface Witness {
   /** `3 operations` */
   readonly operations: string;
   readonly hasNodes: boolean;
+  readonly hasExchanges: boolean;
+  /** The requests start collapsed, because they are many. */
+  readonly foldsExchanges: boolean;
   /** The distinct nodes that served its operations. */
   readonly servedBy: string;
   /** The weakest consistency models that forbid it. */
@@ -137,6 +142,7 @@ export function witnessOf(
   const dated = withStepsAsHits(faults, history);
   const active = window === null || nodeEnd !== null ? [] : faultsDuring(dated, window);
   const steps = anomaly.steps ?? (anomaly.edges ?? []).map((edge) => edge.why);
+  const exchangeCount = table.flatMap(({ exchanges }) => exchanges).length;
   const hasLanes =
     window !== null && invocations.length > 0 && pictures.every(({ cycle }) => cycle.length === 0);
   return {
@@ -155,6 +161,8 @@ export function witnessOf(
         })
       : null,
     operations: plural(invocations.length, 'operation'),
+    hasExchanges: exchangeCount > 0,
+    foldsExchanges: exchangeCount > STEPS_OPEN_MAX,
     hasNodes: nodes.length > 0,
     servedBy: nodesText(nodes),
     key: anomaly.key === undefined ? null : plainText(anomaly.key),
@@ -233,6 +241,7 @@ function rowsOf(own: readonly number[], others: readonly number[], source: RowSo
       x: round1(x),
       width: round1(end - x),
       open,
+      exchanges: history.exchangesAt(index) ?? [],
     };
   });
 }

@@ -6,8 +6,9 @@
 
 import { assert } from '../errors.ts';
 import { type Access, type Accesses, operationAccess } from './access.ts';
+import { ExchangeLog } from './exchanges.ts';
 import { Interner } from './interner.ts';
-import type { Key, Op, OpType, ProcessId } from './op.ts';
+import type { Key, Op, OpExchange, OpType, ProcessId } from './op.ts';
 import { PollPacker } from './packed-polls.ts';
 import { type PackedTxns, TxnPacker } from './packed-txns.ts';
 import { ProcessTable } from './process-table.ts';
@@ -60,6 +61,7 @@ export class History {
   /** Undefined if the value is packed; it ends with the last one that is not. */
   readonly #values: unknown[] = [];
   readonly #messages = new Map<number, string>();
+  #exchanges: ExchangeLog | undefined;
   readonly #packer = new TxnPacker();
   readonly #polls = new PollPacker();
   readonly #fs = new Interner<string>();
@@ -91,6 +93,7 @@ export class History {
     this.#error[index] = op.error === undefined ? NONE : this.#errors.code(op.error);
     if (op.message !== undefined) this.#messages.set(index, op.message);
     if (op.node !== undefined) this.#node[index] = this.#nodes.code(op.node) + 1;
+    if (op.exchanges !== undefined) this.#keepExchanges(index, op.exchanges);
     this.#timeNs[index] = op.timeNs;
     const packedAt = this.#packer.pack(op.value);
     this.#packedAt[index] = packedAt;
@@ -105,6 +108,11 @@ export class History {
   #keep(index: number, value: unknown): void {
     while (this.#values.length < index) this.#values.push(undefined);
     this.#values[index] = value;
+  }
+
+  #keepExchanges(index: number, exchanges: readonly OpExchange[]): void {
+    this.#exchanges ??= new ExchangeLog();
+    this.#exchanges.add(index, exchanges);
   }
 
   #pairUp(index: number, process: number, op: NewOp): void {
@@ -193,6 +201,11 @@ export class History {
     return later ?? (pair === NONE ? undefined : this.#nodeAt(Math.min(index, pair)));
   }
 
+  /** The requests and responses of the operation, given either of its events, if they are retained. */
+  exchangesAt(index: number): readonly OpExchange[] | undefined {
+    return this.#exchanges?.at(Math.max(index, this.#pair[index]!));
+  }
+
   #nodeAt(index: number): string | undefined {
     const code = this.#node[index]! - 1;
     return code === NONE ? undefined : this.#nodes.values[code];
@@ -244,6 +257,7 @@ export class History {
     const error = this.errorAt(index);
     const message = this.messageAt(index);
     const node = this.#nodeAt(index);
+    const exchanges = this.#exchanges?.at(index);
     return {
       index,
       type: this.typeAt(index),
@@ -254,6 +268,7 @@ export class History {
       ...(error === undefined ? {} : { error }),
       ...(message === undefined ? {} : { message }),
       ...(node === undefined ? {} : { node }),
+      ...(exchanges && { exchanges }),
       timeNs: this.#timeNs[index]!,
     };
   }

@@ -24,6 +24,12 @@ export interface Invocation {
   readonly key?: Key;
 }
 
+/** A request and its response, as short texts without credentials. */
+export interface OpExchange {
+  readonly request: string;
+  readonly response: string;
+}
+
 /** How an invocation ended. `error` is a code of `core/errors.ts`; with `fail` it must be a definite one. */
 export interface Completion {
   readonly type: CompletionType;
@@ -32,6 +38,8 @@ export interface Completion {
   readonly error?: string;
   /** The text of the error, for people. Errors outside faults are grouped by it. */
   readonly message?: string;
+  /** What was sent and received, for witnesses. */
+  readonly exchanges?: readonly OpExchange[];
 }
 
 /** One event of a history: an invocation or its completion. */
@@ -47,6 +55,8 @@ export interface Op {
   readonly message?: string;
   /** The node that served the operation, if known; see `Client.servingNode`. Recorded on the completion. */
   readonly node?: string;
+  /** What was sent and received, if the client reports that. Recorded on the completion. */
+  readonly exchanges?: readonly OpExchange[];
   /** Nanoseconds since the start of the run. */
   readonly timeNs: number;
 }

@@ -3,10 +3,12 @@
  * `info` is retired, because that operation may take effect at any time; its thread continues with the next
  * process number and a new client.
  */
+
 import type { Client } from '../client.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ThreadId } from '../context.ts';
 import { assert } from '../errors.ts';
+import type { OpExchange } from '../history/op.ts';
 import type { NodeId } from '../node.ts';
 
 export class ClientPool {
@@ -40,6 +42,10 @@ export class ClientPool {
 
   servingNodeOf(thread: ThreadId): NodeId | undefined {
     return this.#clients[thread]?.servingNode;
+  }
+
+  shownExchanges(thread: ThreadId, value: unknown): readonly OpExchange[] | undefined {
+    return this.#clients[thread]?.shownExchanges?.(value);
   }
 
   retire(thread: ThreadId): void {

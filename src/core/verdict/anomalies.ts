@@ -2,7 +2,7 @@
 
 import type { History } from '../history/history.ts';
 import { type AnomalyTable, anomalyTraits, SEVERITIES } from './anomaly-traits.ts';
-import type { Anomaly, CheckResult, ServedOp } from './verdict.ts';
+import type { Anomaly, CheckResult, ServedOp, WitnessExchange } from './verdict.ts';
 
 type Ranked = Pick<Anomaly, 'type' | 'severity'>;
 
@@ -61,7 +61,7 @@ export function anomalyCount({ anomalies, stats = {} }: CheckResult, type: strin
   };
 }
 
-/** Adds to each anomaly the nodes that served its operations, as far as the history records them. */
+/** Adds to each anomaly the serving nodes and the requests of its operations, if the history has them. */
 export function withServingNodes(result: CheckResult, history: History): CheckResult {
   if (result.anomalies.length === 0) return result;
   const anomalies = result.anomalies.map((anomaly) => {
@@ -71,7 +71,27 @@ export function withServingNodes(result: CheckResult, history: History): CheckRe
       const node = history.nodeOf(op);
       return node === undefined ? [] : [{ op, process: history.processAt(op), f: history.fAt(op), node }];
     });
-    return servedBy.length === 0 ? anomaly : { ...anomaly, servedBy };
+    const exchanges = witnessExchanges(anomaly, history);
+    const served = servedBy.length === 0 ? anomaly : { ...anomaly, servedBy };
+    return exchanges.length === 0 ? served : { ...served, exchanges };
   });
   return { ...result, anomalies };
+}
+
+/** An anomaly has the requests of its last operations, up to this number. */
+const EXCHANGED_OPS_MAX = 12;
+
+function witnessExchanges({ ops, failedOps }: Anomaly, history: History): WitnessExchange[] {
+  const last = [...(ops ?? []).slice(-EXCHANGED_OPS_MAX), ...(failedOps ?? [])].slice(-EXCHANGED_OPS_MAX);
+  return [...new Set(last)]
+    .filter(Number.isInteger)
+    .sort((a, b) => a - b)
+    .flatMap((op) =>
+      (history.exchangesAt(op) ?? []).map((each) => ({
+        op,
+        process: history.processAt(op),
+        f: history.fAt(op),
+        ...each,
+      })),
+    );
 }

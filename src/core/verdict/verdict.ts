@@ -4,7 +4,7 @@
  */
 
 import type { AssertionSummary } from '../assertion.ts';
-import type { Key, ProcessId } from '../history/op.ts';
+import type { Key, OpExchange, ProcessId } from '../history/op.ts';
 import type { AnomalyTraits } from './anomaly-traits.ts';
 
 /** Valid, invalid, or unknown if the evidence does not decide. */
@@ -31,6 +31,14 @@ export interface ServedOp {
   readonly node: string;
 }
 
+/** A request that an operation of a witness sent, and its response. */
+export interface WitnessExchange extends OpExchange {
+  /** History index of the invocation. */
+  readonly op: number;
+  readonly process: ProcessId;
+  readonly f: string;
+}
+
 /** A period, in nanoseconds of the run. */
 export interface TimeSpan {
   readonly fromNs: number;
@@ -51,6 +59,8 @@ export interface Anomaly extends AnomalyTraits {
   readonly failedOps?: readonly number[];
   /** The nodes that served `ops`, where known. Added by faultline; a checker need not set it. */
   readonly servedBy?: readonly ServedOp[];
+  /** The requests of `ops` and `failedOps`, where known. Added by faultline; a checker need not set it. */
+  readonly exchanges?: readonly WitnessExchange[];
   /** When it happened, in nanoseconds of the run, if no operation shows that. */
   readonly atNs?: number;
   /** Set if the system was too slow: the period in question. CPU starvation in that period excuses it. */

@@ -444,6 +444,7 @@ export class ServerSystem implements SimSystem {
         const server = this.#world.machine(this.#servers.has(peer) ? peer : node);
         this.#kernel.network.stackOf(own).disconnect(server, this.#inFlight.get(process)!);
       },
+      shownExchanges: (value) => client.shownExchanges?.(value),
       get servingNode() {
         return client.servingNode;
       },

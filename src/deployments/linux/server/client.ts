@@ -7,7 +7,7 @@
  */
 import type { AsyncClient, Client } from '../../../core/client.ts';
 import { messageOf } from '../../../core/errors.ts';
-import type { Completion, Invocation } from '../../../core/history/op.ts';
+import type { Completion, Invocation, OpExchange } from '../../../core/history/op.ts';
 import type { NodeId } from '../../../core/node.ts';
 import { formatFrame, framesOf } from '../../../core/stack.ts';
 
@@ -38,6 +38,10 @@ export class ServerClientProcess implements Client {
 
   get servingNode(): NodeId | undefined {
     return this.#connected?.servingNode ?? this.#options.node;
+  }
+
+  shownExchanges(value: unknown): readonly OpExchange[] | undefined {
+    return this.#connected?.shownExchanges?.(value);
   }
 
   invoke(op: Invocation, done: (completion: Completion) => void): void {
