@@ -1,0 +1,92 @@
+import { expect, it } from 'vitest';
+import { planOf } from '../src/core/plan.ts';
+import resources from './resources.ts';
+import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
+
+const NOTES = {
+  name: '/notes',
+  fields: ['title', 'text'],
+  updatedFields: ['title', 'text'],
+  uniqueFields: ['title'],
+  hasPartialUpdate: true,
+  hasConditionalUpdate: false,
+  hasUpsert: false,
+  hasIdempotencyKey: true,
+  hasRead: true,
+  hasDelete: true,
+  hasList: true,
+  accept: [],
+};
+
+/** A correct table, unless `isForgotten` selects creates that it acknowledges and drops. */
+function table(isForgotten = (_key) => false) {
+  const rows = new Map();
+  return ({ f, key, value }) => {
+    const id = String(key);
+    const ok = (more = {}) => ({ type: 'ok', value: { ...value, id, ...more } });
+    if (f === 'list')
+      return ok({ isComplete: true, records: [...rows].map(([id, fields]) => ({ id, fields })) });
+    if (f === 'read') return ok({ fields: rows.get(id) ?? null });
+    if (f === 'create') {
+      if (rows.has(id) || isForgotten(key)) return ok();
+      if ([...rows.values()].some(({ title }) => title === value.fields.title))
+        return { type: 'fail', error: 'precondition-failed' };
+    } else if (!rows.has(id)) return { type: 'fail', error: 'key-does-not-exist' };
+    if (f === 'delete') rows.delete(id);
+    else rows.set(id, { ...rows.get(id), ...value.fields });
+    return ok();
+  };
+}
+
+function run(changes = {}, respond = table()) {
+  const options = { ...OPTIONS, opCount: 600, passesHistory: true, resources: [{ ...NOTES, ...changes }] };
+  const history = runAgainst(resources, respond, options);
+  const invoked = (name) => [...history].filter(({ type, f }) => type === 'invoke' && f === name);
+  return { history, invoked, ...checkHistory(resources, history, options) };
+}
+
+it.each([{}, { hasPartialUpdate: false }, { hasRead: false }, { hasList: false }, { updatedFields: [] }])(
+  'passes a correct table with %j',
+  (changes) => expect(run(changes).valid).toBe(true),
+);
+
+it('finds lost creates without a list', () => {
+  const { results } = run(
+    { hasList: false },
+    table((key) => key % 5 === 0),
+  );
+  expect(results.resources.anomalies.map(({ type }) => type)).toContain('lost-create');
+});
+
+it('sends only the operations that a resource has', () => {
+  const { history } = run({ updatedFields: [], hasDelete: false, hasRead: false });
+  expect(new Set(history.fs)).toEqual(new Set(['create', 'list']));
+});
+
+it('changes no record whose create is retried or contests a value', () => {
+  const { invoked } = run();
+  const creates = invoked('create');
+  const retried = creates.filter((op, i) => creates.findIndex(({ key }) => key === op.key) < i);
+  const contesting = creates.filter(({ value }) => value.contested === 'title');
+  const changed = new Set([...invoked('update'), ...invoked('delete')].map(({ key }) => key));
+  expect(Math.min(retried.length, contesting.length, changed.size)).toBeGreaterThan(0);
+  expect([...retried, ...contesting].filter(({ key }) => changed.has(key))).toEqual([]);
+});
+
+it('does not update a record that it deletes if an update would create that record again', () => {
+  const { invoked } = run({ hasUpsert: true });
+  const deleted = new Set(invoked('delete').map(({ key }) => key));
+  expect(deleted.size).toBeGreaterThan(0);
+  expect(invoked('update').filter(({ key }) => deleted.has(key))).toEqual([]);
+});
+
+it('gives a lagging list time to catch up, also in a shrunk plan', () => {
+  const { ops } = planOf(run({ accept: ['lagging-lists'] }).history, OPTIONS.concurrency);
+  expect(resources.isFair(ops, 1)).toBe(true);
+  expect(
+    resources.isFair(
+      ops.map((op) => ({ ...op, timeNs: op.timeNs / 2 })),
+      1,
+    ),
+  ).toBe(false);
+});

@@ -1,0 +1,142 @@
+/**
+ * The records of an ordinary application, whose ids the server chooses. Clients create, read, update, delete
+ * and list them. At the end, they list every resource, and read every record that was acknowledged.
+ */
+import { resources } from '../checkers/resources/index.ts';
+import {
+  firstKeys,
+  type GeneratorLike,
+  type History,
+  type Invocation,
+  type PlanOp,
+  phases,
+  type RecordValue,
+  type ResourceShape,
+  renumbered,
+  sleep,
+  valuesOf,
+  type Workload,
+  type WorkloadOptions,
+} from '../src/index.ts';
+import { readAll } from './shared/read-all.ts';
+import { recordLoad } from './shared/record-load.ts';
+import { standardCheckers } from './shared/standard-checkers.ts';
+
+const ACTIVE_RECORDS = 2;
+/** A resource whose reads may lag gets this long without writes before the final reads. */
+const CATCH_UP_NS = 10e9;
+const WRITES: readonly string[] = ['create', 'update', 'delete'];
+
+/** The resource that a client must serve if it is code, and not a description. */
+const PLAIN_RESOURCE: ResourceShape = {
+  name: 'records',
+  fields: ['a', 'b'],
+  updatedFields: ['a', 'b'],
+  uniqueFields: [],
+  hasPartialUpdate: true,
+  hasConditionalUpdate: false,
+  hasUpsert: false,
+  hasIdempotencyKey: false,
+  hasRead: true,
+  hasDelete: true,
+  hasList: true,
+  accept: [],
+};
+
+/** The value of a final read or list. */
+interface FinalValue extends RecordValue {
+  readonly isFinal: true;
+  /** The read is right only if the system has had time to catch up. */
+  readonly mayLag?: true;
+}
+
+function finalValue({ name, accept }: ResourceShape): FinalValue {
+  const mayLag = accept.includes('lagging-lists') || accept.includes('stale-reads');
+  return { resource: name, isFinal: true, ...(mayLag && { mayLag }) };
+}
+
+function finalGenerator(options: WorkloadOptions, history?: History): GeneratorLike {
+  const shapes = options.resources ?? [PLAIN_RESOURCE];
+  const readable = new Map(
+    shapes.filter(({ hasRead }) => hasRead).map((each) => [each.name, finalValue(each)]),
+  );
+  const reads = new Map<unknown, Invocation>();
+  for (const { type, f, key, value } of history ?? []) {
+    const final = type === 'ok' && f === 'create' && readable.get((value as RecordValue).resource);
+    if (final) reads.set(key, { f: 'read', key: key!, value: final });
+  }
+  const lists = shapes
+    .filter(({ hasList }) => hasList)
+    .map((each) => ({ f: 'list', value: finalValue(each) }));
+  return phases(
+    shapes.some((each) => finalValue(each).mayLag) ? sleep(CATCH_UP_NS) : null,
+    readAll([...lists, ...reads.values()], {
+      ...options,
+      isDone: ({ type, error }) => type === 'ok' || error === 'not-sent',
+    }),
+  );
+}
+
+/** Shrinking must leave a resource that may lag its time to catch up. */
+function isFair(ops: readonly PlanOp[]): boolean {
+  const lastWriteNs = ops.reduce(
+    (last, { f, timeNs }) => (WRITES.includes(f) ? Math.max(last, timeNs) : last),
+    0,
+  );
+  return ops.every(
+    ({ value, timeNs }) => !(value as FinalValue | null)?.mayLag || timeNs >= lastWriteNs + CATCH_UP_NS,
+  );
+}
+
+const resourcesWorkload: Workload = {
+  name: 'resources',
+  summary: 'records that are created, updated and deleted are read and listed as they were written',
+  operations: [
+    {
+      f: 'create',
+      access: 'write',
+      takes: '{ resource, fields }, with an integer mark for each field',
+      gives: 'the same, with the id',
+      doc: 'Creates a record. The client remembers the id that the server has chosen for the key.',
+    },
+    {
+      f: 'read',
+      access: 'read',
+      takes: '{ resource }',
+      gives: '{ resource, id, fields }',
+      doc: 'Returns the marks in the fields of the record, or null if the record does not exist.',
+    },
+    {
+      f: 'update',
+      access: 'write',
+      takes: '{ resource, fields }',
+      gives: 'the same, with the id',
+      doc: 'Changes the given fields, and no other.',
+    },
+    {
+      f: 'delete',
+      access: 'write',
+      takes: '{ resource }',
+      gives: 'the same, with the id',
+      doc: 'Deletes the record for good.',
+    },
+    {
+      f: 'list',
+      access: 'read',
+      takes: '{ resource }',
+      gives: '{ resource, records, isComplete }',
+      doc: 'Returns the id and the fields of each record that the run has created and not deleted.',
+    },
+  ],
+  generator: (options) =>
+    recordLoad(options.resources ?? [PLAIN_RESOURCE], options.keyCount || ACTIVE_RECORDS),
+  finalGenerator,
+  isFair,
+  simplifiers: [firstKeys, renumbered(valuesOf('create', 'update'))],
+  checkers: (options) => [
+    resources({ resources: options.resources ?? [PLAIN_RESOURCE] }),
+    ...standardCheckers(options),
+  ],
+};
+
+export default resourcesWorkload;

@@ -1,0 +1,193 @@
+/**
+ * The load of the workload `resources`. Races need several requests for the same record, so only a few
+ * records are in use at a time, and requests that can conflict are sent one right after the other.
+ */
+import {
+  type Asked,
+  type Context,
+  type CreateValue,
+  type Generator,
+  type GeneratorEvent,
+  type Invocation,
+  type Key,
+  nextOpThen,
+  type Op,
+  type Random,
+  type ReadValue,
+  type ResourceShape,
+  type WrittenFields,
+} from '../../src/index.ts';
+
+const TURNS_PER_RECORD = 10;
+/** The share of turns that create a record while too few are in use, and otherwise. */
+const CREATE_RATIOS = { refilling: 0.3, full: 0.03 } as const;
+/** The share of creates that are sent twice with one idempotency key, or that contest a unique value. */
+const PAIRED_CREATE_RATIO = 0.2;
+const LATE_RETRY_RATIO = 0.04;
+const RETRIABLE_MAX = 10;
+const READ_RATIO = 0.55;
+const CONDITIONAL_RATIO = 0.35;
+const DELETED_RATIO = 0.5;
+/** A record is deleted when it has this many turns left, so that later turns can see it return. */
+const TURNS_AFTER_DELETE = 3;
+const LIST_RATIO_MAX = 0.05;
+/** Lists become rarer as they grow, so that a turn reads at most about this many records on average. */
+const LISTED_PER_TURN = 2;
+
+interface ActiveRecord {
+  readonly key: Key;
+  readonly shape: ResourceShape;
+  readonly turnsLeft: number;
+  readonly willBeDeleted: boolean;
+  /** A read has returned the record, so the client knows a version of it. */
+  readonly wasRead: boolean;
+}
+
+interface State {
+  readonly shapes: readonly ResourceShape[];
+  readonly activeMax: number;
+  readonly nextKey: number;
+  readonly nextMark: number;
+  /** The remaining operations of the current turn. */
+  readonly queue: readonly Invocation[];
+  readonly active: readonly ActiveRecord[];
+  /** The keys of the creates in flight whose records may become active. */
+  readonly awaited: readonly Key[];
+  /** Recent creates with an idempotency key. Their records never change, since a retry could undo that. */
+  readonly retriable: readonly Invocation[];
+}
+
+type Turn = Partial<State> & Pick<State, 'queue'>;
+
+class RecordLoad implements Generator {
+  readonly #state: State;
+
+  constructor(state: State) {
+    this.#state = state;
+  }
+
+  op(context: Context): Asked {
+    const turn = this.#state.queue.length > 0 ? this.#state : nextTurn(this.#state, context.random);
+    const [op, ...queue] = turn.queue;
+    return nextOpThen(op!, context, this.#with({ ...turn, queue }));
+  }
+
+  update({ random }: Context, { op }: GeneratorEvent): Generator {
+    if (op.type === 'invoke') return this;
+    if (op.f === 'create') return this.#afterCreate(op, random);
+    if (op.f !== 'read' || op.type !== 'ok' || !(op.value as ReadValue).fields) return this;
+    const active = this.#state.active.map((each) =>
+      each.key === op.key ? { ...each, wasRead: true } : each,
+    );
+    return this.#with({ active });
+  }
+
+  #afterCreate({ type, key, value, error }: Op, random: Random): Generator {
+    const { shapes, active, activeMax, retriable } = this.#state;
+    // The creates that an outage refuses must not displace those that the system may have forgotten.
+    if (error === 'connection-refused' && retriable.at(-1)?.key === key)
+      return this.#with({ retriable: retriable.slice(0, -1) });
+    if (!this.#state.awaited.includes(key!)) return this;
+    const awaited = this.#state.awaited.filter((each) => each !== key);
+    // A surplus record stays untouched, so no update can hide its loss.
+    if (type !== 'ok' || active.length >= activeMax) return this.#with({ awaited });
+    const shape = shapes.find(({ name }) => name === (value as CreateValue).resource)!;
+    const willBeDeleted = shape.hasDelete && random.chance(DELETED_RATIO);
+    const record = { key: key!, shape, turnsLeft: TURNS_PER_RECORD, willBeDeleted, wasRead: false };
+    return this.#with({ awaited, active: [...active, record] });
+  }
+
+  #with(changes: Partial<State>): RecordLoad {
+    return new RecordLoad({ ...this.#state, ...changes });
+  }
+}
+
+export function recordLoad(shapes: readonly ResourceShape[], activeMax: number): Generator {
+  return new RecordLoad({
+    shapes,
+    activeMax,
+    nextKey: 0,
+    nextMark: 1,
+    queue: [],
+    active: [],
+    awaited: [],
+    retriable: [],
+  });
+}
+
+function nextTurn(state: State, random: Random): Turn {
+  const { shapes, active, activeMax, retriable, nextKey, nextMark } = state;
+  const shape = random.pick(shapes);
+  const listRatio = Math.min(LIST_RATIO_MAX, (LISTED_PER_TURN * shapes.length) / nextKey);
+  if (shape.hasList && nextMark > 1 && random.chance(listRatio)) return { queue: [listing(shape)] };
+  if (retriable.length > 0 && random.chance(LATE_RETRY_RATIO)) return { queue: [random.pick(retriable)] };
+  const createRatio = active.length < activeMax ? CREATE_RATIOS.refilling : CREATE_RATIOS.full;
+  // The first records cover every resource, even in a short run.
+  if (nextKey < shapes.length) return plainCreate(state, shapes[nextKey]!);
+  if (active.length === 0 || random.chance(createRatio)) return creatingTurn(state, shape, random);
+  const record = random.pick(active);
+  const queue = recordOperations(record, nextMark, random);
+  const used = { ...record, turnsLeft: record.turnsLeft - 1 };
+  return {
+    queue,
+    nextMark: nextMark + queue.filter(({ f }) => f === 'update').length,
+    active: active.map((each) => (each === record ? used : each)).filter(({ turnsLeft }) => turnsLeft > 0),
+  };
+}
+
+function plainCreate({ nextKey, nextMark, awaited }: State, shape: ResourceShape): Turn {
+  const value = { resource: shape.name, fields: marked(shape.fields, nextMark) };
+  return {
+    queue: [{ f: 'create', key: nextKey, value }],
+    nextKey: nextKey + 1,
+    nextMark: nextMark + 1,
+    awaited: [...awaited, nextKey],
+  };
+}
+
+function creatingTurn(state: State, shape: ResourceShape, random: Random): Turn {
+  const { nextKey, nextMark, awaited } = state;
+  if (shape.uniqueFields.length > 0 && random.chance(PAIRED_CREATE_RATIO)) {
+    const contested = random.pick(shape.uniqueFields);
+    const queue = [0, 1].map((i) => {
+      const fields = { ...marked(shape.fields, nextMark + 1 + i), [contested]: nextMark };
+      return { f: 'create', key: nextKey + i, value: { resource: shape.name, fields, contested } };
+    });
+    return { queue, nextKey: nextKey + 2, nextMark: nextMark + 3 };
+  }
+  const turn = plainCreate(state, shape);
+  if (!shape.hasIdempotencyKey || !random.chance(PAIRED_CREATE_RATIO)) return turn;
+  const retriable = [...state.retriable, ...turn.queue].slice(-RETRIABLE_MAX);
+  return { ...turn, queue: [...turn.queue, ...turn.queue], awaited, retriable };
+}
+
+/** The operations of one turn on an active record. Its updates use the marks from `mark` on. */
+function recordOperations(record: ActiveRecord, mark: number, random: Random): Invocation[] {
+  const { key, shape, turnsLeft, willBeDeleted, wasRead } = record;
+  const resource = shape.name;
+  const canUpdate = shape.updatedFields.length > 0 && !(shape.hasUpsert && willBeDeleted);
+  const names = random.shuffle(shape.updatedFields);
+  const update = (i: number, isConditional = false): Invocation => {
+    const fields = marked(
+      shape.hasPartialUpdate ? [names[i % names.length]!] : shape.updatedFields,
+      mark + i,
+    );
+    return { f: 'update', key, value: { resource, fields, ...(isConditional && { isConditional }) } };
+  };
+  if (willBeDeleted && turnsLeft === TURNS_AFTER_DELETE) {
+    const deletion = { f: 'delete', key, value: { resource } };
+    return canUpdate ? random.shuffle([update(0), deletion]) : [deletion];
+  }
+  if (!canUpdate || (willBeDeleted && turnsLeft < TURNS_AFTER_DELETE) || random.chance(READ_RATIO))
+    return [shape.hasRead ? { f: 'read', key, value: { resource } } : listing(shape)];
+  const isConditional = shape.hasConditionalUpdate && wasRead && random.chance(CONDITIONAL_RATIO);
+  return [update(0, isConditional), update(1, isConditional)];
+}
+
+function listing({ name }: ResourceShape): Invocation {
+  return { f: 'list', value: { resource: name } };
+}
+
+function marked(names: readonly string[], mark: number): WrittenFields {
+  return Object.fromEntries(names.map((name) => [name, mark]));
+}
