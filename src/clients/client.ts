@@ -1,7 +1,7 @@
 /** The client of one process, from a description. */
 import type { AsyncClient } from '../core/client.ts';
 import type { Completion, Invocation, OpExchange } from '../core/history/op.ts';
-import { CHECK_CLIENT, FIND_DATA, type Misfit } from '../target/described-client.ts';
+import { CHECK_CLIENT, FIND_DATA, type Learning, type Misfit } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { Link } from './link.ts';
 import type { Session } from './session.ts';
@@ -17,6 +17,10 @@ export class SessionClient implements AsyncClient {
 
   async invoke(op: Invocation, signal?: AbortSignal): Promise<Completion> {
     const session = this.#session;
+    if (op.f === CHECK_CLIENT && session.resources !== undefined) {
+      const { learnResources } = await import('./resources/learn/learn.ts');
+      return this.#withAllLinks((links) => learnResources(session, links, signal));
+    }
     if (op.f === CHECK_CLIENT) {
       const { checkMapping } = await import('./check/scripts.ts');
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
@@ -46,7 +50,9 @@ export class SessionClient implements AsyncClient {
   }
 
   /** A check needs the other nodes if this client's node is a standby. A link connects at its first use. */
-  async #withAllLinks(check: (links: readonly Link[]) => Promise<Misfit | null>): Promise<Completion> {
+  async #withAllLinks(
+    check: (links: readonly Link[]) => Promise<Misfit | Learning | null>,
+  ): Promise<Completion> {
     const nodes = this.#session.nodes.filter(({ id }) => id !== this.#link.node.id);
     const others = nodes.map((node) => new Link(this.#session, node));
     try {

@@ -1,0 +1,144 @@
+/**
+ * Turns the places at which a read showed the marks into a description. A description has one path for each
+ * field, so the example takes the shape in which records are read, and the request's template restores the
+ * shape in which they are sent.
+ */
+import type { ExampleRecord } from '../../../target/resource-description.ts';
+import type { Step } from '../../protocol.ts';
+import { isObject } from '../../template.ts';
+import type { ResourceOperation } from '../descriptions.ts';
+import type { Wrapper } from './conventions.ts';
+import { hasResult, idFrom, type Pair, type Sighting } from './identity.ts';
+import {
+  commonPrefix,
+  dotted,
+  type Path,
+  partAt,
+  prefixBefore,
+  segmentsIn,
+  withPart,
+} from './json-search.ts';
+import { described, extended, type Lab, lacksBody } from './lab.ts';
+
+/** The templates of the bodies that an update may need. */
+export interface BodyFormat {
+  /** Undefined if the format cannot leave out fields. */
+  readonly partial: unknown;
+  readonly whole: unknown;
+  /** The whole record, which repeats its id. */
+  readonly wholeWithId: unknown;
+}
+
+interface Shape {
+  readonly example: ExampleRecord;
+  readonly wrap: Wrapper['wrap'];
+  /** The part of the record that is sent as it is. Undefined if each field has a path of its own. */
+  readonly sentPart: Path | undefined;
+  /** The sent fields, each with its placeholder. */
+  readonly spelledOut: ExampleRecord;
+}
+
+export function learnLayout(lab: Lab, wrapper: Wrapper, pair: Pair, sighting: Sighting): BodyFormat {
+  const { action, steps, source, idPlace, attempt } = sighting;
+  const { given } = lab;
+  // The user's own templates refer to the example as it is.
+  const hasBody = (action: ResourceOperation): boolean => !lacksBody(lab.steps(action, given));
+  const isFixed = hasBody('create') || hasBody('update') || hasBody('conditionalUpdate');
+  const root = recordRoot(lab, sighting, isFixed);
+  const paths = new Map<string, string>();
+  for (const [field, place] of sighting.places) {
+    const path = dotted(place.slice(root.length));
+    if (!isFixed || path === field) paths.set(field, path);
+    else lab.note(`"${field}" is not checked, because a read shows it as "${path}"`);
+  }
+  const required = [given.fields, given.unique].flatMap((names) => names ?? []);
+  const lost = paths.size === 0 ? lab.fields[0] : required.find((field) => !paths.has(field));
+  if (lost !== undefined) {
+    const place = sighting.places.get(lost);
+    const problem = place
+      ? `a read shows "${lost}" at "${dotted(place)}"; correct "result", or give the example that shape`
+      : `"${lost}" does not keep the value that a create writes; name only fields that do`;
+    throw lab.misfit('fields', [pair[0].creation, attempt], problem);
+  }
+  const shape = shapeFor(given.example, paths, wrapper);
+  const hasId = idPlace !== undefined && commonPrefix([root, idPlace]).length === root.length;
+  const id = given.id ?? (hasId ? dotted(idPlace.slice(root.length)) : 'id');
+  const renamed = (fields: readonly string[]): string[] => fields.map((field) => paths.get(field) ?? field);
+  const template = (name: string): string | undefined =>
+    shape.sentPart && `{${dotted([name, ...shape.sentPart])}}`;
+  const record = template('record') ?? shape.spelledOut;
+  let create = lab.steps('create');
+  if (!hasBody('create')) create = create.with(0, { ...create[0], json: shape.wrap(record) });
+  lab.learn({
+    example: shape.example,
+    id,
+    fields: [...paths.values()],
+    ...(given.unique && { unique: renamed(given.unique) }),
+    ...(given.immutable && { immutable: renamed(given.immutable) }),
+    create: described(withIdSource(create, sighting, id)),
+    read: false,
+    [action]: described(hasResult(steps) ? steps : extended(steps, -1, resultAt(root))),
+  });
+  for (const specimen of lab.specimens) {
+    specimen.id = idFrom(lab, source, specimen);
+    const kept = Object.entries(specimen.fields).filter(([field]) => paths.has(field));
+    specimen.fields = Object.fromEntries(kept.map(([field, mark]) => [paths.get(field), mark]));
+  }
+  return {
+    partial: shape.sentPart && shape.wrap(template('changes'), '{id}'),
+    whole: shape.wrap(record, '{id}'),
+    wholeWithId: shape.wrap({ ...shape.spelledOut, [id.includes('.') ? 'id' : id]: '{id}' }, '{id}'),
+  };
+}
+
+/** A name in a result's path applies to each item of a list, so the path needs no positions. */
+export function resultAt(path: Path): Step {
+  const result = dotted(path.filter((name) => typeof name === 'string'));
+  return result === '' ? {} : { result };
+}
+
+function recordRoot(lab: Lab, { action, steps, places, idPlace }: Sighting, isFixed: boolean): Path {
+  const all = [...places.values()];
+  if (hasResult(steps)) return all[0]!.slice(0, action === 'list' ? 1 : 0);
+  const [unchanged] = [...places]
+    .map(([field, place]) => prefixBefore(place, segmentsIn(field)))
+    .filter((prefix) => prefix !== undefined);
+  if (unchanged !== undefined && (isFixed || idPlace === undefined)) return unchanged;
+  const aroundGivenId = idPlace && lab.given.id && prefixBefore(idPlace, segmentsIn(lab.given.id));
+  return aroundGivenId || commonPrefix([...all, idPlace ?? all[0]!].map((path) => path.slice(0, -1)));
+}
+
+/** `paths` maps the path of each field in the example to its path in a record that was read. */
+function shapeFor(example: ExampleRecord, paths: ReadonlyMap<string, string>, wrapper: Wrapper): Shape {
+  const pairs = [...paths].map(([sent, read]) => ({ sent: segmentsIn(sent), read: segmentsIn(read) }));
+  const isSame = [...paths].every(([sent, read]) => sent === read);
+  // The user may have written the wrapper into the example.
+  const outer = isSame ? [] : commonPrefix(pairs.map(({ sent }) => sent.slice(0, -1)));
+  const inner = partAt(example, outer) as ExampleRecord;
+  const wrap: Shape['wrap'] = (record, id) => {
+    const body = withPart(example, outer, record);
+    const isJsonApi = id !== undefined && dotted(outer) === 'data.attributes';
+    return wrapper.wrap(isJsonApi ? withPart(body, ['data', 'id'], id) : body, id);
+  };
+  const moves = pairs.map(({ sent, read }) => ({ sent: sent.slice(outer.length), read }));
+  let spelledOut = inner;
+  let reshaped: ExampleRecord = {};
+  for (const { sent, read } of moves) {
+    spelledOut = withPart(spelledOut, sent, `{record.${dotted(read)}}`) as ExampleRecord;
+    reshaped = withPart(reshaped, read, partAt(inner, sent)) as ExampleRecord;
+  }
+  const [prefix, ...others] = moves.map(({ sent, read }) => prefixBefore(read, sent));
+  if (prefix && isObject(inner) && others.every((other) => other && dotted(other) === dotted(prefix)))
+    return { example: withPart({}, prefix, inner) as ExampleRecord, wrap, sentPart: prefix, spelledOut };
+  return { example: reshaped, wrap, sentPart: undefined, spelledOut };
+}
+
+function withIdSource(create: readonly Step[], { source }: Sighting, id: string): readonly Step[] {
+  const { place, step, path } = source;
+  if (place === 'described' || place === 'sent') return create;
+  if (place === 'location') return extended(create, step, { save: { id: 'header:location' } });
+  const root = prefixBefore(path, segmentsIn(id));
+  if (root !== undefined && hasResult(create)) return create;
+  if (root !== undefined && create.length === 1) return extended(create, step, resultAt(root));
+  return extended(create, step, { save: { id: dotted(path) || '.' } });
+}

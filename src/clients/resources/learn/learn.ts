@@ -1,0 +1,107 @@
+/** The check of a client for `resources`. It verifies what the user gave, and learns the rest. */
+import type { Learning, Misfit, ResourceFindings } from '../../../target/described-client.ts';
+import type { Link } from '../../link.ts';
+import type { Session } from '../../session.ts';
+import { parentNames } from '../descriptions.ts';
+import { learnConditionalUpdate } from './conditional-update.ts';
+import { learnCreateAndRead } from './create.ts';
+import { learnDelete } from './delete.ts';
+import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
+import { learnList } from './list.ts';
+import { learnRepeatedCreates } from './repeated-create.ts';
+import { learnUpdate } from './update.ts';
+
+const FIELD_ORDER: readonly (keyof Description)[] = [
+  'example',
+  'id',
+  'fields',
+  'immutable',
+  'unique',
+  'idempotencyKey',
+  'deleted',
+  'upsert',
+  'listLimit',
+  'accept',
+  'create',
+  'read',
+  'update',
+  'conditionalUpdate',
+  'delete',
+  'list',
+];
+
+/** If a resource does not fit, the result is its misfit, together with the findings on all resources. */
+export async function learnResources(
+  session: Session,
+  links: readonly Link[],
+  signal?: AbortSignal,
+): Promise<Learning | (Misfit & ResourceFindings)> {
+  const labs = Object.keys(session.resources!.given).map((name) => new Lab(session, links, name, signal));
+  const misfits: Misfit[] = [];
+  for (const lab of labs) {
+    const misfit = await misfitIn(() => learnResource(lab, misfits));
+    if (misfit !== undefined) misfits.push(misfit);
+  }
+  // Children come after their parents, and must be deleted before them.
+  for (const lab of labs.toReversed()) await misfitIn(() => cleanUp(lab));
+  const fitting = labs.filter(({ name }) => !misfits.some(({ resource }) => resource === name));
+  const learned = Object.fromEntries(fitting.map(({ name, draft }) => [name, inOrder(draft)]));
+  const notes = fitting.flatMap((lab) => [...lab.notes]);
+  return misfits.length === 0 ? { learned, notes } : { ...misfits[0]!, learned, notes, misfits };
+}
+
+async function misfitIn(experiments: () => Promise<void>): Promise<Misfit | undefined> {
+  try {
+    await experiments();
+    return undefined;
+  } catch (error) {
+    if (error instanceof DoesNotFit) return error.misfit;
+    throw error;
+  }
+}
+
+async function learnResource(lab: Lab, misfits: readonly Misfit[]): Promise<void> {
+  const parent = parentNames(lab.name, lab.resources.given).find((name) =>
+    misfits.some((each) => each.resource === name),
+  );
+  if (parent !== undefined) throw lab.misfit('create', [], `its parent ${parent} does not fit`);
+  const format = await learnCreateAndRead(lab);
+  if (!lab.draft.read && lab.given.read === undefined)
+    lab.note('records are read only through the list, because no request for one was found; add "read"');
+  await learnList(lab);
+  await learnUpdate(lab, format);
+  await learnConditionalUpdate(lab);
+  await learnRepeatedCreates(lab);
+  await learnDelete(lab);
+  if (lab.resources.isParent(lab.name)) await createParent(lab);
+}
+
+async function createParent(lab: Lab): Promise<void> {
+  const creation = await lab.resources.createParent(lab.link, lab.resource, lab.limits);
+  if (creation.completion.type !== 'ok')
+    throw lab.misfit('create', [creation], `the create of a parent failed: ${lab.reason(creation)}`);
+  lab.specimens.add({ key: 0, sent: undefined, creation, fields: {}, id: creation.id });
+}
+
+/** The list finds the records whose ids are unknown or have moved. */
+async function cleanUp(lab: Lab): Promise<void> {
+  if (!lab.draft.delete || lab.draft.id === undefined)
+    return lab.note('the records that the check created remain');
+  const [any] = lab.specimens;
+  const remove = async (specimen: Specimen): Promise<void> => {
+    const attempt = await lab.change('delete', specimen);
+    if (attempt && attempt.completion.type !== 'ok') lab.note('some records that the check created remain');
+  };
+  for (const specimen of lab.specimens) await remove(specimen);
+  if (any === undefined || !lab.draft.list) return;
+  const known = new Set([...lab.specimens].map(({ id }) => String(id)));
+  for (const record of (await lab.query('list')).records ?? []) {
+    const id = lab.resource.idOf(record);
+    if (lab.isOurs(record) && !known.has(String(id))) await remove({ ...any, id });
+  }
+}
+
+function inOrder(draft: Description): Description {
+  const entries = FIELD_ORDER.filter((name) => draft[name] !== undefined).map((name) => [name, draft[name]]);
+  return Object.fromEntries(entries) as Description;
+}

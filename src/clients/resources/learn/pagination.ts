@@ -1,0 +1,206 @@
+/**
+ * Learns how to get all of a list. It makes the list longer than a page, with a small page size if the server
+ * has one and with more records otherwise, and accepts a way to page only if that way returns every record.
+ */
+import type { Response, Step } from '../../protocol.ts';
+import { resultOf, Unexpected } from '../../result.ts';
+import { placeholdersIn } from '../../template.ts';
+import { nowMs } from '../../timers.ts';
+import type { ResourceAttempt } from '../resource.ts';
+import { CURSORS, OFFSETS, PAGE_SIZES } from './conventions.ts';
+import { dotted, leavesIn, ranked } from './json-search.ts';
+import { type Facts, type Lab, lastResponse, type Specimen } from './lab.ts';
+
+/** Each length exceeds a common page size. */
+const LENGTHS = [5, 12, 22, 32, 52, 102];
+const GROWTH_MS_MAX = 8000;
+const LARGE_SIZES = [1000, 100, 50];
+const POINTERS_MAX = 4;
+
+export interface Paging {
+  readonly steps: readonly Step[];
+  readonly facts?: Facts;
+}
+
+/** What a list returned. A list that ended because more pages follow has the records of its first page. */
+interface Listing {
+  readonly attempt: ResourceAttempt;
+  readonly ids: ReadonlySet<string>;
+  readonly hasOurs: boolean;
+}
+
+export class PageSearch {
+  readonly #lab: Lab;
+  readonly #steps: readonly Step[];
+  /** The records that a complete list must have. */
+  readonly #specimens: Specimen[];
+  readonly #isPaged: boolean;
+
+  constructor(lab: Lab, steps: readonly Step[], specimens: Specimen[]) {
+    this.#lab = lab;
+    this.#steps = steps;
+    this.#specimens = specimens;
+    this.#isPaged =
+      steps.some(({ next, nextLink }) => (next ?? nextLink) !== undefined) ||
+      placeholdersIn(steps).some(({ name }) => name === 'page' || name === 'offset');
+  }
+
+  /** Undefined if the list does not show our records. */
+  async run(): Promise<Paging | undefined> {
+    const lab = this.#lab;
+    const steps = this.#steps;
+    const deadlineMs = nowMs() + GROWTH_MS_MAX;
+    let listing = await this.#listing(steps);
+    for (const length of LENGTHS) {
+      await this.#create(length - listing.ids.size);
+      listing = await this.#listing(steps);
+      const sized = length === LENGTHS[0] && (await this.#withPageSize(listing));
+      if (sized) return { steps: sized };
+      const paged = !this.#isComplete(listing) && (await this.#paged(steps, listing));
+      if (paged) return { steps: paged };
+      if (!this.#isComplete(listing)) listing = await this.#settled(steps);
+      if (!this.#isComplete(listing)) return this.#incomplete(listing);
+      const isUnlimited = steps.every(({ sql }) => sql !== undefined && !/\b(limit|fetch)\b/i.test(sql));
+      if (isUnlimited || lab.given.listLimit !== undefined || (listing.attempt.pages ?? 0) > 1)
+        return { steps };
+      if (!listing.hasOurs) return undefined;
+      if (nowMs() >= deadlineMs) break;
+    }
+    if (this.#isPaged) return { steps };
+    lab.note(
+      'a list longer than "listLimit" may be cut, so it is checked less; raise the limit if it never is',
+    );
+    return { steps, facts: { listLimit: listing.ids.size } };
+  }
+
+  async #create(count: number): Promise<void> {
+    for (let i = 0; i < count; i++) {
+      const specimen = await this.#lab.tryCreate(this.#lab.newMarks());
+      if (specimen.creation.completion.type !== 'ok') return;
+      this.#specimens.push(specimen);
+    }
+  }
+
+  async #listing(steps: readonly Step[]): Promise<Listing> {
+    const lab = this.#lab;
+    const attempt = await lab.query('list', undefined, { list: steps });
+    const records = attempt.records ?? firstPage(steps.at(-1)!, attempt);
+    const { resource } = lab;
+    const identified = records.filter((record) => resource.idOf(record) !== undefined);
+    const ids = new Set(identified.map((record) => String(resource.idOf(record))));
+    return { attempt, ids, hasOurs: identified.some((record) => lab.isOurs(record)) };
+  }
+
+  #settled(steps: readonly Step[]): Promise<Listing> {
+    return this.#lab.eventually(
+      'list',
+      () => this.#listing(steps),
+      (listing) => this.#isComplete(listing),
+    );
+  }
+
+  #isComplete({ attempt, ids }: Listing): boolean {
+    return attempt.completion.type === 'ok' && this.#specimens.every(({ id }) => ids.has(String(id)));
+  }
+
+  /** Tells a list that is cut at a length from one that loses records, which is for the run to report. */
+  async #incomplete(listing: Listing): Promise<Paging | undefined> {
+    const lab = this.#lab;
+    const steps = this.#steps;
+    // The first search may have run before a lagging list had the new records.
+    const paged = (await this.#withPageSize(listing)) ?? (await this.#paged(steps, listing));
+    if (paged !== undefined) return { steps: paged };
+    if (listing.attempt.completion.type !== 'ok' || !listing.hasOurs) return undefined;
+    await this.#create(3);
+    const { ids, attempt } = await this.#settled(steps);
+    if (ids.size > listing.ids.size) {
+      lab.note('a list lacked a record whose create was acknowledged');
+      return { steps };
+    }
+    if (this.#isPaged || (lab.given.listLimit ?? 0) > ids.size) {
+      const advice = this.#isPaged ? 'check how it requests the next page' : 'lower "listLimit"';
+      throw lab.misfit('list', [attempt], `it ends after ${ids.size} records, but there are more; ${advice}`);
+    }
+    lab.note(
+      `the list stays at ${ids.size} records, so it is cut or stale, and is checked less; ` +
+        'describe its pages in "list" with "next", "nextLink", {page} or {offset}',
+    );
+    return { steps, facts: { listLimit: lab.given.listLimit ?? ids.size } };
+  }
+
+  /** Learns the paging on small pages, and then asks for large ones, since one page is a better snapshot. */
+  async #withPageSize(whole: Listing): Promise<Step[] | undefined> {
+    if (this.#lab.given.list || whole.ids.size < 3) return undefined;
+    const size = Math.floor(whole.ids.size / 2);
+    for (const name of Object.keys(PAGE_SIZES)) {
+      const small = withFields(this.#steps, { query: { [name]: size } });
+      const page = await this.#listing(small);
+      if (page.ids.size !== size) continue;
+      const paged = await this.#paged(small, page, name);
+      if (paged === undefined) continue;
+      for (const large of [...LARGE_SIZES, whole.ids.size]) {
+        const steps = withFields(paged, { query: { [name]: large } });
+        if (this.#isComplete(await this.#listing(steps))) return steps;
+      }
+    }
+    return undefined;
+  }
+
+  async #paged(steps: readonly Step[], page: Listing, sizeName?: string): Promise<Step[] | undefined> {
+    const response = lastResponse(page.attempt);
+    const last = steps.at(-1)!;
+    if (this.#isPaged || !response?.isSuccess || !/^GET\s/.test(last.request ?? '')) return undefined;
+    for (const fields of pagingCandidates(response, last, this.#lab.draft.id!, sizeName)) {
+      const candidate = withFields(steps, fields);
+      const all = await this.#listing(candidate);
+      // A candidate could otherwise skip page 0, if that page has only the user's records.
+      const hasFirstPage = [...page.ids].every((id) => all.ids.has(id));
+      if (this.#isComplete(all) && hasFirstPage && (all.attempt.pages ?? 0) > 1) return candidate;
+    }
+    return undefined;
+  }
+}
+
+function firstPage(step: Step, attempt: ResourceAttempt): readonly unknown[] {
+  if (!attempt.unexpected?.isPartial) return [];
+  try {
+    return resultOf('records', step, lastResponse(attempt)!, () => undefined) as unknown[];
+  } catch (error) {
+    if (error instanceof Unexpected) return [];
+    throw error;
+  }
+}
+
+function withFields(steps: readonly Step[], fields: Step): Step[] {
+  const last = steps.at(-1)!;
+  const query = fields.query && { query: { ...last.query, ...fields.query } };
+  return steps.with(-1, { ...last, ...fields, ...query });
+}
+
+function pagingCandidates({ body, headers }: Response, list: Step, id: string, sizeName = ''): Step[] {
+  const outside = leavesIn(body).filter(
+    ({ path, value }) => value && path.every((n) => typeof n === 'string'),
+  );
+  const pointers = [
+    ...outside.map(({ path, value }) => ({ path: dotted(path), value })),
+    ...Object.entries(headers ?? {}).map(([name, value]) => ({ path: `header:${name}`, value })),
+  ].filter(({ path }) => /next|cursor|token|after|bookmark|continu|offset/i.test(path));
+  const likely = ranked(pointers, ({ path }) => Number(!/next/i.test(path))).slice(0, POINTERS_MAX);
+  const links = likely.filter(({ value }) => /^(https?:\/\/|[/?])/.test(String(value)));
+  const cursors = likely.filter((each) => !links.includes(each) && each.value !== true);
+  const lastId = dotted([list.result ?? [], -1, id].flat());
+  const { page = 'page', offset = 'offset' } = PAGE_SIZES[sizeName] ?? {};
+  const byCursor = (next: string, names: readonly string[]): Step[] =>
+    [...new Set(names)].map((name) => ({ query: { [name]: '{next}' }, next }));
+  return [
+    ...(headers?.link === undefined ? [] : [{ nextLink: 'header:link' }]),
+    ...links.map(({ path }) => ({ nextLink: path })),
+    ...[...new Set([page, 'page'])].flatMap((name) => [
+      { query: { [name]: '{page}' } },
+      { query: { [name]: '{page}' }, firstPage: 0 },
+    ]),
+    ...[...new Set([offset, ...OFFSETS])].map((name) => ({ query: { [name]: '{offset}' } })),
+    ...cursors.flatMap(({ path }) => byCursor(path, [...CURSORS, path.split(/[.:]/).at(-1)!, 'from'])),
+    ...byCursor(lastId, CURSORS),
+  ];
+}

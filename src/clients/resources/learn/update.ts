@@ -1,0 +1,206 @@
+/** Learns the request that updates a record, and the fields that it can change. */
+import type { WrittenFields } from '../../../core/resources.ts';
+import type { Step } from '../../protocol.ts';
+import { placeholdersIn } from '../../template.ts';
+import type { ResourceAttempt } from '../resource.ts';
+import { UNSUPPORTED } from './conventions.ts';
+import { markPlaces } from './identity.ts';
+import { itemPath, versionedSteps } from './item-writes.ts';
+import { dotted, leavesIn, partAt } from './json-search.ts';
+import { described, extended, type Lab, lacksBody, lastResponse, type Specimen } from './lab.ts';
+import type { BodyFormat } from './layout.ts';
+import { awaitTask } from './task.ts';
+
+/**
+ * What an update of one field did. `unseen`: the server acknowledged the update, and neither a read shows it
+ * nor the response denies it. `erased`: the update also changed other fields. `moved`: the id changed.
+ */
+type Effect = 'applied' | 'unseen' | 'ignored' | 'rejected' | 'erased' | 'moved';
+
+interface Trial {
+  steps: readonly Step[];
+  readonly effects: Map<string, Effect>;
+  readonly attempts: ResourceAttempt[];
+}
+
+export async function learnUpdate(lab: Lab, format: BodyFormat): Promise<void> {
+  if (lab.given.update === false) return;
+  const fields = lab.fields.filter(
+    (field) => field !== lab.draft.id && !lab.draft.immutable?.includes(field),
+  );
+  const trials = await new UpdateSearch(lab, fields).trials(format);
+  const usable = trials.filter(
+    (trial) => !lacksBody(lab.steps('update')) || fieldsWith(trial, 'erased').length === 0,
+  );
+  const [best] = usable.toSorted((a, b) => changedFields(b).length - changedFields(a).length);
+  const isSeen = best !== undefined && changedFields(best).length > 0;
+  const chosen = isSeen ? best : usable.find((trial) => fieldsWith(trial, 'unseen').length > 0);
+  if (chosen === undefined) return learnNoUpdate(lab, trials);
+  const mutable = isSeen ? changedFields(chosen) : fieldsWith(chosen, 'unseen');
+  if (!isSeen)
+    lab.note('an update was acknowledged, but no read showed it; if the request is wrong, correct "update"');
+  if (fieldsWith(chosen, 'erased').length > 0)
+    lab.note('an update changed fields that it did not name; if it replaces the record, send {record}');
+  lab.learn({ update: described(chosen.steps) });
+  const immutable = lab.fields.filter((field) => !mutable.includes(field));
+  const unexpected = fields.filter((field) => immutable.includes(field)).join(', ');
+  if (lab.given.immutable === undefined && immutable.length > 0) lab.learn({ immutable });
+  if (unexpected === '') return;
+  if (lab.given.immutable !== undefined)
+    lab.note(`an update did not change ${unexpected}; check "immutable"`);
+  else lab.note(`updates leave out ${unexpected}, because a change was rejected, ignored or moved the id`);
+}
+
+function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
+  const isUnderstood = ({ attempts: [first] }: Trial): boolean =>
+    first !== undefined && !UNSUPPORTED.includes(lastResponse(first)?.status);
+  const attempts = (trials.find(isUnderstood) ?? trials[0])?.attempts.slice(0, 2) ?? [];
+  const reason = attempts[0] === undefined ? '' : ` (${lab.reason(attempts[0])})`;
+  if (lab.given.update)
+    throw lab.misfit(
+      'update',
+      attempts,
+      `it changed no field${reason}; correct it, or write "update: false"`,
+    );
+  lab.learn({ update: false });
+  const cause = reason ? `no PATCH, PUT or POST changed a field${reason}` : 'no request for them is known';
+  lab.note(`updates are not tested, because ${cause}; to test them, add "update"`);
+}
+
+function fieldsWith({ effects }: Trial, ...wanted: Effect[]): string[] {
+  return [...effects].filter(([, effect]) => wanted.includes(effect)).map(([field]) => field);
+}
+
+function changedFields(trial: Trial): string[] {
+  return fieldsWith(trial, 'applied', 'erased');
+}
+
+/** The marks that the steps need in order to change only `changes`. */
+export function marksToSend(
+  steps: readonly Step[],
+  specimen: Specimen,
+  changes: WrittenFields,
+): WrittenFields {
+  const isPartial = placeholdersIn(steps).some(({ name }) => /^changes\b/.test(name));
+  return isPartial ? changes : { ...specimen.fields, ...changes };
+}
+
+export function newMutableMarks(lab: Lab): WrittenFields {
+  return lab.newMarks(lab.fields.filter((field) => !lab.draft.immutable?.includes(field)));
+}
+
+class UpdateSearch {
+  readonly #lab: Lab;
+  readonly #fields: readonly string[];
+  readonly #hasGivenBody: boolean;
+  /** A record whose state is known. */
+  #specimen: Specimen | undefined;
+
+  constructor(lab: Lab, fields: readonly string[]) {
+    this.#lab = lab;
+    this.#fields = fields;
+    this.#hasGivenBody = !lacksBody(lab.steps('update'));
+  }
+
+  async trials({ partial, whole, wholeWithId }: BodyFormat): Promise<Trial[]> {
+    const lab = this.#lab;
+    const given = lab.steps('update');
+    if (this.#hasGivenBody) return [await this.#trial(given)];
+    const path = itemPath(lab);
+    const methods = path === undefined ? [] : ['PATCH', 'PUT', 'POST'];
+    const requests =
+      given.length > 0 ? given : methods.map((method): Step => ({ request: `${method} ${path}` }));
+    const { headers } = lab.steps('create')[0]!;
+    const mergePatch = { ...headers, 'content-type': 'application/merge-patch+json' };
+    const bodies = [partial, whole, wholeWithId].map((json): Step => ({ ...(headers && { headers }), json }));
+    const trials: Trial[] = [];
+    for (const bare of requests) {
+      const forms = bare.request!.startsWith('PATCH')
+        ? bodies.toSpliced(1, 0, { headers: mergePatch, json: partial ?? whole })
+        : bodies;
+      let isFound = false;
+      for (const form of forms.filter(({ json }) => json !== undefined)) {
+        const trial = await this.#trial(extended([bare], 0, form));
+        trials.push(trial);
+        if (trial.attempts.some((each) => lastResponse(each)?.status === 405)) break;
+        if (fieldsWith(trial, 'applied').length === 0 || fieldsWith(trial, 'erased').length > 0) continue;
+        // A field may have been rejected only because the body lacked a required one.
+        if (fieldsWith(trial, 'rejected').length === 0) return trials;
+        isFound = true;
+      }
+      if (isFound) break;
+    }
+    return trials;
+  }
+
+  async #trial(steps: readonly Step[]): Promise<Trial> {
+    const trial: Trial = { steps, effects: new Map(), attempts: [] };
+    for (const field of this.#fields) {
+      let effect = await this.#effect(trial, field);
+      // One lost update must not make a field immutable.
+      if (effect === 'unseen') effect = await this.#effect(trial, field);
+      trial.effects.set(field, effect);
+      if (this.#hasGivenBody) continue;
+      const last = trial.attempts.at(-1);
+      const isUnsupported = effect === 'rejected' && last && UNSUPPORTED.includes(lastResponse(last)?.status);
+      if (effect === 'erased' || isUnsupported) break;
+    }
+    return trial;
+  }
+
+  async #effect(trial: Trial, field: string): Promise<Effect> {
+    const lab = this.#lab;
+    const specimen = this.#specimen ?? (await lab.create());
+    this.#specimen = undefined;
+    const before = (await lab.read(specimen)).record;
+    const changes = lab.newMarks([field]);
+    const update = await this.#acknowledged(trial, specimen, changes);
+    if (update === undefined) {
+      if (lab.shows((await lab.read(specimen)).record, specimen.fields)) this.#specimen = specimen;
+      return 'rejected';
+    }
+    const { body, headers } = lastResponse(update)!;
+    const isDenied =
+      markPlaces(lab, body, specimen).has(field) || /html/.test(`${headers?.['content-type']}`);
+    const read = await lab.readUntil(
+      specimen,
+      ({ record }) => isDenied || !lab.shows(record, specimen.fields),
+    );
+    trial.attempts.push(read);
+    if (!read.record) return 'moved';
+    if (lab.shows(read.record, specimen.fields)) return isDenied ? 'ignored' : 'unseen';
+    specimen.fields = { ...specimen.fields, ...changes };
+    if (!lab.shows(read.record, changes)) return 'ignored';
+    if (String(lab.resource.idOf(read.record)) !== String(lab.resource.idOf(before))) return 'moved';
+    if (!lab.shows(read.record, specimen.fields) || this.#hasLostPlainField(before, read.record))
+      return 'erased';
+    this.#specimen = specimen;
+    return 'applied';
+  }
+
+  async #acknowledged(
+    trial: Trial,
+    specimen: Specimen,
+    changes: WrittenFields,
+  ): Promise<ResourceAttempt | undefined> {
+    const lab = this.#lab;
+    const fields = marksToSend(trial.steps, specimen, changes);
+    const send = (update: readonly Step[]) => lab.change('update', specimen, { fields }, { update });
+    let attempt = await send(trial.steps);
+    if (attempt === undefined) return undefined;
+    const isPlain = !this.#hasGivenBody && trial.steps.length === 1;
+    const versioned = isPlain ? versionedSteps(lab, trial.steps[0]!, attempt) : undefined;
+    const retry = versioned && (await send(versioned));
+    if (retry?.completion.type === 'ok') [attempt, trial.steps] = [retry, versioned!];
+    const { steps, failure } = await awaitTask(lab, trial.steps, attempt);
+    trial.steps = steps;
+    trial.attempts.push(failure ?? attempt);
+    return attempt.completion.type === 'ok' && failure === undefined ? attempt : undefined;
+  }
+
+  #hasLostPlainField(before: unknown, after: unknown): boolean {
+    const { draft, fields } = this.#lab;
+    const plain = leavesIn(draft.example).filter(({ path }) => !fields.includes(dotted(path)));
+    return plain.some(({ path }) => partAt(before, path) && !partAt(after, path));
+  }
+}
