@@ -88,9 +88,11 @@ function talliesOf(history: History): Map<string, Tally> {
       other: [],
     };
     byF.set(f, own);
-    own.requested++;
     const error = completion === NONE ? undefined : history.errorAt(completion);
     const response = responseKind(outcome, error);
+    // The client chose not to send such an operation.
+    if (outcome === 'fail' && response === 'abandoned') return;
+    own.requested++;
     if (outcome === 'ok') own.succeeded++;
     else if (isFromState(response)) own.conditional.push(index);
     else if (completion !== NONE && response !== 'abandoned') own.other.push(index);

@@ -12,6 +12,7 @@ import {
   type Examined,
   type History,
   NONE,
+  responseKind,
   TRAITS,
 } from '../src/index.ts';
 import { type ClientOp, eachClientOp } from './lib/client-ops.ts';
@@ -65,6 +66,8 @@ function check(history: History, { faults }: CheckContext, options: UnbrokenOpti
   const findings = new Findings();
   const stats = { judged: 0, excused: 0 };
   eachClientOp(history, (op) => {
+    // The client chose not to send such an operation.
+    if (op.outcome === 'fail' && responseKind('fail', history.errorAt(op.completion)) === 'abandoned') return;
     const span = spanOf(history, op);
     if (span.fromMs < graceMs || others.some((fault) => overlapsFault(fault, span, graceMs))) stats.excused++;
     else {

@@ -40,6 +40,7 @@ export interface ResourceSurroundings {
 }
 
 const KEYS: readonly string[] = ['key', 'key.number', 'key.uuid'];
+const FIELD_LISTS = ['fields', 'unique', 'immutable'] as const;
 const MARKABLE = 'a text, an e-mail address, a URL, a UUID or an integer';
 
 /** `at` is the path of `resources`. */
@@ -98,8 +99,11 @@ function entryProblem(entry: object): string | undefined {
       ? ['request', 'graphql', 'sql'].some((field) => field in value)
       : /^((GET|POST|PUT|PATCH|DELETE) \/|(INSERT|SELECT|UPDATE|DELETE) )/.test(String(value));
   const operation = RESOURCE_OPERATIONS.find((f) => isStep(fieldAt(example, f)));
-  if (operation !== undefined && !hasExample(entry))
-    return `describes "${operation}", so the fields of its record must be under "example"`;
+  const namesField = (value: unknown): boolean =>
+    Array.isArray(value) && Object.hasOwn(example, String(value[0]));
+  const misplaced = operation ?? FIELD_LISTS.find((list) => namesField(fieldAt(example, list)));
+  if (misplaced !== undefined && !hasExample(entry))
+    return `has "${misplaced}", so the fields of its record must be under "example"`;
   for (const value of pathsIn(example).map((path) => fieldAt(example, path))) {
     const [[name = '', inner] = [], other] = isObject(value) ? Object.entries(value) : [];
     if (other === undefined && inner === null && /^(key|uuid|[\w-]+\.[\w.]+)$/.test(name))
@@ -128,7 +132,7 @@ function wholeProblem(
 
 function* fieldProblems(description: Description): Generator<[list: string, predicate: string], void> {
   const { example, fields } = description;
-  for (const list of ['fields', 'unique', 'immutable'] as const)
+  for (const list of FIELD_LISTS)
     for (const path of description[list] ?? []) {
       const value = fieldAt(example, path);
       if (value === undefined)
@@ -181,7 +185,11 @@ function operationProblem(
   }
   const id = description.id ?? 'id';
   const hasIdInRecord = fieldAt(description.example, id) !== undefined && sends(`record.${id}`);
-  if (!mentions('id') && !mentions('key') && !hasIdInRecord)
+  const deletesAll = steps.some(
+    ({ request, sql }, i) =>
+      /^\s*delete\b/i.test(request ?? sql ?? '') && placeholdersIn(sent[i]).length === 0,
+  );
+  if (deletesAll || !(mentions('id') || mentions('key') || hasIdInRecord))
     return 'must use {id}, so that it reaches only a record that the run has created';
   if (f === 'read' || f === 'delete' || (isChecked && isBare(steps))) return undefined;
   const source = mentions('changes') ? 'changes' : 'record';
@@ -189,6 +197,9 @@ function operationProblem(
   const unsent = shape.updatedFields.find((path) => !sends(`${source}.${path}`));
   if (unsent !== undefined && !isChecked)
     return `must use {${source}.${unsent}}, unless "immutable" lists "${unsent}"`;
+  const reset = shape.updatedFields.find((path) => source === 'changes' && sends(`record.${path}`));
+  if (reset !== undefined)
+    return `uses both {changes} and {record.${reset}}, which would undo earlier updates of "${reset}"`;
   if (f === 'update') return undefined;
   if (!mentions('version')) return 'must use {version}';
   const read = operationSteps(section.protocol, description, 'read');

@@ -60,8 +60,14 @@ export function asWritten(problem: Problem, given: ShortForm, at: Path = []): Pr
   const isAtTop = SECTION_FIELDS.some((name) => name === inner[1] && given[name] !== undefined);
   const long = isAtTop ? [...client, 'http'] : client;
   const written = isAtTop ? inner.slice(1) : inner;
+  const prefix = at.length === 0 ? '' : `${dottedPath(at)}.`;
+  // A message about a field of the section may name only the section.
+  const message = problem.message.replace(
+    `${dottedPath(long)} `,
+    `${dottedPath([...long, written[0] ?? 'resources'])} `,
+  );
   return {
     path: [...at, ...(given[written[0] as Name] === undefined ? ['resources'] : written)],
-    message: problem.message.replace(`${dottedPath(long)}.`, at.length === 0 ? '' : `${dottedPath(at)}.`),
+    message: message.replace(`${dottedPath(long)}.`, prefix),
   };
 }

@@ -116,6 +116,11 @@ export function responseKind(type: OpType, code: string | undefined): ResponseKi
   return (code === undefined ? undefined : OPERATION_ERRORS[code]?.response) ?? 'none';
 }
 
+/** Whether the client chose to send nothing, so the operation counts neither for nor against a system. */
+export function isUnsent(code: string | undefined): boolean {
+  return isDefinite(code) && responseKind('fail', code) === 'abandoned';
+}
+
 /** Whether the system consulted its data to respond. */
 export function isFromState(response: ResponseKind): boolean {
   return response === 'served' || response === 'empty';

@@ -7,7 +7,7 @@
  * 3. The load resumes until the system has answered in the same way again.
  */
 import type { ThreadId } from '../core/context.ts';
-import { isDeliberate, responseKind } from '../core/errors.ts';
+import { isDeliberate, isUnsent, responseKind } from '../core/errors.ts';
 import type { GeneratorEvent } from '../core/generator.ts';
 import { KeyedRandom } from '../core/random.ts';
 import type { Scenario } from '../core/scenario.ts';
@@ -66,6 +66,7 @@ export class ShortRecovery {
       this.#invokedNs.set(thread, op.timeNs);
       return;
     }
+    if (isUnsent(op.error)) return;
     const response = responseKind(op.type, op.error);
     const isServed = response === 'served';
     if (isServed) this.#working.add(op.f);

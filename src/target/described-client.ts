@@ -97,8 +97,10 @@ export function misfitMessage(workload: string, { place, problem, exchanges, isO
     const headline = `the system must start without data, but clients.${workload}.${place} ${problem}`;
     return [headline, ...shown, ...OLD_DATA_ADVICE].join('\n');
   }
+  // The short form of resources has neither `clients` nor a protocol in its paths.
+  const path = workload === 'resources' ? place.replace(/^\w+\./, '') : `clients.${workload}.${place}`;
   return [
-    `clients.${workload}.${place} does not fit the system: ${problem}`,
+    `${path} does not fit the system: ${problem}`,
     ...shown,
     'These requests ran one at a time and without faults, so the mapping is the likely cause.',
   ].join('\n');

@@ -41,6 +41,15 @@ describe.runIf(program)(
       expect(describedClientOf(target, 'set').description.http.read.pattern).toBe('(\\d+)$');
     });
 
+    it('may be the short form of resources, whose mistakes keep their line', async () => {
+      const short = `${PROJECT}  resources:\n    /notes: { title: a }\n`;
+      const target = await load({ 'compose.yaml': short });
+      expect(Object.keys(target.clients)[0]).toBe('resources');
+      await expect(load({ 'compose.yaml': `${short}  accept: lag\n` })).rejects.toThrow(
+        /line 12: x-faultline.accept must be one of/,
+      );
+    });
+
     it('may stand beside recovery bounds', async () => {
       const target = await load({
         'compose.yaml': `${PROJECT}  recoverWithinS: 20s\n  failoverWithinS: { worker: 5 }\n`,

@@ -23,6 +23,12 @@ export class OwnRecords {
   readonly #byId = new Map<string, OwnRecord>();
   /** A mark that several records were sent, as for a contested unique value, maps to null. */
   readonly #byMark = new Map<Mark, OwnRecord | null>();
+  readonly #trustsIds: boolean;
+
+  /** Unless `trustsIds` is set, the path of the id may be wrong, so only a read of an id confirms that id. */
+  constructor(trustsIds: boolean) {
+    this.#trustsIds = trustsIds;
+  }
 
   /** Registers a create before it is sent, because a list may show the record before the response arrives. */
   beginCreate(key: number, createdFields: WrittenFields): OwnRecord {
@@ -52,7 +58,7 @@ export class OwnRecords {
   assignId(record: OwnRecord, id: RecordId, shown: ReadFields): void {
     if (record.id !== undefined) return;
     record.id = id;
-    record.isConfirmed = showsRecord(shown, record);
+    record.isConfirmed = this.#trustsIds && showsRecord(shown, record);
     this.#byId.set(String(id), record);
   }
 
@@ -75,7 +81,7 @@ export class OwnRecords {
     const holder = this.holderOf(id);
     if (Object.keys(fields).length === 0) return holder !== undefined;
     if (holder !== undefined) {
-      holder.isConfirmed = showsRecord(fields, holder);
+      if (this.#trustsIds) holder.isConfirmed = showsRecord(fields, holder);
       // The checker must also see a record that has lost its marks.
       return !holder.isDeleted || this.hasOwnMark(fields);
     }

@@ -35,11 +35,12 @@ const TAKEN_STATUSES: readonly unknown[] = [400, 409, 422];
 export class ResourceClient {
   readonly #resource: Resource;
   readonly #timeoutMs: number;
-  readonly #records = new OwnRecords();
+  readonly #records: OwnRecords;
   /** The server does not cut a list that is shorter than this. */
   #uncutLength: number;
 
-  constructor(resource: Resource, timeoutMs: number) {
+  constructor(resource: Resource, timeoutMs: number, isChecked: boolean) {
+    this.#records = new OwnRecords(isChecked || !resource.description.read);
     this.#resource = resource;
     this.#timeoutMs = timeoutMs;
     this.#uncutLength = resource.description.listLimit ?? Infinity;

@@ -23,7 +23,6 @@ export class ResourceSession implements ResourceContext {
   readonly given: LearnedResources<Step>;
   readonly marks: Marks = new Marks();
   readonly parentValues: Record<string, unknown> = {};
-  readonly #timeoutMs: number;
   /** The descriptions that the clients execute. */
   readonly #executed: LearnedResources<Step>;
   /** The check creates each parent itself, once it has learned how. */
@@ -35,12 +34,12 @@ export class ResourceSession implements ResourceContext {
     this.session = session;
     this.section = session.mapping.sections[0]!;
     this.given = givenResources(this.section);
-    this.#timeoutMs = opTimeoutMs;
+    const isChecked = session.mapping.description.check !== false;
     this.#executed = withParentsFirst((resources as LearnedResources<Step> | undefined) ?? this.given);
-    this.#isForCheck = resources === undefined && session.mapping.description.check !== false;
+    this.#isForCheck = resources === undefined && isChecked;
     for (const [name, description] of Object.entries(this.#executed))
       if (missingPart(description) === undefined)
-        this.#clients.set(name, new ResourceClient(this.resource(name, description), this.#timeoutMs));
+        this.#clients.set(name, new ResourceClient(this.resource(name, description), opTimeoutMs, isChecked));
   }
 
   resource(name: string, description: ResourceDescription<Step>): Resource {

@@ -1,5 +1,5 @@
 /** The client operations of a history, each with the kind of response that it got. */
-import { isFromState, type ResponseKind, responseKind } from '../errors.ts';
+import { isFromState, isUnsent, type ResponseKind, responseKind } from '../errors.ts';
 import { type History, NEMESIS_PROCESS, NONE, TYPE } from '../history/history.ts';
 
 export interface ClientRequest {
@@ -24,6 +24,7 @@ export function clientRequests(history: History): ClientRequest[] {
     const completion = pair[i]!;
     const outcome = history.outcomeOf(i);
     const error = completion === NONE ? undefined : history.errorAt(completion);
+    if (isUnsent(error)) continue;
     requests.push({
       index: i,
       process: process[i]!,

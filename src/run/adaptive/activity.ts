@@ -1,5 +1,5 @@
 /** What the clients have seen of the system so far, from the history of the run in progress and the logs. */
-import { isFromState, responseKind } from '../../core/errors.ts';
+import { isFromState, isUnsent, responseKind } from '../../core/errors.ts';
 import type { Trigger } from '../../core/faults/trigger.ts';
 import type { History } from '../../core/history/history.ts';
 import { logEventName } from '../../core/log-event-name.ts';
@@ -111,6 +111,7 @@ export class Activity {
     }
     const invokedNs = history.timeNsAt(history.pairOf(index));
     const error = history.errorAt(index);
+    if (isUnsent(error)) return;
     const isServed = isFromState(responseKind(type, error));
     if (isServed && isUpdate) this.unservedSinceNs = Infinity;
     // An operation that times out is older than what the node has served since.
