@@ -5,9 +5,9 @@ import { BadInputError } from '../core/errors.ts';
 import { dottedPath, integerFrom, listOf, type Path, type Problem, text } from '../core/schema.ts';
 import { READY_MADE } from '../roles/index.ts';
 import type { ReadyMadeDescription } from '../target/target-description.ts';
-import { placeholderProblems } from './client-problems.ts';
 import { type Fields, port, scalar } from './client-schema.ts';
 import { LIFE_CYCLE } from './server.ts';
+import { placeholderProblems } from './step-problems.ts';
 
 const NAMES = Object.keys(READY_MADE);
 const VALUE = 'a string, a number, a boolean or a list of strings';

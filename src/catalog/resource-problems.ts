@@ -16,19 +16,12 @@ import { enclosingList, fieldAt, pathsIn } from '../clients/resources/paths.ts';
 import type { Section } from '../clients/sections.ts';
 import { isObject, placeholdersIn } from '../clients/template.ts';
 import { unknownName } from '../core/nearest.ts';
-import type { Path, Problem } from '../core/schema.ts';
+import type { Path } from '../core/schema.ts';
 import type { LearnedResources, ResourceDescription } from '../target/resource-description.ts';
 import { resourceShapes } from '../target/resource-shapes.ts';
+import { type Problems, placeholderProblems, problemAt, stepsProblems } from './step-problems.ts';
 
 type Description = ResourceDescription<Step>;
-type Problems = Generator<Problem, void>;
-
-/** The checks that resources share with the descriptions of other workloads. */
-export interface CommonChecks {
-  problemAt(path: Path, predicate: string): Problem;
-  placeholderProblems(data: unknown, known: readonly string[], at: Path): Problems;
-  stepsProblems(section: Section, f: string, known: readonly string[], at: Path): Problems;
-}
 
 export interface ResourceSurroundings {
   readonly section: Section;
@@ -36,7 +29,6 @@ export interface ResourceSurroundings {
   readonly known: readonly string[];
   /** The check of the client can learn what a description leaves out. */
   readonly isChecked: boolean;
-  readonly checks: CommonChecks;
 }
 
 const KEYS: readonly string[] = ['key', 'key.number', 'key.uuid'];
@@ -45,29 +37,28 @@ const MARKABLE = 'a text, an e-mail address, a URL, a UUID or an integer';
 
 /** `at` is the path of `resources`. */
 export function* resourcesProblems(around: ResourceSurroundings, at: Path): Problems {
-  const { section, checks } = around;
+  const { section } = around;
   const resources = givenResources(section);
   if (Object.keys(resources).length === 0)
-    yield checks.problemAt(at, 'needs a path and an example, such as "/notes: { title: a }"');
+    yield problemAt(at, 'needs a path and an example, such as "/notes: { title: a }"');
   for (const [name, description] of Object.entries(resources)) {
     const path = [...at, name];
     const entry = (section.given.resources as Readonly<Record<string, object>>)[name]!;
     const predicate =
       parentProblem(name, resources) ?? entryProblem(entry) ?? wholeProblem(name, description, around);
-    if (predicate !== undefined) yield checks.problemAt(path, predicate);
+    if (predicate !== undefined) yield problemAt(path, predicate);
     const known = [...around.known, ...parentPlaceholders(name, resources)];
     const examplePath = hasExample(entry) ? [...path, 'example'] : path;
-    yield* checks.placeholderProblems(name, known, path);
-    yield* checks.placeholderProblems(description.example, [...known, ...KEYS], examplePath);
-    for (const [list, problem] of fieldProblems(description))
-      yield checks.problemAt([...path, list], problem);
+    yield* placeholderProblems(name, known, path);
+    yield* placeholderProblems(description.example, [...known, ...KEYS], examplePath);
+    for (const [list, problem] of fieldProblems(description)) yield problemAt([...path, list], problem);
     for (const f of RESOURCE_OPERATIONS) {
       const steps = operationSteps(section.protocol, description, f);
       if (steps.length === 0) continue;
       const own = { ...section, given: { [f]: description[f] }, operations: new Map([[f, steps]]) };
-      yield* checks.stepsProblems(own, f, [...known, ...operationPlaceholders(f, description)], path);
+      yield* stepsProblems(own, f, [...known, ...operationPlaceholders(f, description)], path);
       const problem = operationProblem(f, description, around);
-      if (problem !== undefined) yield checks.problemAt([...path, f], problem);
+      if (problem !== undefined) yield problemAt([...path, f], problem);
     }
   }
 }

@@ -11,7 +11,7 @@ import { dottedPath, type Path, type Problem } from '../core/schema.ts';
 import { READY_MADE } from '../roles/index.ts';
 import type { ServerTarget } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
-import { clientsProblem, placeholderProblems } from './client-problems.ts';
+import { clientsProblem } from './client-problems.ts';
 import { withProgramsIn } from './client-programs.ts';
 import {
   isReadyMade,
@@ -22,6 +22,7 @@ import {
 } from './ready-made-roles.ts';
 import { roleProblem, surroundingsOf } from './server.ts';
 import { asWritten, type ShortForm, shortFormProblem, withLongForm } from './short-form.ts';
+import { placeholderProblems } from './step-problems.ts';
 import { CLIENTS, targetSchemas } from './target-schema.ts';
 import { unfinishedProblem } from './unfinished.ts';
 import { readYaml } from './yaml-file.ts';

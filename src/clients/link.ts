@@ -9,7 +9,7 @@ import { pollingMs } from './polling.ts';
 import { type Connection, NotSent, Obstacle, type Step } from './protocol.ts';
 import { Unexpected, type UnexpectedDetails } from './result.ts';
 import type { Section } from './sections.ts';
-import type { Session } from './session.ts';
+import type { Variables } from './template.ts';
 import { Transcript } from './transcript.ts';
 
 export interface Attempt {
@@ -40,15 +40,23 @@ export interface Call {
   readonly result?: ResultKind | undefined;
 }
 
+/** What a link needs from its session. */
+export interface LinkSession {
+  sectionOf(f: string): Section | undefined;
+  resultKindOf(f: string): ResultKind | undefined;
+  variables(node: ServerNode, values?: Call['values']): Variables;
+  connect(section: Section, node: ServerNode): Promise<Connection>;
+}
+
 type Micro = readonly [f: 'append' | 'r', key: number, value: unknown];
 
 export class Link {
   readonly node: ServerNode;
   readonly transcript = new Transcript();
-  readonly #session: Session;
+  readonly #session: LinkSession;
   readonly #connections = new Map<Section, Connection>();
 
-  constructor(session: Session, node: ServerNode) {
+  constructor(session: LinkSession, node: ServerNode) {
     this.#session = session;
     this.node = node;
   }

@@ -36,7 +36,7 @@ async function connect(description, port) {
   return { run, create: (key) => run('create', key, { fields: marked(key) }) };
 }
 
-/** The server sends the queued replies, and then echoes each body with the number of its request as the id. */
+/** The server sends the queued replies, then echoes each body with the number of its request as the id. */
 async function start(changes = {}, { others, check } = {}) {
   const requests = [];
   const replies = [];
@@ -269,7 +269,7 @@ describe('a list', () => {
   });
 });
 
-const obstacle = isInstalled('postgres') ? '' : 'NOT TESTED, it needs postgres: ';
+const obstacle = isInstalled(postgres().install.programs[0]) ? '' : 'NOT TESTED, it needs postgres: ';
 
 it.skipIf(obstacle)(`${obstacle}every operation works as an SQL statement`, async () => {
   const port = await freePort();

@@ -20,10 +20,7 @@ function shortFormFields(): typeof SHORT_FORM_FIELDS {
     check: check!,
     http: v.strictObject(others),
   };
-  const fields = Object.keys(SHORT_FORM_FIELDS).map((name) => [
-    name,
-    v.optional(v.lazy(() => all[name] ?? v.never())),
-  ]);
+  const fields = Object.keys(SHORT_FORM_FIELDS).map((name) => [name, v.optional(v.lazy(() => all[name]!))]);
   return Object.fromEntries(fields);
 }
 

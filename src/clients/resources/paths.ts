@@ -30,7 +30,7 @@ export function pathsIn(record: unknown): string[] {
     .flatMap(([name, value]) => [name, ...pathsIn(value).map((path) => `${name}.${path}`)]);
 }
 
-/** The path of the outermost list that contains the field, if any. An update can only replace a whole list. */
+/** The path of the outermost list that contains the field, if any. An update replaces a whole list. */
 export function enclosingList(record: unknown, path: string): string | undefined {
   const names = path.split('.');
   return names

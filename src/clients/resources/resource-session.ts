@@ -6,18 +6,17 @@ import type { LearnedResources, ResourceDescription } from '../../target/resourc
 import { type Attempt, type Limits, type Link, unsent } from '../link.ts';
 import type { Step } from '../protocol.ts';
 import type { Section } from '../sections.ts';
-import type { Session } from '../session.ts';
 import { givenResources, missingPart, parentNames, shortName, withParentsFirst } from './descriptions.ts';
 import { Marks } from './marks.ts';
 import { fieldAt, pathsIn } from './paths.ts';
-import { Resource, type ResourceAttempt, type ResourceContext } from './resource.ts';
+import { type OuterSession, Resource, type ResourceAttempt, type ResourceContext } from './resource.ts';
 import { ResourceClient } from './resource-client.ts';
 
 const DEFAULT_TIMEOUT_MS = 5000;
 const FUNCTIONS: readonly string[] = ['create', 'read', 'update', 'delete', 'list'];
 
 export class ResourceSession implements ResourceContext {
-  readonly session: Session;
+  readonly session: OuterSession;
   readonly section: Section;
   /** The user's descriptions, which may leave parts to learn. */
   readonly given: LearnedResources<Step>;
@@ -30,7 +29,7 @@ export class ResourceSession implements ResourceContext {
   readonly #clients = new Map<string, ResourceClient>();
   readonly #createdParents = new Set<string>();
 
-  constructor(session: Session, { resources, opTimeoutMs = DEFAULT_TIMEOUT_MS }: SessionOptions) {
+  constructor(session: OuterSession, { resources, opTimeoutMs = DEFAULT_TIMEOUT_MS }: SessionOptions) {
     this.session = session;
     this.section = session.mapping.sections[0]!;
     this.given = givenResources(this.section);

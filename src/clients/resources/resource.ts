@@ -2,15 +2,15 @@
 import { messageOf } from '../../core/errors.ts';
 import type { Completion } from '../../core/history/op.ts';
 import type { ReadFields, WrittenFields } from '../../core/resources.ts';
+import type { ClientDescription } from '../../target/client-description.ts';
 import type { ResourceDescription } from '../../target/resource-description.ts';
 import type { ServerNode } from '../../target/server-target.ts';
 import type { ResultKind } from '../contracts.ts';
 import { ExactNumber } from '../exact-number.ts';
-import { type Attempt, type Limits, type Link, unsent } from '../link.ts';
+import { type Attempt, type Limits, type Link, type LinkSession, unsent } from '../link.ts';
 import type { Step } from '../protocol.ts';
 import { single } from '../result.ts';
 import type { Section } from '../sections.ts';
-import type { Session } from '../session.ts';
 import { fillData, isObject, placeholdersIn } from '../template.ts';
 import { operationSteps, type ResourceOperation } from './descriptions.ts';
 import type { Marks } from './marks.ts';
@@ -21,9 +21,16 @@ export type RecordId = string | number | ExactNumber;
 
 type Values = Readonly<Record<string, unknown>>;
 
+/** What resources need from the session that they are part of. */
+export interface OuterSession extends Pick<LinkSession, 'variables'> {
+  readonly mapping: { readonly description: ClientDescription; readonly sections: readonly Section[] };
+  readonly nodes: readonly ServerNode[];
+  shown(text: string): string;
+}
+
 /** What the resources of one session share. */
 export interface ResourceContext {
-  readonly session: Session;
+  readonly session: OuterSession;
   readonly section: Section;
   readonly marks: Marks;
   /** The values of placeholders such as `posts.id`. */
