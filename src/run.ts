@@ -43,6 +43,7 @@ import { usedCapabilities } from './run/capabilities.ts';
 import { notingChangedFiles } from './run/changed-files.ts';
 import {
   type CheckRequest,
+  ownClusterReply,
   rejectOldData,
   resourceFindings,
   unlearnedReason,
@@ -68,7 +69,7 @@ import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
-import { describedClientOf, type ResourceFindings } from './target/described-client.ts';
+import { describedClientOf, FIND_DOCUMENT, type ResourceFindings } from './target/described-client.ts';
 import { traitsOf } from './target/kinds.ts';
 import type { LearnedResources } from './target/resource-description.ts';
 
@@ -189,6 +190,11 @@ export function checkResources(request: RunRequest): Promise<ResourceFindings | 
     await describedClientOf(parts.target.plugin, parts.workload.name)?.checkRequirements();
     return resourceFindings(check, parts);
   });
+}
+
+/** Like `checkResources`, but only requests the system's OpenAPI document. Null if it has none. */
+export function requestApiDocument(request: RunRequest): Promise<string | null | undefined> {
+  return withoutRun(request, (check, parts) => ownClusterReply<string | null>(check, parts, FIND_DOCUMENT));
 }
 
 /** Returns the scenario with the resources that a run of it would use. The catalog retains the check. */

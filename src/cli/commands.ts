@@ -451,16 +451,28 @@ const init: CommandSpec = {
   name: 'init',
   isOptional: true,
   takesMany: true,
+  stopsGracefully: true,
   positionals: {
-    directory: 'Where the sample goes (default: chaos); or instead Compose files and an OpenAPI document',
+    directory: 'Where the sample goes (default: chaos); or instead the files to draft from',
   },
-  summary: 'Draft a target from a Compose file or an OpenAPI document, or create a sample',
-  groups: { 'General:': GENERAL_OPTIONS },
+  summary: 'Draft a target from OpenAPI, Compose or a HAR recording, or create a sample',
+  groups: {
+    'Drafting:': {
+      check: { doc: 'Start the system, and keep only the resources that pass the check of the client' },
+      run: { takes: 'COMMAND', doc: 'Starts your server on {host} and {port}; {dir} is this directory' },
+      port: { takes: 'N', doc: 'The port of the server (default: from the files, or 8080)' },
+      service: { takes: 'NAME', doc: 'The Compose service that serves HTTP (default: from the file)' },
+      on: { takes: 'NAME', doc: 'The deployment for --check, such as sim (default: local, or compose)' },
+    },
+    'General:': GENERAL_OPTIONS,
+  },
   epilogue: `Examples:
-  faultline init compose.yaml
-      writes compose.faultline.yaml, a client description to complete; no file is ever overwritten
-  faultline init compose.yaml openapi.json
-      the same, with requests guessed from the API; with only openapi.json, a target for one server
+  faultline init openapi.yaml
+      writes openapi.faultline.yaml with the resources and the login; no file is ever overwritten
+  faultline init session.har --check --run 'node {dir}/server.js'
+      drafts from a recording, starts the server, and keeps what works
+  faultline init compose.yaml openapi.json --check
+      the same for a Compose project; a target file can take the place of compose.yaml
   faultline init
       writes a sample target, workload, vitest test and suite to chaos/, and a nightly CI job`,
   load: async () => (await import('./commands/init.ts')).init,

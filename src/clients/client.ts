@@ -1,7 +1,13 @@
 /** The client of one process, from a description. */
 import type { AsyncClient } from '../core/client.ts';
 import type { Completion, Invocation, OpExchange } from '../core/history/op.ts';
-import { CHECK_CLIENT, FIND_DATA, type Learning, type Misfit } from '../target/described-client.ts';
+import {
+  CHECK_CLIENT,
+  FIND_DATA,
+  FIND_DOCUMENT,
+  type Learning,
+  type Misfit,
+} from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
 import { Link } from './link.ts';
 import type { Session } from './session.ts';
@@ -24,6 +30,10 @@ export class SessionClient implements AsyncClient {
     if (op.f === CHECK_CLIENT) {
       const { checkMapping } = await import('./check/scripts.ts');
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
+    }
+    if (op.f === FIND_DOCUMENT) {
+      const { findApiDocument } = await import('./check/api-document.ts');
+      return { type: 'ok', value: await findApiDocument(session, this.#link, signal) };
     }
     if (op.f === FIND_DATA) {
       // Marks tell the records of a run from all others, so the system need not be empty.

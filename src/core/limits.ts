@@ -37,6 +37,9 @@ export const JOBS_MAX = 1024;
 export const YAML_BYTES_MAX = 1024 * 1024;
 /** A rendered chart may have large definitions of custom resources. */
 export const MANIFESTS_BYTES_MAX = 16 * 1024 * 1024;
+/** An OpenAPI document or a HAR recording that `init` reads. */
+export const API_YAML_BYTES_MAX = 32 * 1024 * 1024;
+export const API_JSON_BYTES_MAX = 128 * 1024 * 1024;
 export const YAML_DEPTH_MAX = 64;
 export const YAML_ALIASES_MAX = 1000;
 /** Counted after aliases are expanded. */

@@ -179,7 +179,8 @@ function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Findi
   return unlessSystemFails(ownClusterReply<Misfit | null>(request, parts, f));
 }
 
-function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: string): Promise<T | undefined> {
+/** Invokes a function of the described client on a cluster of its own. */
+export function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: string): Promise<T | undefined> {
   const userErrors = new UserErrors(parts.hasUserCode);
   return userErrors.watch(() => askOwnCluster<T>(request, parts, userErrors, f));
 }

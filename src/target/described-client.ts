@@ -8,6 +8,8 @@ import type { ServerNode } from './server-target.ts';
 export const CHECK_CLIENT = 'check-client';
 /** The function with which a described client only reads whether the system has data. It returns the same. */
 export const FIND_DATA = 'find-data';
+/** The function with which a client of resources returns the system's OpenAPI document, or null. */
+export const FIND_DOCUMENT = 'find-document';
 
 /** A response that does not fit a description. */
 export interface Misfit {

@@ -1,9 +1,20 @@
-import { mkdirSync, readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Catalog } from '../../src/catalog.ts';
 import { InProcessUser } from './in-process.ts';
+import {
+  collection,
+  harEntry,
+  INTEGER,
+  object,
+  openApi,
+  ref,
+  returning,
+  TEXT,
+  taking,
+} from './init-fixtures.ts';
 
 describe.concurrent('faultline init', () => {
   it('creates the missing files, never overwrites one, and points the CI job at the target', async () => {
@@ -40,20 +51,17 @@ describe.concurrent('faultline init', () => {
   });
 });
 
-const object = (properties, required = []) => ({ type: 'object', properties, required });
-const json = (schema) => ({ content: { 'application/json': { schema } } });
-const ORDER = { $ref: '#/components/schemas/Order' };
+const ORDER = ref('Order');
 const OPENAPI = {
   openapi: '3.1.0',
   servers: [{ url: 'https://shop.example:{port}/v1', variables: { port: { default: '9000' } } }],
   security: [{ token: [] }],
   paths: {
-    '/health': { get: {} },
-    '/orders': {
-      post: { parameters: [{ name: 'Idempotency-Key', in: 'header' }], requestBody: json(ORDER) },
-      get: { responses: { 200: json(object({ items: { type: 'array', items: ORDER } })) } },
-    },
-    '/orders/{id}': { put: { requestBody: json(ORDER) }, get: { responses: { 200: json(ORDER) } } },
+    '/health': { get: { security: [] } },
+    '/orders': { post: { ...taking(ORDER), parameters: [{ name: 'Idempotency-Key', in: 'header' }] } },
+    '/orders/{id}': { put: taking(ORDER), get: returning(ORDER) },
+    '/orders/{id}/cancel': { post: taking(ORDER) },
+    '/limits/{id}': { put: taking(ORDER), get: returning(ORDER) },
   },
   components: {
     securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
@@ -73,9 +81,9 @@ const SWAGGER = `swagger: '2.0'
 host: localhost:3000
 basePath: /api
 paths:
-  /shops/{shop}/accounts/{name}/deposit:
+  /shops/{shop}/accounts:
     post:
-      parameters: [{ name: amount, in: formData, type: integer, required: true }]
+      parameters: [{ name: owner, in: formData, type: string, required: true }]
   /shops/{shop}/accounts/{id}:
     get:
       responses:
@@ -87,31 +95,230 @@ const DATABASE = `services:
     environment: [POSTGRES_USER=shop, POSTGRES_PASSWORD]
 `;
 
+const NOTE = object({ id: INTEGER, title: TEXT });
+const LOGIN = { username: '{env.API_USER}', password: '{env.API_PASSWORD}' };
+
+/** Also loads the draft, so that each test shows that its draft is a valid target. */
+async function drafted(source, name = 'api.json') {
+  const user = new InProcessUser({ [name]: typeof source === 'string' ? source : JSON.stringify(source) });
+  const { stdout, stderr, exitCode } = await user.run(`init ${name} --run server`);
+  expect(exitCode, stderr).toBe(0);
+  await new Catalog().target(path.join(user.dir, 'api.faultline.yaml'));
+  const text = user.read('api.faultline.yaml');
+  return { draft: parse(text), output: text + stdout + stderr };
+}
+
+describe('the draft from an OpenAPI document', () => {
+  it('has a valid value for each required field, and two text fields', async () => {
+    const cases = {
+      contact: [{ type: 'string', format: 'email', example: 'ann@real.test' }, 'a@example.com'],
+      hook: [{ type: 'string', example: 'https://real.test/hook' }, 'https://example.invalid/a'],
+      due: [{ anyOf: [{ type: 'null' }, { type: 'string', format: 'date' }] }, '2020-01-02'],
+      size: [{ type: 'integer', minimum: 10, exclusiveMinimum: true, multipleOf: 5 }, 15],
+      ratio: [{ type: 'number', exclusiveMinimum: 0, exclusiveMaximum: 1 }, 0.5],
+      sku: [{ type: 'string', pattern: '^(AB|CD)-\\d{3}[a-z]?$' }, 'AB-111'],
+      short: [{ type: 'string', maxLength: 3, example: 'too long' }, 'exa'],
+      pair: [{ type: 'array', minItems: 2, items: { enum: [null, 'x'] } }, ['x', 'x']],
+      greeting: [{ const: '{env.HOME}' }, 'env.HOME'],
+      children: [{ type: 'array', items: ref('Item') }, []],
+      pet: [{ oneOf: [ref('Cat')], discriminator: { propertyName: 'kind' } }, { kind: 'Cat' }],
+    };
+    const column = (i) => Object.fromEntries(Object.entries(cases).map(([name, each]) => [name, each[i]]));
+    const rest = object(
+      { name: { ...ref('Text'), readOnly: true }, status: TEXT, extra: TEXT, title: TEXT, body: TEXT },
+      ['name'],
+    );
+    const schemas = {
+      Text: TEXT,
+      Cat: object({}),
+      Item: { allOf: [object(column(0), Object.keys(cases)), rest, ref('Item')] },
+    };
+    const { draft } = await drafted(openApi(collection('/items', ref('Item')), { components: { schemas } }));
+    expect(draft.resources).toEqual({ '/items': { ...column(1), title: 'example', body: 'example' } });
+  });
+
+  it('has parents, foreign keys, wrappers, and only the steps that follow no convention', async () => {
+    const paths = Object.assign(
+      collection('/posts/{slug}/replies', object({ text: TEXT, categoryId: INTEGER }, ['categoryId'])),
+      collection('/posts', object({ post: object({ slug: TEXT, title: TEXT }) }), '/posts/{slug}'),
+      collection('/me/categories', NOTE, '/categories/{id}'),
+      collection('/zones/{zone}/rules', NOTE),
+      { '/files/{name}': { put: { ...taking(NOTE), summary: 'Create a file' }, get: returning(NOTE) } },
+    );
+    const { draft, output } = await drafted(openApi(paths));
+    expect(draft.resources).toEqual({
+      '/posts': { post: { slug: '{key}', title: 'example' } },
+      '/me/categories': { example: { title: 'example' }, read: 'GET /categories/{id}' },
+      '/posts/{posts.slug}/replies': { text: 'example', categoryId: '{categories.id}' },
+      '/files': { example: { title: 'example' }, create: { request: 'PUT /files/{key}', json: '{record}' } },
+    });
+    expect(output).toContain('no resource of the draft creates the {zone}');
+  });
+
+  it('names a parent whose last segment is ambiguous', async () => {
+    const paths = ['/a/tags', '/b/tags', '/b/tags/{id}/links'].map((each) => collection(each, NOTE));
+    const { draft } = await drafted(openApi(Object.assign({}, ...paths)));
+    expect(Object.keys(draft.resources)).toEqual(['/a/tags', 'tags-1', '/b/tags/{tags-1.id}/links']);
+  });
+
+  it('registers and logs in', async () => {
+    const post = taking(object({ username: TEXT, password: TEXT, token: { ...TEXT, readOnly: true } }));
+    const paths = { ...collection('/notes', NOTE), '/auth/register': { post }, '/auth/login': { post } };
+    paths['/notes'].post.security = [{ key: [] }];
+    const securitySchemes = { key: { type: 'apiKey', in: 'header', name: 'X-Session' } };
+    expect((await drafted(openApi(paths, { components: { securitySchemes } }))).draft).toMatchObject({
+      setUp: { request: 'POST /auth/register', json: LOGIN },
+      login: { request: 'POST /auth/login', json: LOGIN, save: { token: 'token' } },
+      headers: { 'X-Session': '{token}' },
+    });
+  });
+
+  it('reads YAML of over 1 MiB, and expands neither aliases nor linked types', async () => {
+    const names = Array.from({ length: 40 }, (_, i) => `t${i}`);
+    const links = Object.fromEntries(names.map((name) => [name, ref(name)]));
+    const schemas = Object.fromEntries(names.map((name) => [name, object(links, names)]));
+    const lines = [
+      'openapi: 3.0.0',
+      `# ${'x'.repeat(2 ** 20)}`,
+      ...names.map((name, i) => `${name}: &${name} [${i > 0 ? `*t${i - 1}, *t${i - 1}` : ''}]`),
+      'host: *t39',
+      `components: ${JSON.stringify({ schemas })}`,
+      `paths: { <<: ${JSON.stringify([collection('/notes', NOTE), collection('/webs', ref('t0'))])} }`,
+    ];
+    const { draft, output } = await drafted(lines.join('\r\n'), 'api.yaml');
+    expect(Object.keys(draft.resources)).toEqual(['/notes']);
+    expect(output).toMatch(/POST \/webs\s+a valid body has more than 200 values/);
+  });
+
+  it.each([
+    ['big.yaml', 32],
+    ['big.har', 128],
+  ])('rejects %s beyond %i MiB', async (name, limit) => {
+    const user = new InProcessUser({ [name]: '' });
+    truncateSync(path.join(user.dir, name), limit * 2 ** 20 + 1);
+    expect((await user.run(`init ${name}`)).stderr).toContain(`exceeds the limit of ${limit} MiB`);
+  });
+});
+
+describe('the draft from a recording', () => {
+  const fromEntries = (...entries) => drafted({ log: { entries } }, 'api.har');
+
+  it('has the login and the resources, and no credential or third party', async () => {
+    const [password, token, cookie] = ['swordfish', 'tk9f8e7d6c5b4a', 'marzipan'];
+    const headers = { Authorization: `Bearer ${token}`, Cookie: `a=1; s=${cookie}` };
+    const post = { title: 'My diary', state: 'open', hint: password, ref: cookie, other: token, [token]: 1 };
+    const { draft, output } = await fromEntries(
+      harEntry('GET /', undefined, '<html>'),
+      ...['a', 'b', 'c', 'd'].map((each) =>
+        harEntry(`POST https://tracker.test/beacon${each}`, { n: 'x' }, { id: 1, n: 'x' }),
+      ),
+      harEntry('POST /api/users', { username: 'annabel', password }, { id: 1 }),
+      harEntry('POST /api/enter', { username: 'annabel', password }, { key: token }),
+      harEntry('POST /api/posts', post, { data: { ...post, id: 7, slug: 'first' } }, { headers }),
+      harEntry('GET /api/posts/first', undefined, { data: { ...post, id: 7, slug: 'first' } }, { headers }),
+      harEntry('POST /api/posts/first/comments', { text: 'Well said' }, { id: 3, text: 'Well said' }),
+      harEntry('POST /api/flags', { reason: 'spam', subjectId: 3 }, { id: 9, reason: 'spam' }),
+      harEntry(`POST /api/confirm/${token}/${password}?token=${token}`, { a: 1 }, {}),
+      harEntry('POST /api/drafts', { title: 'a' }, { id: 1, title: 'a' }, { status: 422 }),
+    );
+    expect(draft).toMatchObject({
+      setUp: { request: 'POST /api/users', json: LOGIN },
+      login: { request: 'POST /api/enter', json: LOGIN },
+    });
+    expect(draft.resources).toEqual({
+      '/api/posts': { title: 'example', state: 'open', hint: 'example', ref: 'example', other: 'example' },
+      '/api/posts/{posts.slug}/comments': { text: 'example' },
+      '/api/flags': { reason: 'spam', subjectId: '{comments.id}' },
+    });
+    expect(output).toContain('ignores 4 requests');
+    for (const text of [password, token, cookie, 'annabel', 'tracker', 'beacon', 'shop.test'])
+      expect(output).not.toContain(text);
+  });
+
+  it('leaves the CSRF token of a form to the client, in a recording without cookies', async () => {
+    const { draft } = await fromEntries(
+      harEntry('GET /login/', undefined, '<form>'),
+      harEntry('POST /login/', 'csrf_token=a1b2c3&next=/&username=ann&password=password', '', {
+        status: 302,
+      }),
+      harEntry(
+        'POST /notes/',
+        { title: 'a' },
+        { id: 1, title: 'a' },
+        { headers: { 'X-CSRFToken': 'd4e5f6' } },
+      ),
+    );
+    expect(draft.login).toEqual(['GET /login/', { request: 'POST /login/', form: LOGIN }]);
+    expect([draft.headers, draft.resources]).toEqual([undefined, { '/notes/': { title: 'a' } }]);
+  });
+
+  it('does not quote a damaged recording', async () => {
+    const user = new InProcessUser({ 'cut.har': '{"log":\n{"password": "swordfish' });
+    const { stderr } = await user.run('init cut.har');
+    expect(stderr).toMatch(/cut\.har, line \d: the file is not valid JSON/);
+    expect(stderr).not.toContain('swordfish');
+  });
+});
+
 describe.concurrent('faultline init with a file', () => {
-  it('guesses requests from OpenAPI 3, and its alternatives can be uncommented', async () => {
+  it('drafts the resources of OpenAPI 3, and says why other writes are none', async () => {
     const user = new InProcessUser({ 'openapi.json': `\uFEFF${JSON.stringify(OPENAPI, null, '\t')}` });
     expect(await user.runJson('init openapi.json')).toMatchObject({
       created: ['openapi.faultline.yaml'],
       next: expect.stringContaining('test openapi.faultline.yaml'),
+      environment: ['API_TOKEN'],
+      leftOut: [
+        { name: 'POST /v1/orders/{id}/cancel', reason: expect.stringContaining('action') },
+        { name: 'PUT /v1/limits/{id}', reason: 'nothing says that it creates a record' },
+      ],
     });
     const text = user.read('openapi.faultline.yaml');
-    const body = { currency: 'EUR', cents: '{value}' };
-    expect(parse(text)).toMatchObject({ ports: [9000], ready: 'GET /v1/health' });
-    expect(parse(text).clients).toEqual({
-      effects: {
-        http: {
-          headers: { Authorization: 'Bearer {env.API_TOKEN}' },
-          submit: { request: 'POST /v1/orders', headers: { 'Idempotency-Key': '{value|uuid}' }, json: body },
-          effects: { request: 'GET /v1/orders', result: 'items[].cents' },
-        },
-      },
+    expect(parse(text)).toMatchObject({
+      ports: [9000],
+      ready: 'GET /v1/health',
+      headers: { authorization: 'Bearer {env.API_TOKEN}' },
     });
-    const alternatives = text.split(/# Alternatives.*/)[1].replace(/^ {2}# /gm, '');
-    expect(parse(alternatives).register.http).toMatchObject({
-      write: { request: 'PUT /v1/orders/{key}', json: body },
-      read: { request: 'GET /v1/orders/{key}', result: 'cents', notFound: 404 },
+    expect(parse(text).resources).toEqual({
+      '/v1/orders': { example: { currency: 'EUR', cents: 1 }, idempotencyKey: 'Idempotency-Key' },
     });
     expect(text).not.toContain('shop.example');
+  });
+
+  it.each([
+    [
+      'a database with a custom image',
+      '{ a: { build: db, ports: [5432] }, b: { image: x, ports: ["80:8000"] } }',
+    ],
+    [
+      'a dependency',
+      '{ a: { build: db, ports: [7000] }, b: { image: x, expose: [8000], environment: ["DB=x://u@a/d"] } }',
+    ],
+    [
+      'a health check',
+      '{ a: { image: x, ports: [7000] }, b: { image: x, healthcheck: { test: "curl localhost:8000" } } }',
+    ],
+    [
+      'a front end',
+      '{ a: { build: ., ports: [80], links: [b] }, b: { build: ., expose: [8000], links: [c] }, c: {} }',
+    ],
+  ])('finds the HTTP service in a project with %s', async (_, services) => {
+    const user = new InProcessUser({ 'compose.yaml': `services: ${services}` });
+    await user.run('init compose.yaml');
+    expect(parse(user.read('compose.faultline.yaml'))['x-faultline']).toMatchObject({
+      clientService: 'b',
+      http: { port: 8000 },
+    });
+  });
+
+  it.each([
+    ['--check', /give --run COMMAND/],
+    ['--on sim', /--on needs --check/],
+    ['--port 70000', /at most 65535/],
+    ['--service web', /needs a Compose file/],
+  ])('rejects the options %s before it starts anything', async (words, message) => {
+    const user = new InProcessUser({ 'api.json': JSON.stringify(OPENAPI) });
+    expect((await user.run(`init api.json ${words}`)).stderr).toMatch(message);
+    expect(readdirSync(user.dir)).toEqual(['api.json']);
   });
 
   it('writes a target from OpenAPI 2 that is rejected until each TODO is replaced', async () => {
@@ -128,9 +335,9 @@ describe.concurrent('faultline init with a file', () => {
     }
     const { plugin } = await new Catalog().target(path.join(user.dir, file));
     expect(plugin.ports).toEqual([3000]);
-    expect(plugin.clients.counter.described.description.http).toEqual({
-      add: { request: 'POST /api/shops/main/accounts/{key}/deposit', form: { amount: '{value}' } },
-      read: { request: 'GET /api/shops/main/accounts/{key}', result: 'balance' },
+    expect(plugin.clients.resources.described.resources['/api/shops/main/accounts']).toEqual({
+      example: { owner: 'example' },
+      create: { request: 'POST /api/shops/main/accounts', form: { owner: '{record.owner}' } },
     });
   });
 
@@ -154,7 +361,8 @@ describe.concurrent('faultline init with a file', () => {
     expect(next).toContain('compose.yaml:compose.override.yaml:compose.faultline.yaml');
     expect(parse(user.read('compose.faultline.yaml'))['x-faultline']).toMatchObject({
       clientService: 'shop',
-      clients: { effects: { http: { port: 8000, submit: { request: 'POST /v1/orders' } } } },
+      http: { port: 8000 },
+      resources: { '/v1/orders': {} },
     });
     user.write('compose.faultline.yaml', 'mine');
     expect(await user.runJson('init compose.yaml')).toMatchObject({ skipped: ['compose.faultline.yaml'] });

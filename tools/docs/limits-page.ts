@@ -42,6 +42,13 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
   'YAML files': [
     ['Size of a suite, schedule or configuration file', 'src/core YAML_BYTES_MAX', 'bytes', REJECTED],
     ['Size of a file of Kubernetes manifests', 'src/core MANIFESTS_BYTES_MAX', 'bytes', REJECTED],
+    ['Size of an OpenAPI document in YAML', 'src/core API_YAML_BYTES_MAX', 'bytes', REJECTED],
+    [
+      'Size of an OpenAPI document in JSON, or of a HAR file',
+      'src/core API_JSON_BYTES_MAX',
+      'bytes',
+      REJECTED,
+    ],
     ['Nesting depth', 'src/core YAML_DEPTH_MAX', '', REJECTED],
     ['Aliases', 'src/core YAML_ALIASES_MAX', '', REJECTED],
     ['Values after aliases are expanded', 'src/core YAML_VALUES_MAX', '', REJECTED],

@@ -1,8 +1,8 @@
 /**
- * `faultline init`: drafts a description from a user's Compose file or OpenAPI document, or else creates a
- * working target, workload, vitest test and CI job. It prints what to run next.
+ * `faultline init`: drafts a target from a user's OpenAPI document, recording or Compose file, or else
+ * creates a working target, workload, vitest test and CI job. It prints what to run next.
  */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { UNFINISHED } from '../../catalog/unfinished.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
@@ -10,42 +10,145 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
 import { ROOT } from '../../deployments/linux/paths.ts';
 import { DEFAULT_DIRECTORY, scaffold } from '../../engine/scaffold.ts';
-import type { Command, CommandOutcome } from '../command.ts';
-import { draftFrom } from '../init/describe.ts';
+import { plural } from '../../text/format.ts';
+import type { Command, CommandOutcome, Session } from '../command.ts';
+import type { CheckedDraft } from '../init/check-draft.ts';
+import type { LeftOut } from '../init/collections.ts';
+import { type Draft, draftFrom, targetArgument } from '../init/describe.ts';
+import { environmentVariables } from '../init/draft.ts';
+import { readSources, rejection } from '../init/sources.ts';
+import type { Options } from '../options/option.ts';
 import type { Terminal } from '../terminal.ts';
 
 const TEMPLATES = path.join(ROOT, 'examples', 'starter');
 const FIRST_RUN = '--on sim --nemesis kill --nemesis-interval 2 --time-limit 10 --recovery 5';
-const DOCUMENT = /\.(ya?ml|json)$/i;
+const DOCUMENT = /\.(ya?ml|json|har)$/i;
+const DRAFT_OPTIONS = ['check', 'run', 'port', 'service', 'on'];
+const PORT_MAX = 65_535;
+const NAMES_SHOWN_MAX = 5;
 const LIKELY_SOURCE = /^((docker-)?compose\.ya?ml|(openapi|swagger)\.(ya?ml|json))$/;
 
-export const init: Command = async (options, { terminal }) => {
+export const init: Command = async (options, session) => {
   const paths = options.list('directory') ?? [DEFAULT_DIRECTORY];
-  if (paths.every((each) => DOCUMENT.test(each))) return describe(paths, terminal);
-  if (paths.length === 1) return createSample(paths[0]!, terminal);
-  throw new BadInputError('bad-argument', 'init takes one directory, or files named *.yaml, *.yml or *.json');
+  if (paths.every((each) => DOCUMENT.test(each))) return describe(paths, options, session);
+  const files = 'files named *.yaml, *.yml, *.json or *.har';
+  if (paths.length > 1) throw rejection(`init takes one directory, or ${files}`);
+  const misplaced = DRAFT_OPTIONS.find((name) => options.has(name));
+  if (misplaced !== undefined) throw rejection(`--${misplaced} needs ${files}`);
+  return createSample(paths[0]!, session.terminal);
 };
 
-async function describe(files: readonly string[], terminal: Terminal): Promise<CommandOutcome> {
-  const { file, text, target, summary } = await draftFrom(files);
-  const isCreated = create(file, text);
-  const next = `npx --no-install faultline test ${quoted(target)} --time-limit 10`;
+async function describe(
+  files: readonly string[],
+  options: Options,
+  session: Session,
+): Promise<CommandOutcome> {
+  const [isChecked, on, port] = [options.flag('check'), options.text('on'), options.whole('port', 1)];
+  if (on !== undefined && !isChecked) throw rejection('--on needs --check');
+  if (port !== undefined && port > PORT_MAX) throw rejection(`--port must be at most ${PORT_MAX}`);
+  if (files.some((each) => /^https?:/i.test(each)))
+    throw rejection('init fetches nothing; save the document as a file');
+  const sources = await readSources(files);
+  const start = { run: options.text('run'), port, service: options.text('service') };
+  let draft = draftFrom(sources, start);
+  const { file } = draft;
+  const words = [targetArgument(draft, file), ...(on === undefined ? [] : ['--on', on])].map((each) =>
+    quoted(each),
+  );
+  const next = `npx --no-install faultline test ${words.join(' ')} --time-limit 10`;
+  let result: CheckedDraft | undefined = { kept: draft.resources, rejected: [], notes: [] };
+  if (isChecked) {
+    if (existsSync(file)) throw rejection(`${file} already exists; remove or rename it first`);
+    const { checkDraft, servedDocument } = await import('../init/check-draft.ts');
+    const api = sources.api ?? (await servedDocument(draft, on, session));
+    if (api !== sources.api) draft = draftFrom({ ...sources, api }, start);
+    result = api && (await checkDraft(draft, on, session));
+    const headline = 'no resource passed the check, so no file was written; omit --check to get the draft';
+    if (result?.kept.length === 0)
+      throw new BadInputError('client-misfit', [headline, ...leftOutLines(failures(result))].join('\n'));
+  }
+  if (result === undefined) return { exitCode: EXIT.unknown, json: { created: [], skipped: [], next } };
+  return writeDraft(draft, result, { next, isChecked }, session.terminal);
+}
+
+function writeDraft(
+  draft: Draft,
+  result: CheckedDraft,
+  { next, isChecked }: { next: string; isChecked: boolean },
+  terminal: Terminal,
+): CommandOutcome {
+  const { file } = draft;
+  const text = draft.text(result.kept, result.rejected);
+  if (!create(file, text)) {
+    terminal.print([`skipped  ${file} (already exists; remove it to start again)`, ...nextLines(next)]);
+    return { exitCode: EXIT.valid, json: { created: [], skipped: [file], next } };
+  }
+  const resources = result.kept.map(({ name }) => name);
+  const leftOut = [...failures(result), ...draft.leftOut];
+  const environment = environmentVariables(text);
+  const notes = [...draft.notes, ...result.notes];
   const open = text
     .split('\n')
     .flatMap((line, i) => (UNFINISHED.test(line) && !/^ *#/.test(line) ? i + 1 : []));
   const todo = `replace the TODO in ${open.length === 1 ? 'line' : 'lines'} ${open.join(', ')}`;
-  const lines = [
-    ...(isCreated
-      ? [`created  ${file}`, '', summary, `Check its guesses${open.length === 0 ? '' : `, and ${todo}`}.`]
-      : [`skipped  ${file} (already exists; remove it to start again)`, '']),
-    `${isCreated ? 'Then run' : 'Run'} it without faults, which also checks the description against your system:`,
+  terminal.print([
+    `created  ${file}`,
+    '',
+    draft.summary ?? resourcesSummary(resources, isChecked),
+    ...notes,
+    ...leftOutLines(leftOut),
+    '',
+    open.length === 0 ? 'Review the draft.' : `Review the draft, and ${todo}.`,
+    ...(environment.length === 0 ? [] : [`It needs ${environment.join(', ')} in the environment.`]),
+    ...nextLines(next),
+  ]);
+  const json = {
+    created: [file],
+    skipped: [],
+    next,
+    checked: isChecked,
+    resources,
+    leftOut,
+    environment,
+    notes,
+  };
+  return { exitCode: EXIT.valid, json };
+}
+
+function failures({ rejected }: CheckedDraft): LeftOut[] {
+  return rejected.map(({ name, comment }) => ({ name, reason: comment! }));
+}
+
+function resourcesSummary(names: readonly string[], isChecked: boolean): string {
+  if (names.length === 0)
+    return 'No resource was found. Write one, or give a document or a recording that creates a record.';
+  const count = plural(names.length, 'resource');
+  if (isChecked) return `${count} passed the check: ${firstNames(names)}`;
+  return `It has ${count}, which --check would try on your system: ${firstNames(names)}`;
+}
+
+function firstNames(names: readonly string[]): string {
+  const more = names.length - NAMES_SHOWN_MAX;
+  return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+function leftOutLines(leftOut: readonly LeftOut[]): string[] {
+  const byReason = new Map<string, string[]>(leftOut.map(({ reason }) => [reason, []]));
+  for (const { name, reason } of leftOut) byReason.get(reason)!.push(name);
+  const lines = [...byReason].flatMap(([reason, names]) => [
+    `  ${firstNames(names)}`,
+    ...reason.split('\n').map((line) => `      ${line}`),
+  ]);
+  return lines.length === 0 ? [] : ['', 'Left out:', ...lines];
+}
+
+function nextLines(next: string): string[] {
+  return [
+    'Run it without faults:',
     `  ${next}`,
     '',
     'When that is VALID, add --nemesis kill,pause. Results go to runs/; add it to .gitignore.',
   ];
-  for (const line of lines) terminal.out(line);
-  const [created, skipped] = isCreated ? [[file], []] : [[], [file]];
-  return { exitCode: EXIT.valid, json: { created, skipped, next } };
 }
 
 function createSample(directory: string, terminal: Terminal): CommandOutcome {

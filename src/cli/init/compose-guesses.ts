@@ -1,12 +1,15 @@
-/** Guesses from a Compose file which service clients should talk to, and how. */
+/** Reads the services of Compose files, and drafts clients for the databases and brokers among them. */
+
+import { type Data, listOf, objectOf } from './data.ts';
 import { type Field, field, type Guess, todo } from './draft.ts';
-import { type Data, listOf, objectOf } from './openapi.ts';
 
 export interface Service {
   readonly name: string;
   readonly definition: Data;
   /** The container's TCP ports. */
   readonly ports: readonly number[];
+  /** The published ones among them, by their port on the host, or by their own if the host chooses it. */
+  readonly published: ReadonlyMap<number, number>;
 }
 
 type Variable = (...names: string[]) => string | undefined;
@@ -84,13 +87,6 @@ const STORES: readonly Store[] = [
   },
 ];
 
-/** Servers that do not speak HTTP, and tools that only look at the system. */
-const NO_API = new RegExp(
-  '^(mongo|mongodb|memcached|redpanda|.*kafka|.*zookeeper|nats|cassandra|mssql|server|azure-sql-edge|adminer|pgadmin4|' +
-    'phpmyadmin|mongo-express|grafana|prometheus|kibana|mailhog|mailpit|jaeger|all-in-one)$',
-);
-const LIKELY_API = /api|backend|server|app/i;
-
 /** A later file adds to the services of an earlier one. */
 export function servicesOf(files: readonly Data[]): Service[] {
   const all = new Map<string, Service>();
@@ -102,20 +98,11 @@ export function servicesOf(files: readonly Data[]): Service[] {
     };
     const ports = [...listOf(own.ports), ...listOf(own.expose)].flatMap(containerPort);
     const definition = { ...earlier?.definition, ...own, environment };
-    all.set(name, { name, definition, ports: [...(earlier?.ports ?? []), ...ports] });
+    const published = new Map([...(earlier?.published ?? []), ...listOf(own.ports).flatMap(portMapping)]);
+    all.set(name, { name, definition, published, ports: [...(earlier?.ports ?? []), ...ports] });
   }
   // Such a service does not start by default.
   return [...all.values()].filter(({ definition }) => listOf(definition.profiles).length === 0);
-}
-
-/** The service that most likely has the system's HTTP API. */
-export function apiServiceOf(services: readonly Service[]): Service | undefined {
-  const rankOf = ({ name, definition, ports }: Service): number =>
-    4 * Number(ports.length > 0) + 2 * Number(LIKELY_API.test(name)) + Number('build' in definition);
-  return services
-    .filter((each) => storeOf(each) === undefined && !NO_API.test(imageOf(each)))
-    .filter(({ definition, ports }) => ports.length > 0 || 'build' in definition)
-    .sort((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
 /** Descriptions that talk to the project's databases and brokers directly. */
@@ -163,6 +150,11 @@ function containerPort(entry: unknown): number[] {
   const text = target === undefined ? String(entry) : `${target}/${protocol}`;
   const port = /(?:^|:)(\d+)(?:-\d+)?(?:\/tcp)?$/.exec(withDefaults(text))?.[1];
   return port === undefined ? [] : [Number(port)];
+}
+
+function portMapping(entry: unknown): [host: number, container: number][] {
+  const host = objectOf(entry).published ?? /(\d+)(?:-\d+)?:[^:]*$/.exec(withDefaults(String(entry)))?.[1];
+  return containerPort(entry).map((port) => [Number(host) || port, port]);
 }
 
 function environmentOf(given: unknown): Data {

@@ -1,5 +1,6 @@
 /** The text of a client description that `init` has guessed: YAML with comments. */
 import { stringify } from 'yaml';
+import { terminalJson } from '../../core/escaping/terminal-text.ts';
 
 /** A field's value is written on one line, unless it is a list of fields. */
 export interface Field {
@@ -35,19 +36,22 @@ export function field(name: string, value: unknown, comment?: string): Field {
 }
 
 export function commentLines(text: string): string[] {
-  return text.split(/[\r\n\u0085\u2028\u2029]+/).map((line) => `# ${line}`.trimEnd());
+  return text.split(/[\r\n\u0085\u2028\u2029]+/).map((line) => `# ${terminalJson(line)}`.trimEnd());
 }
 
 export function indented(lines: readonly string[]): string[] {
   return lines.map((line) => line && `  ${line}`);
 }
 
-export function linesOf({ name, value, comment }: Field): string[] {
+export function linesOf({ name: key, value, comment }: Field): string[] {
+  const name = /^[\w/][\w/{}.-]*$/.test(key) ? key : terminalJson(JSON.stringify(key));
   const above = comment === undefined ? [] : commentLines(comment);
   if (value instanceof Block) return [...above, `${name}:`, ...indented(value.fields.flatMap(linesOf))];
   const style = { collectionStyle: 'flow', lineWidth: 0, singleQuote: true, blockQuote: false } as const;
   const isPlain = typeof value === 'string' && /^[A-Z]+ [ -~]*$/.test(value) && !/: | #|[: ]$/.test(value);
-  const text = isPlain ? value : stringify(value, { ...style, aliasDuplicateObjects: false });
+  const text = isPlain
+    ? value
+    : stringify(value, { ...style, aliasDuplicateObjects: false, compat: 'yaml-1.1' });
   return [
     ...above,
     ...`${name}: ${text.trimEnd()}`.split('\n').map((line, i) => (i > 0 ? `  ${line}` : line)),
@@ -76,4 +80,18 @@ export function clientsLines([first, ...others]: readonly Guess[]): string[] {
       ...alternatives,
     ]),
   ];
+}
+
+/** Further workloads, as comments. */
+export function alternativeLines(guesses: readonly Guess[]): string[] {
+  if (guesses.length === 0) return [];
+  const heading =
+    '# To test a store directly, remove the first "# " of each line below, and pass --workload.';
+  return ['', heading, ...clientsLines(guesses).map((line) => `# ${line}`.trimEnd())];
+}
+
+/** The environment variables that a draft uses outside its comments. */
+export function environmentVariables(text: string): string[] {
+  const used = text.replace(/^ *#.*/gm, '').matchAll(/\{env\.(\w+)/g);
+  return [...new Set([...used].map(([, name]) => name!))];
 }

@@ -1,151 +1,112 @@
-/** Reads the operations of an OpenAPI document of version 2 or 3. A part that it cannot read is left out. */
+/** Reads the endpoints of an OpenAPI document of version 2 or 3. A part that it cannot read is left out. */
+import { plural } from '../../text/format.ts';
+import { type Api, type Body, bodyFormat } from './api.ts';
+import { type Data, highest, listOf, objectOf, scalarText } from './data.ts';
+import { documentedAccess, type SecuredEndpoint } from './documented-access.ts';
+import { snakeCase } from './names.ts';
+import { Schemas } from './schema.ts';
 
-export type Data = Readonly<Record<string, unknown>>;
+const METHODS = ['get', 'post', 'put', 'patch', 'delete'];
+const HEALTH = /^[^{]*\/(health|healthz|ready|readyz|readiness|ping)\/?$/i;
 
-export interface Parameter {
-  readonly name: string;
-  /** `path`, `query` or `header`. */
-  readonly location: string;
-  readonly isRequired: boolean;
-  readonly schema: Data;
+export function documentedApi(document: Data): Api {
+  const schemas = new Schemas(document);
+  const all = Object.entries(objectOf(document.paths)).flatMap(([path, given]) => {
+    const item = schemas.resolved(given);
+    const methods = path.startsWith('/') ? METHODS.filter((method) => method in item) : [];
+    return methods.map((method) => readEndpoint(document, schemas, { path, method, item }));
+  });
+  const { access, loginEndpoints } = documentedAccess(all);
+  const health = all.find(
+    ({ method, path, security }) => method === 'GET' && HEALTH.test(path) && security.length === 0,
+  );
+  return {
+    endpoints: all.filter((each) => !loginEndpoints.includes(each)),
+    isPartial: false,
+    access,
+    port: serverAddress(document, document.servers).port,
+    ready: health && `GET ${health.path}`,
+    // Schemas are read on demand, so the count is complete only after the resources have been drafted.
+    get notes() {
+      const { size } = schemas.externalFiles;
+      const advice = 'which init does not read. Bundle the document into one file';
+      return size === 0 ? [] : [`The document refers to ${plural(size, 'other file')}, ${advice}.`];
+    },
+  };
 }
 
-export interface ApiOperation {
-  readonly method: string;
-  /** With the base path. */
-  readonly path: string;
-  readonly parameters: readonly Parameter[];
-  readonly body: { readonly format: 'json' | 'form' | 'body'; readonly schema: Data } | undefined;
-  /** The schema of its successful response. */
-  readonly result: Data;
-  readonly statuses: readonly string[];
-  /** The security scheme that it needs. */
-  readonly security: Data | undefined;
+function serverAddress(document: Data, servers: unknown): { port: number | undefined; base: string } {
+  const { url, variables } = objectOf(listOf(servers)[0]);
+  const template = scalarText(url) || `//${scalarText(document.host)}/${scalarText(document.basePath)}`;
+  const address = template.replace(/\{+([^{}]*)\}+/g, (_, name) =>
+    scalarText(objectOf(objectOf(variables)[name]).default),
+  );
+  // Documents often omit the scheme, as in `localhost:3000/api`.
+  const host = /^(?:\w*:)?\/\/[^/]*|^(?:localhost|[\w-]+(?:\.[a-z]|:|\.\d+\.))[^/]*/.exec(address)?.[0] ?? '';
+  const port = Number(/:(\d+)$/.exec(host)?.[1]);
+  const segments = address.slice(host.length).split(/[?#]/)[0]!.split('/');
+  const base = segments.map((each) => (/^\.*$/.test(each) ? '' : `/${each}`)).join('');
+  return { port: port > 0 && port < 2 ** 16 ? port : undefined, base };
 }
 
-const METHODS = ['get', 'put', 'post', 'patch'];
-/** Ends a cycle of references. */
-const DEPTH_MAX = 8;
-
-export function objectOf(value: unknown): Data {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Data) : {};
+function readEndpoint(
+  document: Data,
+  schemas: Schemas,
+  { path, method, item }: { readonly path: string; readonly method: string; readonly item: Data },
+): SecuredEndpoint {
+  const operation = schemas.resolved(item[method]);
+  const parameters = [...listOf(operation.parameters), ...listOf(item.parameters)].map((each) =>
+    schemas.resolved(each),
+  );
+  const responses = objectOf(operation.responses);
+  const status = Object.keys(responses).find((each) => each.startsWith('2'));
+  const success = schemas.resolved(responses[status ?? 'default']);
+  const schemes = objectOf(document.securityDefinitions ?? objectOf(document.components).securitySchemes);
+  const { base } = serverAddress(document, operation.servers ?? item.servers ?? document.servers);
+  const title = snakeCase(`${scalarText(operation.operationId)} ${scalarText(operation.summary)}`);
+  const security = listOf(operation.security ?? document.security)
+    .map((each) => Object.keys(objectOf(each)).map((name) => schemas.resolved(schemes[name])))
+    .filter((each) => each.length > 0);
+  // A key that can only be sent in the query is one more parameter of each request.
+  if (security.every(([first]) => first!.in === 'query'))
+    for (const scheme of security[0] ?? []) parameters.push({ ...scheme, required: true, type: 'apiKey' });
+  return {
+    method: method.toUpperCase(),
+    path: (path.startsWith(`${base}/`) ? '' : base) + path.replace(/\/:(\w+)/g, '/{$1}'),
+    parameters: parameters.map((each) => ({
+      name: scalarText(each.name),
+      location: scalarText(each.in),
+      isRequired: each.required === true,
+      schema: schemas.schema(each.schema ?? each),
+    })),
+    body: content(schemas, schemas.resolved(operation.requestBody)) ?? bodyAmong(schemas, parameters),
+    result: content(schemas, success)?.schema ?? schemas.schema(success.schema),
+    creates: '201' in responses || /(^|_)(create|upsert)s?(_|$)/.test(title),
+    security,
+  };
 }
 
-export function listOf(value: unknown): readonly unknown[] {
-  return Array.isArray(value) ? value : [];
+function content(schemas: Schemas, message: Data): Body | undefined {
+  const types = objectOf(message.content);
+  const mediaType = highest(Object.keys(types), (each) =>
+    each === 'application/json' ? 3 : [undefined, 'form', 'json'].indexOf(bodyFormat(each)),
+  );
+  if (mediaType === undefined) return undefined;
+  const media = objectOf(types[mediaType]);
+  const example = media.example ?? schemas.resolved(Object.values(objectOf(media.examples))[0]).value;
+  const schema = schemas.schema(example === undefined ? media.schema : { allOf: [media.schema], example });
+  return { format: bodyFormat(mediaType), mediaType, schema };
 }
 
-export class Api {
-  readonly operations: readonly ApiOperation[];
-  /** The port of its first server, if that names one. Its host is never used. */
-  readonly port: number | undefined;
-  readonly #document: Data;
-  readonly #schemas = new Map<Data, Data>();
-
-  constructor(document: Data) {
-    this.#document = document;
-    const { url, variables } = objectOf(listOf(document.servers)[0]);
-    const address = String(url ?? `//${document.host ?? ''}/${document.basePath ?? ''}`).replace(
-      /\{([^{}]*)\}/g,
-      (_, name) => String(objectOf(objectOf(variables)[name]).default ?? ''),
-    );
-    const [, port, base = ''] = /^(?:(?:\w*:)?\/\/[^/]*?(?::(\d+))?(?=\/|$))?(.*)$/s.exec(address)!;
-    this.port = port === undefined ? undefined : Number(port);
-    const prefix = base.split('/').flatMap((part) => (part === '' || part === '.' ? [] : `/${part}`));
-    this.operations = Object.entries(objectOf(document.paths)).flatMap(([path, given]) => {
-      const item = this.#resolved(given);
-      const methods = path.startsWith('/') ? METHODS.filter((method) => method in item) : [];
-      return methods.map((method) => this.#operation(method, prefix.join('') + path, item));
-    });
-  }
-
-  /** A schema with its references followed, `allOf` merged, and the first of its alternatives. */
-  schema(given: unknown, depth = 0): Data {
-    const own = this.#resolved(given);
-    const known = this.#schemas.get(own);
-    if (known !== undefined) return known;
-    const alternative = listOf(own.oneOf ?? own.anyOf).find((each) => objectOf(each).type !== 'null');
-    const others = depth < DEPTH_MAX ? [...listOf(own.allOf), alternative ?? []].flat() : [];
-    const parts = [...others.map((each) => this.schema(each, depth + 1)), own];
-    const merged: Data = Object.assign({}, ...parts);
-    const properties: Data = Object.assign({}, ...parts.map((each) => objectOf(each.properties)));
-    const implied = Object.keys(properties).length > 0 ? 'object' : merged.items && 'array';
-    const type = [merged.type].flat().find((each) => each !== 'null') ?? implied;
-    const schema = {
-      ...merged,
-      type,
-      properties,
-      required: parts.flatMap(({ required }) => listOf(required)),
-    };
-    this.#schemas.set(own, schema);
-    return schema;
-  }
-
-  propertiesOf(schema: Data): (readonly [name: string, schema: Data])[] {
-    return Object.entries(objectOf(schema.properties)).map(([name, each]) => [name, this.schema(each)]);
-  }
-
-  /** A reference to another file gives an empty object. */
-  #resolved(given: unknown, depth = 0): Data {
-    const { $ref } = objectOf(given);
-    if (typeof $ref !== 'string') return objectOf(given);
-    if (!$ref.startsWith('#/') || depth === DEPTH_MAX) return {};
-    const names = $ref.split('/').slice(1);
-    const found = names.reduce<unknown>(
-      (parent, name) => objectOf(parent)[name.replaceAll('~1', '/').replaceAll('~0', '~')],
-      this.#document,
-    );
-    return this.#resolved(found, depth + 1);
-  }
-
-  #operation(method: string, path: string, item: Data): ApiOperation {
-    const operation = objectOf(item[method]);
-    const all = [...listOf(item.parameters), ...listOf(operation.parameters)].map((each) =>
-      this.#resolved(each),
-    );
-    const responses = objectOf(operation.responses);
-    const statuses = Object.keys(responses);
-    const success = this.#resolved(responses[statuses.find((each) => each.startsWith('2')) ?? '']);
-    const { components, securityDefinitions, security } = this.#document;
-    const [scheme] = Object.keys(objectOf(listOf(operation.security ?? security)[0]));
-    const schemes = objectOf(securityDefinitions ?? objectOf(components).securitySchemes);
-    return {
-      method: method.toUpperCase(),
-      path,
-      parameters: all.map((each) => ({
-        name: String(each.name),
-        location: String(each.in),
-        isRequired: each.required === true,
-        schema: this.schema(each.schema ?? each),
-      })),
-      body: this.#contentOf(this.#resolved(operation.requestBody)) ?? this.#bodyIn(all),
-      result: this.#contentOf(success)?.schema ?? this.schema(success.schema),
-      statuses,
-      security: scheme === undefined ? undefined : this.#resolved(schemes[scheme]),
-    };
-  }
-
-  #contentOf({ content }: Data): ApiOperation['body'] {
-    const types = Object.entries(objectOf(content));
-    for (const [format, pattern] of [
-      ['json', /json|\*\/\*/],
-      ['form', /urlencoded/],
-      ['body', /./],
-    ] as const) {
-      const found = types.find(([type]) => pattern.test(type));
-      if (found !== undefined) return { format, schema: this.schema(objectOf(found[1]).schema) };
-    }
-    return undefined;
-  }
-
-  /** Version 2 has the body among the parameters. */
-  #bodyIn(parameters: readonly Data[]): ApiOperation['body'] {
-    const body = parameters.find((each) => each.in === 'body');
-    if (body !== undefined) return { format: 'json', schema: this.schema(body.schema) };
-    const fields = parameters.filter((each) => each.in === 'formData');
-    if (fields.length === 0) return undefined;
-    const properties = Object.fromEntries(fields.map((each) => [each.name, each]));
-    const required = fields.flatMap((each) => (each.required === true ? [each.name] : []));
-    return { format: 'form', schema: this.schema({ properties, required }) };
-  }
+/** Version 2 has the body among the parameters. */
+function bodyAmong(schemas: Schemas, parameters: readonly Data[]): Body | undefined {
+  const body = parameters.find((each) => each.in === 'body');
+  if (body !== undefined)
+    return { format: 'json', mediaType: 'application/json', schema: schemas.schema(body.schema) };
+  const fields = parameters.filter((each) => each.in === 'formData');
+  if (fields.length === 0) return undefined;
+  const properties = Object.fromEntries(fields.map((each) => [scalarText(each.name), each]));
+  const hasFile = fields.some((each) => each.type === 'file');
+  const mediaType = hasFile ? 'multipart/form-data' : 'application/x-www-form-urlencoded';
+  return { format: bodyFormat(mediaType), mediaType, schema: schemas.schema({ properties }) };
 }

@@ -1,0 +1,48 @@
+/**
+ * The naming conventions of HTTP APIs. OpenAPI cannot declare a foreign key or a login, so a draft proposes
+ * them from names. No verdict rests on such a proposal, because the check of the client tries it first.
+ */
+
+export const USER = '{env.API_USER}';
+export const PASSWORD = '{env.API_PASSWORD}';
+export const IDEMPOTENCY_KEY: RegExp = /idempoten/i;
+
+/** `petTypeId`, `pet-type-id` and `PetTypeID` all give `pet_type_id`. */
+export function snakeCase(name: string): string {
+  const words = name.replace(/([a-z\d])([A-Z])/g, '$1_$2').match(/[\p{L}\d]+/gu) ?? [];
+  return words.join('_').toLowerCase();
+}
+
+/** A text that the singular and the plural of a name share, in any style of writing it. */
+export function nounStem(name: string): string {
+  return snakeCase(name)
+    .replaceAll('_', '')
+    .replace(/(ies|ie|y)$/, 'i')
+    .replace(/(?<=..)[es]{1,4}$/, '');
+}
+
+export function isIdName(name: string): boolean {
+  return /(^|_)(id|uid|uuid|guid|pk)s?$/.test(snakeCase(name));
+}
+
+export function isPasswordName(name: string): boolean {
+  return /(^|_)(pass(word|wd|phrase|code)?|pwd?|pin)\d?(_confirm\w*)?$/.test(snakeCase(name));
+}
+
+export function isCredentialName(name: string): boolean {
+  const words = /secret|token|credential|signature|cookie|[cx]srf|(api|access|private)_?key|authoriz/;
+  const ending = /(^|_)(auth|jwt|t?otp|sid|session_?id|session)$/;
+  return isPasswordName(name) || words.test(snakeCase(name)) || ending.test(snakeCase(name));
+}
+
+export function isUserName(name: string): boolean {
+  return /(^|_)(user_?name|user|login|owner|account|identity|identifier)$/.test(snakeCase(name));
+}
+
+/** The placeholder for a credential. The prefix keeps a document from selecting a variable of the shell. */
+export function credentialVariable(name: string): string {
+  if (isPasswordName(name)) return PASSWORD;
+  if (isUserName(name)) return USER;
+  const suffix = snakeCase(name).replace(/^x_|api_?|\W/g, '');
+  return `{env.API_${suffix.toUpperCase()}}`;
+}

@@ -1,0 +1,123 @@
+/** Finds the collection and the field that a path parameter or a foreign key refers to. */
+import { type Endpoint, isParameter, pathSegments } from './api.ts';
+import { type Collection, pathShape } from './collections.ts';
+import { highest } from './data.ts';
+import { isIdName, nounStem, snakeCase } from './names.ts';
+import type { Schema } from './schema.ts';
+
+export interface Reference {
+  readonly parent: Collection;
+  readonly field: string;
+}
+
+const ID_FIELDS = ['id', 'uuid', 'uid', 'pk'];
+const NAME_FIELDS = ['slug', 'key', 'code', 'username', 'name'];
+
+export class References {
+  readonly #byItemPath = new Map<string, Collection>();
+  readonly #byNoun = new Map<string, Collection[]>();
+
+  constructor(collections: readonly Collection[]) {
+    for (const collection of collections) {
+      const { noun, create } = collection;
+      const created = pathSegments(create.path);
+      const below = isParameter(created.at(-1)) ? created : [...created, '{}'];
+      for (const segments of [below, pathSegments(itemEndpoint(collection)?.path ?? '')])
+        this.#byItemPath.set(pathShape(segments), collection);
+      const named = this.#byNoun.get(nounStem(noun)) ?? [];
+      named.push(collection);
+      this.#byNoun.set(nounStem(noun), named);
+    }
+  }
+
+  /** The record at a path that ends in a parameter, such as `/posts/{id}`. */
+  atPath(child: Collection, path: string): Reference | undefined {
+    const segments = pathSegments(path);
+    const before = segments.at(-2) ?? '';
+    const named = isParameter(before) ? undefined : this.#nearest(child, before);
+    // A record that takes two parameters, as in /repos/{owner}/{repo}, has its id in the second.
+    const isPrefix = this.#byItemPath.has(pathShape([...segments, '{}']));
+    const parent = this.#byItemPath.get(pathShape(segments)) ?? (isPrefix ? undefined : named);
+    return parent === undefined || parent === child ? undefined : { parent, field: idField(parent) };
+  }
+
+  /** The record that `postId`, `plan_code`, `post: 1` or `post: { id: 1 }` stands for. */
+  inField(child: Collection, path: readonly string[], schema: Schema): Reference | undefined {
+    const name = path.slice(path.at(-1) === 'id' ? -2 : -1).join('_');
+    const observed = this.#nearest(child, child.create.foreignKeys?.get(name) ?? '');
+    if (observed !== undefined) return { parent: observed, field: primaryKey(observed) };
+    if (schema.choices.length > 0 || schema.type === 'boolean') return undefined;
+    const words = snakeCase(name).split('_').slice(-4);
+    for (let start = 0; start < words.length; start++)
+      for (let end = words.length; end > start; end--) {
+        const noun = words.slice(start, end).join('');
+        const parent =
+          this.#nearest(child, noun) ?? this.#nearest(child, child.noun.replace(/s$/, '') + noun);
+        const field = parent && keyField(parent, words.slice(0, start), words.slice(end), schema);
+        if (field) return { parent, field };
+      }
+    return undefined;
+  }
+
+  #nearest(child: Collection, noun: string): Collection | undefined {
+    const own = pathSegments(child.create.path);
+    const others = this.#byNoun.get(nounStem(noun))?.filter((each) => each !== child) ?? [];
+    return highest(others, ({ create }) => pathSegments(create.path).findIndex((each, i) => each !== own[i]));
+  }
+}
+
+/** The field of the parent that the words before and after its noun select. */
+function keyField(parent: Collection, before: string[], after: string[], schema: Schema): string | undefined {
+  if (after.length === 0) {
+    const isId = schema.type === 'integer' || schema.keywords.format === 'uuid';
+    if (before.length > 0) return undefined;
+    return isId
+      ? primaryKey(parent)
+      : schema.keywords.format === 'uri'
+        ? fieldNamed(parent, ['url'])
+        : undefined;
+  }
+  const suffix = after.join('_').replace(/s$/, '');
+  const field = fieldNamed(parent, [[...before, suffix].join('_'), suffix]);
+  if (ID_FIELDS.includes(suffix)) return field ?? primaryKey(parent);
+  return field === idField(parent) || isIdName(suffix) ? field : undefined;
+}
+
+export function itemEndpoint(collection: Collection): Endpoint | undefined {
+  return collection.read ?? collection.delete ?? collection.update;
+}
+
+/** The first of the names, in snake case, that a record has. */
+function fieldNamed({ input, output }: Collection, names: readonly string[]): string | undefined {
+  const fields = [...output.properties.keys(), ...input.properties.keys()].filter((each) =>
+    /^[\w-]+$/.test(each),
+  );
+  const spellings = fields.map(snakeCase);
+  return names.map((name) => fields[spellings.indexOf(name)]).find(Boolean);
+}
+
+function primaryKey(collection: Collection): string {
+  const { noun, input, output } = collection;
+  const ids = [...output.properties.keys()].filter((each) => /^\w+$/.test(each) && isIdName(each));
+  const own = ids.find((each) => nounStem(each.slice(0, -2)) === nounStem(noun));
+  return fieldNamed(collection, ID_FIELDS) ?? own ?? ids.find((each) => !input.properties.has(each)) ?? 'id';
+}
+
+/** The name and the schema of the last parameter in the path of a record. */
+export function idParameter(collection: Collection): { name: string; schema: Schema | undefined } {
+  const item = itemEndpoint(collection);
+  const name = /\{([^{}]*)\}[^{}]*$/.exec(item?.path ?? '')?.[1] ?? 'id';
+  return { name, schema: item?.parameters.find((each) => each.name === name)?.schema };
+}
+
+/** The field whose value is in the path of a record. */
+export function idField(collection: Collection): string {
+  const { name, schema } = idParameter(collection);
+  const words = snakeCase(name).split('_');
+  const withoutNoun = words.filter((word) => nounStem(word) !== nounStem(collection.noun));
+  const named = fieldNamed(collection, [words.join('_'), withoutNoun.join('_'), words.at(-1)!]);
+  if (named !== undefined || isIdName(name)) return named ?? primaryKey(collection);
+  return (
+    fieldNamed(collection, schema?.type === 'integer' ? ['number'] : NAME_FIELDS) ?? primaryKey(collection)
+  );
+}
