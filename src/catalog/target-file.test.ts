@@ -35,6 +35,15 @@ it.each([
   expect(await load(text)).toMatchObject({ kind: 'server', ports: [80] });
 });
 
+it('passes variables and arguments as they are typed', async () => {
+  const node = 'run: [server, 1.10]\nenvironment: { A: 0022, B: 12345678901234567890, C: 12e3456, D: True }';
+  const target = await load(COUNTER.replace('run: server', node));
+  expect(await target.command({ id: 'n1', host: 'h', nodes: [], settings: {} })).toMatchObject({
+    run: ['server', '1.10'],
+    environment: { A: '0022', B: '12345678901234567890', C: '12e3456', D: 'True' },
+  });
+});
+
 describe('a mistake is reported with its line', () => {
   it.each([
     [COUNTER, '      read: GET /{key}\n', '', /line 5: clients.counter.http lacks the operation "read"/],
@@ -53,6 +62,18 @@ describe('a mistake is reported with its line', () => {
     [COUNTER, 'json:', 'ok: { stauts: 409 }, json:', /line 6: .*did you mean "status"/],
     [COUNTER, 'ports: [80]', 'count: 1', /line 5: .*needs "port"/],
     [COUNTER, 'run: server', 'run: {dir}/server {port}', /line 1: quote the value/],
+    [COUNTER, 'ports:', 'count: 100000\nports:', /line 2: count gives the target 100000 nodes; .* 99/],
+    [
+      COUNTER,
+      NODE,
+      'roles:\n  a: { run: a, count: 40 }\n  b: { run: b, count: 60, ports: [80] }\n',
+      /line 3: roles.b.count gives the target 100 nodes/,
+    ],
+    [COUNTER, 'json:', 'within: 5s, json:', /line 6: .*only for a step with "until"/],
+    [COUNTER, 'json:', 'nextLink: next, json:', /line 6: .*only for reads of a list/],
+    [COUNTER, 'json:', "save: { a: { pattern: '(' } }, json:", /line 6: .*bad "pattern"/],
+    [COUNTER, "request: 'POST /{key}', ", '', /line 6: .*needs "request" or "graphql"/],
+    [COUNTER, "json: '{value}'", "graphql: 'mutation { add(n: {value}) }'", /line 6: .*use "variables"/],
     [COUNTER, 'ports:', 'prots:', /line 2: .*did you mean "ports"/],
     [COUNTER, 'run: server', 'run: server {hots}', /line 1: .*did you mean "host"/],
     [COUNTER, 'run: server', 'run: server > log', /line 1: run is not run by a shell/],

@@ -24,6 +24,7 @@ import { roleProblem, surroundingsOf } from './server.ts';
 import { asWritten, type ShortForm, shortFormProblem, withLongForm } from './short-form.ts';
 import { placeholderProblems } from './step-problems.ts';
 import { CLIENTS, targetSchemas } from './target-schema.ts';
+import { withTypedText } from './typed-text.ts';
 import { unfinishedProblem } from './unfinished.ts';
 import { readYaml } from './yaml-file.ts';
 
@@ -37,7 +38,7 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const { uniform, withRoles, readyMade } = targetSchemas(CLIENTS);
   const isOneRole = isReadyMade(yaml.value);
   const schema = 'roles' in Object(yaml.value) ? withRoles : isOneRole ? readyMade : uniform;
-  const written = yaml.parse(schema, { nameOf: dottedPath }) as ShortForm;
+  const written = withTypedText(yaml, yaml.parse(schema, { nameOf: dottedPath })) as ShortForm;
   if (!('clients' in written || 'resources' in written))
     throw yaml.error(1, '"resources" or "clients" is missing');
   const given = withReadyMadeRoles(withLongForm(written), path.dirname(file));
@@ -85,12 +86,14 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
   const { roles, lists = {}, settings = {}, clients } = given;
   const wrongRole = roleProblem(given);
   if (wrongRole !== undefined) return yield { path: ['roles'], message: wrongRole };
+  const tooMany = countProblem(given, pathOf);
+  if (tooMany !== undefined) return yield tooMany;
   const ids =
     roles === undefined
-      ? nodeIds(Math.min(given.count ?? 1, SCENARIO_RANGES.nodes.max))
+      ? nodeIds(given.count ?? 1)
       : Object.entries(roles).flatMap(([role, { count = 1 }]) => [
           role,
-          ...nodeIds(Math.min(count, SCENARIO_RANGES.nodes.max)).map((id) => `${role}-${id.slice(1)}`),
+          ...nodeIds(count).map((id) => `${role}-${id.slice(1)}`),
         ]);
   const known = [
     ...NODE_PLACEHOLDERS,
@@ -117,6 +120,22 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
   const outline = { ...given, ...(roles && { roles: Object.fromEntries(outlines) }) };
   const problem = clientsProblem(clients, surroundingsOf(outline));
   if (problem !== undefined) yield problem;
+}
+
+/** If the target has too many nodes, the problem names the largest `count`. */
+function countProblem(given: TargetDescription, pathOf: (role: string) => Path): Problem | undefined {
+  const counts =
+    given.roles === undefined
+      ? [{ at: [], count: given.count ?? 1 }]
+      : Object.entries(given.roles).map(([role, { count = 1 }]) => ({ at: pathOf(role), count }));
+  const total = counts.reduce((sum, { count }) => sum + count, 0);
+  const { max } = SCENARIO_RANGES.nodes;
+  if (total <= max) return undefined;
+  const field = [...counts.sort((a, b) => b.count - a.count)[0]!.at, 'count'];
+  return {
+    path: field,
+    message: `${dottedPath(field)} gives the target ${total} nodes; the limit is ${max}`,
+  };
 }
 
 function* nodeProblems(node: NodeDescription, known: readonly string[], at: Path): Generator<Problem, void> {

@@ -30,8 +30,8 @@ export interface YamlFile {
   readonly value: unknown;
   /** The line of the deepest part of the path that is written out in the file. */
   lineOf(path: Path): number;
-  /** A number as it is spelled in the file (`1.10`); undefined for any other value. */
-  numberText(path: Path): string | undefined;
+  /** A number or boolean as it is spelled in the file (`1.10`); undefined for any other value. */
+  typedText(path: Path): string | undefined;
   /** The content, if it conforms to the schema. Throws `BadInputError`. */
   parse<S extends v.GenericSchema>(schema: S, options?: ParseOptions): v.InferInput<S>;
   error(line: number, message: string): BadInputError;
@@ -64,9 +64,11 @@ export async function readYaml({ file, option, code, inline }: YamlSource): Prom
     value,
     lineOf,
     error,
-    numberText(path) {
+    typedText(path) {
       const node = nodeAt(yaml, document, document.contents, path);
-      return yaml.isScalar(node) && typeof node.value === 'number' ? node.source : undefined;
+      return yaml.isScalar(node) && ['number', 'boolean'].includes(typeof node.value)
+        ? node.source
+        : undefined;
     },
     parse(schema, { nameOf = lastKey, example } = {}) {
       const problem = findProblem(schema, value, nameOf);

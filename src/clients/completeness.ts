@@ -4,6 +4,8 @@ import type { Response, Step } from './protocol.ts';
 import { isBodyPath, Unexpected } from './result.ts';
 import { isObject } from './template.ts';
 
+export const CUT_BODY = 'the connection closed before the end of the body, which the description reads';
+
 /**
  * Throws if the step depends on a body that a crash may have cut. A server that ends its bodies by closing
  * the connection gives no other sign of that (RFC 9112, section 8).
@@ -17,8 +19,7 @@ export function rejectCutBody(step: Step, response: Response, hasResult: boolean
   const conditions = CONDITION_NAMES.map((name) => step[name]);
   const namesField = isBodyPath(step.result) || conditions.some((each) => testsField(each, status));
   const readsText = hasResult || conditions.flatMap(alternativesOf).some(isObject);
-  if (namesField || (isCutJson && readsText))
-    throw new Error('the connection closed before the end of the body, which the description reads');
+  if (namesField || (isCutJson && readsText)) throw new Error(CUT_BODY);
 }
 
 function isUnclosedJson(text: string): boolean {

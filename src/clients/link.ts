@@ -19,8 +19,8 @@ export interface Attempt {
   readonly isFinished: boolean;
   /** The number of pages that had items. */
   readonly pages: number;
-  /** No response had the field that `next` or `nextLink` names. */
-  readonly lacksPointer?: boolean;
+  /** The step describes pages, but no response has shown that it can reach a second one. */
+  readonly isPagingUntried?: boolean;
   readonly saved: ReadonlyMap<string, unknown>;
   /** Set if the description does not cover a response. */
   readonly unexpected?: UnexpectedDetails | undefined;
@@ -150,8 +150,8 @@ export class Link {
     // A failure with a message may be a lost connection, which not every library notes.
     if (completion.type === 'info' || completion.message !== undefined || isMidway) this.close();
     const isFinished = operations.every((each) => each.isFinished);
-    const { saved = new Map(), pages = 0, lacksPointer = false } = operations.at(-1) ?? {};
-    return { completion, exchanges, isFinished, unexpected, saved, pages, lacksPointer };
+    const { saved = new Map(), pages = 0, isPagingUntried = false } = operations.at(-1) ?? {};
+    return { completion, exchanges, isFinished, unexpected, saved, pages, isPagingUntried };
   }
 
   close(): void {

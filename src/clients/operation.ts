@@ -44,8 +44,8 @@ export class Operation {
   hasRunAllSteps = false;
   /** The number of pages that had items. */
   pages = 0;
-  /** No response had the field that `next` or `nextLink` names. */
-  lacksPointer = false;
+  /** The step describes pages, but no response has shown that it can reach a second one. */
+  isPagingUntried = false;
   readonly #options: OperationOptions;
   readonly #variables: Variables = (name) => this.saved.get(name) ?? this.#options.variables(name);
   #mayHaveActed: boolean;
@@ -100,12 +100,12 @@ export class Operation {
       ended = this.#endingOf(step, response, isTransaction);
       if (ended !== undefined && (ended.type === 'fail' || 'value' in ended || !hasResult)) return { ended };
       this.#mayHaveActed ||= !request.isReadOnly;
-      this.#save(step, response);
+      this.#save(step, response, hasResult);
       if (kind === undefined) return {};
       if (!(await pages.add(resultOf(kind, step, response, this.#variables), response))) break;
     }
     this.pages = pages.count;
-    this.lacksPointer = !pages.hasSeenPointer;
+    this.isPagingUntried = pages.isUntried;
     const { value } = pages;
     // The checker needs the total and the number of accounts, so balances are numbered by their position.
     return {
@@ -211,8 +211,11 @@ export class Operation {
     throw new Unexpected(message, { status });
   }
 
-  #save({ save = {}, until }: Step, response: Response): void {
-    for (const [name, source] of Object.entries(save)) {
+  #save({ save = {}, pattern, until }: Step, response: Response, hasResult: boolean): void {
+    for (const [name, given] of Object.entries(save)) {
+      // In a step that gives no result, `pattern` can only be meant for the saved values.
+      const isMatched = !hasResult && pattern !== undefined && typeof given === 'string';
+      const source = isMatched ? { from: given, pattern } : given;
       const value = savedValue(source, response, this.#variables);
       if (value !== null) this.saved.set(name, value);
     }

@@ -2,8 +2,8 @@
  * Collects a result from its pages, which the step requests by cursor, link, page number or offset. It throws
  * rather than return a part of a list, because the checkers would report the rest as lost.
  */
-import { hasMoreAfterRange, nextUrlIn } from './completeness.ts';
-import { isListKind, type ResultKind } from './contracts.ts';
+import { CUT_BODY, hasMoreAfterRange, nextUrlIn } from './completeness.ts';
+import { ACCOUNTS, isListKind, type ResultKind } from './contracts.ts';
 import type { Response, Step } from './protocol.ts';
 import { single, Unexpected, valueAt } from './result.ts';
 import { placeholdersIn, templatesIn, type Variables } from './template.ts';
@@ -24,7 +24,7 @@ export class Pages {
   /** The number of pages that had items. */
   count = 0;
   /** True unless the step has a cursor or link whose field no response has had. */
-  hasSeenPointer: boolean;
+  #hasSeenPointer: boolean;
   readonly #step: Step;
   readonly #kind: ResultKind | undefined;
   readonly #outer: Variables;
@@ -47,7 +47,7 @@ export class Pages {
     this.#kind = kind;
     this.#outer = variables;
     this.#pointerPath = step.next ?? step.nextLink;
-    this.hasSeenPointer = this.#pointerPath === undefined;
+    this.#hasSeenPointer = this.#pointerPath === undefined;
     this.#cursor = step.graphql === undefined ? '' : null;
     // A description may also save a value of its own under one of these names.
     this.#isNumbered =
@@ -66,6 +66,11 @@ export class Pages {
     return name === 'offset' ? this.#offset : undefined;
   };
 
+  /** Whether the step describes pages, but no response has shown that it can reach a second one. */
+  get isUntried(): boolean {
+    return this.count <= 1 && (this.#isNumbered || !this.#hasSeenPointer);
+  }
+
   get value(): unknown {
     if (this.#values.length === 1) return this.#values[0];
     const canShift = this.#step.next === undefined && (this.#kind === 'elements' || this.#kind === 'records');
@@ -76,12 +81,14 @@ export class Pages {
   isPastEnd({ status }: Response, isNotFound: boolean): boolean {
     if (this.#received === 0 || !(isNotFound || PAST_END_STATUSES.includes(status))) return false;
     if (this.#pointerPath === undefined) return true;
-    throw partial(`the server rejects the next page; ${this.#pointerAdvice()}`);
+    // A restart or a concurrent delete can cause this too, so the description need not be wrong.
+    throw new Unexpected(`the server rejects the next page; ${this.#pointerAdvice()}`);
   }
 
   /** Adds the result of one response. Resolves to true if another page follows. */
   async add(value: unknown, response: Response): Promise<boolean> {
     if (++this.#received > PAGES_MAX) throw partial(`the result has more than ${PAGES_MAX} pages`);
+    if (this.#received > 1 && response.mayBeCut && response.text === '') throw new Error(CUT_BODY);
     const items = Array.isArray(value) ? value : value === null ? [] : [value];
     const isCounted = this.#isNumbered && this.#pointerPath === undefined;
     const isNew = items.length > 0 && !(isCounted && this.#repeatsPage(items));
@@ -98,8 +105,11 @@ export class Pages {
 
   /** A page that the server repeats may have grown in the meantime. */
   #repeatsPage(items: readonly unknown[]): boolean {
+    // Pages of equal balances are normal, so they count as repeated only once all accounts have been seen.
+    const isEarly = this.#kind === 'balances' && this.#offset < ACCOUNTS.length;
     const content = items.map((item) => JSON.stringify(item));
-    if (this.#contents.some((earlier) => earlier.every((item, i) => item === content[i]))) return true;
+    if (!isEarly && this.#contents.some((earlier) => earlier.every((item, i) => item === content[i])))
+      return true;
     this.#contents.push(content);
     return false;
   }
@@ -127,11 +137,11 @@ export class Pages {
     if (path === undefined) return null;
     try {
       const value = single(valueAt(path, response));
-      this.hasSeenPointer = true;
+      this.#hasSeenPointer = true;
       return LINK_HEADER.test(this.#step.nextLink ?? '') ? nextUrlIn(value) : value || null;
     } catch (error) {
       if (!(error instanceof Unexpected)) throw error;
-      if (this.hasSeenPointer || !error.details.hasSimilarValue) return null;
+      if (this.#hasSeenPointer || !error.details.hasSimilarValue) return null;
       throw partial(`the next page cannot be found: ${error.message}`);
     }
   }
@@ -155,7 +165,7 @@ export class Pages {
   }
 
   #isPaged(): boolean {
-    return this.#isNumbered || (this.#pointerPath !== undefined && this.hasSeenPointer);
+    return this.#isNumbered || (this.#pointerPath !== undefined && this.#hasSeenPointer);
   }
 }
 

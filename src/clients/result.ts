@@ -2,10 +2,9 @@
  * Finds an operation's result in a response. A value that is not an integer is passed on as it is, so that
  * the checkers see corrupted data.
  */
-import { parse as parseLossless } from 'lossless-json';
 import { nearest } from '../core/nearest.ts';
 import type { ResultKind } from './contracts.ts';
-import { ExactNumber } from './exact-number.ts';
+import { ExactNumber, parseExactly } from './exact-number.ts';
 import type { Response, Step } from './protocol.ts';
 import { fillText, isObject, textOf, type Variables } from './template.ts';
 
@@ -32,8 +31,6 @@ export interface UnexpectedDetails {
 
 const HEADER = 'header:';
 const FIELDS_SHOWN_MAX = 12;
-/** A double holds every number of up to 15 digits, so only a text with a longer one needs the slow parser. */
-const LONG_NUMBER = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+[eE][+-]?\d{3})/;
 
 /** JSON, JSON Lines, or else the text itself. An empty text is null. */
 export function parseBody(text: string): unknown {
@@ -49,17 +46,10 @@ function parseJson(text: string): unknown {
   // An exception for each item of a long list would be slow.
   if (!/^\s*([[{"\d-]|true|false|null)/.test(text)) return undefined;
   try {
-    if (!LONG_NUMBER.test(text)) return JSON.parse(text);
-    return parseLossless(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
+    return parseExactly(text);
   } catch {
     return undefined;
   }
-}
-
-function parseNumber(text: string): number | ExactNumber {
-  const value = Number(text);
-  const isKept = String(value) === text && Math.abs(value) <= Number.MAX_SAFE_INTEGER;
-  return isKept || !LONG_NUMBER.test(text) ? value : new ExactNumber(text);
 }
 
 export function isBodyPath(path: string | undefined): boolean {

@@ -19,7 +19,7 @@ const OMITTED = 'the rest is omitted';
 const FAILS = 'the run ends with an error';
 
 const OPTIONS: Readonly<Record<keyof typeof SCENARIO_RANGES, string>> = {
-  nodes: '`--nodes`',
+  nodes: '`--nodes`, and the sum of `count` in a target file',
   concurrency: '`--concurrency`',
   rate: '`--rate`, operations per second',
   timeLimitS: '`--time-limit`, seconds',
@@ -40,7 +40,7 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['`startTimeoutS` and `readyTimeoutS` of a server', 'src/catalog TIMEOUT_S_MAX', 's', REJECTED],
   ],
   'YAML files': [
-    ['Size of a suite, schedule or configuration file', 'src/core YAML_BYTES_MAX', 'bytes', REJECTED],
+    ['Size of a target, suite, schedule or configuration file', 'src/core YAML_BYTES_MAX', 'bytes', REJECTED],
     ['Size of a file of Kubernetes manifests', 'src/core MANIFESTS_BYTES_MAX', 'bytes', REJECTED],
     ['Size of an OpenAPI document in YAML', 'src/core API_YAML_BYTES_MAX', 'bytes', REJECTED],
     [
@@ -68,6 +68,22 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ],
     ['Nesting depth of a stored JSON file', 'src/core STORED_JSON_DEPTH_MAX', '', REJECTED],
     ['Size of `running.json`', 'src/deployments RUNNING_FILE_BYTES_MAX', 'bytes', REJECTED],
+  ],
+  'Steps of a client description': [
+    ['Pages of one result', 'src/clients/pages PAGES_MAX', '', 'the operation is `info`'],
+    ['Consecutive empty pages', 'src/clients/pages EMPTY_PAGES_MAX', '', 'the operation is `info`'],
+    [
+      'Polling of a step by default (`within`)',
+      'src/clients/polling WITHIN_S',
+      's',
+      'the operation is `info`',
+    ],
+    [
+      'Values that the check writes to reach a second page',
+      'src/clients/check LIST_LENGTH_MAX',
+      '',
+      'the pagination stays untested',
+    ],
   ],
   'Maelstrom nodes': [
     ['Characters in a message', 'src/runtimes/maelstrom MESSAGE_CHARS_MAX', '', INVALID],

@@ -89,7 +89,7 @@ function optionText(yaml: YamlFile, path: Path, value: unknown): string | true {
   return Object.entries(value)
     .map(
       ([name, each]) =>
-        `${name}=${typeof each === 'number' ? (yaml.numberText([...path, name]) ?? each) : each}`,
+        `${name}=${typeof each === 'number' ? (yaml.typedText([...path, name]) ?? each) : each}`,
     )
     .join(',');
 }

@@ -5,6 +5,7 @@ import { ACCOUNTS, BALANCE } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
 import { isRejected, misfitOf } from '../misfit.ts';
 import { STILL_GROWING } from '../pipeline.ts';
+import type { Step } from '../protocol.ts';
 import type { Session } from '../session.ts';
 import { nowMs, sleep } from '../timers.ts';
 
@@ -29,7 +30,7 @@ export class Ended extends Error {
 export interface Expectation {
   /** What the workload promises, as in `42`. */
   readonly expected: string;
-  fits(completion: Completion): boolean;
+  fits(completion: Completion, attempt: Attempt): boolean;
   /** What to try if the outcome is another. */
   hint?(completion: Completion, attempt: Attempt): string | undefined;
 }
@@ -56,23 +57,23 @@ export class Dialogue {
     const { completion } = attempt;
     const isIdempotent = ['write', 'submit'].includes(op.f) || this.session.mapping.workload === 'set';
     if (wasUncertain && !isIdempotent && completion.type !== 'info') throw new Ended(null);
-    const fits = expectation?.fits(completion) ?? completion.type === 'ok';
+    const fits = expectation?.fits(completion, attempt) ?? completion.type === 'ok';
     if (!fits) throw this.#misfit(op, attempt, expectation, op.f === 'dequeue');
     if (op.f !== 'dequeue') this.#write = { f: nameOf(op), attempt };
     return completion;
   }
 
   /** Reads until the outcome fits. */
-  async read(op: Invocation, expectation: Expectation): Promise<void> {
+  async read(op: Invocation, expectation: Expectation): Promise<Attempt> {
     const deadlineMs = nowMs() + (this.#write === undefined ? 0 : STALE_MS);
     for (;;) {
       const { attempt } = await this.#persistently(op);
       const { completion } = attempt;
       if (this.#write === undefined) this.#rejectData(op, attempt);
       const seen = this.#write && { f: this.#write.f, value: JSON.stringify(completion.value) };
-      if (expectation.fits(completion)) {
+      if (expectation.fits(completion, attempt)) {
         this.#proof = seen;
-        return;
+        return attempt;
       }
       if (completion.type === 'ok' && nowMs() < deadlineMs) {
         await sleep(RETRY_MS);
@@ -102,15 +103,15 @@ export class Dialogue {
   ): Promise<void> {
     const { attempt, wasUncertain } = await this.#persistently(op);
     if (wasUncertain && attempt.completion.type !== 'info') throw new Ended(null);
-    if (rejection.fits(attempt.completion)) {
+    if (rejection.fits(attempt.completion, attempt)) {
       this.#write = { f: op.f, attempt };
-      return this.read(read, unchanged);
+      await this.read(read, unchanged);
+      return;
     }
-    if (
-      attempt.completion.type === 'ok' &&
-      !unchanged.fits((await this.#persistently(read)).attempt.completion)
-    )
-      throw new Ended(null);
+    if (attempt.completion.type === 'ok') {
+      const { attempt: later } = await this.#persistently(read);
+      if (!unchanged.fits(later.completion, later)) throw new Ended(null);
+    }
     throw this.#misfit(op, attempt, rejection, false);
   }
 
@@ -167,6 +168,7 @@ export class Dialogue {
       ? `${subject} ${outcomeText(op, completion)}${after}, but the workload expects ${expectation?.expected ?? 'success'}`
       : completion.message;
     const hint =
+      emptyCursorHint(this.session.sectionOf(f)!.operations.get(f)!, attempt) ??
       expectation?.hint?.(completion, attempt) ??
       (write ? unseenWriteHint(write.f, attempt) : statusHint(attempt));
     const attempts = write === undefined ? [attempt] : [write.attempt, attempt];
@@ -200,6 +202,15 @@ function isData(workload: string, result: unknown): boolean {
   const isUsed =
     balances.length === ACCOUNTS.length ? new Set(balances).size > 1 : balances.length > ACCOUNTS.length;
   return isUsed && (total !== ACCOUNTS.length * BALANCE || balances.some((each) => each < 0));
+}
+
+function emptyCursorHint(steps: readonly Step[], { unexpected }: Attempt): string | undefined {
+  const isRefused = [400, 404, 422].includes(unexpected?.status ?? 0);
+  if (!isRefused || steps.every(({ next }) => next === undefined)) return undefined;
+  return (
+    '{next} is empty for the first page; if the server wants a number, write {page} or {offset} without ' +
+    '"next", and if it sends URLs, use "nextLink"; otherwise check the path and "notFound"'
+  );
 }
 
 function unseenWriteHint(write: string, { exchanges }: Attempt): string {

@@ -1,13 +1,12 @@
 /** For each workload, a short sequence of operations whose outcomes show whether a description is right. */
-import type { Completion, Invocation } from '../../core/history/op.ts';
+import type { Completion } from '../../core/history/op.ts';
 import type { Misfit } from '../../target/described-client.ts';
 import { ACCOUNTS, BALANCE } from '../contracts.ts';
 import type { Attempt, Link } from '../link.ts';
 import type { Session } from '../session.ts';
 import { Dialogue, Ended, type Expectation } from './dialogue.ts';
+import { longList } from './long-list.ts';
 
-/** More elements than fit on the usual first page of a list. */
-const LONG_LIST = 130;
 /** `register` never stops taking new keys. */
 export const LATE_KEY = 1000;
 /** A cache could keep the result of a first read, so that read has a key of its own where possible. */
@@ -54,10 +53,13 @@ function failsWith(error: string, field: string, meaning: string): Expectation {
   };
 }
 
-/** A repeated operation may also be rejected. */
+/** A repeated operation may also be rejected. GraphQL does that with errors, which a run records as `info`. */
 const REPEATED: Expectation = {
   expected: 'success',
-  fits: ({ type, message }) => type === 'ok' || (type === 'fail' && message === undefined),
+  fits: ({ type, message }, attempt) =>
+    type === 'ok' ||
+    attempt.exchanges.at(-1)?.response?.hasErrorsOnlyInBody === true ||
+    (type === 'fail' && message === undefined),
   hint: () => `${REPEATS}; list the response to a repetition under "ok"`,
 };
 
@@ -101,21 +103,6 @@ async function counter(dialogue: Dialogue, keys: readonly number[]): Promise<voi
     const { type } = await dialogue.write({ f: 'add', key, value: -5 }, decrement);
     await dialogue.read({ f: 'read', key }, returns(type === 'ok' ? 8 : 13));
   }
-}
-
-/** Any other loss may be a bug of the system, which the real run reports with a witness. */
-async function longList(dialogue: Dialogue, write: Invocation, read: Invocation): Promise<void> {
-  for (let value = 2; value < LONG_LIST; value++) await dialogue.write({ ...write, value });
-  const isPage = (length: number): boolean =>
-    length < LONG_LIST && (length % 10 === 0 || [25, 32, 64].includes(length));
-  await dialogue.read(read, {
-    expected: `all ${LONG_LIST} values`,
-    fits: ({ value }) => Array.isArray(value) && !isPage(value.length),
-    hint: ({ value }) =>
-      Array.isArray(value)
-        ? `these ${value.length} look like one page: raise the limit, or give "next"`
-        : undefined,
-  });
 }
 
 async function set(dialogue: Dialogue, keys: readonly number[]): Promise<void> {

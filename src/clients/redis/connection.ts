@@ -14,7 +14,19 @@ export const REDIS_ERRORS: Readonly<Record<string, string>> = {
   NOPRIMARY: 'unavailable',
 };
 
-export async function connectRedis({ host, port, user, password }: Address, database = 0): Promise<Redis> {
+export async function connectRedis(address: Address, database = 0): Promise<Redis> {
+  try {
+    return await connect(address, database, true);
+  } catch (error) {
+    // The library sends INFO to wait until the data is loaded, but a server may have disabled that command.
+    const { code, command } = withRedisCode(error) as { code?: string; command?: { name: string } };
+    if (code !== 'ERR' || command?.name !== 'info') throw error;
+    return connect(address, database, false);
+  }
+}
+
+async function connect(address: Address, database: number, enableReadyCheck: boolean): Promise<Redis> {
+  const { host, port, user, password } = address;
   const { Redis } = await import('ioredis');
   const redis = new Redis({
     host,
@@ -22,6 +34,7 @@ export async function connectRedis({ host, port, user, password }: Address, data
     ...(user !== undefined && { username: user }),
     ...(password !== undefined && { password }),
     db: database,
+    enableReadyCheck,
     lazyConnect: true,
     connectTimeout: CONNECT_TIMEOUT_MS,
     retryStrategy: () => null,

@@ -17,4 +17,6 @@ export interface Sql {
 
 export interface SqlAddress extends Address {
   readonly database?: string | undefined;
+  /** Times and long numbers are returned as text, since a `Date` or a double would round them. */
+  readonly isExact?: boolean;
 }

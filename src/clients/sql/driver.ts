@@ -3,6 +3,7 @@ import { BadInputError, messageOf } from '../../core/errors.ts';
 import type { Completion } from '../../core/history/op.ts';
 import { unknownName } from '../../core/nearest.ts';
 import type { SqlDescription } from '../../target/client-description.ts';
+import { hasExactNumber, jsonText } from '../exact-number.ts';
 import type { Connection, Driver, Request, Response, Step } from '../protocol.ts';
 import { fillText, parseTemplate, type Variables, valueFor } from '../template.ts';
 import type { Sql, SqlResult } from './connection.ts';
@@ -30,7 +31,7 @@ export function sqlDriver(dialect: 'postgres' | 'mysql', description: SqlDescrip
       const level = filled(description.isolation)?.toLowerCase();
       if (level !== undefined && !ISOLATION_LEVELS.includes(level))
         throw new BadInputError('bad-description', unknownName('isolation level', level, ISOLATION_LEVELS));
-      const full = { ...address, database: filled(description.database) ?? address.database };
+      const full = { ...address, database: filled(description.database) ?? address.database, isExact: true };
       // A pooler such as PgBouncer does not keep a session's settings.
       if (dialect === 'postgres')
         return new SqlConnection(await connectPostgres(full), level && `BEGIN ISOLATION LEVEL ${level}`);
@@ -63,7 +64,7 @@ class SqlConnection implements Connection {
 
   request({ sql = '' }: Step, variables: Variables): Request {
     const { texts, placeholders } = parseTemplate(sql);
-    const values = placeholders.map((each) => valueFor(each, variables));
+    const values = placeholders.map((each) => parameter(valueFor(each, variables)));
     return {
       text: texts.join('?').trim() + (values.length === 0 ? '' : ` with ${JSON.stringify(values)}`),
       // Even a SELECT can call a function that writes.
@@ -103,6 +104,12 @@ class SqlConnection implements Connection {
   close(): void {
     this.#sql.close();
   }
+}
+
+/** The libraries would write a long number as a JSON string, with its quotes. */
+function parameter(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(parameter);
+  return hasExactNumber(value) ? jsonText(value) : value;
 }
 
 function successResponse({ rows, changed }: SqlResult): Response {

@@ -14,6 +14,7 @@ export async function connectMysql(address: SqlAddress): Promise<Sql> {
     connectTimeout: CONNECT_TIMEOUT_MS,
     // MySQL 8 accepts a user's first login without TLS only if the password is encrypted with its key.
     allowPublicKeyRetrieval: true,
+    ...(address.isExact && { supportBigNumbers: true, dateStrings: true }),
     ...(database !== undefined && { database }),
   });
   let isOpen = true;

@@ -1,4 +1,5 @@
 /** A PostgreSQL connection that ignores the PG* variables of the environment. */
+import { parseExactly } from '../exact-number.ts';
 import { CONNECT_TIMEOUT_MS } from '../protocol.ts';
 import type { Sql, SqlAddress } from './connection.ts';
 
@@ -10,6 +11,11 @@ export async function connectPostgres(address: SqlAddress): Promise<Sql> {
   const client = withoutPgVariables(
     () => new pg.Client({ ...config, connectionTimeoutMillis: CONNECT_TIMEOUT_MS }),
   );
+  if (address.isExact) {
+    const { DATE, TIMESTAMP, TIMESTAMPTZ, INTERVAL, JSON: PLAIN_JSON, JSONB } = pg.types.builtins;
+    for (const type of [DATE, TIMESTAMP, TIMESTAMPTZ, INTERVAL]) client.setTypeParser(type, String);
+    for (const type of [PLAIN_JSON, JSONB]) client.setTypeParser(type, parseExactly);
+  }
   let isOpen = true;
   // Pending queries reject with the same error.
   client.on('error', () => {
