@@ -56,7 +56,8 @@ export function clientErrors(options: ClientErrorsOptions = {}): Checker {
     curableByWaiting: ['unexpected-error'],
     isAuxiliary: true,
     ...configurable(clientErrors, options),
-    check: (history, context) => check(history, context, { strict, recoveryMs }),
+    check: (history, context) =>
+      withPartialResponses(check(history, context, { strict, recoveryMs }), history),
   };
 }
 
@@ -182,6 +183,25 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
   const verdict = isTolerated ? toleranceText(errors, unexpected) : ', too many for a valid run';
   const summary = `${found}${verdict}: ${shown.join('; ')}`;
   return { checker: NAME, valid: isTolerated || 'unknown', summary, anomalies: [], stats };
+}
+
+/** A result that the client fetches only in part is no error of the system, but it leaves data unchecked. */
+function withPartialResponses(result: CheckResult, history: History): CheckResult {
+  const partial: number[] = [];
+  eachClientOp(history, ({ completion }) => {
+    if (completion !== NONE && history.errorAt(completion) === 'partial-response') partial.push(completion);
+  });
+  if (partial.length === 0 || result.valid === false) return result;
+  const cause = history.messageAt(partial[0]!) ?? 'the client must fetch all pages';
+  const found = `the client does not fit the system, and got only a part of ${counted(partial.length, 'result')}`;
+  const others = Number(result.stats?.errors ?? 0);
+  const summary = `${found}: ${cause}${others > 0 ? `; ${result.summary}` : ''}`;
+  return {
+    ...result,
+    valid: 'unknown',
+    summary,
+    stats: { ...result.stats, errors: others + partial.length },
+  };
 }
 
 function toleranceText(errors: number, unexpected: number): string {

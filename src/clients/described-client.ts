@@ -38,7 +38,7 @@ function factoryOf(
   const described: DescribedClient = {
     description,
     resources: workload === 'resources' ? givenResources(sections[0]!) : undefined,
-    waitsMs: workload === 'resources' ? resourceWaitsMs(sections[0]!) : waitsMsOf(description),
+    waitsMs: workload === 'resources' ? resourceWaitsMs(sections[0]!) : waitsMsOf(description, sections),
     hasOneKey: CONTRACTS[workload]!.hasFixedKeys === true && !sections.some(namesKey),
     isAtLeastOnce: atLeastOnce,
     omittedFunctions: Object.keys(CONTRACTS[workload]!.operations).filter(

@@ -186,5 +186,7 @@ function completionOf(error: unknown): Completion {
   if (error instanceof NotSent) return notConnected(error);
   if (error instanceof Obstacle) return { type: 'info', error: error.code, message };
   const isMapping = error instanceof Unexpected || error instanceof BadInputError;
+  if (error instanceof Unexpected && error.details.isPartial)
+    return { type: 'info', error: 'partial-response', message };
   return { type: 'info', error: isMapping ? 'client-error' : 'connection-lost', message };
 }

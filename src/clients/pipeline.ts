@@ -6,6 +6,8 @@ import type { Completion, Invocation } from '../core/history/op.ts';
 import { parseDuration } from '../core/quantity.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import type { Attempt, Limits, Link } from './link.ts';
+import { pollingMs } from './polling.ts';
+import type { Section } from './sections.ts';
 import { nowMs, sleep } from './timers.ts';
 
 const DEFAULTS_S = { effects: 30, dequeue: 2, settle: 1 } as const;
@@ -28,10 +30,18 @@ function patienceMsOf({ wait, settle }: ClientDescription): number {
 }
 
 /** By function, how much longer than `--op-timeout` an operation may take. */
-export function waitsMsOf(description: ClientDescription): Record<string, number> {
+export function waitsMsOf(
+  description: ClientDescription,
+  sections: readonly Section[],
+): Record<string, number> {
+  const polling = Object.fromEntries(
+    sections.flatMap(({ operations }) => [...operations].map(([f, steps]) => [f, pollingMs(steps)] as const)),
+  );
+  const dequeueMs = durationMs(description.wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS;
   return {
+    ...polling,
     effects: patienceMsOf(description) + BACKLOG_MS_MAX + EFFECTS_POLL_MS + READ_TIMEOUT_MS,
-    dequeue: durationMs(description.wait, DEFAULTS_S.dequeue) + DEQUEUE_POLL_MS + BUSY_PAUSE_MS,
+    dequeue: dequeueMs + (polling.dequeue ?? 0),
   };
 }
 

@@ -59,6 +59,11 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
     response: 'abandoned',
     doc: 'The client sent nothing, because it had no id or version of the record that was safe to use.',
   },
+  'partial-response': {
+    definite: false,
+    response: 'served',
+    doc: 'The system sent a part of the result, and the client did not fetch the rest.',
+  },
   'connection-refused': { definite: true, doc: 'No connection could be made, so nothing was sent.' },
   'not-leader': {
     definite: true,

@@ -53,7 +53,7 @@ function failsWith(error: string, field: string, meaning: string): Expectation {
   };
 }
 
-/** A repeated operation may also be rejected. GraphQL does that with errors, which a run records as `info`. */
+/** A repeated operation may also be rejected. GraphQL does that with errors, which count as `info`. */
 const REPEATED: Expectation = {
   expected: 'success',
   fits: ({ type, message }, attempt) =>

@@ -1,7 +1,14 @@
 /** A connection to MySQL or MariaDB. */
-import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import type { ResultSetHeader, RowDataPacket, TypeCast } from 'mysql2/promise';
+import { parseExactly } from '../exact-number.ts';
 import { CONNECT_TIMEOUT_MS } from '../protocol.ts';
 import type { Sql, SqlAddress } from './connection.ts';
+
+/** MariaDB sends JSON as text, and names the format beside the type. */
+const exactJson: TypeCast = (field, next) => {
+  if (field.type !== 'JSON' && field.extendedFormat !== 'json') return next();
+  return parseExactly(field.string('utf8') ?? 'null');
+};
 
 export async function connectMysql(address: SqlAddress): Promise<Sql> {
   const { createConnection } = await import('mysql2/promise');
@@ -14,7 +21,7 @@ export async function connectMysql(address: SqlAddress): Promise<Sql> {
     connectTimeout: CONNECT_TIMEOUT_MS,
     // MySQL 8 accepts a user's first login without TLS only if the password is encrypted with its key.
     allowPublicKeyRetrieval: true,
-    ...(address.isExact && { supportBigNumbers: true, dateStrings: true }),
+    ...(address.isExact && { supportBigNumbers: true, dateStrings: true, typeCast: exactJson }),
     ...(database !== undefined && { database }),
   });
   let isOpen = true;
