@@ -32,6 +32,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   ws: { home: /^src\/runtimes\/node\/net\/websocket\.ts$/, heavy: true },
   vitest: { home: /^src\/api\/vitest\.ts$/, heavy: true },
   '@kubernetes/client-node': { home: /^(targets\/operator|src\/deployments)\/kubernetes\//, heavy: true },
+  'http-link-header': { home: /^src\/clients\//, heavy: true },
   ioredis: { home: /^(src\/clients|targets\/external)\/redis/, heavy: true },
   pg: { home: /^src\/clients\/sql\//, heavy: true },
   mysql2: { home: /^src\/clients\/sql\//, heavy: true },
