@@ -58,7 +58,11 @@ import {
 } from './run/cluster-results.ts';
 import { healthAfterEarlyExits, testedFromNs } from './run/early-exits.ts';
 import { freeCheckResults } from './run/free-checks.ts';
-import { type LearningRequest, scenarioWithResources } from './run/learned-resources.ts';
+import {
+  type LearningReports,
+  type LearningRequest,
+  scenarioWithResources,
+} from './run/learned-resources.ts';
 import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
@@ -81,7 +85,7 @@ export interface Recorder {
   message?(event: MessageEvent): void;
 }
 
-export interface RunRequest extends Pick<LearningRequest, 'onLearned'> {
+export interface RunRequest extends LearningReports {
   readonly scenario: Scenario;
   readonly catalog?: Catalog;
   /** Operations to perform, in place of the generators. */

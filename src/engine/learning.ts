@@ -1,19 +1,22 @@
 /** Learns resources in the main process, for the workers of a seed loop, and shows what was learned. */
 
 import { learnedLines } from '../catalog/resources-yaml.ts';
-import { type LearningRequest, type SharedCheck, sharedCheck } from '../run/learned-resources.ts';
+import { type LearningReports, type SharedCheck, sharedCheck } from '../run/learned-resources.ts';
 import { learnedScenario } from '../run.ts';
 import { describedClientOf } from '../target/described-client.ts';
 import type { Context } from './context.ts';
 import { type SeedSpec, scenarioOf } from './seeds/seed.ts';
 
 /** Checks with different settings mostly learn the same, which a command shows only once. */
-export function learnedPrinter({ catalog, observer }: Context): NonNullable<LearningRequest['onLearned']> {
-  return (learned, given) =>
-    catalog.once(`shown ${JSON.stringify(learned)}`, async () => {
-      const lines = await learnedLines(learned, given);
-      if (lines.length > 0) observer.listing?.(lines);
-    });
+export function learningReports({ catalog, observer }: Context): LearningReports {
+  return {
+    onOutdated: (text) => catalog.once(`shown ${text}`, async () => observer.note(`faultline: ${text}`)),
+    onLearned: (learned, given) =>
+      catalog.once(`shown ${JSON.stringify(learned)}`, async () => {
+        const lines = await learnedLines(learned, given);
+        if (lines.length > 0) observer.listing?.(lines);
+      }),
+  };
 }
 
 /** Makes the check that the seed needs, unless an earlier seed has. Undefined if the seed needs none. */
@@ -25,7 +28,7 @@ export async function checkForSeed(spec: SeedSpec, context: Context): Promise<Sh
   try {
     if (!(await catalog.once(`has resources ${target}`, hasResources))) return undefined;
     const scenario = await scenarioOf(spec, catalog);
-    await learnedScenario({ scenario, catalog, signal, onLearned: learnedPrinter(context) });
+    await learnedScenario({ scenario, catalog, signal, ...learningReports(context) });
     return await sharedCheck(scenario, catalog);
   } catch {
     // The seed meets the same error, and reports it with its reproduce command.

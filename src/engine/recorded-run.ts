@@ -20,7 +20,7 @@ import { readRun } from '../store/stored-run.ts';
 import type { RecordedRun, SeedResult } from '../views/seed.ts';
 import type { Context, Position, RunTracker } from './context.ts';
 import { replayOf } from './determinism-check.ts';
-import { learnedPrinter } from './learning.ts';
+import { learningReports } from './learning.ts';
 import { renderReport } from './report.ts';
 import { RunRecorder } from './run-recorder.ts';
 import { resultOf } from './run-result.ts';
@@ -102,7 +102,7 @@ async function record(
     recorder,
     onPhase: (activity) => tracker.phase(activity),
     onNote: (text) => observer.note(`faultline: ${text}`),
-    onLearned: learnedPrinter(context),
+    ...learningReports(context),
     async onResources(complete) {
       writer.file(FILES.scenario, storedText('scenario', complete));
       writer.file(FILES.resources, await resourcesYaml(complete.resources!));

@@ -15,6 +15,7 @@ import { type RunRequest, run } from '../run.ts';
 import type { StoredRun } from '../store/stored-run.ts';
 import type { RecordedRun } from '../views/seed.ts';
 import type { Context } from './context.ts';
+import { learningReports } from './learning.ts';
 import { recordedRun } from './recorded-run.ts';
 import { type Comparison, compare, hasDivergedByFingerprint } from './replay-comparison.ts';
 import { needsFormerDisk, type ReplaySearch, searchAround } from './replay-search.ts';
@@ -100,14 +101,21 @@ function isStopper({ checker }: CheckResult): boolean {
 
 async function unstoredRun(
   request: Pick<RunRequest, 'scenario' | 'plan' | 'inherited'>,
-  { catalog, signal, observer }: Context,
+  context: Context,
 ): Promise<FinishedRun> {
+  const { catalog, signal, observer } = context;
   const { scenario } = request;
   const startedAt = new Date();
   const startMs = performance.now();
   const tracker = observer.trackRun(scenario);
   try {
-    const outcome = await run({ ...request, catalog, signal, onBegin: (each) => tracker.begin(each) });
+    const outcome = await run({
+      ...request,
+      catalog,
+      signal,
+      onBegin: (each) => tracker.begin(each),
+      ...learningReports(context),
+    });
     return { scenario, outcome, startedAt, wallMs: performance.now() - startMs, replayed: null };
   } finally {
     tracker.end();

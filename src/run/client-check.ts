@@ -86,8 +86,7 @@ export async function rejectOldData(
   request: Pick<CheckRequest, 'scenario' | 'signal'>,
   parts: Parts,
 ): Promise<void> {
-  const described = describedClientOf(parts.target.plugin, parts.workload.name);
-  if (parts.deployment.deterministic || described === undefined || described.resources !== undefined) return;
+  if (parts.deployment.deterministic || !describedClientOf(parts.target.plugin, parts.workload.name)) return;
   throwIfMisfit(parts, await ask(cluster, request, parts, FIND_DATA));
 }
 

@@ -15,8 +15,11 @@ import { overreach } from './stored-resources.ts';
 /** The fields of a scenario that hold what was learned. Both are absent if the system did not start. */
 export type LearnedFields = Pick<Scenario, 'resources' | 'learning'>;
 
-export interface LearningRequest extends CheckRequest {
-  onNote?(text: string): void;
+export type LearningRequest = CheckRequest & LearningReports;
+
+export interface LearningReports {
+  /** Says why the resources of a stored scenario are not used. */
+  onOutdated?(text: string): Promise<void>;
   /** Called if this request made the check, and not if it used the findings of an earlier one. */
   onLearned?(learned: LearnedResources, given: LearnedResources): Promise<void>;
 }
@@ -26,7 +29,7 @@ export function learnedFields({ resources, learning }: LearnedFields): LearnedFi
 }
 
 /** The resources as the target describes them. Undefined if the client of the workload has none. */
-export function givenResources({ target, workload }: Parts): LearnedResources | undefined {
+function givenResources({ target, workload }: Parts): LearnedResources | undefined {
   return describedClientOf(target.plugin, workload.name)?.resources;
 }
 
@@ -45,7 +48,7 @@ export async function scenarioWithResources(request: LearningRequest, parts: Par
         ? overreach(stored as LearnedResources, given)
         : 'the target now describes them differently';
     if (problem === undefined) return request.scenario;
-    request.onNote?.(`the stored resources are learned again, because ${problem}`);
+    await request.onOutdated?.(`the stored resources are learned again, because ${problem}`);
   }
   await described.checkRequirements();
   const findings = await findingsOnce({ ...request, scenario }, parts);

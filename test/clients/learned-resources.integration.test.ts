@@ -1,0 +1,65 @@
+/** What the check learns about resources reaches every command that runs or repeats a scenario. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { InProcessUser } from '../cli/in-process.ts';
+
+const EXAMPLE = new URL('../../examples/notes/', import.meta.url);
+const START = 'run: node {dir}/server.mjs {host} {port} lost-update\nports: [8080]\n';
+const TARGET = `${START}resources:\n  /notes: { title: a, text: b }\n`;
+const OPTIONS = '--on sim -t 1 --rate 400 --concurrency 8 --seed 1';
+const TEST = `test target.yaml ${OPTIONS} --no-report`;
+const HEADING = '# Learned by trying requests';
+
+function notesUser(): InProcessUser {
+  const modules = readdirSync(EXAMPLE).filter((name) => name.endsWith('.mjs'));
+  const files = Object.fromEntries(modules.map((name) => [name, readFileSync(new URL(name, EXAMPLE))]));
+  return new InProcessUser({ ...files, 'target.yaml': TARGET });
+}
+
+const latestResult = (user: InProcessUser) => JSON.parse(user.read('runs/latest/result.json'));
+
+describe('learned resources', () => {
+  it('are learned once for a soak, and its stored failure repeats with them', async () => {
+    const user = notesUser();
+    const soak = await user.run(`soak target.yaml ${OPTIONS} --nemesis none --seeds 20`);
+    expect(soak.exitCode, soak.stderr).toBe(1);
+    expect(soak.stderr.split(HEADING)).toHaveLength(2);
+    const yaml = user.read('runs/latest/resources.yaml');
+    expect(soak.stderr).toContain(yaml.trimEnd());
+    expect(JSON.parse(user.read('runs/latest/scenario.json')).resources).toEqual(parse(yaml).resources);
+    expect(user.read('runs/latest/report.html')).toContain('PATCH /notes/');
+    expect((await user.run('check runs/latest')).stdout).toMatch(/op \d+: PATCH \/notes\/\d+ .*\n +→ 200 /);
+
+    const { traceHash, reproduce } = latestResult(user);
+    const again = `${reproduce.split('faultline ')[1]} --no-report`;
+    expect(await user.runJson(again)).toMatchObject({ valid: false, traceHash });
+    user.write('target.yaml', `${START}${yaml}check: false\n`);
+    expect(await user.runJson(again)).toMatchObject({ valid: false, traceHash });
+    user.write('target.yaml', `${TARGET}accept: last-writer-wins\n`);
+    expect(await user.runJson(again)).toMatchObject({ valid: true });
+  });
+
+  it('are learned again if a stored request goes beyond the target', async () => {
+    const user = notesUser();
+    await user.run('test target.yaml --on sim -t 1 --rate 20 --seed 1 --no-report');
+    const { traceHash } = latestResult(user);
+    expect((await user.run('replay runs/latest')).stderr).not.toContain('learned again');
+    const file = 'runs/latest/scenario.json';
+    user.write(file, user.read(file).replace('POST /notes', 'POST /users'));
+    const { stdout, stderr } = await user.run('replay runs/latest');
+    expect(stderr).toContain('learned again, because the target does not allow the stored "create"');
+    expect(stdout).toContain(traceHash);
+  });
+
+  it.each([
+    ['at its start', 'end();'],
+    ['during the check', "(await import('node:http')).createServer(end).listen(8080);"],
+  ])('leave a run with the logs of a server that exits %s', async (_, code) => {
+    const user = notesUser();
+    user.write('server.mjs', `const end = () => { console.log('no database'); process.exit(3); };\n${code}`);
+    const { exitCode, stderr } = await user.run(TEST);
+    expect(exitCode, stderr).toBe(2);
+    expect(user.read('runs/latest/logs/n1.log')).toContain('no database');
+  });
+});
