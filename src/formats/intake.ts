@@ -3,6 +3,7 @@
  * Jepsen's conventions leave open, and records each assumption: missing times and function names, keys inside
  * values, and faults without a recorded end. The store's strict validation follows.
  */
+import { boundedExchanges } from '../core/history/exchanges.ts';
 import type { History } from '../core/history/history.ts';
 import type { Op, ProcessId } from '../core/history/op.ts';
 import { HistoryBuilder } from '../store/history-builder.ts';
@@ -31,6 +32,7 @@ export interface EventFields {
   /** Of any type. */
   readonly error: unknown;
   readonly node?: unknown;
+  readonly exchanges?: unknown;
   /** On all events or on none; NaN counts as absent. */
   readonly time: unknown;
 }
@@ -104,6 +106,7 @@ export class Intake {
       key,
       error: errorOf(fields.error),
       node,
+      exchanges: boundedExchanges(fields.exchanges),
     } as ParsedOp;
     if (typeof process !== 'number') this.#addFault(op);
     else {

@@ -71,6 +71,7 @@ interface Event {
   readonly key: unknown;
   readonly error: unknown;
   readonly node?: unknown;
+  readonly exchanges?: unknown;
   time: number;
   /** Set only on events that wait to be sorted. */
   line?: number;
@@ -359,6 +360,7 @@ export class Records implements RecordSink {
       key: fields.key,
       error: fields.error,
       node: (record ?? fields).node,
+      exchanges: record?.exchanges,
       time: this.#timeOf(fields.time),
       isFinal: record?.['final?'] === true || this.#isFinalPhase,
     };

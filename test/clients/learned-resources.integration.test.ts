@@ -6,9 +6,10 @@ import { InProcessUser } from '../cli/in-process.ts';
 
 const EXAMPLE = new URL('../../examples/notes/', import.meta.url);
 const START = 'run: node {dir}/server.mjs {host} {port} lost-update\nports: [8080]\n';
-const TARGET = `${START}resources:\n  /notes: { title: a, text: b }\n`;
-const OPTIONS = '--on sim -t 1 --rate 400 --concurrency 8 --seed 1';
-const TEST = `test target.yaml ${OPTIONS} --no-report`;
+/** Learning the pages of a list would take most of the time. */
+const TARGET = `${START}resources:\n  /notes: { example: { title: a, text: b }, list: false }\n`;
+const OPTIONS = '--on sim -t 0.3 --rate 400 --concurrency 8';
+const TEST = `test target.yaml ${OPTIONS} --seed 1 --no-report`;
 const HEADING = '# Learned by trying requests';
 
 function notesUser(): InProcessUser {
@@ -22,14 +23,15 @@ const latestResult = (user: InProcessUser) => JSON.parse(user.read('runs/latest/
 describe('learned resources', () => {
   it('are learned once for a soak, and its stored failure repeats with them', async () => {
     const user = notesUser();
-    const soak = await user.run(`soak target.yaml ${OPTIONS} --nemesis none --seeds 20`);
+    const soak = await user.run(`soak target.yaml ${OPTIONS} --nemesis none --first-seed 1 --seeds 20`);
     expect(soak.exitCode, soak.stderr).toBe(1);
     expect(soak.stderr.split(HEADING)).toHaveLength(2);
     const yaml = user.read('runs/latest/resources.yaml');
     expect(soak.stderr).toContain(yaml.trimEnd());
     expect(JSON.parse(user.read('runs/latest/scenario.json')).resources).toEqual(parse(yaml).resources);
     expect(user.read('runs/latest/report.html')).toContain('PATCH /notes/');
-    expect((await user.run('check runs/latest')).stdout).toMatch(/op \d+: PATCH \/notes\/\d+ .*\n +→ 200 /);
+    for (const subject of ['runs/latest', 'runs/latest/history.jsonl --checker resources --no-report'])
+      expect((await user.run(`check ${subject}`)).stdout).toMatch(/op \d+: PATCH \/notes\/\d+ .*\n +→ 200 /);
 
     const { traceHash, reproduce } = latestResult(user);
     const again = `${reproduce.split('faultline ')[1]} --no-report`;

@@ -9,9 +9,10 @@ import { Mapping } from './mapping.ts';
 import { type Column, isBlank, type Profile } from './profile.ts';
 import { type Question, whichColumn } from './question.ts';
 
-/** Jepsen adds these to operations; they never bear on a verdict. */
+/** Jepsen and faultline add these to operations; they never bear on a verdict. */
 export const JEPSEN_EXTRAS: readonly string[] = [
   'node',
+  'exchanges',
   'exception',
   'final?',
   'seek-to-beginning?',
