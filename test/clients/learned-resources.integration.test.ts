@@ -8,7 +8,7 @@ const EXAMPLE = new URL('../../examples/notes/', import.meta.url);
 const START = 'run: node {dir}/server.mjs {host} {port} lost-update\nports: [8080]\n';
 /** Learning the pages of a list would take most of the time. */
 const TARGET = `${START}resources:\n  /notes: { example: { title: a, text: b }, list: false }\n`;
-const OPTIONS = '--on sim -t 0.3 --rate 400 --concurrency 8';
+const OPTIONS = '--on sim -t 0.1 --rate 400 --concurrency 8';
 const TEST = `test target.yaml ${OPTIONS} --seed 1 --no-report`;
 const HEADING = '# Learned by trying requests';
 
