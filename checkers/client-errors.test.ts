@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { History } from '../src/index.ts';
+import { availability } from './availability/index.ts';
 import { clientErrors } from './client-errors.ts';
 import { contextOf, faultOf } from './testing/history.ts';
 
@@ -69,4 +70,19 @@ it('says why it passes despite errors', () => {
   );
   expect(summaryOf([...declared, thrown('boom')])).toContain('reported all but 1 with a known error code');
   expect(summaryOf([thrown('boom')])).toContain('too few to fail this check: 1 × boom');
+});
+
+const refused = (count) => Array(count).fill({ type: 'info', error: 'unauthenticated', message: 'log in' });
+const down = (count) => Array(count).fill({ type: 'fail', error: 'connection-refused' });
+
+it.each([
+  ['an expired credential', refused(30), [], 'unknown', 'unknown'],
+  ['one refusal at the end', [OK, ...refused(1)], [faultOf(0, 500)], 'unknown', 'unknown'],
+  ['a session that a restart lost', [...down(8), ...refused(30)], [faultOf(500, 2000)], 'unknown', 'unknown'],
+  ['an outage before the expiry', [...down(30), ...refused(30)], [], false, 'unknown'],
+  ['refusals of a credential that works again', [...refused(30), OK], [], false, false],
+])('tells outages and errors from %s', (_, completions, faults, ...verdicts) => {
+  const history = historyOf([OK, ...completions]);
+  const results = [availability(), clientErrors()].map((each) => each.check(history, contextOf({ faults })));
+  expect(results.map(({ valid }) => valid)).toEqual(verdicts);
 });

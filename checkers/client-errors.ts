@@ -17,9 +17,11 @@ import {
   errorTemplate,
   type History,
   isFromState,
+  Liveness,
   NONE,
   OPERATION_ERRORS,
   responseKind,
+  seconds,
   TRAITS,
   TYPE,
   withExamined,
@@ -111,10 +113,9 @@ function check(
     if (index < firstOk || completion === NONE || isExcused(timeNs[index]! / 1e6, timeNs[completion]! / 1e6))
       return;
     operations++;
+    if (lockedOut.has(index)) return;
     const response = responseKind(outcome, history.errorAt(completion));
-    // A credential that works again later had not expired, so its refusal is an error of the system.
-    const isSpurious = history.errorAt(completion) === 'unauthenticated' && !lockedOut.has(index);
-    if (isSpurious || (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned'))
+    if (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned')
       add(groups, history, index);
   });
   const sorted = [...groups.values()].sort(
@@ -123,29 +124,22 @@ function check(
   const examined: Examined = { count: operations, unit: 'operations outside faults', isSituational: true };
   const result = resultOf(operations, sorted, options.strict);
   if (lockedOut.size === 0 || result.valid === false) return withExamined(result, examined);
-  const first = history.pairOf([...lockedOut].at(-1)!);
+  const first = history.pairOf([...lockedOut][0]!);
   const summary =
-    `from ${(timeNs[first]! / 1e9).toFixed(1)} s on, ${counted(lockedOut.size, 'operation')} tested nothing, ` +
+    `from ${seconds(timeNs[first]!)} on, ${counted(lockedOut.size, 'operation')} tested nothing, ` +
     `because the credential was refused: ${history.messageAt(first) ?? 'the client must log in again'}`;
   const stats = { ...result.stats, errors: Number(result.stats?.errors) + lockedOut.size };
   return { ...result, valid: 'unknown', summary, stats };
 }
 
-/**
- * The invocations whose credential was refused, and after which the same function never succeeded on the same
- * node. The latest comes first. No fault excuses them, because the client stayed logged out after the heal.
- */
+/** The invocations of clients that stayed logged out. No fault excuses them, because no heal has helped. */
 function lockedOutOperations(history: History): Set<number> {
-  const refused: number[] = [];
-  const lastSuccess = new Map<string, number>();
-  const kindAt = (completion: number): string => `${history.fAt(completion)} ${history.op(completion).node}`;
-  eachClientOp(history, ({ index, completion, outcome }) => {
-    if (completion === NONE) return;
-    if (history.errorAt(completion) === 'unauthenticated') refused.push(index);
-    else if (refused.length > 0 && outcome === 'ok') lastSuccess.set(kindAt(completion), index);
-  });
-  const isLasting = (completion: number): boolean => (lastSuccess.get(kindAt(completion)) ?? -1) < completion;
-  return new Set(refused.filter((index) => isLasting(history.pairOf(index))).reverse());
+  for (let i = 0; i < history.length; i++) {
+    if (history.errorAt(i) !== 'unauthenticated') continue;
+    const { requests } = new Liveness(history, []);
+    return new Set(requests.filter(({ isLockedOut }) => isLockedOut).map(({ index }) => index));
+  }
+  return new Set();
 }
 
 function add(groups: Map<string, Group>, history: History, invocation: number): void {

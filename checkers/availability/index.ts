@@ -143,6 +143,9 @@ function analyze(
     const anomalies = stallsIn(liveness, period, boundNs, isCutShort && period === last);
     if (anomalies.length > 0) return invalid(anomalies);
   }
+  const lockedOut = liveness.requests.find(({ isLockedOut }) => isLockedOut);
+  if (lockedOut !== undefined)
+    return unknown(`the system refused the clients' credential from ${seconds(lockedOut.invokedNs)} on`);
   return excused ?? (recovery.valid === true ? stallAtEnd(liveness, last) : undefined) ?? recovery;
 }
 

@@ -18,7 +18,7 @@ export type ResponseKind =
   | 'malformed'
   /** The node said that it cannot serve at present. */
   | 'unavailable'
-  /** faultline stopped waiting, sent nothing or was not logged in, so the operation shows nothing. */
+  /** faultline stopped waiting or sent nothing, so the operation shows nothing. */
   | 'abandoned'
   | 'none';
 
@@ -38,11 +38,7 @@ export const OPERATION_ERRORS: Readonly<Record<string, OperationError>> = {
   'connection-lost': { definite: false, doc: 'The connection broke after the request was sent.' },
   'client-error': { definite: false, doc: 'The client threw an error of its own.' },
   'response-too-large': { definite: false, doc: 'The response exceeded the size that the client reads.' },
-  unauthenticated: {
-    definite: false,
-    response: 'abandoned',
-    doc: "The system no longer accepted the client's credential.",
-  },
+  unauthenticated: { definite: false, doc: "The system did not accept the client's credential." },
   disconnected: { definite: false, doc: 'The `disconnect` fault made the client abandon the request.' },
   'run-ended': {
     definite: false,

@@ -10,10 +10,12 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import zlib from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { withProgramsIn } from '../../src/catalog/client-programs.ts';
 import { resolveClients } from '../../src/clients/described-client.ts';
 import { readResponse } from '../../src/clients/http/body.ts';
 import { targetFrom } from '../../src/clients/resolve-target.ts';
-import { needing } from '../native-simulation/project.ts';
+import { withClientCheck } from '../../src/run/client-check.ts';
+import { isInstalled } from '../installed.ts';
 
 const clock = { ms: 0 };
 beforeEach(() => {
@@ -326,9 +328,9 @@ describe('redirects and links', () => {
   });
 });
 
-const { title, ...requirements } = needing('TLS', ['openssl']);
+const HAS_OPENSSL = isInstalled('openssl');
 
-describe(title, requirements, () => {
+describe.runIf(HAS_OPENSSL)(HAS_OPENSSL ? 'TLS' : 'TLS: NOT TESTED, it needs openssl', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'faultline-tls-'));
   const [cert, key] = ['cert.pem', 'key.pem'].map((name) => path.join(directory, name));
   const tls = { ca: cert, serverName: 'app.test', cert, key };
@@ -361,6 +363,17 @@ describe(title, requirements, () => {
     const api = await start({ tls: given }, () => [204], secure());
     expect((await api.add()).message).toContain(advice);
     expect(api.seen).toEqual([]);
+  });
+
+  it('finds the files beside the YAML file', () => {
+    const given = { ...tls, ca: 'cert.pem', key: '{dir}/key.pem' };
+    expect(withProgramsIn(directory, { set: { http: { tls: given } } }).set.http.tls).toEqual(tls);
+  });
+
+  it('is rejected before a simulation starts', async () => {
+    const plugin = { clients: resolveClients({ set: { http: { tls } } }, () => []) };
+    const parts = { target: { plugin }, workload: { name: 'set' }, deployment: { deterministic: true } };
+    await expect(withClientCheck({}, parts, expect.unreachable)).rejects.toThrow('cannot replay');
   });
 
   it('says that a port is plain', async () => {

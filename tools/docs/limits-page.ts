@@ -55,6 +55,24 @@ const GROUPS: Readonly<Record<string, readonly Row[]>> = {
     ['Variants of one family in the baseline of a regression', 'src/core VARIANTS_MAX', '', REJECTED],
     ['Test cases of a suite', 'src/core SUITE_CELLS_MAX', '', REJECTED],
   ],
+  'HTTP clients': [
+    [
+      'A response, before and after decompression',
+      'src/clients/http/ BODY_BYTES_MAX',
+      'bytes',
+      'the operation is `info`, and a final read is not repeated',
+    ],
+    ['Redirects of one request', 'src/clients/http/ REDIRECTS_MAX', '', 'the operation is `info`'],
+    ['One login', 'src/clients/ LOGIN_TIMEOUT_MS', 'ms', 'the login fails, and is tried again'],
+    ['Values of a login that are tried as its token', 'src/clients/http/ TOKENS_MAX', '', OMITTED],
+    ['Cookies of one login', 'src/clients/http/ COOKIES_MAX', '', 'the oldest is dropped'],
+    [
+      'Masked cookies and tokens',
+      'src/clients/secrets RECENT_MAX',
+      '',
+      'the least recently used is no longer masked',
+    ],
+  ],
   'Histories and stored files': [
     ['Characters in one operation of a history', 'src/store ITEM_CHARS_MAX', '', REJECTED],
     ['Nesting depth of an operation', 'src/store/line-error DEPTH_MAX', '', REJECTED],

@@ -13,6 +13,8 @@ export interface ClientRequest {
   readonly invokedNs: number;
   /** Infinity if the operation never completed. */
   readonly completedNs: number;
+  /** The credential was refused, and the same function never succeeded on the same node afterwards. */
+  readonly isLockedOut?: true;
 }
 
 /** The requests are in order of invocation. */
@@ -36,7 +38,24 @@ export function clientRequests(history: History): ClientRequest[] {
       completedNs: completion === NONE ? Infinity : timeNs[completion]!,
     });
   }
-  return requests;
+  return requests.some(({ error }) => error === 'unauthenticated')
+    ? withLockouts(requests, history)
+    : requests;
+}
+
+/**
+ * A system is right to refuse an expired credential, so such a refusal ends an outage. If later requests
+ * succeed, the refusal was an error like any other.
+ */
+function withLockouts(requests: readonly ClientRequest[], history: History): ClientRequest[] {
+  const kind = ({ f, index }: ClientRequest): string => `${f} ${history.nodeOf(index)}`;
+  const successes = requests.filter(({ outcome }) => outcome === 'ok');
+  const lastSuccess = new Map(successes.map((each) => [kind(each), each.index]));
+  return requests.map((each) =>
+    each.error === 'unauthenticated' && (lastSuccess.get(kind(each)) ?? -1) < history.pairOf(each.index)
+      ? { ...each, response: 'served', isLockedOut: true }
+      : each,
+  );
 }
 
 export function isServed({ response }: ClientRequest): boolean {
