@@ -191,7 +191,7 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
  */
 export function checkResources(request: RunRequest): Promise<ResourceFindings | undefined> {
   return withoutRun(request, async (check, parts) => {
-    await describedClientOf(parts.target.plugin, parts.workload.name)?.checkRequirements();
+    await describedClientOf(parts.target.plugin, parts.workload.name)?.checkRequirements(parts.deployment);
     return resourceFindings(check, parts);
   });
 }

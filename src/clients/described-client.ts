@@ -44,7 +44,8 @@ function factoryOf(
     omittedFunctions: Object.keys(CONTRACTS[workload]!.operations).filter(
       (f) => !sections.some(({ operations }) => operations.has(f)),
     ),
-    checkRequirements: () => checkRequirements(workload, sections),
+    checkRequirements: (deployment) =>
+      checkRequirements(workload, sections, deployment?.deterministic === true),
     open: (options) => new Session({ workload, description, sections, portsOf }, options),
   };
   return Object.assign((node: ServerNode) => described.open({}).client(node), { described });
@@ -54,7 +55,11 @@ function namesKey({ operations }: Section): boolean {
   return placeholdersIn([...operations.values()]).some(({ name }) => name === 'key');
 }
 
-async function checkRequirements(workload: string, sections: readonly Section[]): Promise<void> {
+async function checkRequirements(
+  workload: string,
+  sections: readonly Section[],
+  isSimulated: boolean,
+): Promise<void> {
   for (const { protocol, given } of sections) {
     const place = `clients.${workload}.${protocol}`;
     const variables = placeholdersIn(given).flatMap(({ name }) => /^env\.(.*)/.exec(name)?.[1] ?? []);
@@ -63,6 +68,12 @@ async function checkRequirements(workload: string, sections: readonly Section[])
       throw new BadInputError(
         'bad-description',
         `${place} needs the environment variable ${unset}, which is not set`,
+      );
+    if (given.tls && isSimulated)
+      throw new BadInputError(
+        'bad-description',
+        `${place} has "tls", but the simulator cannot replay a client's TLS; ` +
+          'use --on local, or let the server offer plain HTTP and remove "tls"',
       );
     if (given.tls) await (await import('./http/tls.ts')).tlsOptions(given.tls);
     const { library } = PROTOCOLS[protocol];

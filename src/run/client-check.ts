@@ -53,13 +53,7 @@ export async function withClientCheck<Outcome extends { readonly valid: Verdict 
   const { target, workload, deployment } = parts;
   const described = describedClientOf(target.plugin, workload.name);
   if (described === undefined) return run();
-  if (deployment.deterministic && described.description.http?.tls)
-    throw new BadInputError(
-      'bad-description',
-      `clients.${workload.name}.http has "tls", but the simulator cannot replay a client's TLS; ` +
-        'use --on local, or let the server offer plain HTTP and remove "tls"',
-    );
-  await described.checkRequirements();
+  await described.checkRequirements(deployment);
   // Resources were checked when they were learned, and their workload ignores old data.
   if (described.resources !== undefined) return run();
   // A run that repeats or varies another has the description of that one.

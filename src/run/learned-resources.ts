@@ -50,7 +50,7 @@ export async function scenarioWithResources(request: LearningRequest, parts: Par
     if (problem === undefined) return request.scenario;
     await request.onOutdated?.(`the stored resources are learned again, because ${problem}`);
   }
-  await described.checkRequirements();
+  await described.checkRequirements(parts.deployment);
   const findings = await findingsOnce({ ...request, scenario }, parts);
   if (findings === undefined) return scenario;
   throwIfMisfit(parts, findings.misfits[0]);

@@ -63,8 +63,8 @@ export interface DescribedClient {
   readonly isAtLeastOnce: boolean;
   /** The optional functions that it leaves out. */
   readonly omittedFunctions: readonly string[];
-  /** Throws `BadInputError` if a library or an environment variable is missing. */
-  checkRequirements(): Promise<void>;
+  /** Throws `BadInputError` if a library or an environment variable is missing, or TLS cannot be used. */
+  checkRequirements(deployment?: { readonly deterministic?: boolean }): Promise<void>;
   open(options: SessionOptions): ClientSession;
 }
 

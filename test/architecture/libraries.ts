@@ -34,6 +34,8 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   '@kubernetes/client-node': { home: /^(targets\/operator|src\/deployments)\/kubernetes\//, heavy: true },
   'http-link-header': { home: /^src\/clients\//, heavy: true },
   ioredis: { home: /^(src\/clients|targets\/external)\/redis/, heavy: true },
+  htmlparser2: { home: /^src\/clients\/http\/page\.ts$/, heavy: true },
+  'set-cookie-parser': { home: /^src\/clients\/http\/cookies\.ts$/, heavy: true },
   pg: { home: /^src\/clients\/sql\//, heavy: true },
   mysql2: { home: /^src\/clients\/sql\//, heavy: true },
   mqtt: { home: /^src\/clients\/mqtt\.ts$/, heavy: true },

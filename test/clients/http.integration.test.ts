@@ -30,7 +30,7 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 const OK = { type: 'ok' };
 const LOCKED_OUT = { type: 'info', error: 'unauthenticated' };
 
-/** `handle` gets a text such as `GET /tags`, the headers and the body, and returns [status, body, headers]. */
+/** `handle` gets a text such as `GET /tags`, the headers and the body. It returns [status, body, headers]. */
 async function start(description, handle, tls?) {
   const seen: string[] = [];
   const server = (tls ? https : http).createServer(tls ?? {}, async (request, response) => {

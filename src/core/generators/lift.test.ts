@@ -56,6 +56,13 @@ describe('a list', () => {
     expect(values([])).toEqual([]);
   });
 
+  it('does not retry a read whose response was too large', () => {
+    const end = (): Ending => ({ type: 'info', error: 'response-too-large', latencyNs: 10 });
+    const reads = Array(9).fill({ f: 'read' });
+    const history = play(clients(untilOk(reads)), { end });
+    expect([...history].map(({ type }) => type)).toEqual(['invoke', 'invoke', 'info', 'info']);
+  });
+
   it('sends events only to its first element', () => {
     const types = ['fail', 'fail', 'ok', 'ok', 'info'] as const;
     let completions = 0;
