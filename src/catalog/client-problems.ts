@@ -1,3 +1,4 @@
+/** Validates client descriptions: their shape, and that their operations and placeholders make sense. */
 import { CONTRACTS, type Contract } from '../clients/contracts.ts';
 import type { Step } from '../clients/protocol.ts';
 import { PROTOCOL_NAMES, PROTOCOLS } from '../clients/protocols.ts';
