@@ -27,7 +27,9 @@ export function checkResource(resource: Resource, operations: Operations, budget
   const { accept, hasUpsert, uniqueFields } = resource;
   const records = new Records(operations);
   const rules: Rules = { accept, hasUpsert, unresolved: records.unresolved, budget: budgets.verdict };
-  const creates = [...records.creations.values()].map(({ first }) => first);
+  const creates = [...records.creations.values()]
+    .map(({ first }) => first)
+    .concat(operations.rejected.filter(({ kind, key }) => kind === 'create' && !records.creations.has(key)));
   const uniques = [...new Set([...uniqueFields, ...operations.contestedFields])].map(
     (field) => new UniqueValues(field, creates),
   );
@@ -37,22 +39,24 @@ export function checkResource(resource: Resource, operations: Operations, budget
     const accesses = records.accesses(record);
     const mayLag = lagTest(accesses, rules);
     const decision = decide(accesses, rules);
-    const isLegal = decision.outcome === 'legal';
+    let illegal: Finding | undefined;
     if (isExamined(accesses, mayLag)) result.examined++;
     if (decision.outcome === 'unknown') result.undecided++;
     if (decision.outcome === 'illegal') {
       const steps = Math.min(EXPLANATION_STEPS_MAX, budgets.explanation.steps);
       const own: Rules = { ...rules, budget: { steps } };
       const failure = { accesses, culprit: decision.culprit, rules: own, rejected: operations.rejected };
-      findings.push(illegalRecord(record, records, failure));
+      illegal = illegalRecord(record, records, failure);
+      findings.push(illegal);
       budgets.explanation.steps -= steps - own.budget.steps;
     }
     if (record.owners.length > 1 && !accept.includes('reused-ids'))
-      findings.push(reusedId(record, accesses, isLegal));
+      findings.push(reusedId(record, accesses, decision.outcome === 'legal' ? [] : illegal?.remedy));
     const repeated = repeatedEntry(record, records, accesses, mayLag);
     if (repeated !== undefined) findings.push(repeated);
     // A lost record frees its unique values, and the copy of a duplicated one has no rival.
-    if (isLegal && record.owners.every(({ proofs }) => proofs.length === 1))
+    const isSound = decision.outcome === 'legal' || illegal?.remedy !== undefined;
+    if (isSound && record.owners.every(({ proofs }) => proofs.length === 1))
       for (const unique of uniques) findings.push(...unique.add(record.id, accesses, mayLag));
   }
   return result;
@@ -103,7 +107,12 @@ function duplicateCreates({ creations, operations }: Records): Finding[] {
     }));
 }
 
-function reusedId({ id, owners }: RecordHistory, accesses: readonly Access[], isLegal: boolean): Finding {
+/** `others` are the promises that the record needs besides, or undefined if none would do. */
+function reusedId(
+  { id, owners }: RecordHistory,
+  accesses: readonly Access[],
+  others: Finding['remedy'],
+): Finding {
   const pair = owners.toSorted((a, b) => a.first.op - b.first.op).slice(0, 2);
   const [against, culprit] = pair.map(({ proofs }) => proofs.find((proof) => proof.id === id)!.access);
   const deletes = accesses.filter(({ kind, op }) => kind === 'delete' && op < culprit!.end);
@@ -113,7 +122,7 @@ function reusedId({ id, owners }: RecordHistory, accesses: readonly Access[], is
     id,
     culprit: culprit!,
     against: against!,
-    remedy: isLegal ? 'reused-ids' : undefined,
+    remedy: others && [...new Set([...others, 'reused-ids' as const])],
     support: () => [...pair.map(({ first }) => first), ...deletes.slice(0, 1)],
   };
 }
@@ -131,7 +140,7 @@ function repeatedEntry(
     const culprit = accesses.find(({ op }) => op === list.op)!;
     if (mayLag(culprit)) continue;
     const support = (): Access[] => owners.slice(0, 1).map(({ first }) => first);
-    const remedy = list.isFinal ? undefined : 'lagging-lists';
+    const remedy: Finding['remedy'] = list.isFinal ? undefined : ['lagging-lists'];
     return { type: 'list-disagrees', form: 'repeated', id, culprit, remedy, support };
   }
   return undefined;

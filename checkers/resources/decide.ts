@@ -3,6 +3,7 @@ import type { WeakerPromise } from '../../src/index.ts';
 import { NEVER, problemOf, Semantics, search } from '../linearizable/index.ts';
 import { ACCESSES_MAX, RowCodes, recordModel } from './model.ts';
 import { type Access, earliest, isObservation } from './operations.ts';
+import { hasObviousOrder } from './shortcuts.ts';
 
 export interface Rules {
   readonly accept: readonly WeakerPromise[];
@@ -47,6 +48,10 @@ export function lagTest(accesses: readonly Access[], { accept }: Rules): (access
 /** The first search omits the rare and costly explanations, so most records need no other. */
 export function decide(accesses: readonly Access[], rules: Rules): Decision {
   const mayWriteBack = rules.accept.includes('last-writer-wins');
+  // The guess takes an update of a deleted record for a no-op.
+  const mayUpsert = rules.hasUpsert && accesses.some(({ kind }) => kind === 'delete');
+  if (!mayUpsert && hasObviousOrder(accesses, lagTest(accesses, rules), mayWriteBack))
+    return { outcome: 'legal' };
   const writeBacks = mayWriteBack ? 'certain' : 'none';
   const first = searchOrder(accesses, rules, writeBacks);
   if (first.outcome === 'legal') return first;

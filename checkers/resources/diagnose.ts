@@ -190,7 +190,21 @@ const REMEDIES: Partial<Record<Diagnosis['type'], readonly WeakerPromise[]>> = {
   'inconsistent-record': WEAKER_PROMISES,
 };
 
-/** A further promise under which the whole history of the record is legal. */
-export function remedy(failure: Failure, { type }: Diagnosis): WeakerPromise | undefined {
-  return REMEDIES[type]?.find((promise) => isLegalWith(failure, [promise]));
+/** One further promise, or else two, under which the whole history of the record is legal. */
+export function remedy(failure: Failure, { type }: Diagnosis): WeakerPromise[] | undefined {
+  const open = WEAKER_PROMISES.filter((promise) => !failure.rules.accept.includes(promise));
+  const singles = (REMEDIES[type] ?? [])
+    .filter((promise) => open.includes(promise))
+    .map((promise) => [promise]);
+  const single = singles.find((more) => isLegalWith(failure, more));
+  if (single !== undefined || singles.length === 0) return single;
+  // A second promise is for another anomaly of the record, so the first must get past this one.
+  const { accesses, culprit, rules } = failure;
+  return singles
+    .filter((more) => {
+      const decision = decide(accesses, { ...rules, accept: [...rules.accept, ...more] });
+      return decision.outcome === 'illegal' && decision.culprit.end > culprit.end;
+    })
+    .flatMap((first) => open.filter((second) => second !== first[0]).map((second) => [...first, second]))
+    .find((more) => isLegalWith(failure, more));
 }

@@ -1,4 +1,4 @@
-/** Puts an anomaly of a resource into sentences: the record, the field, and who wrote or saw what and when. */
+/** Puts an anomaly into sentences: the record, the field, and who wrote or saw what and when. */
 import type { Anomaly, History, ReadFields, WeakerPromise } from '../../src/index.ts';
 import { describeOp, inOrder, timesOf } from '../lib/describe-op.ts';
 import { abridged, fitting } from '../lib/wording.ts';
@@ -22,8 +22,10 @@ export interface Finding extends Diagnosis {
   readonly id: string;
   /** The id that `against` is about, if it is another one. */
   readonly otherId?: string;
-  /** A further promise that accepts the finding. */
-  readonly remedy?: WeakerPromise | undefined;
+  /** The value in question, if the culprit may not show it. */
+  readonly mark?: number | string;
+  /** The further promises that together accept the finding. */
+  readonly remedy?: readonly WeakerPromise[] | undefined;
   /** The rest of the witness. It can take searches, so only a finding that is shown computes it. */
   readonly support?: () => readonly Access[];
   readonly failedDeletes?: readonly number[];
@@ -56,11 +58,13 @@ type Words = Readonly<Record<'culprit' | 'against' | 'got' | 'had' | 'otherId', 
   readonly wrote: boolean;
 };
 
+const found = ({ wrote }: Words): string => (wrote ? 'made' : 'found');
+
 const SENTENCES = {
   missing: (w: Words) =>
-    `${w.culprit} did not find the record, although ${w.against} had ${w.wrote ? 'made' : 'found'} it and nothing had deleted it`,
+    `${w.culprit} did not find the record, although ${w.against} had ${found(w)} it and nothing had deleted it`,
   replaced: (w: Words) =>
-    `${w.culprit} got the id of the record that ${w.against} had ${w.wrote ? 'made' : 'found'}, which nothing had deleted`,
+    `${w.culprit} got the id of the record that ${w.against} had ${found(w)}, which nothing had deleted`,
   returned: (w: Words) =>
     `${w.culprit} returned the record after ${w.against} had ${w.wrote ? 'removed it' : 'found it absent'}`,
   old: (w: Words) =>
@@ -78,7 +82,7 @@ const SENTENCES = {
   repeated: (w: Words) => `${w.culprit} returned the record more than once`,
   shared: (w: Words) =>
     `this record and id ${w.otherId} both have the unique value ${w.got}, as ${w.against} and ${w.culprit} show`,
-};
+} as const;
 
 const CONDITIONS: Readonly<Record<WeakerPromise, string>> = {
   'last-writer-wins': 'an update may write back the whole record over concurrent changes',
@@ -111,15 +115,15 @@ export function explain(
     history,
     ops.flatMap((op) => [op, history.pairOf(op)]).filter((index) => index >= 0),
   );
-  const accept = remedy && [...resource.accept, remedy];
+  const accept = remedy && [...resource.accept, ...remedy];
+  const conditions = remedy?.map((promise) => CONDITIONS[promise]).join(', and ');
   const steps = rows.map((row) => stepSentence(history, row, clock));
   for (const op of failedDeletes)
     steps.push(
       `The record would be absent if ${describeOp(history, op)} took effect, but it was reported as failed.`,
     );
   steps.push('Each write puts a number into its values: #N stands for the value with the number N.');
-  if (accept)
-    steps.push(`If ${CONDITIONS[remedy]}, describe ${resource.name} with \`${acceptLine(accept)}\`.`);
+  if (accept) steps.push(`If ${conditions}, describe ${resource.name} with \`${acceptLine(accept)}\`.`);
   const detail: ResourceDetail = {
     resource: resource.name,
     id,
@@ -149,7 +153,7 @@ function completedOp(history: History, { op, end }: Access): number {
 function contradiction(history: History, finding: Finding, name: typeof describeOp): string {
   const { form, culprit, against = culprit, field, otherId = '' } = finding;
   const value = ({ fields }: Pick<Access, 'fields'>): string =>
-    field === undefined ? '' : `${field} ${markText(fields![field]!)}`;
+    field === undefined ? '' : `${field} ${markText(finding.mark ?? fields![field]!)}`;
   return SENTENCES[form]({
     culprit: name(history, completedOp(history, culprit)),
     against: name(history, completedOp(history, against)),

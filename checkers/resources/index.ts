@@ -118,7 +118,7 @@ function check(history: History, context: CheckContext, described: (name: string
     const result = checkResource(resource, operations, budgets);
     for (const finding of result.findings) {
       findings.add(finding.type, () => explain(history, resource, finding));
-      remedies.add(finding.remedy);
+      for (const promise of finding.remedy ?? [undefined]) remedies.add(promise);
     }
     for (const promise of resource.accept) accepted.add(promise);
     stats.records += result.records;

@@ -9,7 +9,10 @@
 import type { Model, ModelOp } from '../lib/models/model.ts';
 import { type Access, isObservation } from './operations.ts';
 
-const [UNUSED, FIRST_OWNER, LATER_OWNER, DELETED] = ['u', 'f', 'l', 'd'];
+const UNUSED = 'u';
+const FIRST_OWNER = 'f';
+const LATER_OWNER = 'l';
+const DELETED = 'd';
 /** In an operation, a field that it omits. In a row, a field that may have any value, as after an upsert. */
 const ANY = '\0';
 /** All values that nothing observed are alike, which lets the engine merge their states and writes. */

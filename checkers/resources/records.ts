@@ -6,6 +6,7 @@ import type { Key } from '../../src/index.ts';
 import { partitionPoint } from '../lib/partition-point.ts';
 import { NEVER } from '../linearizable/index.ts';
 import { type Access, byInvocation, type KeyedAccess, type List, type Operations } from './operations.ts';
+import { withoutRepeats } from './shortcuts.ts';
 
 /** A create with its retries, which together may take effect once. */
 export interface Creation {
@@ -33,12 +34,17 @@ export class Records {
   readonly #byKey = new Map<Key, RecordHistory[]>();
   /** For each list, the last completion among it and the lists before it. */
   readonly #listsEnd: number[] = [];
+  /** The keys of the rejected creates, by their marks in contested fields. */
+  readonly #rejectedKeys = new Map<unknown, Key[]>();
   #byMark: Map<unknown, Creation[]> | undefined;
 
   constructor(operations: Operations) {
     const { accesses, lists } = operations;
     this.operations = operations;
     this.finalList = lists.findLast(({ isFinal }) => isFinal);
+    for (const { kind, key, fields } of operations.rejected)
+      for (const field of kind === 'create' ? operations.contestedFields : [])
+        this.#rejectedKeys.set(fields![field], [...(this.#rejectedKeys.get(fields![field]) ?? []), key]);
     for (const access of accesses) if (access.kind === 'create') this.#addCreate(access);
     for (const access of accesses) {
       if (access.kind === 'create' || access.id === undefined) continue;
@@ -81,7 +87,8 @@ export class Records {
       all.push(this.#listed(list, list.records[listings[i + 1]!]!.fields));
     }
     all.sort(byInvocation);
-    return all.concat(this.#absences(all, listings)).sort(byInvocation);
+    const absences = this.#absences(all, listings);
+    return withoutRepeats(absences.length === 0 ? all : all.concat(absences).sort(byInvocation));
   }
 
   /**
@@ -160,17 +167,10 @@ export class Records {
       if (record.owners.includes(creation) || source.end < creation.first.op) continue;
       // Neither a response with another record's values nor a rejected rival's record is a second copy.
       if (creation.proofs.length > 0 && isTaken(record)) continue;
-      if (this.#hasRejectedRival(creation, field)) continue;
+      const rivals = this.operations.contestedFields.has(field) ? this.#rejectedKeys.get(mark) : [];
+      if (rivals?.some((key) => key !== creation.first.key)) continue;
       this.#own(creation, record.id, 'kind' in source ? source : this.#listed(source, fields));
     }
-  }
-
-  #hasRejectedRival({ first }: Creation, field: string): boolean {
-    const { contestedFields, rejected } = this.operations;
-    return (
-      contestedFields.has(field) &&
-      rejected.some(({ key, fields }) => key !== first.key && fields?.[field] === first.fields![field])
-    );
   }
 
   #creationsWith(mark: unknown): readonly Creation[] | undefined {

@@ -1,5 +1,7 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, WEAKER_PROMISES, type WeakerPromise } from '../../src/index.ts';
+import { expectAgreement } from '../testing/agreement.ts';
 import { contextOf, historyOf } from '../testing/history.ts';
 import { onlyOps } from '../testing/witness.ts';
 import type { ResourceDetail } from './explain.ts';
@@ -20,6 +22,7 @@ import {
   update,
   updateIf,
 } from './testing/examples.ts';
+import { resourcesFuzzer } from './testing/resources.fuzz.ts';
 
 const check = (script: Script, ...accept: WeakerPromise[]): CheckResult =>
   resources({ accept }).check(historyOf(scripted(script)), contextOf());
@@ -92,6 +95,20 @@ it.each<[string, Script]>([
   ['a unique value that was released', [claim(1, '7'), remove(), claim(2, '8'), read(null)]],
 ])('accepts %s', (_, script) => {
   expect(check(script).valid).toBe(true);
+});
+
+it.each([[], ...WEAKER_PROMISES.map((promise) => [promise]), WEAKER_PROMISES].map((accept) => ({ accept })))(
+  'agrees with brute force under $accept',
+  ({ accept }) => {
+    expectAgreement(resourcesFuzzer(fc.constant(accept)), { runs: 600 });
+  },
+);
+
+it('lets an upsert bring a deleted record back', () => {
+  const history = historyOf(scripted([create(), remove(), update(note(2)), read(note(2))]));
+  const verdict = (hasUpsert: boolean) =>
+    plugin.create({ resources: [{ name: '/notes/', hasUpsert }] }).check(history, contextOf()).valid;
+  expect([verdict(true), verdict(false)]).toEqual([true, false]);
 });
 
 describe('weaker promises', () => {

@@ -1,7 +1,7 @@
 /** Finds two records that certainly had the same value of a unique field at the same moment. */
 import { NEVER } from '../linearizable/index.ts';
 import type { Finding } from './explain.ts';
-import { type Access, earliest, isObservation } from './operations.ts';
+import { type Access, byInvocation, earliest, isObservation } from './operations.ts';
 
 /** A record had the value when `proof` completed or earlier, and kept it at least up to the index `until`. */
 interface Holder {
@@ -10,44 +10,55 @@ interface Holder {
   readonly until: number;
 }
 
+/** The creates that wrote one value, in the order of invocation, and the records that had it. */
+interface Contest {
+  readonly mark: number | string;
+  readonly rivals: Access[];
+  readonly holders: Holder[];
+}
+
 export class UniqueValues {
   readonly #field: string;
-  /** The creates of each mark, in the order of invocation. */
-  readonly #rivals = new Map<unknown, Access[]>();
-  readonly #holders = new Map<unknown, Holder[]>();
+  readonly #contests = new Map<unknown, Contest>();
 
   constructor(field: string, creates: readonly Access[]) {
     this.#field = field;
-    for (const create of creates) {
+    for (const create of creates.toSorted(byInvocation)) {
       const mark = create.fields![field];
-      if (mark !== undefined) this.#rivals.set(mark, [...(this.#rivals.get(mark) ?? []), create]);
+      if (mark === undefined) continue;
+      if (!this.#contests.has(mark)) this.#contests.set(mark, { mark, rivals: [], holders: [] });
+      this.#contests.get(mark)!.rivals.push(create);
     }
+    for (const [mark, { rivals }] of this.#contests) if (rivals.length < 2) this.#contests.delete(mark);
   }
 
   /** Adds a record, and returns its conflicts with those added before. */
   add(id: string, accesses: readonly Access[], mayLag: (access: Access) => boolean): Finding[] {
     const field = this.#field;
     const findings: Finding[] = [];
-    for (const mark of new Set(accesses.map(({ fields }) => fields?.[field]))) {
-      const rivals = this.#rivals.get(mark);
-      const holder = rivals && this.#holder(id, accesses, rivals[0]!, mayLag);
+    const visited: Contest[] = [];
+    for (const { fields } of accesses) {
+      const contest = this.#contests.get(fields?.[field]);
+      if (contest === undefined || visited.includes(contest)) continue;
+      visited.push(contest);
+      const holder = this.#holder(id, accesses, contest, mayLag);
       if (holder === undefined) continue;
-      const others = this.#holders.get(mark) ?? [];
-      this.#holders.set(mark, [...others, holder]);
-      const other = others.find(({ proof, until }) => proof.end < holder.until && holder.proof.end < until);
+      const { mark, rivals, holders } = contest;
+      const other = holders.find(({ proof, until }) => proof.end < holder.until && holder.proof.end < until);
+      holders.push(holder);
       if (other === undefined) continue;
       const [culprit, against] = [holder.proof, other.proof];
       const support = (): Access[] =>
-        rivals!.filter((rival) => [culprit, against].some((proof) => mayStemFrom(proof, rival)));
-      const otherId = other.id;
+        rivals.filter((rival) => mayShow(culprit, rival) || mayShow(against, rival));
       findings.push({
         type: 'duplicate-unique-value',
         form: 'shared',
         id,
-        otherId,
+        otherId: other.id,
         culprit,
         against,
         field,
+        mark,
         support,
       });
     }
@@ -57,31 +68,33 @@ export class UniqueValues {
   #holder(
     id: string,
     accesses: readonly Access[],
-    firstRival: Access,
+    { mark, rivals }: Contest,
     mayLag: (access: Access) => boolean,
   ): Holder | undefined {
-    const field = this.#field;
-    const mark = firstRival.fields![field];
-    const having = accesses.filter(({ kind, fields }) => kind !== 'update' && fields?.[field] === mark);
+    // A list may omit the unique field, and still show whose record it is.
+    const having = accesses.filter(
+      (each) =>
+        (each.kind !== 'update' && each.fields?.[this.#field] === mark) ||
+        rivals.some((rival) => mayShow(each, rival)),
+    );
     const proof = earliest(having);
     if (proof === undefined) return undefined;
-    const from = proof.kind === 'create' ? proof.op : firstRival.op;
+    const from = proof.kind === 'create' ? proof.op : rivals[0]!.op;
     const releases = accesses.filter(
-      ({ kind, end }) => (kind === 'delete' || kind === 'update') && end > from,
+      ({ kind, end }) => end > from && (kind === 'delete' || kind === 'update'),
     );
     const last = having.findLast((access) => isObservation(access) && !mayLag(access));
-    // A value that a later create or update may have brought back was not held all the time.
-    const isHeldOnce =
-      this.#rivals.get(mark)!.filter((rival) => last && mayStemFrom(last, rival)).length === 1 &&
-      having.every((access) => last && mayStemFrom(last, access)) &&
-      releases.every(({ kind }) => kind === 'delete');
-    return { id, proof, until: Math.max(releases[0]?.op ?? NEVER, isHeldOnce ? last!.op : 0) };
+    const sources = rivals.filter((rival) =>
+      having.some((each) => each.op === rival.op || mayShow(each, rival)),
+    );
+    // A later sighting proves that a delete had no effect, unless another write may have restored the value.
+    const isHeldOnce = sources.length === 1 && releases.every(({ kind }) => kind === 'delete');
+    return { id, proof, until: Math.max(releases[0]?.op ?? NEVER, (isHeldOnce && last?.op) || 0) };
   }
 }
 
-function mayStemFrom(seen: Access, source: Access): boolean {
-  return (
-    isObservation(seen) &&
-    Object.entries(seen.fields!).every(([field, mark]) => source.fields![field] === mark)
-  );
+/** Whether an observation has fields, all of them as this create wrote them. */
+function mayShow(access: Access, create: Access): boolean {
+  const seen = isObservation(access) ? Object.entries(access.fields ?? {}) : [];
+  return seen.length > 0 && seen.every(([field, mark]) => create.fields![field] === mark);
 }

@@ -7,6 +7,7 @@ import { expect } from 'vitest';
 import { MODELS } from '../../checkers/lib/models/by-name.ts';
 import type { Anomaly } from '../../src/index.ts';
 import type { Cell, Picture } from '../html/picture.ts';
+import { fieldsIn, isWrongResult } from './claims/resources.ts';
 import { isTime, type PlainOp, type PlainOps } from './plain-ops.ts';
 
 interface Shown {
@@ -31,6 +32,7 @@ const ORACLES: readonly (readonly [title: RegExp, oracle: (shown: Shown) => void
   [/^Where the two lists diverge/, lists],
   [/^Dependency cycle/, cycle],
   [/^The values of/, siblings],
+  [/^What was written to/, records],
   [/^The accounts as read/, accounts],
   [/^Acknowledged writes/, revisions],
   [/^The last actions on/, actions],
@@ -257,6 +259,20 @@ function cycle({ picture, anomaly, ops }: Shown): void {
       expect(anomaly.steps!.find((step) => step.startsWith(`${name} is `))).toMatch(
         new RegExp(`operation ${from.index}\\b`),
       );
+  }
+}
+
+function records({ picture, rows, anomaly, ops, ruleOut }: Shown): void {
+  for (const [i, [reference, id, effect, ...values]] of rows.entries()) {
+    const op = ops.referredTo(reference!)[0]!;
+    const versions = fieldsIn(op, id!);
+    const shown = versions.map((fields) =>
+      picture.columns.slice(3).map((name) => String(fields?.[name] ?? '').replace(/^\d+$/, '#$&')),
+    );
+    expect(anomaly.ops).toContain(op.index);
+    if (effect === 'not found') expect(versions).toContain(null);
+    else expect(shown).toContainEqual(values);
+    if (isWrongResult(op, anomaly, ops)) ruleOut(i, ...picture.columns.keys());
   }
 }
 

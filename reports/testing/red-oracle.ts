@@ -13,6 +13,7 @@ import {
   withF,
 } from './claims/claim.ts';
 import { boundOf } from './claims/objects.ts';
+import { isWrongResult } from './claims/resources.ts';
 import { effectsOf, replicaValue } from './picture-oracles.ts';
 import type { PlainOp } from './plain-ops.ts';
 
@@ -124,6 +125,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   linearizable: ({ op }, { named }) => named.includes(op) && named.every(({ end }) => end <= op.end),
   // The claim of the headline is about this read and this value.
   siblings: ({ op, element }, { anomaly }) => isEqual(anomaly.detail, { read: op.index, value: element }),
+  resources: ({ op }, { anomaly, ops }) => isWrongResult(op, anomaly, ops),
   bank: ({ op, note }, { named, says }) =>
     named.length === 1 &&
     note === `must be ${says(/but the total must be (\S+)/)[0]}` &&

@@ -53,6 +53,7 @@ export { type QueueOptions, queue } from '../../checkers/queue/index.ts';
 export { type RateBoundOptions, rateBound } from '../../checkers/rate-bound/index.ts';
 export { readAtomic } from '../../checkers/read-atomic/index.ts';
 export { readCommitted } from '../../checkers/read-committed/index.ts';
+export { type ResourcesOptions, resources } from '../../checkers/resources/index.ts';
 export { type RolloutOptions, rollout } from '../../checkers/rollout/index.ts';
 export { type RwRegisterOptions, rwRegister } from '../../checkers/rw-register/index.ts';
 export { type SchedulesOptions, schedules } from '../../checkers/schedules/index.ts';

@@ -1,6 +1,7 @@
 /** Finds the claim of a headline. A headline without one is an error, so a new one needs an oracle. */
 import type { Claim, Claims } from './claim.ts';
 import { OBJECTS } from './objects.ts';
+import { RESOURCES } from './resources.ts';
 import { SERVICES } from './services.ts';
 import { cycleClaim, TRANSACTIONS } from './transactions.ts';
 
@@ -10,6 +11,7 @@ const OF_TRANSACTIONS = [
 ];
 const BY_CHECKER: readonly (readonly [checkers: readonly string[], Claims])[] = [
   ...OBJECTS,
+  [['resources'], RESOURCES],
   [OF_TRANSACTIONS, TRANSACTIONS],
 ];
 

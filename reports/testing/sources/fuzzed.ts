@@ -48,6 +48,7 @@ const FUZZED: readonly Fuzzed[] = [
       exact: true,
     }),
   },
+  { checker: 'resources', options: ({ accept }) => ({ accept }) },
   { checker: 'rw-register', options: ({ options }) => options! },
   { checker: 'set-full', options: () => ({ linearizable: true }) },
   { checker: 'siblings', options: () => ({ fresh: true }) },
