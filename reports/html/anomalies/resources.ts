@@ -123,6 +123,7 @@ function caption(f: string, rows: readonly Row[], names: readonly string[], type
   const { fields } = row;
   const values = names
     .filter((name) => Object.hasOwn(fields, name))
+    .filter((name) => rows.every((each) => each.fields?.[name] === fields[name]))
     .slice(0, CAPTION_FIELDS_MAX)
     .map((name) => `${name} ${markText(fields[name])}`)
     .join(', ');
