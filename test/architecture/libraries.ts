@@ -20,6 +20,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
   yargs: { home: /^src\/cli[./]/, heavy: false },
   acorn: { home: /^src\/(rca\/instrument|runtimes\/node\/loader)\//, heavy: true },
   yaml: { home: /^src\/(cli[./]|catalog\/)/, heavy: true },
+  'js-yaml': { home: /^src\/cli\/init\//, heavy: true },
   valibot: { home: /^src\//, heavy: false },
   handlebars: { home: /^reports\//, heavy: true },
   'd3-node': { home: /^reports\//, heavy: true },

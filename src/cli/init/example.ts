@@ -7,6 +7,8 @@ import type { Schema } from './schema.ts';
 /** A lost update shows when two writers change different fields. */
 const TEXT_FIELDS = 2;
 const VALUES_MAX = 200;
+/** The number of nested objects that are searched for text. A type may link to hundreds of others. */
+const NESTED_OBJECTS_MAX = 3;
 /** Servers often restrict such a text without saying so in the schema, so an example omits it if it may. */
 const SETTING =
   /^default_|(^|_)(status|state|type|kind|mode|role|format|field|filter|interval|path|icon|image)$/;
@@ -88,11 +90,14 @@ function markedPaths(body: Schema, { related, fixed, reference }: ExampleOptions
   const hasText =
     Object.keys(fixed).length > 0 || own.some((each) => isText(each) && !SETTING.test(each.name));
   const nested = own
+    .filter(({ schema }) => schema.type === 'object')
     .filter(({ schema, isRequired }) => isRequired || (!hasText && !schema.properties.has('id')))
+    .slice(0, NESTED_OBJECTS_MAX)
     .flatMap(({ schema, path }) => fieldsIn(schema, path));
   const texts = [...own, ...nested].filter(isText);
   const others = own.filter(
     ({ name, schema }) =>
+      schema.type !== 'object' &&
       !isIdName(name) &&
       schema.choices.length === 0 &&
       (['integer', 'number'].includes(schema.type!) || /^(email|ur.)$/.test(textFormat(name, schema) ?? '')),

@@ -9,6 +9,8 @@ export const IDEMPOTENCY_KEY: RegExp = /idempoten/i;
 
 /** `petTypeId`, `pet-type-id` and `PetTypeID` all give `pet_type_id`. */
 export function snakeCase(name: string): string {
+  // Most names need no change, and a large document has very many.
+  if (/^[a-z\d]+(_[a-z\d]+)*$/.test(name)) return name;
   const words = name.replace(/([a-z\d])([A-Z])/g, '$1_$2').match(/[\p{L}\d]+/gu) ?? [];
   return words.join('_').toLowerCase();
 }
