@@ -76,7 +76,7 @@ export const LAYERS: readonly Layer[] = [
   {
     name: 'cli',
     files: /^src\/cli[./]/,
-    imports: [...ENGINE, 'engine', 'real', 'maelstrom', 'deployments', 'serve'],
+    imports: [...ENGINE, 'engine', 'real', 'maelstrom', 'deployments', 'clients', 'serve'],
   },
 ];
 
