@@ -40,18 +40,26 @@ export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
   const search = new CreateSearch(lab, fields);
   const unreadable: DoesNotFit[] = [];
   for (const candidate of search.candidates()) {
-    const pair = await search.acceptedPair(candidate.steps);
+    let pair = await search.acceptedPair(candidate.steps);
     if (pair === undefined) continue;
-    const found = await findRecords(lab, pair);
+    let found = await findRecords(lab, pair);
+    const isEchoed = markPlaces(lab, lastResponse(pair[0].creation)?.body, pair[0]).size > 0;
+    if (found instanceof Error && isEchoed) {
+      // The server has understood the request, so it may have lost one of the two records.
+      pair = (await search.acceptedPair(candidate.steps)) ?? pair;
+      found = await findRecords(lab, pair);
+      lab.note('a read did not show a record whose create was acknowledged');
+    }
     if (!(found instanceof Error)) {
       const plain = fields.filter((field) => !found.places.has(field));
       const format = learnLayout(lab, candidate.wrapper, pair, found);
       if (plain.length > 0)
-        lab.note(`not checked, because other values are rejected or not read back: ${plain.join(', ')}`);
+        lab.note(`these fields keep the example's value, since no other was read back: ${plain.join(', ')}`);
+      if (unreadable.length > 0)
+        lab.note('the server accepted bodies in a wrong format, so empty records may remain');
       return format;
     }
     unreadable.push(found);
-    const isEchoed = markPlaces(lab, lastResponse(pair[0].creation)?.body, pair[0]).size > 0;
     if (isEchoed) throw found;
     if (unreadable.length === UNREADABLE_MAX) break;
   }
@@ -103,7 +111,7 @@ class CreateSearch {
     first = (await this.#withRepresentation(first)) ?? first;
     // A create that has just gained its polling step has one more response, in which the id may be.
     if (this.#steps.length > steps.length) first = (await this.#accepted(fields)) ?? first;
-    const second = await this.#accepted(fields);
+    const second = (await this.#accepted(fields)) ?? (await this.#accepted(fields));
     if (second === undefined)
       throw this.#lab.misfit(
         'example',

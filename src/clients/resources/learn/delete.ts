@@ -27,7 +27,7 @@ export async function learnDelete(lab: Lab): Promise<void> {
     specimen,
     ({ record }) => !lab.isOurs(record) || deletionFlag(lab, before.record, record) !== undefined,
   );
-  if (lab.isOurs(after.record)) learnFlag(lab, before.record, after.record);
+  if (lab.isOurs(after.record)) await learnFlag(lab, sibling, before.record, after.record);
   else if (after.record !== null) learnMissingRead(lab, after, before);
   if (!lab.isOurs((await lab.read(sibling)).record))
     lab.note('the delete of one record made another unreadable');
@@ -40,7 +40,8 @@ export async function learnDelete(lab: Lab): Promise<void> {
     return lab.note(
       `the read of a deleted record is unclear (${lab.reason(last)}); add "notFound" to "read"`,
     );
-  if (lab.draft.list) learnFlag(lab, before.record, lab.listed(await lab.query('list'), specimen.id));
+  if (lab.draft.list)
+    await learnFlag(lab, sibling, before.record, lab.listed(await lab.query('list'), specimen.id));
   const repeated = await lab.changeDeleted('delete', specimen);
   if (repeated !== undefined) learnNotFound(lab, 'delete', repeated, deletion);
   if (update !== undefined) await learnUpdateOfDeleted(lab, specimen, update);
@@ -88,9 +89,13 @@ async function acknowledgedDeletion(lab: Lab, specimen: Specimen): Promise<Resou
   );
 }
 
-function learnFlag(lab: Lab, before: unknown, after: unknown): void {
+/** A flag counts only if a record that was not deleted lacks it, in a read and in the list. */
+async function learnFlag(lab: Lab, live: Specimen, before: unknown, after: unknown): Promise<void> {
   const deleted = deletionFlag(lab, before, after);
-  if (deleted !== undefined && lab.draft.deleted === undefined) lab.learn({ deleted });
+  if (deleted === undefined || lab.draft.deleted !== undefined) return;
+  if (lab.draft.read && !(await lab.query('read', live, { deleted })).record) return;
+  if (lab.draft.list && (await lab.query('list', live, { deleted })).records?.length === 0) return;
+  lab.learn({ deleted });
 }
 
 /** A field that the delete has set or switched. A counter or a time that has only advanced is not one. */
@@ -118,13 +123,13 @@ function learnMissingRead(lab: Lab, missing: ResourceAttempt, found: ResourceAtt
   const absent = response?.isSuccess ? { body: withPart({}, path, null) } : undefined;
   const notFound = distinguishingCondition(response, lastResponse(found), MISSING_WORDS) ?? absent;
   if (notFound !== undefined)
-    lab.learn({ read: described(extended(steps, -1, withMissing(notFound, missing))) });
+    lab.learn({ read: described(extended(steps, -1, withMissing(notFound, steps))) });
 }
 
-/** A record that a crash has lost gets a 404, whatever a deleted one gets. */
-function withMissing(condition: NonNullable<Step['notFound']>, attempt: ResourceAttempt): Step {
-  const isHttp = lastResponse(attempt)?.status !== undefined;
-  return { notFound: isHttp && condition !== 404 ? [404, condition].flat() : condition };
+/** At its own path, a record that a crash has lost gets a 404, whatever a deleted one gets. */
+function withMissing(condition: NonNullable<Step['notFound']>, steps: readonly Step[]): Step {
+  const isRest = steps.every(({ sql, graphql }) => (sql ?? graphql) === undefined);
+  return { notFound: isRest && condition !== 404 ? [404, condition].flat() : condition };
 }
 
 /** Returns whether the operation now fails on a missing record. */
@@ -139,7 +144,7 @@ function learnNotFound(
   const steps = lab.steps(action);
   const notFound = distinguishingCondition(lastResponse(missing), lastResponse(success), MISSING_WORDS);
   if (notFound === undefined || writeIndex(steps) !== steps.length - 1) return false;
-  lab.learn({ [action]: described(extended(steps, -1, withMissing(notFound, missing))) });
+  lab.learn({ [action]: described(extended(steps, -1, withMissing(notFound, steps))) });
   return true;
 }
 

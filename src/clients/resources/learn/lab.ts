@@ -39,6 +39,7 @@ export class DoesNotFit extends Error {
 /** How long a system may be unavailable, as while it elects its first leader. */
 const WARM_UP_MS = 20_000;
 const REQUEST_TIMEOUT_MS = 15_000;
+const CREATE_TRIES = 3;
 const RETRY_MS = 250;
 /** The pauses between the reads that wait for a write to show. */
 const PAUSES_MS = [50, 250, 900, 2000];
@@ -155,10 +156,11 @@ export class Lab {
   /** Creates a record with the learned description, and waits until a read shows the record. */
   async create(): Promise<Specimen> {
     const attempts: Attempt[] = [];
-    // A system that loses some creates is for the run to report.
-    for (let tries = 0; tries < 3; tries++) {
+    // A system that loses or rejects some creates is for the run to report.
+    for (let tries = 1; tries <= CREATE_TRIES; tries++) {
       const specimen = await this.tryCreate(this.newMarks());
       const { creation, fields, id } = specimen;
+      if (creation.completion.type !== 'ok' && tries < CREATE_TRIES) continue;
       if (creation.completion.type !== 'ok' || id === undefined)
         throw this.misfit('create', [creation], `a further create failed: ${this.reason(creation)}`);
       const read = await this.readUntil(specimen, ({ record }) => this.shows(record, fields));

@@ -1,24 +1,34 @@
 import fc from 'fast-check';
 import * as v from 'valibot';
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { scaled } from '../../../../test/tiers.ts';
 import { clientsProblem } from '../../../catalog/client-problems.ts';
 import { DESCRIPTIONS } from '../../../catalog/client-schema.ts';
-import { CHECK_CLIENT } from '../../../target/described-client.ts';
 import { resourceShapes } from '../../../target/resource-shapes.ts';
+import { Link } from '../../link.ts';
 import { parseBody } from '../../result.ts';
 import { sectionsOf } from '../../sections.ts';
 import { Session } from '../../session.ts';
 import { fillData, fillFields, fillText } from '../../template.ts';
+import { learnResources } from './learn.ts';
 import { EXAMPLE, MockApi, STYLES } from './testing/mock-api.ts';
 
-const clock = vi.hoisted(() => ({ ms: 0 }));
-vi.mock('../../timers.ts', () => ({
-  nowMs: () => clock.ms,
-  sleep: async (delayMs) => {
-    clock.ms += delayMs;
-  },
-}));
+const PAUSE_MS_MAX = 5000;
+
+// A pause ends at once and advances the clock. A longer timer is the timeout of a request, and never fires.
+beforeEach(() => {
+  let nowMs = 0;
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  vi.stubGlobal('setTimeout', (resume, delayMs) => {
+    if (delayMs > PAUSE_MS_MAX) return;
+    nowMs += delayMs;
+    queueMicrotask(resume);
+  });
+  return () => {
+    clock.mockRestore();
+    vi.unstubAllGlobals();
+  };
+});
 
 const PATH = '/api/notes';
 const NODE = { id: 'n1', nodes: [], settings: {} };
@@ -54,7 +64,7 @@ async function checked(resources, respond) {
     close() {},
     request: (...all) => mockRequest(respond, ...all),
   });
-  return (await session.client(NODE).invoke({ f: CHECK_CLIENT })).value;
+  return learnResources(session, [new Link(session, NODE)]);
 }
 
 /** `intercept` can answer in place of the application, to which `pass` hands a request. */
@@ -126,8 +136,8 @@ describe('a faulty system keeps its operations, so that the run reports the faul
     const intercept = (request, pass) => {
       const { href } = request.url;
       if (!isCached(request)) return undefined;
-      if (!(clock.ms < cache.get(href)?.endMs))
-        cache.set(href, { response: pass(request), endMs: clock.ms + lifetimeMs });
+      if (!(performance.now() < cache.get(href)?.endMs))
+        cache.set(href, { response: pass(request), endMs: performance.now() + lifetimeMs });
       return cache.get(href).response;
     };
     expect((await learnedFrom({ intercept })).facts).toEqual((await learnedFrom({})).facts);
@@ -137,6 +147,15 @@ describe('a faulty system keeps its operations, so that the run reports the faul
     let count = 0;
     const intercept = ({ method }) => (method === 'PATCH' && ++count === 1 ? [204] : undefined);
     expect((await learnedFrom({ intercept })).facts).toEqual((await learnedFrom({})).facts);
+  });
+
+  it('with one lost create', async () => {
+    let count = 0;
+    const intercept = ({ method, body }) =>
+      method === 'POST' && ++count === 1 ? [201, { ...body, id: 999 }] : undefined;
+    const { facts, notes } = await learnedFrom({ intercept });
+    expect(facts).toEqual((await learnedFrom({})).facts);
+    expect(notes).toContain('whose create was acknowledged');
   });
 
   it('with promises that the user gave and the server breaks', async () => {
@@ -154,6 +173,28 @@ it('learns the length at which a list without pages is cut', async () => {
   const { facts, notes } = await learnedFrom({ style: { paging: 'page' }, intercept });
   expect(facts).toMatchObject({ listLimit: 10, list: { result: 'items' } });
   expect(notes).toContain('the list stays at 10 records');
+});
+
+it('finds a page size that works only together with a page number', async () => {
+  const intercept = ({ url }) => {
+    if (!url.searchParams.has('page')) url.search = '?limit=100';
+  };
+  const { facts } = await learnedFrom({ style: { paging: 'page', sizeName: 'limit' }, intercept });
+  expect(facts.list.query).toEqual({ limit: 100, page: '{page}' });
+});
+
+it('learns neither a flag nor a field from what only the list shows', async () => {
+  const everListed = new Map();
+  const intercept = (request, pass) => {
+    const response = pass(request);
+    const [status, record] = response;
+    if (status === 201) everListed.set(record.id, { ...record, kind: 'note', stars: null });
+    return isList(request) ? [200, [...everListed.values()]] : response;
+  };
+  const { facts, notes } = await learnedFrom({ given: { listLimit: 100 }, intercept });
+  expect(facts.deleted).toBeUndefined();
+  expect(facts.fields).toEqual(['title']);
+  expect(notes).toContain('stars, which goes unchecked');
 });
 
 it('guesses no write if only the list shows a record', async () => {

@@ -22,7 +22,7 @@ export async function learnList(lab: Lab): Promise<void> {
       const paging = await new PageSearch(lab, steps, specimens).run();
       if (paging === undefined) continue;
       lab.learn({ list: described(paging.steps), ...paging.facts });
-      return;
+      return dropAbridgedFields(lab);
     }
   }
   const [first] = tried;
@@ -35,6 +35,23 @@ export async function learnList(lab: Lab): Promise<void> {
   lab.note(
     `lists are not tested, because ${cause ?? 'no request for them is known'}; to test them, add "list"`,
   );
+}
+
+/** A list may show only an excerpt of a text, or null. The run would take that for damage. */
+async function dropAbridgedFields(lab: Lab): Promise<void> {
+  const { records = [] } = await lab.query('list');
+  const shown = records.filter((record) => lab.isOurs(record)).map((record) => lab.marksIn(record));
+  const written = new Set<unknown>([...lab.specimens].flatMap(({ fields }) => Object.values(fields)));
+  const abridged = lab.fields.filter((field) =>
+    shown.every((marks) => field in marks && !written.has(marks[field])),
+  );
+  const fields = lab.fields.filter((field) => !abridged.includes(field));
+  if (abridged.length === 0 || fields.length === 0) return;
+  const isKept =
+    lab.given.fields !== undefined || abridged.some((field) => lab.draft.unique?.includes(field));
+  if (!isKept) lab.learn({ fields });
+  const consequence = isKept ? '' : ', which goes unchecked';
+  lab.note(`the list does not show what was written to ${abridged.join(', ')}${consequence}`);
 }
 
 /** The user's records may fill the first page, so any list whose items have a marked field is a candidate. */

@@ -8,12 +8,14 @@ import { placeholdersIn } from '../../template.ts';
 import { nowMs } from '../../timers.ts';
 import type { ResourceAttempt } from '../resource.ts';
 import { CURSORS, OFFSETS, PAGE_SIZES } from './conventions.ts';
-import { dotted, leavesIn, ranked } from './json-search.ts';
+import { dotted, type Leaf, leavesIn, ranked } from './json-search.ts';
 import { type Facts, type Lab, lastResponse, type Specimen } from './lab.ts';
 
 /** Each length exceeds a common page size. */
 const LENGTHS = [5, 12, 22, 32, 52, 102];
-const GROWTH_MS_MAX = 8000;
+/** A slow server gets only this many records once the time for growing its list is over. */
+const LENGTH_MIN = 32;
+const GROWTH_MS_MAX = 5000;
 const LARGE_SIZES = [1000, 100, 50];
 const POINTERS_MAX = 4;
 
@@ -64,7 +66,8 @@ export class PageSearch {
       if (isUnlimited || lab.given.listLimit !== undefined || (listing.attempt.pages ?? 0) > 1)
         return { steps };
       if (!listing.hasOurs) return undefined;
-      if (nowMs() >= deadlineMs) break;
+      const expectsPages = leavesIn(lastResponse(listing.attempt)?.body).some(isPagingField);
+      if (length >= LENGTH_MIN && nowMs() >= deadlineMs && !expectsPages) break;
     }
     if (this.#isPaged) return { steps };
     lab.note(
@@ -76,8 +79,7 @@ export class PageSearch {
   async #create(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       const specimen = await this.#lab.tryCreate(this.#lab.newMarks());
-      if (specimen.creation.completion.type !== 'ok') return;
-      this.#specimens.push(specimen);
+      if (specimen.creation.completion.type === 'ok') this.#specimens.push(specimen);
     }
   }
 
@@ -130,12 +132,10 @@ export class PageSearch {
 
   /** Learns the paging on small pages, and then asks for large ones, since one page is a better snapshot. */
   async #withPageSize(whole: Listing): Promise<Step[] | undefined> {
-    if (this.#lab.given.list || whole.ids.size < 3) return undefined;
+    if (whole.ids.size < 3) return undefined;
     const size = Math.floor(whole.ids.size / 2);
-    for (const name of Object.keys(PAGE_SIZES)) {
-      const small = withFields(this.#steps, { query: { [name]: size } });
-      const page = await this.#listing(small);
-      if (page.ids.size !== size) continue;
+    if (this.#lab.given.list) return (await this.#worksWithPageSize(size)) ? [...this.#steps] : undefined;
+    for await (const { name, small, page } of this.#smallPages(size, whole)) {
       const paged = await this.#paged(small, page, name);
       if (paged === undefined) continue;
       for (const large of [...LARGE_SIZES, whole.ids.size]) {
@@ -144,6 +144,33 @@ export class PageSearch {
       }
     }
     return undefined;
+  }
+
+  /** The first page for each parameter that sets its size. Some servers need the page's number as well. */
+  async *#smallPages(
+    size: number,
+    whole: Listing,
+  ): AsyncGenerator<{ name: string; small: Step[]; page: Listing }> {
+    const names = Object.keys(PAGE_SIZES);
+    const allSizes = Object.fromEntries(names.map((name) => [name, size]));
+    for (const number of [{}, { page: 1 }] as Record<string, number>[]) {
+      // One request with all the parameters shows whether the server ignores every one of them.
+      const { ids } = await this.#listing(withFields(this.#steps, { query: { ...allSizes, ...number } }));
+      if (ids.size === whole.ids.size) continue;
+      for (const name of names) {
+        const small = withFields(this.#steps, { query: { [name]: size, ...number } });
+        const page = await this.#listing(small);
+        if (page.ids.size === size) yield { name, small, page };
+      }
+    }
+  }
+
+  /** Verifies the user's own paging on small pages, which saves filling a large one. */
+  async #worksWithPageSize(size: number): Promise<boolean> {
+    const name = Object.keys(this.#steps.at(-1)!.query ?? {}).find((each) => Object.hasOwn(PAGE_SIZES, each));
+    if (name === undefined || !this.#isPaged) return false;
+    const all = await this.#listing(withFields(this.#steps, { query: { [name]: size } }));
+    return this.#isComplete(all) && (all.attempt.pages ?? 0) > 1;
   }
 
   async #paged(steps: readonly Step[], page: Listing, sizeName?: string): Promise<Step[] | undefined> {
@@ -159,6 +186,10 @@ export class PageSearch {
     }
     return undefined;
   }
+}
+
+function isPagingField({ path }: Leaf): boolean {
+  return path.every((name) => typeof name === 'string') && /next|page|cursor/i.test(dotted(path));
 }
 
 function firstPage(step: Step, attempt: ResourceAttempt): readonly unknown[] {

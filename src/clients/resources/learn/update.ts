@@ -136,15 +136,17 @@ class UpdateSearch {
   async #trial(steps: readonly Step[]): Promise<Trial> {
     const trial: Trial = { steps, effects: new Map(), attempts: [] };
     for (const field of this.#fields) {
-      let effect = await this.#effect(trial, field);
-      // One lost update must not make a field immutable.
-      if (effect === 'unseen') effect = await this.#effect(trial, field);
+      const effect = await this.#effect(trial, field);
       trial.effects.set(field, effect);
       if (this.#hasGivenBody) continue;
       const last = trial.attempts.at(-1);
       const isUnsupported = effect === 'rejected' && last && UNSUPPORTED.includes(lastResponse(last)?.status);
       if (effect === 'erased' || isUnsupported) break;
     }
+    // One lost update, or one passing error, must not make a field immutable.
+    if (this.#hasGivenBody || fieldsWith(trial, 'applied').length > 0)
+      for (const field of fieldsWith(trial, 'unseen', 'rejected'))
+        trial.effects.set(field, await this.#effect(trial, field));
     return trial;
   }
 
