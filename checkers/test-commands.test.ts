@@ -140,3 +140,17 @@ it('says what the probes of a project without commands cover', () => {
   expect(check(ops, [SETUP], { logMs: 3, faults: [faultOf(2, 4)] }).valid).toBe('unknown');
   expect(check(ops, [SETUP], { logMs: 1, faults: [faultOf(2, 4)] }).valid).toBe(true);
 });
+
+it.each([
+  ['fail only under a fault', [0, 1, 0], 3, true],
+  ['fail after recovery', [0, 1, 1], 3, false],
+  ['fail before the fault', [1, 1, 1], 3, 'unknown'],
+  ['never finish', [0, 1, null], 3, 'unknown'],
+  ['end before the heal', [0, 1, 1], 9, 'unknown'],
+])('existing tests that %s', (_, exitCodes, untilMs, valid) => {
+  const ops = exitCodes.map((exitCode, i) => {
+    const value = command('npm test', { phase: i === 2 ? 'final' : 'load' });
+    return { ...run('npm test', exitCode), value, output: { ...value, exitCode } };
+  });
+  expect(check(ops, [], { faults: [{ atMs: 2, untilMs, effectCount: 1 }] }).valid).toBe(valid);
+});

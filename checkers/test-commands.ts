@@ -73,6 +73,7 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
     return withUnreachablePorts({ ...result, stats }, history);
   }
   if (executions.length === 0) return nothingExamined(NAME, 'executions', 'no test command ran');
+  if (executions.some(({ phase }) => phase !== undefined)) return checkExistingTests(executions, effective);
   // A first_ command that succeeds may itself be what completes the setup.
   const early = executions.filter((each) => !isOf(each, 'first') || each.exitCode !== 0);
   const startMs = early.reduce((min, each) => Math.min(min, each.fromMs), Infinity);
@@ -107,6 +108,47 @@ function check(history: History, { logs = [], faults }: CheckContext): CheckResu
   if (gap !== undefined) return { ...unknownResult(NAME, gap), stats };
   const note = skipped.length === 0 ? '' : `; ${counted(skipped.length, 'finally_ command')} skipped`;
   return validResult({ checker: NAME, summary: `${scope}: none failed${note}`, stats, examined });
+}
+
+/** Existing tests have passed twice before the history begins. Faults excuse all but the last run. */
+function checkExistingTests(executions: readonly Execution[], faults: readonly FaultRecord[]): CheckResult {
+  const name = `the tests "${executions[0]!.command}"`;
+  const failed = executions.filter(({ exitCode }) => exitCode !== 0);
+  const early = failed.find(({ toMs }) => faults.every(({ atMs }) => toMs < atMs));
+  if (early !== undefined) {
+    const when = `at ${seconds(early.toMs)}, before any fault`;
+    return unknownResult(
+      NAME,
+      `${name} failed ${when}, so they are flaky or cannot be repeated; see the log of ${early.service}`,
+    );
+  }
+  const final = executions.findLast(({ phase }) => phase === 'final');
+  if (final === undefined || faults.some(({ untilMs }) => (untilMs ?? Infinity) > final.fromMs))
+    return unknownResult(NAME, `${name} did not run after the last fault was healed`);
+  if (final.exitCode === null)
+    return unknownResult(NAME, `${name} did not finish after recovery; if they are slow, raise --op-timeout`);
+  const scope = counted(executions.length, 'execution');
+  const stats = { passed: executions.length - failed.length, failed: failed.length };
+  const examined: Examined = { count: executions.length, unit: 'executions' };
+  if (final.exitCode === 0) {
+    const summary = `${scope}: ${failed.length} failed under faults, and the tests pass at the end`;
+    const warnings = [
+      `no fault made ${name} fail; check that they use the run's nodes, and not a server of their own`,
+    ];
+    const isUnaffected = faults.length > 0 && failed.length === 0;
+    return validResult({ checker: NAME, summary, stats, examined, ...(isUnaffected && { warnings }) });
+  }
+  const findings = new Findings();
+  findings.add('command-failed', () => ({
+    message: `${name} passed before the faults, but fail after recovery (exit code ${final.exitCode})`,
+    ops: [final.op],
+    mayBeError: true,
+    steps: [
+      ['Their output ended with:', ...(final.output ?? [])].join('\n'),
+      'Either the system has not recovered, or the tests cannot cope with data that they left earlier.',
+    ],
+  }));
+  return findings.result({ checker: NAME, scope, stats, examined });
 }
 
 function reportsAssertions(logs: readonly LogLine[]): boolean {
@@ -268,9 +310,16 @@ function read(history: History): Commands & { readonly services: Probed } {
 
 /** An operation that timed out has the invocation's value, without an exit code. */
 function executionOf(value: TestCommand, op: Pick<Execution, 'op' | 'fromMs' | 'toMs'>): Execution {
-  const { service, command, exitCode, output } = value as Partial<CommandResult> & TestCommand;
+  const { service, command, exitCode, output, phase } = value as Partial<CommandResult> & TestCommand;
   const code = typeof exitCode === 'number' ? exitCode : null;
-  return { service, command, exitCode: code, output: Array.isArray(output) ? output : [], ...op };
+  return {
+    service,
+    command,
+    exitCode: code,
+    output: Array.isArray(output) ? output : [],
+    ...(phase && { phase }),
+    ...op,
+  };
 }
 
 function commandsIn(value: unknown): TestCommand[] {

@@ -65,6 +65,7 @@ import {
 } from './run/learned-resources.ts';
 import { maskOf } from './run/mask.ts';
 import { withMissedRoles } from './run/missed-roles.ts';
+import { withNativeFallback } from './run/native-fallback.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
 import { observedRecoveryNotes } from './run/recovery-bounds.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
@@ -83,6 +84,8 @@ export interface Recorder {
   op(op: NewOp & { index: number }): void;
   log(line: LogLine): void;
   message?(event: MessageEvent): void;
+  /** The run starts again with this scenario, so what has been recorded is void. */
+  restart?(scenario: Scenario): void;
 }
 
 export interface RunRequest extends LearningReports {
@@ -175,10 +178,14 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
     const isSame = scenario === request.scenario;
     const complete = isSame ? parts : await assemble(scenario, catalog);
     if (scenario.resources !== undefined) await request.onResources?.(scenario);
-    return withClientCheck(check, complete, () => {
+    const attempt = (tried: Scenario): Promise<RunOutcome> => {
+      if (tried !== scenario) request.recorder?.restart?.(tried);
       const userErrors = new UserErrors(parts.hasUserCode);
-      return userErrors.watch(() => runAssembled({ ...request, scenario }, complete, userErrors, mask));
-    });
+      return userErrors.watch(() =>
+        runAssembled({ ...request, scenario: tried }, complete, userErrors, mask),
+      );
+    };
+    return withClientCheck(check, complete, () => withNativeFallback({ ...check, scenario }, parts, attempt));
   };
   return notingChangedFiles(parts, request.onNote?.bind(request), checked).catch((thrown) => {
     throw mask.error(thrown);
@@ -412,6 +419,7 @@ async function startCluster(
     opTimeoutMs: scenario.opTimeoutS * 1000,
     startTimeoutS: scenario.startTimeoutS,
     testsFirstStart: scenario.testsFirstStart,
+    nativeNodes: scenario.nativeFallbacks?.flatMap(({ nodes }) => nodes),
     seed: scenario.seed,
     forks: scenario.forks,
     whatIf: scenario.whatIf,

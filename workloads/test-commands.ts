@@ -1,7 +1,7 @@
 /**
  * Runs the test commands in the containers of a Compose project. The client reports which commands exist, so
  * the history records them; this generator applies the scheduling rules of their prefixes. In a project
- * without commands, it probes the services in turn.
+ * without commands, it probes the services in turn. A team's existing tests have no prefix, and run serially.
  */
 import { testCommands } from '../checkers/test-commands.ts';
 import {
@@ -171,7 +171,7 @@ function finals({ commands }: CommandListing): GeneratorLike {
 
 const workload: Workload = {
   name: TEST_COMMANDS,
-  summary: "runs the Antithesis test commands in a Compose project's containers; each must exit with code 0",
+  summary: "runs your existing tests, or the Antithesis test commands in a Compose project's containers",
   operations: [
     {
       f: 'setup',
@@ -183,8 +183,8 @@ const workload: Workload = {
     {
       f: 'run',
       access: 'write',
-      takes: '{ service, command }',
-      gives: '{ service, command, exitCode, output? }',
+      takes: '{ service, command, phase? }',
+      gives: '{ service, command, phase?, exitCode, output? }',
       doc: 'Executes the command. `ok`: it exited by itself, with any code. `info`: it was killed.',
     },
     {

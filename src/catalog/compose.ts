@@ -14,7 +14,7 @@ import { TEST_COMMANDS } from '../core/test-command.ts';
 import { findCompose, readModel } from '../deployments/compose/cli.ts';
 import { nextVersionOf, type UpgradeSource } from '../deployments/compose/faults/next-version.ts';
 import { LIST_SEPARATOR } from '../deployments/compose/isolation/sharing.ts';
-import { type ComposeModel, replicasOf, unsupported } from '../deployments/compose/model.ts';
+import { type ComposeModel, replicasOf, unescaped, unsupported } from '../deployments/compose/model.ts';
 import type { Stack } from '../deployments/compose/stack.ts';
 import type { ComposeTarget } from '../target/compose-target.ts';
 import type { LoadedComposeTarget } from '../target/server-target.ts';
@@ -24,11 +24,12 @@ import { EGRESS, projectSettings } from './project-settings.ts';
 import { RECOVERY_FIELDS } from './recovery-fields.ts';
 import { COMMON_FIELDS } from './server.ts';
 import { SHORT_FORM_FIELDS, withLongForm } from './short-form.ts';
-import { CLIENTS } from './target-schema.ts';
+import { CLIENTS, words } from './target-schema.ts';
 import { UNFINISHED } from './unfinished.ts';
 
 const EXTENSION = 'x-faultline';
 
+const TESTS = 'one service and its command, as in { web: npm test }';
 const FIRST_STARTS = ['cached', 'each'] as const;
 
 const UPGRADE = v.optional(v.union([text, v.record(v.string(), text)], 'a file, or images by service'));
@@ -38,6 +39,7 @@ export const OPTIONS = strictFields({
   ...SHORT_FORM_FIELDS,
   clientService: v.optional(text),
   upgrade: UPGRADE,
+  tests: v.optional(v.record(v.string(), words, TESTS)),
   jobs: v.optional(listOf(text)),
   startTimeoutS: v.optional(duration('at least 1 s')),
   waitForSetup: v.optional(flag),
@@ -110,6 +112,7 @@ async function load(given: ComposeTarget, file: string, hasModule: boolean): Pro
     model,
     replicas,
     next,
+    tests: testsCommand(options, layout),
     clients: { inFile, ports, hasModule },
   };
   const onlyOnCompose = (): never => {
@@ -177,6 +180,23 @@ function optionsOf(model: ComposeModel): Options {
   if (unknown !== undefined)
     throw unsupported(unknownName(`service in ${EXTENSION}.jobs`, unknown, services));
   return given as Options;
+}
+
+function testsCommand({ tests }: Options, layout: LoadedComposeTarget['layout']): Stack['tests'] {
+  if (tests === undefined) return undefined;
+  const [entry, ...others] = Object.entries(tests);
+  if (entry === undefined || others.length > 0) throw unsupported(`${EXTENSION}.tests must be ${TESTS}`);
+  const [service, given] = entry;
+  const node = layout.find(({ role }) => role === service);
+  if (node === undefined) {
+    const services = [...new Set(layout.map(({ role }) => role!))];
+    throw unsupported(unknownName(`long-running service in ${EXTENSION}.tests`, service, services));
+  }
+  const parts = [given].flat().map((each) => unescaped(String(each)));
+  const argv = typeof given === 'string' ? ['sh', '-c', ...parts] : parts;
+  // Compose has filled in its variables, so the name in the history leaves out what may be a credential.
+  const command = parts.join(' ').replace(/=\S+/g, '=…');
+  return { service: node.id, command, argv };
 }
 
 function settingsOf(options: Options): Record<string, Setting> {

@@ -36,7 +36,7 @@ const timeout = v.pipe(v.number(SECONDS), v.gtValue(0, SECONDS), v.maxValue(TIME
 const argument = v.union([v.string(), v.number()], 'a string');
 const ARGV = 'a list with a program and its arguments';
 const argv = v.pipe(listOf(argument, ARGV), v.minLength(1, ARGV));
-const runtime = v.optional(v.picklist(['native']));
+const runtime = v.optional(v.picklist(['native', 'node']));
 const names = v.optional(listOf(text));
 
 const VERSIONS = 'a list of different names, oldest first';
@@ -50,6 +50,7 @@ const COMMAND = pluginFields(
     run: argv,
     beside: v.optional(listOf(argv)),
     files: v.optional(v.record(v.string(), v.string())),
+    secretFiles: names,
     prepare: v.optional(listOf(argv)),
     environment: v.optional(v.record(v.string(), v.optional(argument))),
     refusesRoot: v.optional(flag),

@@ -39,7 +39,7 @@ export async function loadTargetFile(file: string): Promise<ServerTarget> {
   const isOneRole = isReadyMade(yaml.value);
   const schema = 'roles' in Object(yaml.value) ? withRoles : isOneRole ? readyMade : uniform;
   const written = withTypedText(yaml, yaml.parse(schema, { nameOf: dottedPath })) as ShortForm;
-  if (!('clients' in written || 'resources' in written))
+  if (!('clients' in written || 'resources' in written || 'tests' in written))
     throw yaml.error(1, '"resources" or "clients" is missing');
   const given = withReadyMadeRoles(withLongForm(written), path.dirname(file));
   const [first] = problemsOf(given, (role) => (isOneRole ? [] : ['roles', role]));
@@ -107,7 +107,8 @@ function* problemsOf(given: TargetDescription, pathOf: (role: string) => Path): 
     if (role !== undefined && roles?.[role] === undefined)
       yield { path: ['lists', name, 'role'], message: unknownName('role', role, Object.keys(roles ?? {})) };
   }
-  const all = [...known, ...Object.keys(lists)];
+  const all = [...known, 'data', ...Object.keys(lists)];
+  yield* testsProblems(given, [...known, ...Object.keys(lists)]);
   if (roles === undefined) yield* nodeProblems(given as NodeDescription, all, []);
   for (const [name, role] of Object.entries(roles ?? {}))
     yield* isReadyMade(role)
@@ -136,6 +137,28 @@ function countProblem(given: TargetDescription, pathOf: (role: string) => Path):
     path: field,
     message: `${dottedPath(field)} gives the target ${total} nodes; the limit is ${max}`,
   };
+}
+
+function* testsProblems(
+  { tests, roles = {}, clientRole }: TargetDescription,
+  known: readonly string[],
+): Generator<Problem, void> {
+  if (tests === undefined) return;
+  const problem = (message: string): Problem => ({ path: ['tests'], message });
+  yield* placeholderProblems(tests, known, ['tests']);
+  if (typeof tests === 'string' && wordsOf(tests).some((word) => SHELL_OPERATOR.test(word)))
+    yield problem("tests is not run by a shell; for its operators, write [sh, -c, '…']");
+  const names = placeholdersIn(tests).map(({ name }) => name);
+  // Without an address, the tests would reach whatever the developer runs on localhost.
+  if (names.every((name) => /^(env\.|settings\.|(dir|id|index)$)|(^|\.)port$/.test(name)))
+    yield problem('tests must be given the address of a node, as in "URL=http://{host}:{port} npm test"');
+  const serving = Object.values(roles).filter((role) => isReadyMade(role) || role.ports?.length);
+  if (
+    serving.length > 1 &&
+    clientRole === undefined &&
+    names.some((name) => NODE_PLACEHOLDERS.includes(name))
+  )
+    yield problem('several roles have ports, so tests needs "clientRole", or placeholders like {ROLE.host}');
 }
 
 function* nodeProblems(node: NodeDescription, known: readonly string[], at: Path): Generator<Problem, void> {

@@ -16,7 +16,7 @@ import { CLIENT_COMMAND, LIFE_CYCLE } from './server.ts';
 import { SHORT_FORM_FIELDS } from './short-form.ts';
 
 const WORDS = 'a program and its arguments, as a text or a list';
-const words = oneOf({ string: text, list: v.pipe(listOf(scalar), v.minLength(1, WORDS)) }, WORDS);
+export const words = oneOf({ string: text, list: v.pipe(listOf(scalar), v.minLength(1, WORDS)) }, WORDS);
 const names = v.optional(listOf(text));
 
 const NODE = {
@@ -30,7 +30,7 @@ const NODE = {
   ready: v.optional(v.pipe(text, v.regex(/^[A-Z]+ \//, 'a method and a path, such as "GET /health"'))),
   ...LIFE_CYCLE,
   refusesRoot: v.optional(flag),
-  runtime: v.optional(v.picklist(['native'])),
+  runtime: v.optional(v.picklist(['native', 'node'])),
   disk: v.optional(v.picklist(['ext4', 'posix'])),
   tornSectors: v.optional(flag),
 };
@@ -80,6 +80,8 @@ const COMMON = {
   ...RECOVERY_FIELDS,
   survivesLostDisks: v.optional(flag),
   privateRoot: v.optional(flag),
+  mayChange: names,
+  tests: v.optional(words),
 };
 
 /** `client-problems.ts` checks each description. */

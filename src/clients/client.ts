@@ -28,6 +28,7 @@ export class SessionClient implements AsyncClient {
       return this.#withAllLinks((links) => learnResources(session, links, signal));
     }
     if (op.f === CHECK_CLIENT) {
+      session.beforeCall = op.value as Session['beforeCall'];
       const { checkMapping } = await import('./check/scripts.ts');
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
     }

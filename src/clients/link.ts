@@ -42,6 +42,8 @@ export interface Call {
 
 /** What a link needs from its session. */
 export interface LinkSession {
+  /** See `Session.beforeCall`. */
+  readonly beforeCall?: (() => void) | undefined;
   sectionOf(f: string): Section | undefined;
   resultKindOf(f: string): ResultKind | undefined;
   variables(node: ServerNode, values?: Call['values']): Variables;
@@ -100,6 +102,7 @@ export class Link {
     { signal: outer, timeoutMs, isRenewed }: Limits,
     combine?: (completions: readonly Completion[]) => Completion,
   ): Promise<Attempt> {
+    this.#session.beforeCall?.();
     const abort = new AbortController();
     const aborted = new Promise<Completion>((resolve) => {
       abort.signal.onabort = () => resolve({ type: 'info', error: 'timeout' });

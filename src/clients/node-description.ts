@@ -1,6 +1,13 @@
 /** Turns the description of a role into a role, whose command fills the placeholders for each node. */
 import type { TlsDescription } from '../target/client-description.ts';
-import type { ServerAddress, ServerCommand, ServerNode, ServerRole } from '../target/server-target.ts';
+import type { DeclaredTests } from '../target/declared-tests.ts';
+import type {
+  ClientCommand,
+  ServerAddress,
+  ServerCommand,
+  ServerNode,
+  ServerRole,
+} from '../target/server-target.ts';
 import type {
   NodeDescription,
   ReadyMadeDescription,
@@ -8,7 +15,15 @@ import type {
   TargetDescription,
   Words,
 } from '../target/target-description.ts';
-import { fillData, fillFields, fillText, globalValue, type Variables, wordsOf } from './template.ts';
+import {
+  fillData,
+  fillFields,
+  fillText,
+  globalValue,
+  placeholdersIn,
+  type Variables,
+  wordsOf,
+} from './template.ts';
 
 /** What every node has a placeholder for. `{ROLE.NAME}` and `{NODE.NAME}` are those of another node. */
 export const NODE_PLACEHOLDERS: readonly string[] = ['host', 'port', 'id', 'index'];
@@ -37,6 +52,7 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
     ready,
     ...role
   } = description;
+  const secretFiles = Object.keys(files ?? {}).filter((name) => usesEnvironment(files![name], surroundings));
   const command = (node: ServerNode): ServerCommand => {
     const variables = variablesOf(node, node, surroundings);
     const line = (words: Words): string[] => wordsOf(words).map((word) => fillText(word, variables));
@@ -45,6 +61,7 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
       ...(beside && { beside: beside.map(line) }),
       ...(prepare && { prepare: prepare.map(line) }),
       ...(files && { files: fillFields(files, variables) }),
+      ...(secretFiles.length > 0 && { secretFiles }),
       ...(environment && { environment: fillFields(environment, variables) }),
       ...(refusesRoot && { refusesRoot }),
       ...(runtime && { runtime }),
@@ -65,7 +82,35 @@ export function readyMadeFrom(
   const given = Object.entries({ schema, schemaFile, database, port }).filter(
     ([, each]) => each !== undefined,
   );
-  return { ...readyMade[use]({ ...Object.fromEntries(given), config: filled }), ...role };
+  const made = { ...readyMade[use]({ ...Object.fromEntries(given), config: filled }), ...role };
+  if (!usesEnvironment(config, surroundings)) return made;
+  const command = (node: ServerNode): ServerCommand => {
+    const plain = made.command(node);
+    return { ...plain, secretFiles: Object.keys(plain.files ?? {}) };
+  };
+  return { ...made, command };
+}
+
+function usesEnvironment(data: unknown, { lists }: Surroundings): boolean {
+  return placeholdersIn(data)
+    .flatMap((each) => [each, ...placeholdersIn(lists?.[each.name]?.each)])
+    .some(({ name }) => name.startsWith('env.'));
+}
+
+/** The tests are a client program to every deployment, although they do not speak the line protocol. */
+export function testsClient(
+  given: Words,
+  surroundings: Surroundings,
+): ClientCommand & { readonly tests: DeclaredTests } {
+  const words = wordsOf(given);
+  // `env` lets the command begin with variables.
+  const command = ['env', ...words];
+  const argv = (node: ServerNode): string[] => {
+    // The tests run on faultline's machine, in the user's own directory.
+    const variables = variablesOf(node, { ...node, installFolder: '.' }, surroundings);
+    return command.map((word) => fillText(word, variables));
+  };
+  return { command, runtime: 'native', tests: { text: words.join(' '), argv } };
 }
 
 async function probe(request: string, node: ServerNode, surroundings: Surroundings): Promise<void> {
@@ -102,6 +147,8 @@ function variablesOf(subject: ServerAddress, node: ServerNode, surroundings: Sur
         .filter(({ id, role }) => (list.role ?? role) === role && !(list.others && id === node.id))
         .map((each) => fillText(list.each, variablesOf(each, node, surroundings)))
         .join(list.join ?? ',');
+    // A list may have this name, which released versions did not reserve.
+    if (name === 'data') return node.dataDirectory;
     const [owner, part = ''] = name.split('.');
     const other = nodes.find(({ id, role }) => id === owner || role === owner);
     return globalValue(name, settings) ?? partOf(other, part);

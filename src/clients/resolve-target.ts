@@ -3,6 +3,7 @@
  * clients' machine, so that those functions use the simulated network and time.
  */
 import { recoveryDeclaration } from '../core/liveness/declared-bounds.ts';
+import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { ClientDescription } from '../target/client-description.ts';
 import { isClientDescription } from '../target/described-client.ts';
 import {
@@ -15,7 +16,13 @@ import {
 } from '../target/server-target.ts';
 import type { NodeDescription, TargetDescription } from '../target/target-description.ts';
 import { resolveClients } from './described-client.ts';
-import { type ReadyMade, readyMadeFrom, roleFrom, type Surroundings } from './node-description.ts';
+import {
+  type ReadyMade,
+  readyMadeFrom,
+  roleFrom,
+  type Surroundings,
+  testsClient,
+} from './node-description.ts';
 
 /** A target that `resolveTarget` has changed. */
 export interface ResolvedTarget extends ServerTarget {
@@ -60,7 +67,7 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     clients,
     ...rest
   } = description;
-  const { survivesLostDisks, privateRoot, ...node } = rest;
+  const { survivesLostDisks, privateRoot, mayChange: _mayChange, tests, ...node } = rest;
   const common = {
     ...{ name, summary, clients },
     ...(install && { install }),
@@ -95,7 +102,14 @@ export function targetFrom(description: TargetDescription, readyMade: ReadyMade)
     ),
   });
   const target = resolveTarget(roles === undefined ? uniform() : withRoles(roles));
-  return { ...target, resolvedFrom: description };
+  if (tests === undefined) return { ...target, resolvedFrom: description };
+  const testedRole = target.clientRole ?? onlyRoleWithPorts(target.roles);
+  return {
+    ...target,
+    ...(testedRole && { clientRole: testedRole }),
+    clients: { ...target.clients, [TEST_COMMANDS]: testsClient(tests, surroundings) },
+    resolvedFrom: description,
+  };
 }
 
 function portsIn({

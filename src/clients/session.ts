@@ -28,6 +28,8 @@ const LOGIN_TIMEOUT_MS = 10_000;
 const SHOWN_CHARS_MAX = 300;
 
 export class Session implements ClientSession {
+  /** Set only in a check of the client, which it ends by throwing. */
+  beforeCall: (() => void) | undefined;
   readonly mapping: Mapping;
   readonly pipeline: Pipeline;
   /** Only the workload `resources` has this part. */

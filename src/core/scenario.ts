@@ -4,6 +4,7 @@ import type { FaultSchedule } from './faults/fault-schedule.ts';
 import type { Hosts } from './hosts.ts';
 import type { KubernetesAccess } from './kubernetes-access.ts';
 import type { FailoverBound } from './liveness/declared-bounds.ts';
+import type { NativeFallback } from './native-fallback.ts';
 import type { NodeId } from './node.ts';
 import type { Fork } from './random.ts';
 import type { ChosenSettings } from './setting.ts';
@@ -87,6 +88,8 @@ export interface Scenario extends KeyPoolOptions {
    * and replay as they ran: without that sync.
    */
   readonly testsFirstStart?: boolean;
+  /** The Node programs that run natively. A run finds them, and stores them for its replays. */
+  readonly nativeFallbacks?: readonly NativeFallback[];
   readonly opsPerKey: number;
   /** Keys in use at a time; 0: the workload chooses. */
   readonly keyCount: number;

@@ -22,6 +22,8 @@ export interface TestCommand {
   readonly service: NodeId;
   /** The file name, such as `parallel_driver_order.sh`. */
   readonly command: string;
+  /** Set if `command` is a team's existing tests. They may fail as `load`, and must pass as `final`. */
+  readonly phase?: 'load' | 'final';
 }
 
 /** How one execution of a command ended. */

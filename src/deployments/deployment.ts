@@ -47,6 +47,8 @@ export interface ClusterSpec {
   readonly opTimeoutMs?: number;
   /** Real runs: the user's limit on the start of a node, which replaces all others. */
   readonly startTimeoutS?: number | undefined;
+  /** The nodes of `Scenario.nativeFallbacks`. */
+  readonly nativeNodes?: readonly NodeId[] | undefined;
   /** See `Scenario.testsFirstStart`. */
   readonly testsFirstStart?: boolean | undefined;
   readonly seed: number;

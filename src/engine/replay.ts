@@ -10,6 +10,7 @@ import { settingValues } from '../core/setting.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { assemble } from '../run/assemble.ts';
+import { noteFallbacks } from '../run/native-fallback.ts';
 import { USER_CODE } from '../run/user-errors.ts';
 import { type RunRequest, run } from '../run.ts';
 import type { StoredRun } from '../store/stored-run.ts';
@@ -44,6 +45,7 @@ export interface ReplayResult {
 export async function replay(request: ReplayRequest, context: Context): Promise<ReplayResult> {
   const { stored, runsDir } = request;
   const plan = planOfStored(stored);
+  noteFallbacks(stored.scenario, context.catalog, (text) => context.observer.note(`faultline: ${text}`));
   const exact = await replayPlan(request, plan, context);
   const { comparison } = exact;
   if (comparison?.sameTrace !== false || comparison.difference !== undefined || context.signal.aborted)

@@ -34,7 +34,7 @@ export async function writeCharts(input: ReportInput, dir: string, catalog: Cata
 function checkChartFiles(stem: string): void {
   checkOutput(`${stem}.svg`, 'chart');
   if (existsSync(`${stem}.png`) && !existsSync(`${stem}.svg`))
-    throw outputError(`${stem}.png`, 'it exists without the SVG of a chart; delete it, or name another path');
+    throw outputError(`${stem}.png`, 'it exists without the SVG of a chart; name another path');
 }
 
 /** Writes the report into the run directory, or to `out`, and returns its path. */

@@ -6,6 +6,7 @@
 import type { LogLine } from '../core/cluster.ts';
 import type { Op } from '../core/history/op.ts';
 import type { MessageEvent } from '../core/message-event.ts';
+import type { Scenario } from '../core/scenario.ts';
 import type { Recorder } from '../run.ts';
 import type { RunWriter } from '../store/run-writer.ts';
 
@@ -41,6 +42,10 @@ export class RunRecorder implements Recorder {
 
   message(event: MessageEvent): void {
     this.#try(() => this.#writer.message(event));
+  }
+
+  restart(scenario: Scenario): void {
+    this.#try(() => this.#writer.restart(scenario));
   }
 
   stop(): void {

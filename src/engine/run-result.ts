@@ -5,6 +5,7 @@ import { DISK_MODEL } from '../core/reproduction.ts';
 import { isSimulated, type Scenario } from '../core/scenario.ts';
 import { RESULT_VERSION, type RunResult } from '../core/verdict/run-result.ts';
 import { learnedFields } from '../run/learned-resources.ts';
+import { fallbackFields } from '../run/native-fallback.ts';
 import { reproduceCommand } from '../run/reproduce.ts';
 import type { RunOutcome } from '../run.ts';
 import type { Replayed } from '../views/seed.ts';
@@ -32,7 +33,7 @@ export async function resultOf(run: FinishedRun): Promise<RunResult> {
     evidence,
     warnings: warningsOfRun(valid, outcome),
     ...recoveryNotes(outcome),
-    scenario: { ...scenario, ...learnedFields(outcome.scenario) },
+    scenario: { ...scenario, ...learnedFields(outcome.scenario), ...fallbackFields(outcome.scenario) },
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
     faults: outcome.faults,

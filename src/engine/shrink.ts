@@ -15,6 +15,7 @@ import { firstCandidates } from '../rca/first-candidates.ts';
 import { outlastedNs } from '../rca/recovery-period.ts';
 import { shrink } from '../rca/shrink.ts';
 import { checkersOf } from '../run/checkers.ts';
+import { noteFallbacks } from '../run/native-fallback.ts';
 import { earliestProof } from '../run/trial.ts';
 import { writeContained } from '../store/contained-file.ts';
 import { reproductionText } from '../store/reproduction-file.ts';
@@ -88,6 +89,7 @@ export async function withShrunk<T>(
 ): Promise<T> {
   const { catalog, observer, launcher } = context;
   const budget = new TimeBudget(budgetMs - spentMs, context);
+  noteFallbacks(stored.scenario, catalog, (text) => observer.note(`faultline: ${text}`));
   const original = await withAllNodes(reproductionOf(stored, anomaly), catalog);
   const violation = anomaly === undefined ? firstViolation(stored.result!.results) : undefined;
   const { nemeses, ...plugins } = await pluginsOf(original, catalog);

@@ -11,6 +11,7 @@ import { isSimulated } from '../core/scenario.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import { reasoned } from '../core/verdict/reason.ts';
 import { assemble } from '../run/assemble.ts';
+import { noteFallbacks } from '../run/native-fallback.ts';
 import { resolveScenario, type ScenarioInput } from '../run/resolve.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import {
@@ -113,6 +114,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
         if ('error' in outcome) return errors.push(outcome) > 0;
         const { result, run } = outcome;
         results.push(coverage.take(result));
+        noteFallbacks(result.scenario, catalog, (text) => observer.note(`faultline: ${text}`));
         if (run !== undefined) {
           runs.set(result.seed, run);
           observer.runStored(run);

@@ -29,10 +29,10 @@ export async function notingChangedFiles<T>(
   }
 }
 
-type Versions = ReadonlyMap<string, string>;
+export type Versions = ReadonlyMap<string, string>;
 
 /** A listing that was cut short cannot show that a file is new or gone. */
-function changedFiles(before: Versions, after: Versions): string[] {
+export function changedFiles(before: Versions, after: Versions): string[] {
   const isWhole = Math.max(before.size, after.size) < ENTRIES_MAX;
   return [...new Set([...before.keys(), ...after.keys()])].filter(
     (file) => before.get(file) !== after.get(file) && (isWhole || (before.has(file) && after.has(file))),
@@ -40,7 +40,7 @@ function changedFiles(before: Versions, after: Versions): string[] {
 }
 
 /** The size and time of each file, nearest first. A directory has an empty version. */
-function versionsIn(root: string): Versions {
+export function versionsIn(root: string): Versions {
   const versions = new Map([[root, '']]);
   for (const [directory, version] of versions) {
     if (version !== '') continue;

@@ -22,7 +22,9 @@ import {
 import { clientNodesOf } from '../target/server-target.ts';
 import type { Parts } from './assemble.ts';
 import { PassRecord } from './checked-clients.ts';
+import { withNativeFallback } from './native-fallback.ts';
 import { UserErrors } from './user-errors.ts';
+import { UserFileChanged, UserFileGuard } from './user-file-guard.ts';
 
 export interface CheckRequest {
   readonly scenario: Scenario;
@@ -30,6 +32,7 @@ export interface CheckRequest {
   readonly plan?: Plan | undefined;
   readonly signal?: AbortSignal | undefined;
   onPhase?(doing: string): void;
+  onNote?(text: string): void;
   /** Starts a cluster that nothing records. */
   start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
 }
@@ -148,7 +151,11 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
   }
   const outcome = await run();
   if (outcome.valid === true || signal?.aborted) return outcome;
-  const misfit = await check();
+  const misfit = await check().catch((error: unknown) => {
+    // The run itself may have created the file.
+    if (error instanceof UserFileChanged) return undefined;
+    throw error;
+  });
   // Data that the run itself has left says nothing against its verdict.
   if (!misfit?.isOldData) throwIfMisfit(parts, misfit);
   return outcome;
@@ -174,8 +181,10 @@ function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Findi
 
 /** Invokes a function of the described client on a cluster of its own. */
 export function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: string): Promise<T | undefined> {
-  const userErrors = new UserErrors(parts.hasUserCode);
-  return userErrors.watch(() => askOwnCluster<T>(request, parts, userErrors, f));
+  return withNativeFallback(request, parts, (scenario) => {
+    const userErrors = new UserErrors(parts.hasUserCode);
+    return userErrors.watch(() => askOwnCluster<T>({ ...request, scenario }, parts, userErrors, f));
+  });
 }
 
 async function ask<T = Misfit | null>(
@@ -183,10 +192,11 @@ async function ask<T = Misfit | null>(
   { scenario, signal }: Pick<CheckRequest, 'scenario' | 'signal'>,
   parts: Parts,
   f: string,
+  guard?: UserFileGuard,
 ): Promise<T | undefined> {
   const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
   let completion: Completion | undefined;
-  client.invoke({ f }, (done) => {
+  client.invoke({ f, value: guard?.check }, (done) => {
     completion = done;
   });
   const isCutShort = (): boolean =>
@@ -194,6 +204,7 @@ async function ask<T = Misfit | null>(
   await cluster.time.runUntil(() => completion !== undefined || isCutShort());
   client.close();
   if (signal?.aborted) return undefined;
+  guard?.check();
   if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
   return isCutShort() ? undefined : (completion!.value as T);
 }
@@ -207,10 +218,11 @@ async function askOwnCluster<T>(
   const { scenario, start } = request;
   const { triggers: _triggers, forks: _forks, whatIf: _whatIf, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
+  const guard = UserFileGuard.create(parts);
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     await cluster.ready();
-    const reply = await ask<T>(cluster, request, parts, f);
+    const reply = await ask<T>(cluster, request, parts, f, guard);
     const exit = exitDuringCheck(cluster);
     if (exit !== undefined) throw new FaultlineError('node-died', exit);
     return reply;

@@ -22,6 +22,7 @@ import { settingValues } from '../core/setting.ts';
 import { TEST_COMMANDS } from '../core/test-command.ts';
 import type { Deployment } from '../deployments/deployment.ts';
 import { parseHostNames } from '../deployments/ssh/host-name.ts';
+import { declaredTests } from '../target/declared-tests.ts';
 import { describedClientOf } from '../target/described-client.ts';
 import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kinds.ts';
 import { resolveSettings } from '../target/resolve-settings.ts';
@@ -72,6 +73,7 @@ interface Load {
 }
 
 function defaultLoadOf({ target, deployment }: TargetDeployment, workload: string): Load {
+  if (declaredTests(target, workload)) return { threadsPerNode: 1, rate: 2, overtimeS: 60 };
   // A test command is a process, and may be a whole test suite.
   if (isProject(target) && workload === TEST_COMMANDS) return { threadsPerNode: 2, rate: 5, overtimeS: 60 };
   const {

@@ -9,9 +9,6 @@ import type { Machine, Process } from '../sim/process.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** For what the runtime for Node rejects in a server or a client program. */
-export const NATIVE_ADVICE = "on Linux x86-64 add runtime: 'native' to its command";
-
 export interface CommandContext {
   readonly environment: Environment;
   readonly cwd: string;
@@ -20,7 +17,7 @@ export interface CommandContext {
   /** What a server's data directory starts with, by relative path. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /** The user's choice, in place of the runtime that accepts the command. */
-  readonly runtime?: 'native' | undefined;
+  readonly runtime?: 'native' | 'node' | undefined;
 }
 
 export interface CheckContext extends CommandContext {
@@ -43,6 +40,8 @@ export interface ProgramExit extends ExitStatus {
 export interface CommandOptions extends CommandContext, Output {
   /** It is a server's or a client program, for which the user can choose `runtime`. */
   readonly isServer?: boolean;
+  /** Why such a program cannot move to the native runtime, if it cannot. */
+  readonly whyNoFallback?: (() => string | undefined) | undefined;
   /** Set on a container. `isMain`: the command is the container's own, not one as of `docker exec`. */
   readonly container?: { readonly user: ContainerUser; readonly isMain: boolean };
   /** Standard input stays open, for `RunningCommand.input`. Default: it is empty. */

@@ -69,7 +69,7 @@ export function whyProtected(file: string, kind: OutputKind, inputs: readonly st
   const { noun, start } = SIGNATURES[kind];
   const text = startOf(real);
   if (text === '' || (text !== null && start.test(text))) return null;
-  return `it exists, and is not ${noun} that faultline wrote; delete it, or name another path`;
+  return `it exists, and is not ${noun} that faultline wrote; name another path`;
 }
 
 /** Whether both exist and are one file or directory, by whatever links. A number is a descriptor. */

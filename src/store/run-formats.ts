@@ -106,6 +106,7 @@ const scenario = v.object({
   shortRecovery: v.optional(v.literal(true)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),
+  nativeFallbacks: v.optional(v.array(v.object({ nodes: strings, reason: string }))),
   schedule: v.optional(v.object({ file: string, faults: v.array(scheduledFault) })),
   on: text,
   bug: v.nullable(text),

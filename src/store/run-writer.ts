@@ -3,6 +3,7 @@
  * is written atomically. If the harness crashes, the directory is readable up to the last flushed line.
  */
 
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLine } from '../core/cluster.ts';
 import { assert } from '../core/errors.ts';
@@ -30,8 +31,8 @@ export interface RunWriterOptions {
 
 export class RunWriter {
   readonly dir: string;
-  readonly #encoder = new OpEncoder();
-  readonly #history: AppendFile;
+  #encoder = new OpEncoder();
+  #history: AppendFile;
   readonly #logs = new Map<string, AppendFile>();
   #messages: AppendFile | null = null;
   #messageCount = 0;
@@ -55,6 +56,22 @@ export class RunWriter {
   private constructor(dir: string) {
     this.dir = dir;
     this.#history = new AppendFile(join(dir, FILES.history), this.#safe);
+  }
+
+  /** Discards what has been recorded, for a run that starts again with this scenario. */
+  restart(scenario: Scenario): void {
+    this.close();
+    for (const file of [this.#history, ...this.#logs.values(), this.#messages])
+      if (file !== null)
+        guarded({ verb: 'write', path: file.path }, () => rmSync(file.path, { force: true }));
+    this.#logs.clear();
+    this.#messages = null;
+    this.#messageCount = 0;
+    this.#opCount = 0;
+    this.#flushedOpCount = 0;
+    this.#encoder = new OpEncoder();
+    this.#history = new AppendFile(this.#history.path, this.#safe);
+    this.file(FILES.scenario, storedText('scenario', scenario));
   }
 
   op(op: Op): void {

@@ -88,9 +88,9 @@ export function setUpNameOf(workload: string): string {
 }
 
 const OLD_DATA_ADVICE: readonly string[] = [
-  'The check of the client or an earlier run has probably left it outside the data directories of the nodes,',
-  'as in {dir}, a shared volume or an external database. Make the server keep its data in its working',
-  'directory, or delete the data in "setUp". Or delete it before each run, and set "check: false".',
+  'This may be real data, or what a check or a run has written. Unless each start creates it,',
+  'it is outside the data directories of the nodes, as in {dir}, a shared volume or an external database.',
+  'Give the test a store of its own: make the server keep its data in its working directory, {data}.',
 ];
 
 export function misfitMessage(workload: string, { place, problem, exchanges, isOldData }: Misfit): string {

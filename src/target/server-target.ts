@@ -38,6 +38,8 @@ export interface ServerNode extends ServerAddress {
   readonly settings: Settings;
   /** The read-only directory with the files of `install.from` on the node's machine. Empty without one. */
   readonly installFolder: string;
+  /** The absolute path of the data directory on the node's machine. Only `command` receives it. */
+  readonly dataDirectory?: string;
   /** Which of the target's `versions` it runs, if the target declares any. */
   readonly version?: string;
 }
@@ -59,13 +61,15 @@ export interface ServerCommand {
   readonly beside?: readonly CommandLine[];
   /** Files to write into an empty data directory, by relative path. */
   readonly files?: Readonly<Record<string, string>>;
+  /** The `files` that hold credentials. Only their owner can read them, and no run retains them. */
+  readonly secretFiles?: readonly string[];
   /** Programs to run in order in an empty data directory, before the first start. */
   readonly prepare?: readonly CommandLine[];
   readonly environment?: Readonly<Record<string, string>>;
   /** The programs refuse to run as root. Under root they get a user namespace with another uid. */
   readonly refusesRoot?: boolean;
-  /** In the simulator, `native` runs even a Node program as a real process, with addons, workers and TLS. */
-  readonly runtime?: 'native';
+  /** The simulator's runtime for Node programs. Default: `node`, or `native` if that rejects the program. */
+  readonly runtime?: 'native' | 'node';
   /** What a simulated power failure keeps. Default: `ext4` for a native program, and `posix` for Node's. */
   readonly disk?: 'ext4' | 'posix';
   /** A simulated power failure can tear a write at any byte, although disks write a sector whole. */
@@ -90,8 +94,8 @@ export type ServerClientFactory = (node: ServerNode) => AsyncClient | Promise<As
 /** A client in any language: a program that speaks the protocol of docs/reference/line-protocol.md. */
 export interface ClientCommand {
   readonly command: CommandLine;
-  /** In the simulator, `native` runs even a Node program as a real process. */
-  readonly runtime?: 'native';
+  /** See `ServerCommand.runtime`. */
+  readonly runtime?: 'native' | 'node';
 }
 
 /** The client of a server for one workload: a function that connects, or a program. */

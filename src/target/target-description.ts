@@ -64,5 +64,9 @@ export interface TargetDescription
   readonly settings?: Readonly<Record<string, string | number | SettingDescription>>;
   readonly survivesLostDisks?: boolean;
   readonly privateRoot?: boolean;
+  /** The user's files and directories that the writes of the check of the client may change on `local`. */
+  readonly mayChange?: readonly string[];
+  /** The command of the team's existing tests, which are the load of the workload `test-commands`. */
+  readonly tests?: Words;
   readonly clients: Readonly<Record<string, ClientDescription | ClientCommand>>;
 }

@@ -102,7 +102,7 @@ it('a simulated program cannot execute a script with CRLF either', async ({ skip
 
 it.each([
   [{ run: '{dir}/variable' }, /it was given/],
-  [{ prepare: ['node {dir}/server.cjs'], run: 'bin/made' }, /if "prepare" creates it, .*runtime: 'native'/],
+  [{ prepare: ['node {dir}/server.cjs'], run: 'bin/made' }, /if "prepare" creates it, .*runtime: native/],
   [{ prepare: ['absent'], run: 'bin/made' }, /^faultline: install absent: /m],
 ])('the simulator follows %j', async (fields, message) => {
   expect(await outputOf('test ./target.yaml --on sim', fields)).toMatch(message);

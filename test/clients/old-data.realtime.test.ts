@@ -8,6 +8,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 const [file, host, port] = process.argv.slice(2);
 createServer(({ method, url }, response) => {
+  appendFileSync(file + '.log', url);
   if (method === 'PUT') appendFileSync(file, url.slice(1) + ' ');
   response.end([...new Set(readFileSync(file, 'utf8').split(' '))].join(' '));
 }).listen(Number(port), host);`;
@@ -18,10 +19,26 @@ ports: [${PORT}]
 clients: { set: { http: { add: 'PUT /{value}', read: GET / } } }`;
 
 it('gets no verdict for what the check has left, and its file is named', async ({ onTestFinished }) => {
-  const user = new InProcessUser({ 'target.yaml': TARGET, 'server.mjs': SERVER, 'db.txt': '' });
+  const user = new InProcessUser({
+    'target.yaml': `${TARGET}\nmayChange: [db.txt]`,
+    'server.mjs': SERVER,
+    'db.txt': '',
+  });
   vi.stubEnv('XDG_CACHE_HOME', `${user.dir}/.cache`);
   onTestFinished(() => void vi.unstubAllEnvs());
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
-  expect(stderr).toMatch(/db\.txt changed during the run.*must start without data.*working\s+directory/s);
+  expect(stderr).toMatch(/db\.txt.* changed during the run.*start without data.*working\s+directory/s);
   expect(exitCode).toBe(254);
+});
+
+it("stops after the first write to the user's file, but not for a log", async () => {
+  const user = new InProcessUser({
+    'target.yaml': TARGET,
+    'server.mjs': SERVER,
+    'db.txt': '',
+    'db.txt.log': '',
+  });
+  const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
+  expect(stderr).toMatch(/your file db\.txt has changed.*real data.*\{data\}\/db\.txt.*mayChange/s);
+  expect([exitCode, user.read('db.txt')]).toEqual([254, expect.stringMatching(/^\d+ $/)]);
 });

@@ -47,6 +47,22 @@ describe.runIf(CAN_SIMULATE)(withCompose('a failure of a simulated project'), ()
     [firstFault] = JSON.parse(user.read('runs', path.basename(failed.run), 'result.json')).faults;
   });
 
+  it.each([
+    ['always', true],
+    ['no', false],
+  ])('is found by existing tests only if it outlasts the fault: appendfsync %s', async (fsync, valid) => {
+    // The tests fail for good once the store has lost an increment.
+    const script =
+      'n=$$(redis-cli -h store incr n) && : >>/n && read m </n; [ "$$n" -gt "$${m:-0}" ] && echo $$n >/n ' +
+      '|| { [ -z "$$n" ] || echo 999999 >/n; exit 1; }';
+    const tested = storeProject(fsync, {
+      services: { store: store(fsync), web: IDLE },
+      options: { tests: { web: script } },
+    });
+    const faults = '--nemesis power --nemesis-targets store --nemesis-interval 0.3 --rate 10 --no-report';
+    expect(await tested.runJson(`test compose.yaml ${SHORT} ${faults}`)).toMatchObject({ valid });
+  });
+
   it('shows its volume at a past moment', async () => {
     const { exitCode, stderr } = await user.run(
       `debug ${failed.run} --at ${firstFault.atMs - 1}ms --disk disks`,

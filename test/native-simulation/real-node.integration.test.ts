@@ -11,11 +11,11 @@ export default {
   ...server,
   settings: {
     features: { doc: 'What responses pass through', default: 'addon' },
-    runtime: { doc: 'In the simulator', default: 'node', choices: ['node', 'native'] },
+    runtime: { doc: 'In the simulator', default: 'node', choices: ['node', 'unset'] },
   },
   command: ({ installFolder, settings }) => ({
     run: [${JSON.stringify(process.execPath)}, installFolder + '/server.cjs', settings.features.replaceAll('+', ',')],
-    runtime: settings.runtime === 'native' ? 'native' : undefined,
+    runtime: settings.runtime === 'unset' ? undefined : settings.runtime,
   }),
 };`;
 const TEST = 'test ./service.ts --on sim -t 1 --recovery 0.5 --rate 10 --seed 1 --no-report';
@@ -35,7 +35,7 @@ describe(title, options, () => {
 
   it.each(FEATURES)('with %s is rejected by the Node runtime, which names the option', async (feature) => {
     const { exitCode, stderr } = await user.run(`${TEST} --set features=${feature}`);
-    expect([exitCode, stderr]).toEqual([254, expect.stringContaining("add runtime: 'native'")]);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('"runtime: node"')]);
   });
 
   it('with a client that needs HTTP/2 is rejected, which names client programs', async () => {
@@ -48,8 +48,8 @@ describe(title, options, () => {
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('make the client a program')]);
   });
 
-  it('with all these features runs natively, and replays', async () => {
-    const result = await user.runJson(`${TEST} --set features=${FEATURES.join('+')},runtime=native`);
+  it('with all these features runs natively by itself, and replays', async () => {
+    const result = await user.runJson(`${TEST} --set features=${FEATURES.join('+')},runtime=unset`);
     expect(result, JSON.stringify(result)).toMatchObject({ valid: true, counts: { info: 0 } });
     await user.expectReplay(result);
   });

@@ -80,7 +80,7 @@ function writeDraft(
   const { file } = draft;
   const text = draft.text(result.kept, result.rejected);
   if (!create(file, text)) {
-    terminal.print([`skipped  ${file} (already exists; remove it to start again)`, ...nextLines(next)]);
+    terminal.print([`skipped  ${file} (already exists; rename it to start again)`, ...nextLines(next)]);
     return { exitCode: EXIT.valid, json: { created: [], skipped: [file], next } };
   }
   const resources = result.kept.map(({ name }) => name);

@@ -10,6 +10,7 @@ import { reasonOf, statusOf } from '../docker/engine.ts';
 import { AgentClient } from '../linux/agent-client.ts';
 import { AgentNetwork } from '../linux/agent-net.ts';
 import type { BackendEvents, BackendSpec, NodeBackend } from '../linux/backend.ts';
+import { ExistingTests } from '../server/existing-tests.ts';
 import { poll } from '../server/readiness.ts';
 import { REAL_CLOCK } from '../server/timeout.ts';
 import { Egress } from './egress.ts';
@@ -49,8 +50,9 @@ export class ComposeBackend implements NodeBackend {
   readonly nodes = new Map<NodeId, ServiceNode>();
   servers: readonly ServerNode[] = [];
   faults: Omit<Faults, 'process'> = {};
-  /** Set if the workload is `test-commands`. */
+  /** Set if the workload is `test-commands`, unless the project declares `tests`. */
   commands: CommandClients | undefined;
+  tests: ExistingTests | undefined;
   readonly #spec: BackendSpec;
   readonly #stack: Stack;
   readonly #project: RunningProject;
@@ -131,7 +133,15 @@ export class ComposeBackend implements NodeBackend {
     if (spec.workload === TEST_COMMANDS) {
       const containers = new EngineCommands(this.nodes, project);
       const parts = { services: this.nodes, containers, clock: REAL_CLOCK, onLog: this.#events.onLog };
-      this.commands = commandClients(spec, found, parts);
+      const { tests } = this.#stack;
+      if (tests === undefined) this.commands = commandClients(spec, found, parts);
+      else
+        this.tests = new ExistingTests({
+          ...parts,
+          tests,
+          execute: (...args) => containers.run(tests.service, ...args),
+          isUp: () => containers.isUp(tests.service),
+        });
     }
     const spared = sparedOf(spec, running, found);
     await this.#serviceFaults.equipment.install(replicas, spared);
@@ -298,7 +308,7 @@ export class ComposeBackend implements NodeBackend {
   /** Before the services are stopped, nothing may start them or run in them any more. */
   async #halt(): Promise<void> {
     await this.#project.halt();
-    await this.commands?.idle();
+    await (this.tests ?? this.commands)?.idle();
   }
 
   get egress(): EgressEvidence | undefined {

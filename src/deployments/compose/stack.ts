@@ -2,6 +2,7 @@
 import { BadInputError } from '../../core/errors.ts';
 import type { LoadedTarget } from '../../target/kinds.ts';
 import type { GivenClients } from '../../target/server-target.ts';
+import type { ExistingTestsOptions } from '../server/existing-tests.ts';
 import type { ComposeProgram } from './cli.ts';
 import type { NextVersion } from './faults/next-version.ts';
 import { type ComposeModel, type Replica, unescaped } from './model.ts';
@@ -18,6 +19,8 @@ export interface Stack {
   readonly replicas: readonly Replica[];
   readonly next?: NextVersion | undefined;
   readonly clients: ClientSources;
+  /** The command of `x-faultline.tests`. */
+  readonly tests?: ExistingTestsOptions['tests'] | undefined;
 }
 
 /** What the simulator needs to create the clients again. */

@@ -89,7 +89,7 @@ function changingServers(
   const installFolder = resolve(target.install?.from ?? '');
   return nodes.flatMap((node) => {
     const commandOf = (version: string) =>
-      target.command({ ...node, nodes, settings, installFolder, version });
+      target.command({ ...node, nodes, settings, installFolder, dataDirectory: '/', version });
     return new Set(target.versions!.map((each) => JSON.stringify(commandOf(each)))).size > 1 ? node.id : [];
   });
 }

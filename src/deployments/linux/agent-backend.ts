@@ -182,7 +182,7 @@ function specOfServer(
 ): ServerSpec {
   const own = serverNodes(spec, machines.all).find(({ id }) => id === node)!;
   return {
-    ...serverSpec(spec, own, directory),
+    ...serverSpec(spec, own, join(directory, 'data')),
     ...(areContainers && { inherits: 'all' }),
     ...(user === undefined ? {} : { user }),
   };

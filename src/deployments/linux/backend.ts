@@ -14,6 +14,7 @@ import type { ServerNode } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import type { NodeStop, StopRequest } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
+import type { ExistingTests } from '../server/existing-tests.ts';
 
 /** One node across restarts, wherever its process runs. */
 export interface ManagedNode {
@@ -95,6 +96,8 @@ export interface NodeBackend {
   readonly programHosts?: ReadonlyMap<NodeId, string> | undefined;
   /** Set if clients connect to this host of a load balancer, so that the serving node is unknown. */
   readonly balancerHost?: string | undefined;
+  /** Set if the load is the existing tests of a Compose project. */
+  readonly tests?: ExistingTests | undefined;
   /** The total time for which the backend itself has delayed the starts of nodes. No timeout counts it. */
   excusedMs?(): number;
   /** The engine's ids of the nodes' containers, whose processes do not descend from the control process. */

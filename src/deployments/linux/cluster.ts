@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Client } from '../../core/client.ts';
 import type { Cluster, Faults, NodeExit, NodeHealth, Recovery } from '../../core/cluster.ts';
 import type { ClusterView, NodeView } from '../../core/context.ts';
@@ -49,6 +49,7 @@ import { ServerAccess } from './server/access.ts';
 import { provenClockFaults } from './server/clock-faults.ts';
 import { installDirectoryOf } from './server/install-directory.ts';
 import { realRecovery, realSupervisor } from './server/supervision.ts';
+import { realTestExecutor } from './server/test-process.ts';
 import { startLimitS } from './start-timeout.ts';
 
 export class RealCluster implements Cluster {
@@ -283,6 +284,8 @@ function serverAccess(spec: ClusterSpec, backend: NodeBackend, state: RunState):
     nodes: backend.servers,
     programHosts: backend.programHosts,
     balancerHost: backend.balancerHost,
+    tests: backend.tests,
+    executeTests: realTestExecutor(dirname(spec.targetPath)),
     concurrency: spec.concurrency,
     keyCount: spec.keyCount,
     resources: spec.resources,

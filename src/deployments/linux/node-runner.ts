@@ -17,6 +17,7 @@ import { type ProcessRef, stateOf } from './proc.ts';
 import { checkCommand } from './server/command-check.ts';
 import { prepareServer, setUpFilesOf } from './server/prepare.ts';
 import { ServerProcess } from './server/process.ts';
+import { removeSecretFiles } from './server/secret-files.ts';
 import { isServerSpec, type ServerSpec } from './server/spec.ts';
 import { REAL_START_TIMEOUT_S } from './start-timeout.ts';
 import { unreadRequests } from './unread-requests.ts';
@@ -55,8 +56,8 @@ export class NodeRunner implements ManagedNode {
   /** It has been asked to stop, so no exit is unexpected. */
   #isStopping = false;
   #retired = false;
-  /** Identifies the daemons that a server's programs have spawned. */
-  #marker: string | undefined;
+  /** The specification of a server's first start, which names what `retire` must remove. */
+  #serverSpec: ServerSpec | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(id: NodeId, options: NodeRunnerOptions) {
@@ -99,8 +100,8 @@ export class NodeRunner implements ManagedNode {
     };
     const wrapper = this.#options.wrap?.() ?? [];
     if (isServerSpec(spec)) {
-      this.#marker = spec.marker;
-      await prepareServer(spec, wrapper);
+      this.#serverSpec ??= spec;
+      await prepareServer(spec, wrapper, events.onLog);
       // An upgrade may bring a program that no earlier start has checked.
       for (const argv of [spec.command.run, ...(spec.command.beside ?? [])]) {
         if (!this.#checkedPrograms.has(argv[0]!)) checkCommand(spec, argv);
@@ -188,7 +189,9 @@ export class NodeRunner implements ManagedNode {
   async retire(): Promise<void> {
     this.#retired = true;
     await this.kill();
-    if (this.#marker !== undefined) removeResources([{ kind: 'marked-processes', marker: this.#marker }]);
+    if (this.#serverSpec === undefined) return;
+    removeResources([{ kind: 'marked-processes', marker: this.#serverSpec.marker }]);
+    removeSecretFiles(this.#serverSpec);
   }
 
   pause(): Promise<number | null> {

@@ -12,6 +12,7 @@ import type { ClusterSpec } from '../deployment.ts';
 import type { StopRequest } from '../deploys/stops.ts';
 import type { NodeVersions } from '../deploys/versions.ts';
 import type { LifeCycle } from '../server/definition.ts';
+import type { ExistingTests } from '../server/existing-tests.ts';
 import type { NodeDriver } from '../server/supervised-node.ts';
 import type { Supervisor } from '../server/supervisor.ts';
 import type { ControlClock } from '../server/timeout.ts';
@@ -59,6 +60,8 @@ export interface NodeSetParts {
 export interface NodeSet {
   /** The inputs of the run that the launcher has not seen, in the form of `Cluster.nativeFiles`. */
   readonly nativeFiles: readonly string[];
+  /** Set if the load is the existing tests of a Compose project. */
+  readonly tests?: ExistingTests | undefined;
   /** The target again, with functions that belong to the control program. */
   loadTarget(): Promise<ServerTarget>;
   create(target: ServerTarget, node: ServerNode, events: SimNodeEvents): SimNode;

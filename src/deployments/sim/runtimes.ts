@@ -13,6 +13,7 @@ import type {
 } from '../../runtimes/program-runtime.ts';
 import type { Kernel } from '../../sim/kernel/kernel.ts';
 import type { Machine, Process } from '../../sim/process.ts';
+import { fallbackObstacle } from './fallback-obstacle.ts';
 
 const SHELL = /(^|\/)(ba|da|a)?sh$/;
 
@@ -89,6 +90,7 @@ export class Launchers implements Launcher {
   }
 
   run(process: Process, words: readonly string[], options: CommandOptions): RunningCommand {
-    return this.of(runtimeFor(words, options, [...this.#launchers.keys()])).run(process, words, options);
+    const launcher = this.of(runtimeFor(words, options, [...this.#launchers.keys()]));
+    return launcher.run(process, words, { ...options, whyNoFallback: () => fallbackObstacle(options) });
   }
 }

@@ -59,7 +59,7 @@ export class ServerInvariants implements WorldObserver {
     if (result.valid !== true || this.#unobserved.size === 0) return result;
     const summary =
       `not checked on ${[...this.#unobserved].join(', ')}, whose script never finished evaluating; ` +
-      'move an endless top-level await into an async function';
+      'move an endless top-level await into an async function; a native program has no invariants';
     return { ...result, valid: 'unknown', summary };
   }
 }

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Resolver from '../../clients/resolve-target.ts';
 import { READY_MADE } from '../../roles/index.ts';
+import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import {
   type ServerNode,
   type ServerTarget,
@@ -11,6 +12,7 @@ import {
 } from '../../target/server-target.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { type LifeCycle, lifeCycleOf, simulatedLimitS } from '../server/definition.ts';
+import { nativeCommand } from './native-command.ts';
 import type { NodeSet, NodeSetParts, SimNode, SimNodeEvents } from './node-set.ts';
 import { restorePrepared } from './prepared-disks.ts';
 import { NATIVE } from './runtimes.ts';
@@ -65,8 +67,12 @@ export class ServerNodes implements NodeSet {
   }
 
   create(target: ServerTarget, node: ServerNode, events: SimNodeEvents): SimNode {
-    const { versions } = this.#parts;
-    const commands = versions.commandsOf(target, node);
+    const { versions, spec } = this.#parts;
+    const commands = versions
+      .commandsOf(target, { ...node, dataDirectory: dataDirectory(node.id) })
+      .map((each) =>
+        spec.nativeNodes?.includes(node.id) ? nativeCommand(each, this.#host.projects[0]!) : each,
+      );
     return new SimServer(this.#host, node.id, () => commands[versions.indexOf(node.id)]!, events);
   }
 

@@ -6,7 +6,8 @@ import { settingsInForce } from '../../core/setting.ts';
 import { execProblem, whyNotFound } from '../../runtimes/exec-problem.ts';
 import { mentionsNode, programFile } from '../../runtimes/native/program-file.ts';
 import { tracerObstacle } from '../../runtimes/native/tracer/addon.ts';
-import { type CheckContext, NATIVE_ADVICE, type Obstacle } from '../../runtimes/program-runtime.ts';
+import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
+import type { CheckContext, Obstacle } from '../../runtimes/program-runtime.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { LoadedTarget, ServerKind } from '../../target/kinds.ts';
 import { addressAt, layoutOf } from '../../target/server-target.ts';
@@ -14,6 +15,7 @@ import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { rejectedFields } from './compose/fields.ts';
+import { fallbackObstacle } from './fallback-obstacle.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -45,7 +47,10 @@ function whyNotCommand(
     if (obstacle?.mayRunNatively) {
       // An earlier command may create the program.
       const toInstall = isFirst ? obstacle.toInstall : undefined;
-      return { toInstall, reason: `${obstacle.reason}; ${NATIVE_ADVICE}` };
+      if (toInstall !== undefined) return { toInstall, reason: obstacle.reason };
+      // The run meets the same limit, and then moves the node to the native runtime.
+      const hindrance = fallbackObstacle(context);
+      return hindrance === undefined ? undefined : { reason: `${obstacle.reason}; ${hindrance}` };
     }
     // An earlier command may create the interpreter, as `python3 -m venv` does.
     if (runtime !== NATIVE || !isFirst) return obstacle;
@@ -59,7 +64,10 @@ function whyNotCommand(
       reason: `its command is "${program}", which is not installed`,
     };
   if (!isFirst && program.includes('/') && obstacle.isInCommand)
-    return { ...obstacle, reason: `${obstacle.reason}; if "prepare" creates it, ${NATIVE_ADVICE}` };
+    return {
+      ...obstacle,
+      reason: `${obstacle.reason}; if "prepare" creates it, set "runtime: native" beside "run"`,
+    };
   // The runtime for Node has its own advice for a wrong path, and needs no installed package manager.
   if (program.includes('/') || mentionsNode(words, context)) return obstacle;
   return { ...whyNotFound(program), isInCommand: true };
@@ -71,16 +79,20 @@ function whyNotProject(stack: Stack): Obstacle | undefined {
 }
 
 export function hasNativeCommand(target: Server): boolean {
-  return commandLinesOf(target).some(([words, context]) => NATIVE.accepts(words, context));
+  return commandLinesOf(target).some(
+    ([words, context]) =>
+      NATIVE.accepts(words, context) || NODE_RUNTIME.whyNot(words, context)?.mayRunNatively,
+  );
 }
 
 /** True only if it is certain before the run. */
 export function runsOnlyNode(target: Server, spec: ClusterSpec): boolean {
   const { workload, nodes, settings, needsCommands } = spec;
   const isNode = ([words, context]: CheckedCommand) =>
-    context.runtime === undefined && mentionsNode(words, context);
+    context.runtime !== 'native' && mentionsNode(words, context);
   return (
     needsCommands !== true &&
+    spec.nativeNodes === undefined &&
     typeof target.clients[workload] === 'function' &&
     commandLinesOf(target, nodes.length, settings).every(isNode)
   );
@@ -99,7 +111,7 @@ function commandLinesOf(
   const versions = new NodeVersions(target.versions ?? [], []);
   const commands = nodes.flatMap((node) =>
     versions
-      .commandsOf(target, { ...node, nodes, settings, installFolder })
+      .commandsOf(target, { ...node, nodes, settings, installFolder, dataDirectory: `/data/${node.id}` })
       .map((each) => [node, each] as const),
   );
   return commands.flatMap(([node, { run, beside = [], prepare = [], environment = {}, files, runtime }]) => {

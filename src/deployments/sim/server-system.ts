@@ -23,6 +23,7 @@ import { Kernel } from '../../sim/kernel/kernel.ts';
 import { addressOf } from '../../sim/kernel/net/addresses.ts';
 import type { StepWatcher } from '../../sim/kernel/steps/step-watcher.ts';
 import type { SimWorld } from '../../sim/world.ts';
+import { declaredTests } from '../../target/declared-tests.ts';
 import { clientNodesOf, type ServerNode, SIMULATED_NET, serverTarget } from '../../target/server-target.ts';
 import { type ClusterSpec, syncsFirstStart } from '../deployment.ts';
 import type { NodeStop } from '../deploys/stops.ts';
@@ -49,6 +50,7 @@ import { ServerInvariants } from './server-invariants.ts';
 import { installFolderOf, projectsOf, ServerNodes } from './server-nodes.ts';
 import { ServerStops } from './server-stops.ts';
 import { invariantsOf, type SimSystem } from './system.ts';
+import { simTestExecutor } from './test-process.ts';
 import type { SliceGuard } from './time.ts';
 
 const CLIENT = 'client';
@@ -143,7 +145,11 @@ export class ServerSystem implements SimSystem {
     });
     const client = target.clients[spec.workload];
     if (typeof client === 'object' && 'command' in client)
-      this.#launchClient = simClientLauncher(client, this.#control, launcher);
+      this.#launchClient = simClientLauncher(
+        spec.nativeNodes?.includes(CLIENT) ? { runtime: 'native', ...client } : client,
+        this.#control,
+        launcher,
+      );
     this.#stops = new ServerStops(this.#control, this.#runtime.turns);
     const { network } = this.#kernel;
     const restart = (node: NodeId) => void (this.supervisor!.hasExited(node) || this.boot(node));
@@ -332,6 +338,10 @@ export class ServerSystem implements SimSystem {
       workload,
       nodes: this.#nodes,
       launchClient: this.#launchClient,
+      tests: nodeSet.tests,
+      executeTests:
+        declaredTests(target, workload) &&
+        simTestExecutor(path.dirname(this.#spec.targetPath), this.#control, this.#launcher),
       concurrency,
       keyCount,
       resources,

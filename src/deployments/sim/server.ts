@@ -6,6 +6,7 @@ import type { ExecProblem } from '../../core/install-advice.ts';
 import type { NodeId } from '../../core/node.ts';
 import { formatFrame, framesOf } from '../../core/stack.ts';
 import { seedDataDirectory } from '../../runtimes/data-directory.ts';
+import { searchPath } from '../../runtimes/native/search-path.ts';
 import type {
   CommandContext,
   CommandIo,
@@ -79,7 +80,11 @@ export class SimServer implements SimNode {
   }
 
   exec(process: Process, words: readonly string[], io: CommandIo): RunningCommand {
-    return this.#host.launcher.run(process, words, { ...this.#context, ...io, runtime: 'native' });
+    return this.#host.launcher.run(process, words, {
+      ...this.#nativeContext(words),
+      ...io,
+      runtime: 'native',
+    });
   }
 
   /** The result depends on the real machine, so it is no part of the exit's reason, which is in the trace. */
@@ -114,7 +119,12 @@ export class SimServer implements SimNode {
     if (prepare.length === 0 || !prepare.every((each) => this.#isNative(each))) return false;
     const commands = prepare.map((each) => each.map(String));
     const [node, { nodes }] = [this.#machine.id, this.#host.world];
-    const lines = this.#host.restorePrepared?.({ node, nodes, commands, context: this.#context });
+    const lines = this.#host.restorePrepared?.({
+      node,
+      nodes,
+      commands,
+      context: this.#nativeContext(commands.flat()),
+    });
     for (const text of lines ?? []) this.#events.onLog(text);
     return lines !== undefined;
   }
@@ -139,6 +149,16 @@ export class SimServer implements SimNode {
     return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime, files };
   }
 
+  #nativeContext(words: readonly string[]): CommandContext {
+    const context = this.#context;
+    const PATH = searchPath(words, context, ENVIRONMENT.PATH);
+    return {
+      ...context,
+      runtime: 'native',
+      environment: { ...ENVIRONMENT, PATH, ...this.#command.environment },
+    };
+  }
+
   #isNative(commandLine: CommandLine): boolean {
     return NATIVE.accepts(commandLine.map(String), this.#context);
   }
@@ -146,7 +166,7 @@ export class SimServer implements SimNode {
   #run(process: Process, commandLine: CommandLine, onExit: (exit: ProgramExit) => void): RunningCommand {
     const words = commandLine.map(String);
     return this.#host.launcher.run(process, words, {
-      ...this.#context,
+      ...(this.#isNative(words) ? this.#nativeContext(words) : this.#context),
       ...logOutput((text) => {
         if (this.#lastLines.push(text) > EXIT_LINES) this.#lastLines.shift();
         this.#events.onLog(text);

@@ -8,6 +8,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { withInstallAdvice } from '../../core/install-advice.ts';
 import { execProblem } from '../../runtimes/exec-problem.ts';
 import { findInPath, isFile } from '../../runtimes/host-programs.ts';
+import { searchPath } from '../../runtimes/native/search-path.ts';
 import { NODE_RUNTIME } from '../../runtimes/node/index.ts';
 import { isRunner } from '../../runtimes/node/launch/node-command.ts';
 import type { CommandContext, Environment } from '../../runtimes/program-runtime.ts';
@@ -33,12 +34,13 @@ export function stdioCommand(
 ): StdioCommand {
   const cwd = process.cwd();
   const programs = programsOf(words);
-  const given = { environment: environmentFor(programs), cwd, projects: [cwd] };
+  const PATH = searchPath(words, { projects: [cwd] }, ENVIRONMENT.PATH);
+  const given = { environment: { ...ENVIRONMENT, PATH }, cwd, projects: [cwd] };
   const check = { ...given, hostname: '', hasAllFiles: true };
   // There is nowhere to set `runtime` for a Maelstrom node, so what Node's runtime rejects runs natively.
   const context = {
     ...given,
-    runtime: NODE_RUNTIME.whyNot(words, check) === undefined ? runtime : 'native',
+    runtime: NODE_RUNTIME.whyNot(words, check) === undefined ? runtime : (runtime ?? 'native'),
   } as const;
   const reject = (reason: string, toInstall?: string): BadInputError =>
     new BadInputError(
@@ -87,14 +89,4 @@ function programsOf([program = '']: readonly string[]): string[] {
   if (file === undefined) return [];
   const [interpreter = ''] = shebangOf(file).interpreter;
   return [file, findInPath(interpreter) ?? []].flat();
-}
-
-/** The rest of this process's `PATH` stays out, because the length of a variable can change a run. */
-function environmentFor(programs: readonly string[]): Environment {
-  const standard = ENVIRONMENT.PATH.split(':');
-  const own = process.env.PATH?.split(path.delimiter).map((each) => path.resolve(each)) ?? [];
-  const directories = programs
-    .map((file) => path.dirname(file))
-    .filter((each) => own.includes(each) && !standard.includes(each));
-  return { ...ENVIRONMENT, PATH: [...new Set(directories), ...standard].join(':') };
 }

@@ -13,6 +13,7 @@ import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
 import { learnedFields } from '../../run/learned-resources.ts';
+import { fallbackFields } from '../../run/native-fallback.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import { resolveScenario, type ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, type RunRequest, run } from '../../run.ts';
@@ -247,7 +248,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
     ...(silentNemeses.length > 0 && { silentNemeses }),
     ...(idleTriggers.length > 0 && { idleTriggers }),
     ...(own.length > 0 && own.every(({ code }) => code === 'only-rejected') && { isOnlyRejected: true }),
-    scenario: { ...scenario, ...learnedFields(outcome.scenario) },
+    scenario: { ...scenario, ...learnedFields(outcome.scenario), ...fallbackFields(outcome.scenario) },
     traceHash: outcome.trace?.hash ?? null,
     counts: outcome.counts,
     ...(probes && { probes }),

@@ -33,7 +33,7 @@ export function mentionsNode([program = '', ...rest]: readonly string[], context
   return [name, ...operands, ...texts].some((text) => NODE_TOOL.test(text));
 }
 
-function scriptText(file: string | undefined): string {
+export function scriptText(file: string | undefined): string {
   try {
     if (file === undefined || !path.isAbsolute(file)) return '';
     const stats = statSync(file);

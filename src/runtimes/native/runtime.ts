@@ -89,7 +89,8 @@ export class NativeRuntime implements Launcher {
     const [program = ''] = argv;
     // Otherwise it may be in the data directory.
     const file = programFile(program, options) ?? program;
-    for (const each of [file, ...(options.projects ?? [])]) this.#kernel.files.expose(each);
+    const searched = options.environment.PATH?.split(':').filter((each) => each.startsWith('/')) ?? [];
+    for (const each of [file, ...searched, ...(options.projects ?? [])]) this.#kernel.files.expose(each);
     const process = spawned(machine, options);
     process.image = { file, argv };
     const PATH = [options.environment.PATH ?? [], SYSTEM_DIRECTORIES].flat().join(':');

@@ -5,7 +5,13 @@ import type { Process } from '../../sim/process.ts';
 import type { ProgramExit } from '../program-runtime.ts';
 import type { Job } from './launch/job.ts';
 import { jobOf, NoProgramError } from './launch/launch.ts';
-import { isRunner, LaunchError, type NodeCommand, parseNodeCommand } from './launch/node-command.ts';
+import {
+  isRunner,
+  LaunchError,
+  type NodeCommand,
+  parseNodeCommand,
+  UnsupportedError,
+} from './launch/node-command.ts';
 import type { NodeProgram } from './program.ts';
 import type { CommandSpec, Lineage, ProgramSpec } from './program-host.ts';
 import type { NodeRuntime } from './runtime.ts';
@@ -78,7 +84,8 @@ export class CommandRun {
       if (!(error instanceof LaunchError)) throw error;
       const { id } = shell.process.machine;
       if (error instanceof NoProgramError) throw shell.reject(`node ${id} cannot start: ${error.message}`);
-      throw shell.rejectAtLimit(`node ${id} cannot be simulated: ${error.message}; use --on local`);
+      if (error instanceof UnsupportedError) throw shell.rejectAtLimit(error.message);
+      throw shell.reject(`node ${id} cannot be simulated: ${error.message}; use --on local`);
     }
     if (!shell.isAlive) return;
     if (step.done === true) shell.exit(step.value);
@@ -88,7 +95,11 @@ export class CommandRun {
         [this.#current, this.#lastExit] = [undefined, this.#explained(exit)];
         shell.enter(() => this.#advance(job, shellStatus(exit)));
       };
-      const inherited = { lineage: this.#lineage, isServer: this.#spec.isServer === true };
+      const inherited = {
+        lineage: this.#lineage,
+        isServer: this.#spec.isServer === true,
+        whyNoFallback: this.#spec.whyNoFallback,
+      };
       this.#current = this.#runtime.start(shell.process, { ...step.value, ...inherited, onExit });
     }
   }

@@ -60,7 +60,7 @@ export interface NodeHost {
   wallMs(): number;
   /** Adds a named action, such as `fsync wal.log`, to the trace and to the node's events. */
   record(kind: 'file' | 'network', text: string): void;
-  /** Ends the run with an error that names the API and the calling file, and recommends `--on local`. */
+  /** Ends the run with an error that names the API and the calling file. */
   unsupported(api: string): never;
 }
 

@@ -79,11 +79,11 @@ export class LeakDetector {
       api === undefined || (where !== undefined && SIMULATED_MODULE.test(api))
         ? new FaultlineError(
             'nondeterminism',
-            `${what}${where === undefined ? '' : ` at ${where}`}, so the run would not replay; use --on local`,
+            `${what}${where === undefined ? '' : ` at ${where}`}, so the run would not replay`,
           )
         : new BadInputError(
             'not-simulated',
-            `Node's ${api}${where === undefined ? '' : `, used at ${where},`} is not simulated: ${what}; use --on local`,
+            `Node's ${api}${where === undefined ? '' : `, used at ${where},`} is not simulated: ${what}`,
           );
     this.#observer.onLeak(error);
     return error;

@@ -22,7 +22,7 @@ import type { CallStacks } from './call-stacks.ts';
 import { CountedHandle } from './counted-handle.ts';
 import { createGlobals } from './globals.ts';
 import type { Handle } from './host.ts';
-import { LaunchError } from './launch/node-command.ts';
+import { LaunchError, UnsupportedError } from './launch/node-command.ts';
 import { startUp } from './launch/startup.ts';
 import { Loader } from './loader/loader.ts';
 import { PollRace } from './poll-race.ts';
@@ -291,7 +291,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     return error;
   }
 
-  /** As `reject`, for what real Node can do. The message must end with the advice to use `--on local`. */
+  /** As `reject`, for what real Node can do. */
   rejectAtLimit(message: string): Error {
     const error = new BadInputError('not-simulated', message);
     if (this.isAlive) this.#runtime.turns.abortAtLimit(error, this);
@@ -302,8 +302,8 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
 
   spawn(...[words, spec]: Parameters<ProgramHost['spawn']>): ReturnType<ProgramHost['spawn']> {
     if (!this.live()) return undefined;
-    const { projects = [], lineage = {}, isServer = false, onStdout, onStderr } = this.spec;
-    const inherited = { projects, lineage, isServer, onStdout, onStderr };
+    const { projects = [], lineage = {}, isServer = false, whyNoFallback, onStdout, onStderr } = this.spec;
+    const inherited = { projects, lineage, isServer, whyNoFallback, onStdout, onStderr };
     return this.#runtime.run(this.process, words, { ...inherited, ...spec });
   }
 
@@ -318,6 +318,7 @@ export class NodeProgram implements ProgramHost, TaskProgram, Tenant {
     try {
       modules = startUp(this);
     } catch (error) {
+      if (error instanceof UnsupportedError) throw this.rejectAtLimit(error.message);
       throw error instanceof LaunchError ? this.reject(error.message) : error;
     }
     this.#load(modules);

@@ -37,5 +37,5 @@ export function callerPosition(thrown: unknown): string | undefined {
 /** The message for an API that the program is calling. */
 export function notSimulated(api: string): string {
   const where = callerPosition(captureStack(50));
-  return `${api}${where === undefined ? '' : `, used at ${where},`} is not simulated; use --on local`;
+  return `${api}${where === undefined ? '' : `, used at ${where},`} is not simulated`;
 }

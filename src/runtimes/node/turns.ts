@@ -4,8 +4,10 @@
  * before the next turn, so whatever runs in between belongs to the current program.
  */
 import { BadInputError, FaultlineError } from '../../core/errors.ts';
+import { NeedsNativeRuntime } from '../../core/native-fallback.ts';
 import { StallMonitor } from '../../env/real/stall-monitor.ts';
-import { NATIVE_ADVICE } from '../program-runtime.ts';
+import type { Process } from '../../sim/process.ts';
+import type { CommandOptions } from '../program-runtime.ts';
 import type { CallStacks } from './call-stacks.ts';
 import { LeakDetector } from './leak-detector.ts';
 import { toStringWithoutProbes } from './loader/coverage-probes.ts';
@@ -17,11 +19,12 @@ import { type Overlay, SharedObjects } from './shared-objects.ts';
 import { notSimulated, prepareStackTrace } from './stack-trace.ts';
 import { isMachineInUtc, TimeZone } from './time-zone.ts';
 
-const CLIENT_ADVICE = "make the client a program with runtime: 'native' (docs/reference/line-protocol.md)";
+const CLIENT_ADVICE = 'make the client a program (docs/reference/line-protocol.md)';
 
 /** A program, as far as its turns are concerned. */
 export interface Tenant {
-  readonly spec: { readonly isServer?: boolean; readonly isEmbedded?: boolean };
+  readonly spec: Pick<CommandOptions, 'isServer' | 'whyNoFallback'> & { readonly isEmbedded?: boolean };
+  readonly process: Process;
   readonly globals: Record<PropertyKey, unknown>;
   readonly overlay: Overlay;
   /** Whether it has code that can assign to the real global object. */
@@ -62,7 +65,7 @@ export class Turns {
     (property) => {
       const message =
         `an indirect change of ${property} after its module has loaded is not simulated, because all ` +
-        'programs share that object; use Object.defineProperty, or --on local';
+        'programs share that object (Object.defineProperty is simulated)';
       this.abortAtLimit(new BadInputError('not-simulated', message));
     },
   );
@@ -157,10 +160,14 @@ export class Turns {
     this.#error ??= error;
   }
 
-  /** Aborts because of a limit of this runtime. The message ends in advice, which this continues. */
+  /** Aborts because of a limit of this runtime. The run starts again natively, or the message gets advice. */
   abortAtLimit(error: FaultlineError, culprit: Tenant | null = this.current): void {
-    const { isServer, isEmbedded } = culprit?.spec ?? {};
-    if (isServer || isEmbedded) error.message += `, or ${isServer ? NATIVE_ADVICE : CLIENT_ADVICE}`;
+    const { isServer, isEmbedded, whyNoFallback } = culprit?.spec ?? {};
+    const obstacle = isServer ? this.outside(() => whyNoFallback?.()) : undefined;
+    if (!isServer) error.message += `; use --on local${isEmbedded ? `, or ${CLIENT_ADVICE}` : ''}`;
+    else if (obstacle !== undefined)
+      error.message += `; ${obstacle}. To test it without the simulator, pass --on local`;
+    else this.abort(new NeedsNativeRuntime(culprit!.process.machine.id, error.message));
     this.abort(error);
   }
 

@@ -52,7 +52,7 @@ export function withPrivateNetworks(
     if (isNeeded && 'network' in taken)
       sharing.reject(
         `network "${key}" needs its fixed addresses, but the network "${taken.network}" occupies ` +
-          `${taken.subnet}; remove that network ("docker compose down"), or change the subnet`,
+          `${taken.subnet}; change the subnet for the test, as with an override file`,
       );
     sharing.note('free subnets replace those in use of', key);
     return without(own, 'ipam');

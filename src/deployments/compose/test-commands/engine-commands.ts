@@ -27,19 +27,24 @@ export class EngineCommands implements CommandContainers {
     return this.#nodes.get(service)!.view.state === 'up';
   }
 
-  async execute(
-    found: FoundCommand,
+  execute(found: FoundCommand, stop: AbortSignal, onLine: (line: string) => void): Promise<number | null> {
+    return this.run(found.service, [pathOf(found)], stop, onLine);
+  }
+
+  async run(
+    service: NodeId,
+    argv: readonly string[],
     stop: AbortSignal,
     onLine: (line: string) => void,
   ): Promise<number | null> {
-    const node = this.#nodes.get(found.service)!;
+    const node = this.#nodes.get(service)!;
     const { incarnation } = node;
     const marker = randomUUID();
     const file = `${marker}.jsonl`;
     const variables = { ...assertionEnvironment(outputDirectory(node.id), file), [MARKER_VARIABLE]: marker };
     await node.agent.call('openOutput', file);
     const exec = await node.container.exec({
-      Cmd: [pathOf(found)],
+      Cmd: [...argv],
       Env: Object.entries(variables).map(([name, text]) => `${name}=${text}`),
       AttachStdout: true,
       AttachStderr: true,

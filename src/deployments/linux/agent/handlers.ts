@@ -11,6 +11,7 @@ import { NodeNetwork } from '../network/node-network.ts';
 import { NodeRunner } from '../node-runner.ts';
 import type { AgentSetup, FromAgent, Handlers, NodeStarted } from '../protocol.ts';
 import { checkPortsFree } from '../server/prepare.ts';
+import { removeSecretFiles } from '../server/secret-files.ts';
 import { isServerSpec, type ServerSpec } from '../server/spec.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import { diskHandlers } from './disk-handlers.ts';
@@ -157,6 +158,7 @@ export class AgentHandlers {
   }
 
   async #collect(): Promise<string | null> {
+    if (this.#spec !== null && isServerSpec(this.#spec)) removeSecretFiles(this.#spec);
     const directory = dirname(this.#node.disk.dataDirectory);
     // Reading one byte beyond the limit detects an archive that is too large.
     const pack = 'tar -cz -C "$1" data | base64 -w 0 | head -c "$2"';

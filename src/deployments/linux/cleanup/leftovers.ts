@@ -178,7 +178,7 @@ function belongsToRun({ pid }: ProcessRef, runDir: string): boolean {
 
 function readRunning(path: string, scope: Scope): Running | null {
   const reject = (reason: string) =>
-    new BadInputError('malformed-file', `${path} was not healed: ${reason}; delete it if it is not yours`);
+    new BadInputError('malformed-file', `${path} was not healed: ${reason}; move it away if it is not yours`);
   let text: string;
   try {
     const stats = lstatSync(path);

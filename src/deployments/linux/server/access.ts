@@ -9,6 +9,7 @@ import type { NodeView } from '../../../core/context.ts';
 import { assert, BadInputError, FaultlineError, messageOf } from '../../../core/errors.ts';
 import { withInstallAdvice } from '../../../core/install-advice.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { declaredTests } from '../../../target/declared-tests.ts';
 import {
   type ClientSession,
   describedClientOf,
@@ -18,6 +19,7 @@ import {
   setUpNameOf,
 } from '../../../target/described-client.ts';
 import type { ServerAddress, ServerNode, ServerTarget } from '../../../target/server-target.ts';
+import { type Execute, ExistingTests } from '../../server/existing-tests.ts';
 import { hookCheck, poll } from '../../server/readiness.ts';
 import { type ControlClock, NoResponseError, REAL_CLOCK, sleep, withTimeout } from '../../server/timeout.ts';
 import { ServerClientProcess } from './client.ts';
@@ -43,6 +45,10 @@ export interface ServerAccessOptions extends SessionOptions {
   readonly balancerHost?: string | undefined;
   /** Default: client programs are real processes. */
   readonly launchClient?: ClientLauncher | undefined;
+  /** Runs the `tests` of a target file. */
+  readonly executeTests?: Execute | undefined;
+  /** The `tests` of a Compose project, which run in one of its containers. */
+  readonly tests?: ExistingTests | undefined;
   /** The number of concurrent clients. */
   readonly concurrency: number;
   /** The limit on `setUp`, and on the start of the client programs. */
@@ -62,6 +68,8 @@ export class ServerAccess {
   readonly #programs: ClientPrograms | null;
   /** Set if the clients are described. */
   readonly #session: ClientSession | undefined;
+  /** Set if the load is a team's existing tests. */
+  readonly #tests: ExistingTests | undefined;
   readonly #roles = new Map<NodeId, string>();
   readonly #lines = new Map<NodeId, string[]>();
   readonly #clientErrors = new Set<string>();
@@ -82,8 +90,18 @@ export class ServerAccess {
       nodes: this.#clientNodes.map((node) => ({ ...reached(node), nodes: node.nodes.map(reached) })),
       onLog: (id: NodeId, text: string) => onLog(`client-of-${id}`, text),
     };
+    const declared = declaredTests(target, workload);
+    this.#tests =
+      declared === undefined
+        ? options.tests
+        : new ExistingTests({
+            tests: { service: 'client', command: declared.text, argv: declared.argv(programs.nodes[0]!) },
+            execute: options.executeTests!,
+            clock: this.#clock,
+            onLog,
+          });
     this.#programs =
-      typeof client === 'object' && 'command' in client
+      declared === undefined && typeof client === 'object' && 'command' in client
         ? new ClientPrograms({ ...client, ...programs })
         : null;
     this.#session = describedClientOf(target, workload)?.open(options);
@@ -94,6 +112,7 @@ export class ServerAccess {
     const factory = target.clients[workload];
     const node = this.#asClientsReach(this.#node(nodeId));
     const open = (): AsyncClient | Promise<AsyncClient> =>
+      this.#tests?.client() ??
       this.#session?.client(node) ??
       (typeof factory === 'function' ? factory(node) : this.#programs!.take(nodeId));
     return new ServerClientProcess({
@@ -117,6 +136,7 @@ export class ServerAccess {
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
     if (this.#isClosed) return;
+    if (this.#tests !== undefined) await this.#tests.rehearse(this.#options.opTimeoutMs);
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       const message = `the clients did not get ready: ${messageOf(error)}`;
@@ -154,6 +174,7 @@ export class ServerAccess {
   close(): void {
     this.#isClosed = true;
     this.#programs?.close();
+    this.#tests?.close();
     this.#session?.close();
   }
 

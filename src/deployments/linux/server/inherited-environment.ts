@@ -18,7 +18,7 @@ const NEEDED_TO_RUN: ReadonlySet<string> = new Set(
 /** The categories of the locale, and the versions that a shell has selected in asdf or mise. */
 const NEEDED_PATTERN = /^(LC_[A-Z]+|(ASDF|MISE)_\w+_VERSION)$/;
 
-export function inheritedEnvironment({ inherits }: ServerSpec): NodeJS.ProcessEnv {
+export function inheritedEnvironment({ inherits }: Pick<ServerSpec, 'inherits'>): NodeJS.ProcessEnv {
   if (inherits === 'all') return process.env;
   return Object.fromEntries(
     Object.entries(process.env).filter(([name]) => NEEDED_TO_RUN.has(name) || NEEDED_PATTERN.test(name)),

@@ -35,7 +35,7 @@ export function serverSpec(spec: BackendSpec, node: ServerNode, dataDirectory: s
     id: node.id,
     dataDirectory,
     listen: { host: node.host, port },
-    command: target.command(node),
+    command: target.command({ ...node, dataDirectory }),
     projectDirectory: node.installFolder || dirname(spec.targetPath),
     // Released target modules may rely on any variable of the shell.
     inherits: (target as Partial<ResolvedTarget>).resolvedFrom ? 'needed-to-run' : 'all',

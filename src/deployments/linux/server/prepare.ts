@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { EXIT_LINES, lastLogLines } from '../../server/exit-reason.ts';
+import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
@@ -38,7 +38,11 @@ export function setUpFilesOf({ dataDirectory, command }: ServerSpec): string[] {
   return [MARK, ...Object.keys(command.files ?? {})].map((name) => join(dataDirectory, name));
 }
 
-export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]): Promise<void> {
+export async function prepareServer(
+  spec: ServerSpec,
+  wrapper: readonly string[],
+  onLog: (line: string) => void,
+): Promise<void> {
   const { id, dataDirectory, command, user } = spec;
   if (existsSync(join(dataDirectory, MARK))) return;
   for (const name of readdirSync(dataDirectory)) rmSync(join(dataDirectory, name), { recursive: true });
@@ -47,9 +51,9 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
     // Nodes may share a fence, which another node may be reading.
     if (fence !== undefined && !existsSync(fence.file)) writeDurably(fence.file, fence.text);
     for (const [name, text] of Object.entries(command.files ?? {}))
-      writeDurably(join(dataDirectory, name), text);
+      writeDurably(join(dataDirectory, name), text, command.secretFiles?.includes(name) ? 0o600 : undefined);
     if (user !== undefined) await runCommand(['chown', '-R', `${user.uid}:${user.gid}`, dataDirectory]);
-    for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper);
+    for (const argv of command.prepare ?? []) await runStep(spec, argv, wrapper, onLog);
     writeDurably(join(dataDirectory, MARK), '');
   } catch (error) {
     if (error instanceof StartError) throw error;
@@ -57,35 +61,42 @@ export async function prepareServer(spec: ServerSpec, wrapper: readonly string[]
   }
 }
 
-/** Throws with the last line of the command's standard error. */
-async function runStep(spec: ServerSpec, argv: readonly string[], wrapper: readonly string[]): Promise<void> {
+/** The command's output goes to the node's log, and the error of a failure quotes its end. */
+async function runStep(
+  spec: ServerSpec,
+  argv: readonly string[],
+  wrapper: readonly string[],
+  onLog: (line: string) => void,
+): Promise<void> {
   checkCommand(spec, argv);
   const lines: string[] = [];
-  const onStderr = (line: string): void => {
-    if (line.trim() !== '' && lines.push(line.trim()) > EXIT_LINES) lines.shift();
+  const onLine = (line: string): void => {
+    onLog(line);
+    if (line.trim() !== '' && lines.push(line) > EXIT_LINES) lines.shift();
   };
   const { child, ended } = spawnLogged(
     [...wrapper, ...serverWrapper(spec), ...argv],
     { cwd: spec.dataDirectory, env: { ...inheritedEnvironment(spec), ...environmentOf(spec) } },
-    { onStdout: () => {}, onStderr },
+    { onStdout: onLine, onStderr: onLine },
   );
   const timeoutMs = prepareTimeoutMs(spec);
   const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
   const { code, signal } = await ended;
   clearTimeout(timer);
   if (code === 0) return;
-  if (child.killed) throw new Error(`"${argv.join(' ')}" did not end within ${timeoutMs / 1000} s`);
+  if (child.killed)
+    throw new Error(`"${argv.join(' ')}" did not end within ${timeoutMs / 1000} s; ${lastLogLines(lines)}`);
   const problem = commandExitProblem(spec, argv, code, lines);
   // A package manager may log lines of its own after the shell's.
-  const diagnostic = problem ? lastLogLines(lines) : (lines.at(-1) ?? signal ?? `exit code ${code}`);
+  const diagnostic = problem ? lastLogLines(lines) : exitReason(signal ?? `exit code ${code}`, lines);
   const predicate = `could not be prepared: "${argv.join(' ')}" failed: ${diagnostic}`;
   throw new StartError('node-died', spec.id, predicate).explain(problem);
 }
 
 /** Synced, so that a simulated power failure cannot take the server's configuration. */
-function writeDurably(path: string, text: string): void {
+function writeDurably(path: string, text: string, mode = 0o666): void {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, text);
+  writeFileSync(path, text, { mode });
   syncPath(path);
   syncPath(dirname(path));
 }

@@ -13,6 +13,8 @@ export interface Execution extends ExecOptions {
   onLine(text: string): void;
 }
 
+export type CommandHost = Pick<SimContainer, 'machine' | 'exec'>;
+
 export class Executions {
   readonly #control: NodeProgram;
   /** For each command that is running, the function that reports it as killed. */
@@ -29,7 +31,7 @@ export class Executions {
   }
 
   /** Resolves to the exit code. Null if the container is down, or if the command was killed. */
-  run(container: SimContainer, { argv, stop, onLine, ...options }: Execution): Promise<number | null> {
+  run(container: CommandHost, { argv, stop, onLine, ...options }: Execution): Promise<number | null> {
     const control = this.#control;
     const { machine } = container;
     const { process } = machine;

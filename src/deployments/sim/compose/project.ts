@@ -21,6 +21,7 @@ import { type CommandClients, commandClients } from '../../compose/test-commands
 import { type FoundCommand, pathOf } from '../../compose/test-commands/find-commands.ts';
 import { ServiceProber } from '../../compose/test-commands/service-prober.ts';
 import type { LifeCycle } from '../../server/definition.ts';
+import { ExistingTests } from '../../server/existing-tests.ts';
 import type { NodeDriver } from '../../server/supervised-node.ts';
 import type { Supervisor } from '../../server/supervisor.ts';
 import { sleep } from '../../server/timeout.ts';
@@ -40,6 +41,7 @@ const FIRST_CHECK_MS = 100;
 
 export class SimProject implements NodeSet {
   readonly nativeFiles = [];
+  readonly tests: ExistingTests | undefined;
   readonly #parts: NodeSetParts;
   readonly #plan: ProjectPlan;
   /** The nodes and the jobs. */
@@ -77,7 +79,9 @@ export class SimProject implements NodeSet {
     }
     const found = this.#nodes.flatMap(({ container }) => container.testCommands());
     this.#assignRoles(found);
-    this.#commands = spec.workload === TEST_COMMANDS ? this.#commandClients(found) : undefined;
+    const runsCommands = spec.workload === TEST_COMMANDS;
+    this.tests = runsCommands ? this.#existingTests() : undefined;
+    this.#commands = runsCommands && this.tests === undefined ? this.#commandClients(found) : undefined;
     for (const each of this.#checks.values()) each.probePorts(this.#commands instanceof ServiceProber);
     this.#startup = new ProjectStartup({
       ...{
@@ -113,6 +117,19 @@ export class SimProject implements NodeSet {
       const signs = { isJob: isOneShot, hasCommands, hasHealthCheck: health !== undefined };
       service.role = { isSpared: spared.has(service.id), mayFinish: mayFinish(definition, signs), isOneShot };
     }
+  }
+
+  #existingTests(): ExistingTests | undefined {
+    const { tests } = this.#plan.stack;
+    if (tests === undefined) return undefined;
+    const service = this.#services.get(tests.service)!;
+    return new ExistingTests({
+      tests,
+      clock: this.#parts.clock,
+      onLog: (id, text) => this.#log(id, text),
+      isUp: () => service.container.machine.process?.paused === false,
+      execute: (argv, stop, onLine) => this.#executions.run(service.container, { argv, stop, onLine }),
+    });
   }
 
   #commandClients(found: readonly FoundCommand[]): CommandClients {

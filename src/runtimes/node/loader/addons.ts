@@ -24,7 +24,7 @@ export class AddonRefusals {
   refuse(file: string, parent: string | undefined): Error {
     const message =
       `the native addon ${file}${parent === undefined ? '' : `, required by ${parent},`} ` +
-      'cannot run in the simulator; use --on local';
+      'is not simulated';
     this.#refusals.push({ file, message, loadCount: this.#loadCount, hasFallback: ACCELERATOR.test(file) });
     return Object.assign(new Error(message), { code: 'ERR_DLOPEN_DISABLED' });
   }

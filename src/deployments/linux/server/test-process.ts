@@ -1,0 +1,29 @@
+/** Runs the existing tests of a target file as a real process, beside faultline. */
+import type { Execute } from '../../server/existing-tests.ts';
+import { inheritedEnvironment } from './inherited-environment.ts';
+import { spawnLogged } from './logged-program.ts';
+
+export function realTestExecutor(cwd: string): Execute {
+  return async (argv, stop, onLine) => {
+    // With the shell's DATABASE_URL, the fixtures of the tests would reach real data.
+    const env = inheritedEnvironment({ inherits: 'needed-to-run' });
+    const { child, ended } = spawnLogged(
+      argv,
+      { cwd, env, detached: true },
+      { onStdout: onLine, onStderr: onLine },
+    );
+    const killGroup = (): void => {
+      try {
+        if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+      } catch {
+        // Every process of the group has exited.
+      }
+    };
+    stop.addEventListener('abort', killGroup);
+    process.once('exit', killGroup);
+    const { code } = await ended;
+    process.off('exit', killGroup);
+    killGroup();
+    return code;
+  };
+}

@@ -1,0 +1,76 @@
+/**
+ * On `local`, a server may open the developer's own database, such as `db.sqlite3` beside its source. The
+ * check of the client then stops after the first request that changes such a file.
+ */
+import { fstatSync, lstatSync, type Stats } from 'node:fs';
+import path from 'node:path';
+import type { ResolvedTarget } from '../clients/resolve-target.ts';
+import { BadInputError } from '../core/errors.ts';
+import type { Parts } from './assemble.ts';
+import { changedFiles, type Versions, versionsIn } from './changed-files.ts';
+
+/** A log grows just as an append-only database does, so only its name can tell them apart. */
+const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
+/** In WAL mode, SQLite writes to a new file, and changes the database only later. */
+const WAL_SUFFIX = /-wal$/;
+
+export class UserFileChanged extends BadInputError {}
+
+export class UserFileGuard {
+  readonly #directory: string;
+  /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
+  readonly #guarded = new Map<string, string>();
+  #versions: Versions | undefined;
+
+  /** Call before the nodes start. Undefined unless a target file runs on the user's own files. */
+  static create({ target, deployment }: Parts): UserFileGuard | undefined {
+    const description = (target.plugin as Partial<ResolvedTarget>).resolvedFrom;
+    if (!description || deployment.name !== 'local') return undefined;
+    return new UserFileGuard(
+      description.install?.from ?? path.dirname(target.file),
+      description.mayChange ?? [],
+    );
+  }
+
+  constructor(directory: string, mayChange: readonly string[]) {
+    this.#directory = directory;
+    const allowed = mayChange.map((each) => path.join(path.resolve(directory, each), '/'));
+    const ownOutput = [1, 2].map((fd) => identity(fstatSync(fd)));
+    for (const file of versionsIn(directory).keys()) {
+      if (LOG_OR_CACHE.test(path.relative(directory, file))) continue;
+      // Even a read changes SQLite's shared memory.
+      if (file.endsWith('-shm')) continue;
+      if (allowed.some((each) => `${file}/`.startsWith(each))) continue;
+      const stats = lstatSync(file, { throwIfNoEntry: false });
+      if (stats?.isFile() && !ownOutput.includes(identity(stats))) this.#guarded.set(file, identity(stats));
+    }
+  }
+
+  /** Throws `UserFileChanged` if a guarded file has changed since the first call. */
+  readonly check = (): void => {
+    if (this.#versions === undefined) {
+      for (const [file, known] of this.#guarded) {
+        const stats = lstatSync(file, { throwIfNoEntry: false });
+        if (stats === undefined || identity(stats) !== known) this.#guarded.delete(file);
+      }
+      this.#versions = versionsIn(this.#directory);
+      return;
+    }
+    const file = changedFiles(this.#versions, versionsIn(this.#directory))
+      .map((each) => each.replace(WAL_SUFFIX, ''))
+      .find((each) => this.#guarded.has(each));
+    if (file === undefined) return;
+    const name = path.relative(this.#directory, file);
+    const lines = [
+      `the check of the client stopped, because your file ${path.relative('', file)} has changed`,
+      'That file may hold real data, and may now have a test value in it. On local, {dir} is not a copy.',
+      `Make the server use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`,
+      `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+    ];
+    throw new UserFileChanged('client-misfit', lines.join('\n'));
+  };
+}
+
+function identity({ dev, ino, birthtimeMs }: Stats): string {
+  return `${dev} ${ino} ${birthtimeMs}`;
+}
