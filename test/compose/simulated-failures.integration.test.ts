@@ -60,7 +60,8 @@ describe.runIf(CAN_SIMULATE)(withCompose('a failure of a simulated project'), ()
       options: { tests: { web: script } },
     });
     const faults = '--nemesis power --nemesis-targets store --nemesis-interval 0.3 --rate 10 --no-report';
-    expect(await tested.runJson(`test compose.yaml ${SHORT} ${faults}`)).toMatchObject({ valid });
+    const result = await tested.runJson(`test compose.yaml ${SHORT} ${faults}`);
+    expect(result.valid, JSON.stringify(result.reasons)).toBe(valid);
   });
 
   it('shows its volume at a past moment', async () => {

@@ -7,7 +7,7 @@ import { BadInputError } from '../../core/errors.ts';
 import type { Completion, Invocation } from '../../core/history/op.ts';
 import type { NodeId } from '../../core/node.ts';
 import type { CommandResult, TestCommand } from '../../core/test-command.ts';
-import type { ControlClock } from './timeout.ts';
+import { type ControlClock, sleep } from './timeout.ts';
 
 const OUTPUT_LINES = 40;
 const LINE_CHARS_MAX = 300;
@@ -83,6 +83,8 @@ export class ExistingTests {
 
   async #invoke({ f, value }: Invocation, closed: AbortSignal): Promise<Completion> {
     const { service, command } = this.#options.tests;
+    // A plan has only times. If an operation took none, a replay would start the next one before its end.
+    await sleep(1, this.#options.clock);
     if (f !== 'run') {
       const commands = [{ service, command, phase: f === 'setup' ? 'load' : 'final' }];
       return { type: 'ok', value: { template: '', commands } };
