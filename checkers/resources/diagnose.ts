@@ -158,10 +158,9 @@ function oldValue(failure: Failure): Diagnosis | undefined {
 
 /** The final observations are of one state, so their order does not matter. */
 function laterObservations({ accesses, culprit }: Failure): Access[] {
-  const isFinalList = culprit.kind === 'list' && culprit.isFinal;
   return accesses.filter(
     (each) =>
-      isObservation(each) && each !== culprit && (each.op > culprit.op || (isFinalList && each.isFinal)),
+      isObservation(each) && each !== culprit && (each.op > culprit.op || (culprit.isFinal && each.isFinal)),
   );
 }
 

@@ -128,6 +128,11 @@ function check(history: History, context: CheckContext, described: (name: string
     if (result.examined === 0) warnings.push(`no record of ${name} was checked after its creation`);
     else if (allowsLag(resource.accept) && lists.length > 0 && !lists.some(({ isFinal }) => isFinal))
       warnings.push(`no final list of ${name} succeeded, so its lists may never catch up`);
+    else if (lists.findLast(({ isFinal }) => isFinal)?.isComplete === false)
+      warnings.push(
+        `the final list of ${name} may have been cut, so it was not checked for missing records; ` +
+          'if the server never cuts that list, raise "listLimit"',
+      );
   }
   const scope = `${counted(stats.records, 'record')} of ${counted(stats.resources, 'resource')}`;
   const observer = allowsLag([...accepted]) ? 'read or list that must be up to date' : 'read or list';

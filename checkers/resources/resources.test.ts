@@ -163,3 +163,8 @@ it('is never valid with a malformed response, which hides no anomaly', () => {
   expect(check([create(), broken, read(note(1))]).valid).toBe('unknown');
   expect(types(check([create(), broken, read(null)]))).toEqual(['lost-create']);
 });
+
+it.each([true, false])('warns of a final list only if it may be cut (complete: %s)', (isComplete) => {
+  const { warnings = [] } = check([create(), final(list([['7', note(1)]], isComplete))]);
+  expect(warnings).toEqual(isComplete ? [] : [expect.stringContaining('raise "listLimit"')]);
+});

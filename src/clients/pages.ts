@@ -82,7 +82,7 @@ export class Pages {
     if (this.#received === 0 || !(isNotFound || PAST_END_STATUSES.includes(status))) return false;
     if (this.#pointerPath === undefined) return true;
     // A restart or a concurrent delete can cause this too, so the description need not be wrong.
-    throw new Unexpected(`the server rejects the next page; ${this.#pointerAdvice()}`);
+    throw new Unexpected(`the server rejects the next page; ${this.#pointerAdvice()}`, { isPageGone: true });
   }
 
   /** Adds the result of one response. Resolves to true if another page follows. */

@@ -27,6 +27,8 @@ export interface UnexpectedDetails {
   readonly hasSimilarValue?: boolean;
   /** The responses hold only a part of the result. */
   readonly isPartial?: boolean;
+  /** The server has announced a next page, and then rejected the request for it. */
+  readonly isPageGone?: boolean;
 }
 
 const HEADER = 'header:';

@@ -253,6 +253,16 @@ describe('a list', () => {
     expect(found).toEqual([true, false, false, true]);
   });
 
+  it('may lose its last page under load, but not at the end', async () => {
+    const { run, reply } = await start({
+      list: { request: 'GET /notes', result: 'items', nextLink: 'next' },
+    });
+    const first = [200, { items: [FOREIGN], next: '/notes?page=2' }];
+    reply(first, [404], first, [404]);
+    expect(await run('list')).toMatchObject({ type: 'fail', error: 'txn-conflict' });
+    expect(await run('list', undefined, { isFinal: true })).toMatchObject({ error: 'client-error' });
+  });
+
   it('with pages is complete only at the end, when two passes agree', async () => {
     const { create, run, reply, stored } = await start({
       list: { request: 'GET /notes', result: 'items', nextLink: 'next' },

@@ -69,6 +69,11 @@ export const EXAMPLES: readonly (readonly [string, AnomalyType, Script, WeakerPr
   ['concurrent updates', 'lost-update', [create(), [TITLE, TEXT], read(note(1, 3))], 'last-writer-wins'],
   ['consecutive updates', 'lost-update', [create(), TITLE, TEXT, final(read(note(1, 3)))]],
   ['a read lags', 'stale-read', [create(), TITLE, read(note(1)), final(read(note(2, 1)))], 'stale-reads'],
+  [
+    'only the final list is right',
+    'stale-read',
+    [create(), TITLE, final(list([['7', note(2, 1)]])), final(read(note(1)))],
+  ],
   ['a record appears late', 'stale-read', [create(), read(null), final(read(note(1)))], 'stale-reads'],
   ['a delete is undone', 'deleted-record-returns', [create(), remove(), final(read(note(1)))]],
   [

@@ -162,6 +162,9 @@ export class ResourceClient {
     let previous: string | undefined;
     for (let passes = 1; ; passes++) {
       const { attempt, records, mayBeCut } = await this.#pass(send);
+      // Under load, a delete can remove the last page after the previous page has announced it.
+      if (attempt.unexpected?.isPageGone && !isFinal)
+        return { ...attempt, completion: { type: 'fail', error: 'txn-conflict' } };
       if (records === undefined) return attempt;
       // Even an empty second page can hide a record, which a delete has moved to the first page meanwhile.
       const isOnePage = attempt.exchanges.length <= this.#resource.steps('list').length;

@@ -70,9 +70,6 @@ export class PageSearch {
       if (length >= LENGTH_MIN && nowMs() >= deadlineMs && !expectsPages) break;
     }
     if (this.#isPaged) return { steps };
-    lab.note(
-      'a list longer than "listLimit" may be cut, so it is checked less; raise the limit if it never is',
-    );
     return { steps, facts: { listLimit: listing.ids.size } };
   }
 

@@ -39,7 +39,9 @@ export function clipped(text: string, length = VALUE_LENGTH_MAX): string {
 /** Such as `add 3 on key 0`, or `transfer {from: 1, to: 2, amount: 3}`. */
 export function nameOf({ f, key, value }: Request): string {
   const on = key === undefined ? '' : ` on key ${clipped(String(key))}`;
-  if (value === undefined || value === null) return `the ${f}${on}`;
+  // The beginning of nested objects, which is all that would fit, says nothing about the operation.
+  const isNested = JSON.stringify(value ?? null).includes('":{');
+  if (value === undefined || value === null || isNested) return `the ${f}${on}`;
   const text = JSON.stringify(value).replace(
     /(,?)"(\w+)":/g,
     (_, comma, name) => `${comma && ', '}${name}: `,
