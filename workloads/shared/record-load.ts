@@ -30,6 +30,8 @@ const CONDITIONAL_RATIO = 0.35;
 const DELETED_RATIO = 0.5;
 /** A record is deleted when it has this many turns left, so that later turns can see it return. */
 const TURNS_AFTER_DELETE = 3;
+/** Some records are deleted at once, because a server most likely reuses the id of its newest record. */
+const EARLY_DELETE_RATIO = 0.3;
 const LIST_RATIO_MAX = 0.05;
 /** Lists become rarer as they grow, so that a turn reads at most about this many records on average. */
 const LISTED_PER_TURN = 2;
@@ -93,7 +95,9 @@ class RecordLoad implements Generator {
     if (type !== 'ok' || active.length >= activeMax) return this.#with({ awaited });
     const shape = shapes.find(({ name }) => name === (value as CreateValue).resource)!;
     const willBeDeleted = shape.hasDelete && random.chance(DELETED_RATIO);
-    const record = { key: key!, shape, turnsLeft: TURNS_PER_RECORD, willBeDeleted, wasRead: false };
+    const turnsLeft =
+      willBeDeleted && random.chance(EARLY_DELETE_RATIO) ? TURNS_AFTER_DELETE : TURNS_PER_RECORD;
+    const record = { key: key!, shape, turnsLeft, willBeDeleted, wasRead: false };
     return this.#with({ awaited, active: [...active, record] });
   }
 
