@@ -34,6 +34,7 @@ const commands = shown.map(
         .replace('node_modules/faultline/', '')
         .replace(/^test target\.yaml/, 'test ./mine/target.yaml')
         .replace(' redis/', ' examples/kubernetes/redis/')
+        .replace('./mine/target.yaml', 'test/fixtures/http-notes/target.yaml')
         .replace('./mine/', 'test/fixtures/http-kv/')
         .replace(/\.\/(http-service|postgres-service|upgrade)\//, 'examples/$1/')
         .replace(' target.yaml', ' examples/postgres-service/target.yaml')

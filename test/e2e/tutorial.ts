@@ -1,12 +1,13 @@
-/** The tutorial's files, and its server after each change that the guides show. */
+/** The servers of the guides, after each change that the guides show. */
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 
 const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 
-/** Applies the first diff of a guide, whose hunks are separated by empty lines. */
-function withDiffOf(guide: string, code: string): string {
-  const hunks = /```diff\n([\s\S]*?)\n```/.exec(read(`docs/guides/${guide}`))![1]!.split('\n\n');
+/** Applies the first diff of a guide, with empty lines between its hunks. `noun` is what the server stores. */
+function withDiffOf(guide: string, code: string, noun = 'notes'): string {
+  const page = read(`docs/guides/${guide}`).replaceAll('notes', noun);
+  const hunks = /```diff\n([\s\S]*?)\n```/.exec(page)![1]!.split('\n\n');
   return hunks.reduce((changed, hunk) => {
     const side = (sign: string) =>
       hunk
@@ -22,6 +23,13 @@ function withDiffOf(guide: string, code: string): string {
 export const tutorial = {
   target: () => read('test/fixtures/http-kv/my-server.ts'),
   inMemory: () => read('test/fixtures/http-kv/server.mjs'),
-  unsynced: () => withDiffOf('testing-a-server.md', tutorial.inMemory()),
-  synced: () => withDiffOf('ci.md', tutorial.unsynced()),
+  unsynced: () => withDiffOf('simulating-node-programs.md', tutorial.inMemory()),
+  synced: () => withDiffOf('ci.md', tutorial.unsynced(), 'registers'),
+};
+
+export const notesTutorial = {
+  target: () => read('test/fixtures/http-notes/target.yaml'),
+  inMemory: () => read('test/fixtures/http-notes/server.mjs'),
+  unsynced: () => withDiffOf('testing-a-server.md', notesTutorial.inMemory()),
+  synced: () => withDiffOf('ci.md', notesTutorial.unsynced()),
 };

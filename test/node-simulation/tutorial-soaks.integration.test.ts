@@ -1,4 +1,4 @@
-/** The server of docs/guides/testing-a-server.md and ci.md, and the commands that take its simulated runs. */
+/** The server of docs/guides/writing-a-client.md, and the commands that take its simulated runs. */
 
 import { describe, expect, it } from 'vitest';
 import { resolveScenario } from '../../src/run/resolve.ts';
