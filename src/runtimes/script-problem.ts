@@ -8,7 +8,7 @@ import { findInPath, SYSTEM_DIRECTORIES } from './host-programs.ts';
 import { manifestFields, nearest } from './package-manifest.ts';
 
 /** POSIX gives this status to a command that was not found, and package managers pass it on. */
-const NOT_FOUND_STATUS = 127;
+export const NOT_FOUND_STATUS = 127;
 /** The wording of dash, ash and bash, and that of `env`. Only this line has the program's name. */
 const NOT_FOUND_LINE = /: ([^:]+): (?:(?:command )?not found|No such file or directory)$/;
 const PROGRAM_NAME = /^\w[\w.+-]*$/;

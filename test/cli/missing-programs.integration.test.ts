@@ -112,7 +112,8 @@ it.each([
   ['app/target.yaml', 'npm start', /the target's package is \S+app\/package.json; name its directory/],
   ['app/target.yaml', 'npm --prefix {dir} start', /started app/],
   ['target.yaml', 'npm start', /started root/],
-  ['app/target.yaml', 'sh {dir}/start.sh', /package\s+is\s+\S+app\/package.json/],
+  ['app/target.yaml', 'sh {dir}/start.sh', /lines:\s+the\s+node.*app\/package.json.*dirname/s],
+  ['app/target.yaml', 'sh {dir}/advised.sh', /started app.*foreground/s],
   ['app/target.yaml', 'sh {dir}/start.sh --workspace app', /started app/],
   ['target.yaml', 'sh {dir}/app/start.sh', /started root/],
 ])('%s with "%s" runs no other package than its own', async (file, run, message) => {
@@ -122,6 +123,7 @@ it.each([
     [file]: stringify({ ...TARGET, run }),
     'package.json': manifest('root', ['app']),
     'app/start.sh': 'exec npm start "$@"',
+    'app/advised.sh': 'cd "$(dirname "$0")"; exec npm start',
     'app/package.json': manifest('app'),
   });
   expect((await user.run(`test ./${file} --on local --no-report`)).stdout).toMatch(message);

@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/node.ts';
 import type { Address } from '../../env/real/dialler.ts';
 import type { HostClocks, HostSpec } from '../../env/real/host-protocol.ts';
 import { DEFAULT_STOP, type NodeStop, type StopRequest, statusOf } from '../deploys/stops.ts';
+import { exitCodeText } from '../server/exit-reason.ts';
 import { StartError } from '../server/start-error.ts';
 import { wipeDirectory } from './agent/own-files.ts';
 import type { ManagedNode } from './backend.ts';
@@ -265,7 +266,7 @@ export class NodeRunner implements ManagedNode {
     }
     const asked = this.#isStopping || this.#wasKilledRunning || (this.#ending && signal === 'SIGKILL');
     if (asked) return;
-    const how = signal === null ? `exit code ${code}` : `killed by ${signal}`;
+    const how = signal === null ? exitCodeText(code) : `killed by ${signal}`;
     this.#options.onUnaskedExit(process.exitReason(how), code === 0);
   }
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { exitReason } from './exit-reason.ts';
+import { exitCodeText, exitReason, lastLogLines } from './exit-reason.ts';
 
 it.each([
   [
@@ -30,4 +30,16 @@ it.each([
   [[], 'exit code 1; it logged nothing'],
 ])('explains an exit after %j', (lines, reason) => {
   expect(exitReason('exit code 1', lines)).toBe(reason);
+});
+
+it("shows npm's message without its fields and its advice", () => {
+  const lines = ['code ENOENT', 'errno -2', 'enoent No /a/package.json', 'enoent', 'A complete log'].map(
+    (line) => `npm error ${line}`,
+  );
+  expect(exitReason('exit code 254', lines)).toBe(`${lines[2]} (exit code 254)`);
+  expect(lastLogLines(['starting', ...lines])).toBe(`last log lines: starting | ${lines[2]}`);
+});
+
+it('says what exit code 127 means', () => {
+  expect([1, 127].map(exitCodeText)).toEqual(['exit code 1', expect.stringMatching(/127.*not found/)]);
 });

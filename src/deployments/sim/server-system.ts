@@ -33,6 +33,7 @@ import type { ClientLauncher } from '../linux/server/client-process.ts';
 import { toInstallHere } from '../linux/server/install.ts';
 import { serverNodes } from '../linux/server/nodes.ts';
 import { type LifeCycle, simulatedLimitS } from '../server/definition.ts';
+import { CLEAN_EXIT_HINT } from '../server/exit-reason.ts';
 import { StartError } from '../server/start-error.ts';
 import { isNodesFault, type NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
@@ -394,7 +395,7 @@ export class ServerSystem implements SimSystem {
           const index = this.#world.exits.findIndex((each, i) => i >= exitCount && each.node === id);
           const reason = this.#world.exits[index]?.reason ?? 'killed';
           const isClean = this.#exitDetails.get(index)?.isFailure === false;
-          const hint = isClean ? '; a server must stay in the foreground' : '';
+          const hint = isClean ? CLEAN_EXIT_HINT : '';
           const predicate = `exited before it opened port ${port}: ${reason}${hint}`;
           throw new StartError('node-died', id, predicate);
         }

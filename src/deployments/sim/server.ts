@@ -19,7 +19,7 @@ import { dataDirectory } from '../../sim/kernel/fs/file-tree.ts';
 import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
-import { EXIT_LINES, exitReason } from '../server/exit-reason.ts';
+import { EXIT_LINES, exitCodeText, exitReason } from '../server/exit-reason.ts';
 import type { SimNode, SimNodeEvents } from './node-set.ts';
 import type { Preparation } from './preparation.ts';
 import { logOutput } from './program-output.ts';
@@ -181,7 +181,7 @@ export class SimServer implements SimNode {
 
   /** The world ends a process whose event throws, and records the message as the reason. */
   #stop(exit: ProgramExit): void {
-    const status = exit.signal ?? `exit code ${exit.code}`;
+    const status = exit.signal ?? exitCodeText(exit.code);
     if (this.#onStopped !== undefined) {
       this.#onStopped(exit);
       this.#host.world.kill(this.#machine, { how: 'stopped', status });

@@ -14,6 +14,11 @@ type Directories = Pick<ServerSpec, 'dataDirectory' | 'projectDirectory'>;
 /** `false` ignores the arguments that a package manager appends. */
 const FAILING_SCRIPT = `node -p "require('./package.json').description" >&2; false`;
 
+/** A package manager prints a script before it runs it. Only what the fence's script says is of use. */
+export function withoutFenceEcho(lines: readonly string[]): readonly string[] {
+  return lines.slice(lines.findIndex((line) => line.includes(FAILING_SCRIPT)) + 1);
+}
+
 /** Undefined if the target has no package, or if a package manager would find it without a fence. */
 export function packageMismatch(
   { dataDirectory, projectDirectory }: Directories,
@@ -28,7 +33,8 @@ export function packageMismatch(
   if (meant === undefined || found === meant) return undefined;
   const predicate =
     `cannot start, because ${manager} would find ${found ?? 'no package'} from the node's data directory, ` +
-    `and the target's package is ${meant}; name its directory, as in "npm --prefix {dir} start"`;
+    `and the target's package is ${meant}; name its directory, as in "npm --prefix {dir} start" in ` +
+    `the target; a script has no {dir}, so change to its directory there: cd "$(dirname "$0")"`;
   return { found, predicate };
 }
 

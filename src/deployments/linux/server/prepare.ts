@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:
 import { dirname, join } from 'node:path';
 import { BadInputError, messageOf } from '../../../core/errors.ts';
 import type { NodeId } from '../../../core/node.ts';
-import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
+import { EXIT_LINES, exitCodeText, exitReason, lastLogLines } from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { syncPath } from '../agent/own-files.ts';
 import { runCommand } from '../agent/run-command.ts';
@@ -88,7 +88,7 @@ async function runStep(
     throw new Error(`"${argv.join(' ')}" did not end within ${timeoutMs / 1000} s; ${lastLogLines(lines)}`);
   const problem = commandExitProblem(spec, argv, code, lines);
   // A package manager may log lines of its own after the shell's.
-  const diagnostic = problem ? lastLogLines(lines) : exitReason(signal ?? `exit code ${code}`, lines);
+  const diagnostic = problem ? lastLogLines(lines) : exitReason(signal ?? exitCodeText(code), lines);
   const predicate = `could not be prepared: "${argv.join(' ')}" failed: ${diagnostic}`;
   throw new StartError('node-died', spec.id, predicate).explain(problem);
 }

@@ -6,7 +6,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { connect } from 'node:net';
 import type { Address } from '../../../env/real/dialler.ts';
-import { EXIT_LINES, exitReason, lastLogLines } from '../../server/exit-reason.ts';
+import {
+  CLEAN_EXIT_HINT,
+  EXIT_LINES,
+  exitCodeText,
+  exitReason,
+  lastLogLines,
+} from '../../server/exit-reason.ts';
 import { StartError } from '../../server/start-error.ts';
 import { AssertionFiles, assertionEnvironment } from '../assertion-files.ts';
 import { markedPids } from '../cleanup/resources.ts';
@@ -16,6 +22,7 @@ import { isTreeRunning, isTreeStopped, signalTree } from '../process-tree.ts';
 import { commandExitProblem } from './command-check.ts';
 import { inheritedEnvironment } from './inherited-environment.ts';
 import { type LoggedProgram, spawnLogged } from './logged-program.ts';
+import { withoutFenceEcho } from './package-fence.ts';
 import { environmentOf, NO_PORT, type ServerSpec } from './spec.ts';
 import { serverWrapper } from './wrapper.ts';
 
@@ -85,7 +92,7 @@ export class ServerProcess implements Incarnation {
   }
 
   get lastWords(): string {
-    return lastLogLines(this.#lastLines);
+    return lastLogLines(withoutFenceEcho(this.#lastLines));
   }
 
   exitReason(status: string): string {
@@ -133,9 +140,9 @@ export class ServerProcess implements Incarnation {
     while (listen.port !== NO_PORT && !(await isOpen(listen))) {
       if (this.#isGone) {
         const { code, signal } = await this.exited;
-        const status =
-          signal ?? `exit code ${code}${code === 0 ? '; a server must stay in the foreground' : ''}`;
-        const predicate = `exited before it opened port ${listen.port} (${status}); ${this.lastWords}`;
+        const status = signal ?? exitCodeText(code);
+        const hint = code === 0 ? CLEAN_EXIT_HINT : '';
+        const predicate = `exited before it opened port ${listen.port} (${status}); ${this.lastWords}${hint}`;
         const problem = commandExitProblem(this.#spec, this.#spec.command.run, code, this.#lastLines);
         throw new StartError('node-died', id, predicate).explain(problem);
       }
