@@ -41,7 +41,7 @@ export function scheduleAdvice(isSingleNode: boolean): string {
 
 export function outageText({ downMs, underFaultsMs }: Downtime): string {
   const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
-  return `the system was down for ${share}, when clients could observe little`;
+  return `the system was down for ${share} (recovery not counted), when clients could observe little`;
 }
 
 /** A test command may run for long and tolerates errors, so its completions do not show an outage. */

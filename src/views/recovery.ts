@@ -24,10 +24,11 @@ export function slowRecoveryText({ seed, durationMs, isLowerBound, part, error }
   const symptom =
     part === null
       ? `a run that waited no longer failed with ${quoted}`
-      : `${part} was unavailable with no fault active, and its most common error was ${quoted}`;
+      : `${part} was unavailable for that long after a fault had ended, including any time that nodes took ` +
+        `to restart, and its most common error was ${quoted}`;
   const advice = part === null ? '' : ' Declare recoverWithinS in the target to set a limit.';
   return (
-    `the slowest recovery that was excused took ${length}, in seed ${seed}: ` +
+    `the slowest recovery that did not count as a failure took ${length}, in seed ${seed}: ` +
     `${symptom}.${advice} To see it as a failure, run:`
   );
 }

@@ -64,7 +64,9 @@ it.each(
   expect(slow.durationMs).toBeGreaterThan(14_000);
   const pages = command.startsWith('soak') ? [] : [readFileSync(page, 'utf8')];
   for (const text of [stdout, xml, markdown, ...pages])
-    expect(text).toMatch(new RegExp(`slowest recovery that was excused.*seed ${slow.seed}:.*NOSCRIPT`));
+    expect(text).toMatch(
+      new RegExp(`slowest recovery that did not count as a failure.*seed ${slow.seed}:.*NOSCRIPT`),
+    );
   for (const text of [stdout, xml, markdown]) expect(text).toContain(slow.reproduce);
   for (const text of [xml, markdown, ...pages]) expect(text).not.toContain('<img>');
   const again = await user.run(`${slow.reproduce.replace(/.*?faultline /, '')} --no-report`);

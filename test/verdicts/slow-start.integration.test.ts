@@ -40,7 +40,7 @@ it('counts a slow restart as recovery time, and not as time under faults', async
   );
   expect(bounded.exitCode).toBe(1);
   const { stdout } = await runWith(20_000, [KILL_API]);
-  expect(stdout).toMatch(/slowest recovery that was excused took 2\d/);
+  expect(stdout).toMatch(/slowest recovery that did not count as a failure took 2\d/);
   expect(stdout).toMatch(/first response .* which had waited 20/);
   expect(stdout).not.toMatch(/2\d\.\d s under faults/);
 });
