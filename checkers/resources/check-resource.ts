@@ -82,7 +82,7 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
   const support = (): Access[] => {
     const create = accesses.findLast(({ kind, op }) => kind === 'create' && op <= against.op) ?? culprit;
     const own: Rules = { ...rules, budget: { steps: EXPLANATION_STEPS_MAX } };
-    const proof = smallProof(withSources([create, against, culprit]), accesses, own);
+    const proof = smallProof(withSources([create, against, diagnosis.culprit, culprit]), accesses, own);
     return withSources([...proof, diagnosis.later ?? culprit]);
   };
   const failedDeletes = (type === 'lost-create' ? records.operations.rejected : [])

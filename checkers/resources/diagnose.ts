@@ -19,7 +19,10 @@ export interface Failure {
 
 export function diagnose(failure: Failure): Diagnosis {
   const { culprit } = failure;
-  return knownForm(failure) ?? { type: 'inconsistent-record', form: 'unordered', culprit };
+  return (
+    knownForm(failure) ??
+    earlierWinners(failure) ?? { type: 'inconsistent-record', form: 'unordered', culprit }
+  );
 }
 
 function knownForm(failure: Failure): Diagnosis | undefined {
@@ -61,6 +64,26 @@ function wrongWinner(failure: Failure): Diagnosis | undefined {
     const against = successors(failure, field, mayLag).at(-1);
     if (against !== undefined)
       return { type: 'inconsistent-record', form: 'outdated', culprit, against, field };
+  }
+  return undefined;
+}
+
+/**
+ * While a delete is in flight, a second winner may have updated nothing, so only a later observation is
+ * illegal. The winners are to blame if that observation is legal without their condition.
+ */
+function earlierWinners({ culprit, accesses, rules }: Failure): Diagnosis | undefined {
+  const conditional = accesses.filter(({ ifMatch, op }) => ifMatch !== undefined && op < culprit.end);
+  for (const first of conditional) {
+    const winners = conditional.filter(({ ifMatch }) => sameValue(ifMatch, first.ifMatch));
+    if (winners.length < 2 || winners[0] !== first) continue;
+    const relaxed = accesses.map((each) => (winners.includes(each) ? { ...each, ifMatch: undefined } : each));
+    const decision = decide(relaxed, rules);
+    if (
+      decision.outcome === 'legal' ||
+      (decision.outcome === 'illegal' && decision.culprit.end > culprit.end)
+    )
+      return { type: 'two-if-match-winners', form: 'winners', culprit: winners[1]!, against: first };
   }
   return undefined;
 }

@@ -100,6 +100,11 @@ export const EXAMPLES: readonly (readonly [string, AnomalyType, Script, WeakerPr
     [create(), [updateIf(note(1), { title: 2 }), updateIf(note(1), { title: 3 })]],
   ],
   [
+    'both updates succeed while a delete may have taken effect',
+    'two-if-match-winners',
+    [create(), timedOut(remove()), [updateIf(note(1), note(2)), updateIf(note(1), note(3))], read(note(3))],
+  ],
+  [
     'an outdated version is accepted',
     'inconsistent-record',
     [create(), TITLE, updateIf(note(1), { text: 3 })],

@@ -2,7 +2,7 @@
 import type { Connection, Request, Response, Step } from '../protocol.ts';
 import type { Variables } from '../template.ts';
 import type { Browser, Visit } from './browser.ts';
-import { filledBody, filledPath, isReadOnly, requestLine } from './message.ts';
+import { filledBody, filledPath, isReadOnly, requestLine, shownHeaders } from './message.ts';
 
 /** Adds credentials to a request, and handles their refusal. */
 export interface Sender {
@@ -26,8 +26,9 @@ export class HttpConnection implements Connection {
     const { method } = requestLine(step);
     const path = this.#browser.linkedPath(step);
     const { body } = filledBody(step, variables);
+    const head = `${method} ${path ?? filledPath(step, variables)}${shownHeaders(step, variables)}`;
     return {
-      text: `${method} ${path ?? filledPath(step, variables)}${body === undefined ? '' : ` ${body}`}`,
+      text: body === undefined ? head : `${head} ${body}`,
       isReadOnly: isReadOnly(method),
       send: () => this.#sender.send(this.#browser, { step, variables, path }),
     };

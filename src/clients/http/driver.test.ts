@@ -18,3 +18,17 @@ it.each([
   const connection = await (await httpDriver({})).connect({ host: '127.0.0.1', port: 1 });
   expect(connection.request(step, (name) => ({ v: AWKWARD, n: 1 })[name]).text).toBe(text);
 });
+
+it('shows the headers with a version or a key, and none that may hold a credential', async () => {
+  const connection = await (await httpDriver({})).connect({ host: '127.0.0.1', port: 1 });
+  const headers = {
+    'if-match': '"{version}"',
+    'Idempotency-Key': '{key.uuid}',
+    authorization: '{key}',
+    'x-fixed': 'abc',
+    'x-mixed': '{version}:{session}',
+  };
+  expect(connection.request({ request: 'PUT /a', headers, json: 1 }, () => 7).text).toBe(
+    'PUT /a [if-match: "7"] [Idempotency-Key: 7] 1',
+  );
+});

@@ -2,6 +2,7 @@
 import type { HttpDescription } from '../../target/client-description.ts';
 import { jsonText } from '../exact-number.ts';
 import type { Step } from '../protocol.ts';
+import { SECRET_NAME } from '../secrets.ts';
 import {
   FILTERS,
   fillData,
@@ -50,6 +51,21 @@ export function filledHeaders(step: Step, common: HttpDescription['headers'], va
       return [name, fillText(value, variables, name === 'cookie' ? cookiePairs : textOf)];
     }),
   );
+}
+
+/**
+ * The step's headers that carry a version or a record's key, each as ` [name: value]`. A header that has any
+ * other value in it is left out, because that value may be a credential.
+ */
+export function shownHeaders({ headers = {} }: Step, variables: Variables): string {
+  return Object.entries(headers)
+    .filter(([header, value]) => {
+      const names = placeholdersIn(value).map(({ name }) => name.split('.')[0]);
+      const isOfRecord = names.length > 0 && names.every((name) => name === 'version' || name === 'key');
+      return isOfRecord && !SECRET_NAME.test(header);
+    })
+    .map(([header, value]) => ` [${header}: ${fillText(value, variables)}]`)
+    .join('');
 }
 
 /** A saved `header:set-cookie` is a list if the response sets several cookies. */
