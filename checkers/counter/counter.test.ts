@@ -23,7 +23,9 @@ describe('counter', () => {
     ]);
     expect(result).toMatchObject({
       valid: true,
-      summary: '3 reads of 1 counter with 2 adds: all within their bounds, and 1 had only one possible value',
+      summary:
+        '3 reads of 1 counter with 2 adds: all within their bounds, ' +
+        'and 1 of the reads could be compared with an exact total',
     });
     expect(result.stats).toEqual({
       counters: 1,

@@ -182,10 +182,10 @@ function conclusion(checker: ReadChecker, readScope: ReadScope, areCompared = fa
   const scope = `${counted(reads, 'read')} of ${counted(counters, 'counter')} with ${counted(adds, 'add')}`;
   const examined: Examined = { count: reads, unit: 'reads', ifNone: `${why}, so there is nothing to check` };
   if (findings.count > 0) return findings.result({ checker: NAME, scope, stats, examined });
-  const exact = exactReads === reads ? 'all' : `${exactReads}`;
+  const exact = exactReads === reads ? 'all' : `${exactReads || 'none'}`;
   const precision = areCompared
     ? 'and no two were found to contradict each other'
-    : `and ${exact} had only one possible value`;
+    : `and ${exact} of the reads could be compared with an exact total`;
   const note = nullReads === 0 ? '' : `; ${counted(nullReads, 'read')} returned null, which counts as 0`;
   const summary = `${scope}: all within their bounds, ${precision}${note}`;
   return validResult({ checker: NAME, summary, stats, examined });

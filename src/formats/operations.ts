@@ -263,7 +263,8 @@ export class Operations {
       if (isPartOfValue && isRecord(value)) return null;
       return value === undefined ? returned : value;
     }
-    if (words.has(ADD_RESULT) && (kind === 'add' || isCounterStep(kind))) return argument;
+    const ignoresTotals = (words.get(ADD_RESULT) ?? 'value') !== 'value';
+    if (ignoresTotals && (kind === 'add' || isCounterStep(kind))) return argument;
     if (kind === 'txn') return Array.isArray(returned) ? (accessesIn(returned) ?? returned) : argument;
     return returned ?? argument;
   }

@@ -28,6 +28,8 @@ export class Processes {
   #highest = -1;
   readonly #numbers = new Map<string, number>();
   readonly #names = new Map<number, string>();
+  /** For each number from `successor`, the first number of its client. */
+  readonly #origins = new Map<number, number>();
 
   constructor({ areNames }: { readonly areNames: boolean }) {
     if (areNames) this.#style = 'name';
@@ -71,6 +73,13 @@ export class Processes {
     return ++this.#highest;
   }
 
+  /** A `fresh` number for a client that begins a call while its previous one may still be running. */
+  successor(process: number): number {
+    const id = this.fresh();
+    if (!this.areAbsent) this.#origins.set(id, this.#origins.get(process) ?? process);
+    return id;
+  }
+
   #adopt(style: Style): boolean {
     this.#style ??= style;
     return this.#style === style;
@@ -103,6 +112,19 @@ export class Processes {
   }
 
   notes(): string[] {
+    return [...this.#nameNotes(), ...this.#successorNotes()];
+  }
+
+  #successorNotes(): string[] {
+    if (this.#origins.size === 0) return [];
+    const pairs = [...this.#origins].slice(0, NAMES_SHOWN_MAX).map(([id, origin]) => `${origin} as ${id}`);
+    return [
+      'a process whose previous call may still be running continues under a new number: ' +
+        `${pairs.join(', ')}${this.#origins.size > NAMES_SHOWN_MAX ? ', …' : ''}`,
+    ];
+  }
+
+  #nameNotes(): string[] {
     if (this.#style !== 'name') return [];
     const pairs = [...this.#names].slice(0, NAMES_SHOWN_MAX).map(([id, name]) => `${excerpt(name)} is ${id}`);
     return [`processes are numbered: ${pairs.join(', ')}${this.#names.size > NAMES_SHOWN_MAX ? ', …' : ''}`];

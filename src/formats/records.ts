@@ -242,9 +242,7 @@ export class Records implements RecordSink {
     for (const [name, value] of Object.entries(fields)) {
       if (INITIAL_STATE.test(name) && !this.ignores(name)) {
         this.#initial = value;
-        this.note(
-          `"${name}" declares the initial state ${excerpt(JSON.stringify(value))}; only "check" uses it`,
-        );
+        this.note(`"${name}" declares the initial state ${excerpt(JSON.stringify(value))}`);
       } else this.#mapping.ignored.add(name);
     }
   }
@@ -614,12 +612,12 @@ export class Records implements RecordSink {
       const { process, time } = invocation;
       const client = clients.get(process) ?? { id: process, idleFrom: time };
       const isIdle = client.idleFrom <= time && !this.#processes.areAbsent;
-      const id = isIdle || process === 'nemesis' ? client.id : fresh();
+      const id = isIdle || process === 'nemesis' ? client.id : this.#processes.successor(process);
       const isDefinite = completion !== undefined && completion.type !== 'info';
       clients.set(process, { id, idleFrom: isDefinite ? completion.time : Number.POSITIVE_INFINITY });
       for (const event of [invocation, completion]) if (event) this.#unsorted.push({ ...event, process: id });
     }
-    const sorted = inTimeOrder(this.#unsorted, fresh);
+    const sorted = inTimeOrder(this.#unsorted, (process) => this.#processes.successor(process));
     // A call may start before the origin, which the first record has set.
     const earliest = Math.min(0, sorted[0]?.time ?? 0);
     for (const event of sorted) {

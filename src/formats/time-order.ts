@@ -13,7 +13,10 @@ export interface TimedEvent {
  * same time, that cannot hold for both operations. One such process per instant keeps its order; any other
  * continues under a new number from `freshProcess`.
  */
-export function inTimeOrder<Event extends TimedEvent>(events: Event[], freshProcess: () => number): Event[] {
+export function inTimeOrder<Event extends TimedEvent>(
+  events: Event[],
+  freshProcess: (previous: number) => number,
+): Event[] {
   events.sort((a, b) => a.time - b.time);
   const renumbered = new Map<TimedEvent['process'], number>();
   const ordered: Event[] = [];
@@ -27,7 +30,7 @@ export function inTimeOrder<Event extends TimedEvent>(events: Event[], freshProc
       const { process, type } = event;
       const keepsOrder = process === kept || process === 'nemesis';
       if (type !== 'invoke') completed.add(process);
-      else if (!keepsOrder && completed.has(process)) renumbered.set(process, freshProcess());
+      else if (!keepsOrder && completed.has(process)) renumbered.set(process, freshProcess(process));
       event.process = renumbered.get(process) ?? process;
       (keepsOrder ? middle : type === 'invoke' ? first : last).push(event);
     }

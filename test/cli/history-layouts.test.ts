@@ -257,7 +257,7 @@ it('results of another shape prove nothing without real time either', async () =
 it('only the question that decides is listed', async () => {
   const rows = register(1).map((row, i) => ({ ...row, ts_ms: 100 * i + 9, took_ms: 5, path: 'xyx'[i] }));
   expect((await check(csvText(rows))).reasons).toEqual([
-    expect.stringMatching(/: INVALID with --ignore-fields path, VALID with --fields key=path$/),
+    expect.stringMatching(/: VALID with --fields key=path, INVALID with --ignore-fields path$/),
   ]);
 });
 

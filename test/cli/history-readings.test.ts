@@ -14,6 +14,16 @@ const get = (value, more) => ({ op: 'get', value, ...more });
 const check = (text, options = '') =>
   new InProcessUser({ history: text }).runJson(`check history --no-report ${options}`.trim());
 
+async function printed(history: string): Promise<string> {
+  const { stdout, stderr } = await new InProcessUser({ history }).run('check history --no-report');
+  return stdout + stderr;
+}
+
+it('names the new number of a process whose calls overlap', async () => {
+  const history = calls(put('a'), get('a', { client: 0, start: 5 }));
+  expect(await printed(history)).toContain('continues under a new number: 0 as 1');
+});
+
 describe('the outcome of a call', () => {
   it.each([
     [put('a', { output: { code: 409 } }), '0 fail put "a" key "x"'],
@@ -183,6 +193,22 @@ describe('the number that an add returns', () => {
       expect.stringContaining('VALID with --outcomes addresult=ok'),
     ]);
     expect(await check(counted(1, 1), '--outcomes addresult=ok')).toMatchObject({ valid: true });
+  });
+
+  it('is said to be taken as the new total, also if the increments have no amount', async () => {
+    const history = calls(...[0, 1].map((result) => ({ op: 'incr', result })), { op: 'get', result: 2 });
+    expect(await printed(history)).toContain('taken to return the new total, unless --outcomes addresult=ok');
+    expect(await check(history, '--outcomes addresult=ok')).toMatchObject({ valid: true });
+    expect(await check(history, '--outcomes addresult=value')).toMatchObject({ valid: 'unknown' });
+  });
+
+  it('is first offered as the output if its field has an unknown name', async () => {
+    const steps = [
+      { op: 'incrby', arg: 5, out: 5 },
+      { op: 'incrby', arg: 3, out: 8 },
+    ];
+    const { reasons } = await check(calls(...steps, { op: 'get', arg: null, out: 8 }));
+    expect(reasons[0]).toContain(': VALID with --fields output=out');
   });
 
   it('is no total if reads return sets', async () => {

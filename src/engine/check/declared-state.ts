@@ -24,7 +24,10 @@ export function withDeclaredState(
   if (updates.length === 0)
     return {
       ...subject,
-      notes: [...subject.notes, 'the declared initial state is not applied to these operations'],
+      notes: [
+        ...subject.notes,
+        'the declared initial state cannot be applied to these operations, so it is ignored',
+      ],
     };
   const process = highestProcess(subject.history) + 1;
   const timeNs = subject.history.timeNsAt(0);

@@ -73,7 +73,11 @@ function disagreement(all: readonly (CheckedReading & Candidate)[], depth = 0): 
   const outcomes = new Set(groups.map((group) => JSON.stringify(verdicts(group, depth + 1))));
   if (groups.length > 1 && outcomes.size === 1) return disagreement(groups[0]!, depth + 1);
   const hint = all[0]!.subject.answers?.[depth]?.question ?? 'pass the option that describes your history';
-  return { about: 'how the file is read', verdicts: verdicts(all, depth), hint };
+  // A reading that finds a use for more of the file's fields is more likely, so it is offered first.
+  const omissions = ({ subject }: Candidate): number =>
+    (subject.answers ?? []).filter(({ flags }) => flags.startsWith('--ignore-fields')).length;
+  const ranked = all.toSorted((a, b) => omissions(a) - omissions(b));
+  return { about: 'how the file is read', verdicts: verdicts(ranked, depth), hint };
 }
 
 /** Checks the candidates. A reading that no checker can interpret is not plausible, and is left out. */

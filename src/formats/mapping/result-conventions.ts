@@ -82,8 +82,10 @@ export function inferResults(draft: Draft): Question | undefined {
   const numeric = calls.filter(({ output }) => typeof output === 'number');
   const steps = numeric.filter(({ kind, argument }) => isCounterStep(kind) && typeof argument === 'number');
   // Increments return the new total by convention, as in Redis.
-  const withTotals = new Set((words.get(ADD_RESULT) ?? 'value') === 'value' ? steps.map(({ f }) => f) : []);
-  if (withTotals.size > 0)
+  const returnsTotals = (words.get(ADD_RESULT) ?? 'value') === 'value';
+  const withTotals = new Set(returnsTotals ? steps.map(({ f }) => f) : []);
+  // A step without an amount keeps its function, and the checkers take its result as the total too.
+  if (returnsTotals && numeric.some(({ kind }) => isCounterStep(kind)))
     mapping.assumptions.push(
       `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
     );
