@@ -74,7 +74,12 @@ import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
-import { describedClientOf, FIND_DOCUMENT, type ResourceFindings } from './target/described-client.ts';
+import {
+  describedClientOf,
+  FIND_DOCUMENT,
+  type LearningOptions,
+  type ResourceFindings,
+} from './target/described-client.ts';
 import { traitsOf } from './target/kinds.ts';
 import type { LearnedResources } from './target/resource-description.ts';
 
@@ -196,10 +201,13 @@ export async function run(request: RunRequest): Promise<RunOutcome> {
  * Only checks the resources of a scenario, and returns those that fit and the misfits of the others. Throws
  * a `FaultlineError` if the system does not start or exits. Undefined if the check is interrupted.
  */
-export function checkResources(request: RunRequest): Promise<ResourceFindings | undefined> {
+export function checkResources(
+  request: RunRequest,
+  learning: LearningOptions = {},
+): Promise<ResourceFindings | undefined> {
   return withoutRun(request, async (check, parts) => {
     await describedClientOf(parts.target.plugin, parts.workload.name)?.checkRequirements(parts.deployment);
-    return resourceFindings(check, parts);
+    return resourceFindings({ ...check, learning }, parts);
   });
 }
 

@@ -459,6 +459,11 @@ const init: CommandSpec = {
   groups: {
     'Drafting:': {
       check: { doc: 'Start the system, and keep only the resources that pass the check of the client' },
+      only: {
+        takes: 'NAMES',
+        list: true,
+        doc: 'Draft only these resources and their parents, as in issues,labels',
+      },
       run: { takes: 'COMMAND', doc: 'Starts your server on {host} and {port}; {dir} is this directory' },
       port: { takes: 'N', doc: 'The port of the server (default: from the files, or 8080)' },
       service: { takes: 'NAME', doc: 'The Compose service that serves HTTP (default: from the file)' },

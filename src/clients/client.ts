@@ -6,6 +6,7 @@ import {
   FIND_DATA,
   FIND_DOCUMENT,
   type Learning,
+  type LearningOptions,
   type Misfit,
 } from '../target/described-client.ts';
 import type { ServerNode } from '../target/server-target.ts';
@@ -25,10 +26,12 @@ export class SessionClient implements AsyncClient {
     const session = this.#session;
     if (op.f === CHECK_CLIENT && session.resources !== undefined) {
       const { learnResources } = await import('./resources/learn/learn.ts');
-      return this.#withAllLinks((links) => learnResources(session, links, signal));
+      return this.#withAllLinks((links) =>
+        learnResources(session, links, signal, (op.value ?? {}) as LearningOptions),
+      );
     }
     if (op.f === CHECK_CLIENT) {
-      session.beforeCall = op.value as Session['beforeCall'];
+      session.beforeCall = (op.value as Pick<Session, 'beforeCall'> | undefined)?.beforeCall;
       const { checkMapping } = await import('./check/scripts.ts');
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
     }

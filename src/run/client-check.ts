@@ -14,6 +14,7 @@ import {
   CHECK_CLIENT,
   describedClientOf,
   FIND_DATA,
+  type LearningOptions,
   type Misfit,
   misfitMessage,
   type ResourceFindings,
@@ -31,6 +32,7 @@ export interface CheckRequest {
   readonly catalog: Catalog;
   readonly plan?: Plan | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly learning?: LearningOptions;
   onPhase?(doing: string): void;
   onNote?(text: string): void;
   /** Starts a cluster that nothing records. */
@@ -189,14 +191,14 @@ export function ownClusterReply<T>(request: CheckRequest, parts: Parts, f: strin
 
 async function ask<T = Misfit | null>(
   cluster: Cluster,
-  { scenario, signal }: Pick<CheckRequest, 'scenario' | 'signal'>,
+  { scenario, signal, learning }: Pick<CheckRequest, 'scenario' | 'signal' | 'learning'>,
   parts: Parts,
   f: string,
   guard?: UserFileGuard,
 ): Promise<T | undefined> {
   const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
   let completion: Completion | undefined;
-  client.invoke({ f, value: guard?.check }, (done) => {
+  client.invoke({ f, value: { ...learning, beforeCall: guard?.check } }, (done) => {
     completion = done;
   });
   const isCutShort = (): boolean =>

@@ -24,6 +24,14 @@ export interface Misfit {
   readonly resource?: string;
 }
 
+/** The value with which `CHECK_CLIENT` may be invoked for resources. */
+export interface LearningOptions {
+  /** Called before the experiments on each resource. */
+  onResource?(name: string): void;
+  /** Saves the many creates that find the pages of a list. No run may use what such a check has learned. */
+  readonly skipsPages?: boolean;
+}
+
 /** What `CHECK_CLIENT` returns for resources that fit. */
 export interface Learning {
   readonly learned: LearnedResources;

@@ -46,6 +46,17 @@ describe('faultline init --check', () => {
     expect(readdirSync(user.dir).sort()).toEqual(['app.faultline.yaml', 'app.yaml', 'server.mjs']);
   });
 
+  it('reports each resource, and accepts ids such as notes/7', async () => {
+    const user = new InProcessUser({
+      'server.mjs': SERVER.replace('id: notes.length + 1', "name: 'notes/' + (notes.length + 1)"),
+      'app.yaml': 'run: node {dir}/server.mjs\nports: [8080]',
+      'api.json': DOCUMENT,
+    });
+    const { stdout, stderr } = await user.run('init app.yaml api.json --check --on sim --only notes');
+    expect(stderr).toContain('Checking 1 of 1: /notes');
+    expect(stdout).toContain('1 resource passed');
+  });
+
   it.each([
     ['does not start', 'throw new Error("no database")', /no database/],
     ['has none of the resources', SERVER.replace('POST /notes', 'POST /other'), /no resource passed/],

@@ -157,8 +157,122 @@ describe('the draft from an OpenAPI document', () => {
 
   it('names a parent whose last segment is ambiguous', async () => {
     const paths = ['/a/tags', '/b/tags', '/b/tags/{id}/links'].map((each) => collection(each, NOTE));
-    const { draft } = await drafted(openApi(Object.assign({}, ...paths)));
+    const { draft, output } = await drafted(openApi(Object.assign({}, ...paths)));
+    expect(output).toContain('/b/tags (tags-1)');
     expect(Object.keys(draft.resources)).toEqual(['/a/tags', 'tags-1', '/b/tags/{tags-1.id}/links']);
+  });
+
+  it('invents no optional value but free text, and names its doubts', async () => {
+    const described = (description) => ({ ...TEXT, description });
+    const device = object({
+      name: TEXT,
+      created: TEXT,
+      domain: TEXT,
+      quota: INTEGER,
+      uniqueId: TEXT,
+      options: { ...TEXT, example: '{}' },
+      home: described('An absolute path'),
+      area: described('Encoded as WKT'),
+      state: { ...TEXT, enum: ['STATE_UNSPECIFIED', 'ON', 'OFF'] },
+    });
+    const rule = object({ name: TEXT, action: object({ type: { const: 'wait' } }) }, ['action']);
+    const { draft, output } = await drafted(
+      openApi({ ...collection('/devices', device), ...collection('/rules', rule) }),
+    );
+    expect(draft.resources).toEqual({
+      '/devices': {
+        name: 'example',
+        uniqueId: 'example',
+        options: '{}',
+        home: '/tmp/faultline-example',
+        state: 'ON',
+      },
+      '/rules': { name: 'example', action: { type: 'wait' } },
+    });
+    expect(output).toContain('may also need area.');
+  });
+
+  it('refers to the id of a parent, and only in a field that can hold that id', async () => {
+    const paths = Object.assign(
+      collection(
+        '/memos',
+        object({ name: { ...TEXT, description: 'Format: memos/{memo}' }, text: TEXT }),
+        '/memos/{memo}',
+      ),
+      collection('/limits', object({ id: TEXT, title: TEXT })),
+      collection('/keys', object({ id: INTEGER, memo_id: INTEGER, title: TEXT }, ['title'])),
+      collection(
+        '/memos/{memo}/pins',
+        object({ limit: INTEGER, memo_key_id: INTEGER }, ['limit', 'memo_key_id']),
+      ),
+    );
+    const { resources } = (await drafted(openApi(paths))).draft;
+    expect(resources['/memos']).toEqual({ text: 'example' });
+    expect(resources['/memos/{memos.id}/pins']).toEqual({ limit: 1, memo_key_id: '{keys.id}' });
+  });
+
+  it('tells records from actions, queries and links', async () => {
+    const list = returning({ type: 'array', items: NOTE });
+    const { draft, output } = await drafted(
+      openApi({
+        ...collection('/notes', NOTE),
+        '/notes/filter': { post: { ...taking(object({ limit: INTEGER })), ...list } },
+        '/notes/send': { post: taking(NOTE), get: list },
+        '/groups/{name}': { post: { responses: { 201: {} } }, get: returning(object({ name: TEXT })) },
+        '/groups/{name}/notes': {
+          post: { requestBody: taking(object({ note_id: INTEGER })).requestBody },
+          get: list,
+        },
+        '/groups/{name}/notes/{noteId}': { delete: { parameters: [{ name: 'noteId', in: 'path' }] } },
+      }),
+    );
+    expect(draft.resources).toEqual({
+      '/notes': { example: { title: 'example' }, list: { request: 'POST /notes/filter', json: {} } },
+      '/groups': {
+        example: { name: 'example' },
+        create: { request: 'POST /groups/{record.name}', json: {} },
+        update: false,
+      },
+    });
+    expect(output).toContain('only links records');
+  });
+
+  it('drafts only the chosen resources and their parents', async () => {
+    const paths = ['/tags', '/posts', '/posts/{id}/links'].map((each) => collection(each, NOTE));
+    const user = new InProcessUser({ 'api.json': JSON.stringify(openApi(Object.assign({}, ...paths))) });
+    expect((await user.runJson('init api.json --only links')).resources).toEqual([
+      '/posts',
+      '/posts/{posts.id}/links',
+    ]);
+  });
+
+  it('sends the account under any name, and no one-time code', async () => {
+    const { draft } = await drafted(
+      openApi({
+        ...collection('/notes', NOTE),
+        '/login': {
+          post: taking(
+            object({ auth: { ...TEXT, description: 'Username' }, password: TEXT, totp_passcode: TEXT }),
+          ),
+        },
+        '/register': { post: taking(object({ email: TEXT, username: TEXT, password: TEXT })) },
+      }),
+    );
+    expect(draft.login.json).toEqual({ auth: LOGIN.username, password: LOGIN.password });
+    expect(draft.setUp.json).toEqual({ ...LOGIN, email: '{env.API_EMAIL}' });
+  });
+
+  it('exchanges basic authentication for a token, and ignores a deprecated login', async () => {
+    const paths = {
+      ...collection('/notes', NOTE),
+      '/login': { post: { ...taking(object({ username: TEXT, password: TEXT })), deprecated: true } },
+      '/token': { get: { security: [{ basic: [] }] } },
+    };
+    const securitySchemes = { basic: { scheme: 'basic' }, bearer: { scheme: 'bearer' } };
+    const { draft } = await drafted(
+      openApi(paths, { security: [{ bearer: [] }], components: { securitySchemes } }),
+    );
+    expect(draft).toMatchObject({ http: { user: LOGIN.username }, login: { request: 'GET /token' } });
   });
 
   it('registers and logs in', async () => {
@@ -228,11 +342,30 @@ describe('the draft from a recording', () => {
     expect(draft.resources).toEqual({
       '/api/posts': { title: 'example', state: 'open', hint: 'example', ref: 'example', other: 'example' },
       '/api/posts/{posts.slug}/comments': { text: 'example' },
-      '/api/flags': { reason: 'spam', subjectId: '{comments.id}' },
+      '/api/flags': { reason: 'example', subjectId: '{comments.id}' },
     });
     expect(output).toContain('ignores 4 requests');
     for (const text of [password, token, cookie, 'annabel', 'tracker', 'beacon', 'shop.test'])
       expect(output).not.toContain(text);
+  });
+
+  it('replaces words and numbers, whatever their fields are called', async () => {
+    const job = { name: 'vault', value: 'opensesame', env: { PGX: 'marlin', door: 482913, gate: '7351' } };
+    const { draft } = await fromEntries(harEntry('POST /jobs', job, { ...job, id: 1 }));
+    expect(draft.resources).toEqual({
+      '/jobs': { name: 'example', value: 'example', env: { PGX: 'example', door: 1, gate: '1' } },
+    });
+  });
+
+  it('tells the names of records from those of collections', async () => {
+    const token = { id: 'a2', user: 'ann', note: 'a', scopes: ['tokens'] };
+    const { draft } = await fromEntries(
+      harEntry('POST /api/users/ann/tokens', { note: 'a' }, token),
+      harEntry('GET /api/users/ann/tokens', undefined, { api_tokens: [token] }),
+      harEntry('POST /api/users/bob', { admin: false }, { name: 'bob' }, { status: 201 }),
+      harEntry('GET /api/users/bob', undefined, { name: 'bob' }),
+    );
+    expect(Object.keys(draft.resources)).toEqual(['/api/users', '/api/users/{users.name}/tokens']);
   });
 
   it('leaves the CSRF token of a form to the client, in a recording without cookies', async () => {
@@ -249,7 +382,7 @@ describe('the draft from a recording', () => {
       ),
     );
     expect(draft.login).toEqual(['GET /login/', { request: 'POST /login/', form: LOGIN }]);
-    expect([draft.headers, draft.resources]).toEqual([undefined, { '/notes/': { title: 'a' } }]);
+    expect([draft.headers, draft.resources]).toEqual([undefined, { '/notes/': { title: 'example' } }]);
   });
 
   it('does not quote a damaged recording', async () => {
@@ -312,6 +445,7 @@ describe.concurrent('faultline init with a file', () => {
 
   it.each([
     ['--check', /give --run COMMAND/],
+    ['--only bills', /no resource "bills"; it has orders/],
     ['--on sim', /--on needs --check/],
     ['--port 70000', /at most 65535/],
     ['--service web', /needs a Compose file/],
@@ -323,6 +457,7 @@ describe.concurrent('faultline init with a file', () => {
 
   it('writes a target from OpenAPI 2 that is rejected until each TODO is replaced', async () => {
     const user = new InProcessUser({ 'api.yaml': SWAGGER });
+    expect((await user.run('init api.yaml --check')).stderr).toContain('replace <TODO shop>');
     const { stdout } = await user.run('init api.yaml');
     const file = 'api.faultline.yaml';
     const lines = /replace the TODO in lines (.*)\./.exec(stdout)[1].split(', ');

@@ -16,6 +16,7 @@ import type { CheckedDraft } from '../init/check-draft.ts';
 import type { LeftOut } from '../init/collections.ts';
 import { type Draft, draftFrom, targetArgument } from '../init/describe.ts';
 import { environmentVariables } from '../init/draft.ts';
+import { shownName } from '../init/selection.ts';
 import { readSources, rejection } from '../init/sources.ts';
 import type { Options } from '../options/option.ts';
 import type { Terminal } from '../terminal.ts';
@@ -23,7 +24,7 @@ import type { Terminal } from '../terminal.ts';
 const TEMPLATES = path.join(ROOT, 'examples', 'starter');
 const FIRST_RUN = '--on sim --nemesis kill --nemesis-interval 2 --time-limit 10 --recovery 5';
 const DOCUMENT = /\.(ya?ml|json|har)$/i;
-const DRAFT_OPTIONS = ['check', 'run', 'port', 'service', 'on'];
+const DRAFT_OPTIONS = ['check', 'run', 'port', 'service', 'on', 'only'];
 const PORT_MAX = 65_535;
 const NAMES_SHOWN_MAX = 5;
 const LIKELY_SOURCE = /^((docker-)?compose\.ya?ml|(openapi|swagger)\.(ya?ml|json))$/;
@@ -49,7 +50,14 @@ async function describe(
   if (files.some((each) => /^https?:/i.test(each)))
     throw rejection('init fetches nothing; save the document as a file');
   const sources = await readSources(files);
-  const start = { run: options.text('run'), port, service: options.text('service') };
+  const start = {
+    run: options.text('run'),
+    port,
+    service: options.text('service'),
+    only: options.list('only'),
+  };
+  if (start.only && !sources.api && !isChecked)
+    throw rejection('--only needs a document, a recording or --check');
   let draft = draftFrom(sources, start);
   const { file } = draft;
   const words = [targetArgument(draft, file), ...(on === undefined ? [] : ['--on', on])].map((each) =>
@@ -94,7 +102,7 @@ function writeDraft(
   terminal.print([
     `created  ${file}`,
     '',
-    draft.summary ?? resourcesSummary(resources, isChecked),
+    draft.summary ?? resourcesSummary(result.kept.map(shownName), isChecked),
     ...notes,
     ...leftOutLines(leftOut),
     '',
@@ -116,7 +124,7 @@ function writeDraft(
 }
 
 function failures({ rejected }: CheckedDraft): LeftOut[] {
-  return rejected.map(({ name, comment }) => ({ name, reason: comment! }));
+  return rejected.map((each) => ({ name: shownName(each), reason: each.comment! }));
 }
 
 function resourcesSummary(names: readonly string[], isChecked: boolean): string {

@@ -27,6 +27,9 @@ export interface Endpoint {
   readonly result: Schema;
   /** The source says that the request can create something. */
   readonly creates: boolean;
+  /** The source describes the request with a verb such as "start" or "send". */
+  readonly isAction?: boolean;
+  readonly isDeprecated?: boolean;
   /** For the fields of the body that were seen to hold an id, the noun of the record that has that id. */
   readonly foreignKeys?: ReadonlyMap<string, string>;
 }

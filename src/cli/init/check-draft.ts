@@ -5,16 +5,15 @@ import path from 'node:path';
 import { parse } from 'yaml';
 import { UNFINISHED, unfinishedProblem } from '../../catalog/unfinished.ts';
 import { Catalog } from '../../catalog.ts';
-import { parentNames } from '../../clients/resources/descriptions.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { resolveScenario } from '../../run/resolve.ts';
 import { checkResources, type RunRequest, requestApiDocument } from '../../run.ts';
 import type { Misfit } from '../../target/described-client.ts';
-import type { LearnedResources } from '../../target/resource-description.ts';
 import type { Session } from '../command.ts';
 import { type Draft, targetArgument } from './describe.ts';
 import { environmentVariables } from './draft.ts';
 import type { DraftedResource } from './resources.ts';
+import { parentsByName, shownName } from './selection.ts';
 import { rejection, type Source, servedSource } from './sources.ts';
 
 export interface CheckedDraft {
@@ -30,6 +29,7 @@ const OPTION_FOR_FIELD = new Map<unknown, string>([
   ['port', '--port'],
   ['clientService', '--service'],
 ]);
+const MANY_RESOURCES = 10;
 const WITHOUT_CHECK = 'Without --check, init writes the draft for you to edit.';
 
 /** Throws `BadInputError` if the system cannot be checked. Resolves to undefined after an interruption. */
@@ -39,12 +39,22 @@ export async function checkDraft(
   session: Session,
 ): Promise<CheckedDraft | undefined> {
   const finished = finishedResources(draft.resources);
-  if (finished.length === 0) throw rejection(`the draft has no complete resource to check. ${WITHOUT_CHECK}`);
-  const findings = await withSystem(
-    draft,
-    finished,
-    { on, session, purpose: 'check the draft' },
-    checkResources,
+  if (finished.length === 0) {
+    const [first] = draft.resources;
+    const cause = first ? `in ${shownName(first)}, ${unfinishedReason(first)}` : 'none was found';
+    throw rejection(`the draft has no resource to check: ${cause}. ${WITHOUT_CHECK}`);
+  }
+  let count = 0;
+  const onResource = (name: string): void => {
+    const resource = finished.find((each) => each.name === name);
+    session.terminal.note(
+      `Checking ${++count} of ${finished.length}: ${resource ? shownName(resource) : name}`,
+    );
+  };
+  if (finished.length > MANY_RESOURCES)
+    session.terminal.note(`The draft has ${finished.length} resources. To check fewer, pass --only NAMES.`);
+  const findings = await withSystem(draft, finished, { on, session, purpose: 'check the draft' }, (request) =>
+    checkResources(request, { onResource, skipsPages: true }),
   );
   if (findings === undefined) return undefined;
   const kept = finished.filter(({ name }) => Object.hasOwn(findings.learned, name));
@@ -54,7 +64,7 @@ export async function checkDraft(
       const misfit = findings.misfits.find(({ resource = each.name }) => resource === each.name);
       return {
         ...each,
-        comment: misfit ? misfitReason(misfit) : 'it or its parent has a value that only you know',
+        comment: misfit ? misfitReason(misfit) : unfinishedReason(each),
       };
     });
   return { kept, rejected, notes: findings.notes };
@@ -84,17 +94,20 @@ export async function servedDocument(
 
 /** The resources in which, and in whose parents, nothing is left for the user to fill in. */
 function finishedResources(resources: readonly DraftedResource[]): DraftedResource[] {
-  const all: LearnedResources = Object.fromEntries(
-    resources.map(({ name, entry }) => [name, { example: entry }]),
-  );
+  const parents = parentsByName(resources);
   const unfinished = new Set<string>();
   for (const { name, entry } of resources)
     if (
       UNFINISHED.test(JSON.stringify([name, entry])) ||
-      parentNames(name, all).some((each) => unfinished.has(each))
+      parents.get(name)!.some((each) => unfinished.has(each))
     )
       unfinished.add(name);
   return resources.filter(({ name }) => !unfinished.has(name));
+}
+
+function unfinishedReason({ name, entry }: DraftedResource): string {
+  const open = UNFINISHED.exec(JSON.stringify([name, entry]))?.[0];
+  return `only you can replace ${open ?? 'the TODO of its parent'}`;
 }
 
 function misfitReason({ problem, exchanges }: Misfit): string {
@@ -134,6 +147,7 @@ async function withSystem<T>(
   } catch (error) {
     throw new BadInputError('cannot-write', `cannot create ${draft.file}: ${messageOf(error)}`, error);
   }
+  interrupt.notice = 'stopping the system; no file is written';
   interrupt.onForcedExit(remove);
   try {
     terminal.note(`Starting the system to ${purpose}.`);

@@ -1,7 +1,7 @@
 /** Groups the endpoints of an API into collections: a create, with the requests that reach its records. */
 import { type Api, type Endpoint, isParameter, pathSegments } from './api.ts';
 import { highest } from './data.ts';
-import { isIdName, nounStem } from './names.ts';
+import { isIdName, nounStem, startsWithActionVerb } from './names.ts';
 import type { Schema } from './schema.ts';
 
 export interface Collection {
@@ -29,7 +29,9 @@ export interface LeftOut {
 type Route = Partial<Record<string, Endpoint>>;
 
 const CREATE_VERB = /^(new|create|add)$/i;
-const IS_ACTION = 'no request was found that reads or lists its records, so it counts as an action';
+const IS_ACTION =
+  'no request was found that reads or lists its records, so it counts as an action or a query';
+const LIST_VERBS = ['filter', 'list', 'query'];
 
 /** The same text for paths that differ only in the names of parameters, or in a final slash. */
 export function pathShape(segments: readonly string[]): string {
@@ -58,7 +60,8 @@ export function findCollections(api: Api): { collections: Collection[]; leftOut:
     else {
       collections.push(found);
       const siblings = Object.values(found.read ? routes.at(pathSegments(found.read.path)) : {});
-      for (const each of [...siblings, found.update]) if (each !== undefined) owners.set(each, create);
+      for (const each of [...siblings, found.update, found.list])
+        if (each !== undefined) owners.set(each, create);
     }
   }
   const leftOut = [...reasons].filter(([endpoint]) => !owners.has(endpoint));
@@ -100,6 +103,7 @@ function collectionCreatedBy(
   routes: Routes,
   { hasPost, isPartial }: { readonly hasPost: boolean; readonly isPartial: boolean },
 ): Collection | string {
+  if (create.isDeprecated) return 'it is deprecated';
   const segments = pathSegments(create.path);
   const isPut = create.method === 'PUT';
   const hasItems = Object.keys(routes.at([...segments, '{}'])).length > 0;
@@ -109,18 +113,31 @@ function collectionCreatedBy(
   const noun = base.findLast((each) => !isParameter(each)) ?? 'records';
   if ((choosesId || isPut) && !create.creates && (hasPost || !choosesId))
     return 'nothing says that it creates a record';
+  const isAction = create.isAction || startsWithActionVerb(noun);
+  if (isAction && (choosesId || !(hasItems || noun.endsWith('s'))))
+    return 'its name or summary describes an action';
   const { wrapper, input } = unwrappedBody(create, noun);
   const created = recordIn(create.result, input);
   const own = routes.at([...base, '{}']);
+  // Beside a create that takes only a name in its path, a POST to the collection creates records in bulk.
+  const isBulk = !choosesId && [...input.properties.values()].some(({ type }) => type === 'array');
+  if (isBulk && own.POST?.creates && !own.POST.body)
+    return `its records are those of ${requestName(own.POST)}`;
   const other = own.GET || choosesId ? {} : itemsElsewhere(routes, base, noun, created);
   const item: Route = { ...own, ...other };
   const lists = [base, [...base.slice(0, -1), `${noun}s`], [...base, 'list'], [...base, 'all']];
-  const list = lists.map((each) => routes.at(each).GET).find((each) => each && isList(each, input, hasItems));
+  const list =
+    lists.map((each) => routes.at(each).GET).find((each) => each && isList(each, input, hasItems)) ??
+    LIST_VERBS.map((verb) => routes.at([...base, verb]).POST).find(
+      (each) =>
+        each?.body?.format === 'json' && !each.body.schema.declaresRequired && isList(each, input, false),
+    );
   const wasEchoed =
     isPartial && sharedFields(created, input) > 0 && [...created.properties.keys()].some(isIdName);
   if (item.GET === undefined && list === undefined && !wasEchoed) return IS_ACTION;
-  if (create.body === undefined) return 'it has no documented body';
-  if (create.body.format === undefined) return `its body is ${create.body.mediaType}, and not JSON or a form`;
+  if (create.body === undefined && !choosesId) return 'it has no documented body';
+  if (create.body && create.body.format === undefined)
+    return `its body is ${create.body.mediaType}, and not JSON or a form`;
   const outputs = [item.GET, create, list].flatMap((each) => (each ? recordIn(each.result, input) : []));
   // A PUT on the collection names its record by the id in its body.
   const byBody = routes.at(base).PUT;

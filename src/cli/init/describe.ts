@@ -22,6 +22,7 @@ import { PASSWORD, USER } from './names.ts';
 import { documentedApi } from './openapi.ts';
 import { recordedApi } from './recording/recorded-api.ts';
 import { type DraftedResource, type DraftedResources, draftResources } from './resources.ts';
+import { selectedResources } from './selection.ts';
 import { rejection, type Source, type Sources } from './sources.ts';
 
 const REFERENCE = 'node_modules/faultline/docs/reference';
@@ -38,6 +39,8 @@ export interface Start {
   readonly run: string | undefined;
   readonly port: number | undefined;
   readonly service: string | undefined;
+  /** The resources to draft. Default: all. */
+  readonly only?: readonly string[] | undefined;
 }
 
 interface Layout {
@@ -63,7 +66,9 @@ export function draftFrom({ api: source, compose, target }: Sources, start: Star
     throw rejection(`omit --run, because ${(target ?? compose[0])!.file} says how the system starts`);
   if (start.service !== undefined && compose.length === 0) throw rejection('--service needs a Compose file');
   const api = source && (source.kind === 'openapi' ? documentedApi : recordedApi)(source.data);
-  const drafted = api === undefined ? { resources: [], leftOut: [] } : draftResources(api);
+  const all = api === undefined ? { resources: [], leftOut: [] } : draftResources(api);
+  const drafted =
+    api && start.only ? { resources: selectedResources(all.resources, start.only), leftOut: [] } : all;
   const { lines, ...layout } =
     compose.length > 0 ? composeLayout(compose, api, start) : serverLayout(files[0]!, target, api, start);
   const page = layout.summary === undefined ? 'resources.md' : 'client-descriptions.md';

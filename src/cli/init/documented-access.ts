@@ -1,8 +1,17 @@
 /** Drafts the login and the credentials from the security schemes and the endpoints of a document. */
 import { type Access, type Endpoint, pathSegments } from './api.ts';
 import { type Data, highest, objectOf, scalarText } from './data.ts';
-import { credentialVariable, isCredentialName, isPasswordName, isUserName, snakeCase } from './names.ts';
-import { scalarExample } from './scalar-example.ts';
+import { todo } from './draft.ts';
+import {
+  credentialVariable,
+  isChoiceName,
+  isCredentialName,
+  isPasswordName,
+  isUserName,
+  snakeCase,
+  USER,
+} from './names.ts';
+import { isFreeText, PLAIN_TEXT, scalarExample } from './scalar-example.ts';
 import type { Schema } from './schema.ts';
 
 export interface SecuredEndpoint extends Endpoint {
@@ -20,17 +29,32 @@ export function documentedAccess(endpoints: readonly SecuredEndpoint[]): {
   loginEndpoints: Endpoint[];
 } {
   const writes = endpoints.filter(({ method }) => method === 'POST' || method === 'PUT');
-  const withPassword = writes.filter(
-    ({ method, path, body, parameters }) =>
-      method === 'POST' &&
+  const callable = endpoints.filter(
+    ({ path, parameters, isDeprecated }) =>
+      !isDeprecated &&
       !path.includes('{') &&
-      !parameters.some(({ location, isRequired }) => isRequired && location === 'query') &&
-      body?.format !== undefined &&
-      fieldPaths(body.schema).some(isPasswordName),
+      !parameters.some(({ location, isRequired }) => isRequired && location === 'query'),
+  );
+  const withPassword = callable.filter(
+    ({ method, body }) =>
+      method === 'POST' && body?.format !== undefined && fieldPaths(body.schema).some(isPasswordName),
   );
   const ending = ({ path }: Endpoint): string => snakeCase(pathSegments(path).slice(-2).join(' '));
-  const logins = withPassword.filter((each) => LOGIN.test(ending(each)) && !NOT_LOGIN.test(ending(each)));
-  const login = highest(logins, (each) => 100 * Number(tokenPath(each) !== undefined) - each.path.length);
+  const isLogin = (each: Endpoint): boolean => LOGIN.test(ending(each)) && !NOT_LOGIN.test(ending(each));
+  const likeliest = (candidates: readonly Endpoint[]): Endpoint | undefined =>
+    highest(candidates, (each) => 100 * Number(tokenPath(each) !== undefined) - each.path.length);
+  const logins = withPassword.filter(isLogin);
+  // Some servers take basic authentication only in the request that issues a token.
+  const issuers = commonSchemes(writes, false).some(isBasic)
+    ? []
+    : callable.filter(
+        (each) =>
+          /GET|POST/.test(each.method) &&
+          !each.body?.schema.declaresRequired &&
+          each.security.flat().some(isBasic) &&
+          isLogin(each),
+      );
+  const login = likeliest(logins) ?? likeliest(issuers);
   const schemes = commonSchemes(writes, login !== undefined);
   if (login === undefined) return { access: accessWithoutLogin(schemes, writes), loginEndpoints: [] };
   const signUp = withPassword.find(
@@ -43,10 +67,17 @@ export function documentedAccess(endpoints: readonly SecuredEndpoint[]): {
   const header = schemes.find((each) => each.in === 'header' && !isAuthorization(each));
   const token = header && tokenPath(login);
   // OAuth 2 calls the field `username` even if the accounts have only an e-mail address.
-  const namesUser = signUp === undefined || fieldPaths(signUp.body!.schema).some(isUserName);
-  const step = credentialStep(login, namesUser);
+  const namesUser =
+    signUp === undefined ||
+    fieldPaths(signUp.body!.schema).some(isUserName) ||
+    !fieldPaths(signUp.body!.schema).some(isEmailName);
+  const usesBasic = logins.length === 0;
+  const step = usesBasic
+    ? { request: `${login.method} ${login.path}` }
+    : credentialStep(login, { namesUser, isSignUp: false });
   const access = {
-    signUp: signUp && credentialStep(signUp, true),
+    signUp: signUp && credentialStep(signUp, { namesUser: true, isSignUp: true }),
+    isBasic: usesBasic,
     login: [token ? { ...step, save: { token } } : step],
     headers: token ? { [headerName(header)]: '{token}' } : {},
   };
@@ -121,28 +152,50 @@ function tokenPath({ result }: Endpoint): string | undefined {
   return fieldPaths(result).find((path) => /(token|jwt|access|key)$/i.test(path) && !/refresh/i.test(path));
 }
 
-function credentialStep({ path, body }: Endpoint, namesUser: boolean): Data {
+/** The fields that name the account. If no name says so, the likeliest text beside the password does. */
+function accountFields(schema: Schema): string[] {
+  const texts = [...schema.properties].filter(
+    ([, { type = 'string', keywords }]) => type === 'string' && !keywords.readOnly,
+  );
+  const named = texts.filter(([name]) => isUserName(name) || isEmailName(name));
+  if (named.length > 0) return named.map(([name]) => name);
+  if (!texts.some(([name]) => isPasswordName(name))) return [];
+  const others = texts.filter(([name]) => !isPasswordName(name) && !isChoiceName(name));
+  const found =
+    others.find(([, { description }]) => /user ?name|e-?mail/i.test(description)) ??
+    others.find(([name, each]) => schema.requires(name) || others.length === 1 || isFreeText(name, each));
+  return found === undefined ? [] : [found[0]];
+}
+
+function isEmailName(name: string): boolean {
+  return /mail(_address)?$/.test(snakeCase(name));
+}
+
+function credentialStep(
+  { path, body }: Endpoint,
+  { namesUser, isSignUp }: { readonly namesUser: boolean; readonly isSignUp: boolean },
+): Data {
   const fields = (schema: Schema, isNested: boolean): Data => {
-    const isAccount = (name: string): boolean =>
-      isUserName(name) || /e_?mail(_address)?$/.test(snakeCase(name));
-    const accounts = [...schema.properties.keys()].filter(isAccount);
-    const account = highest(accounts, (name) => Number(schema.requires(name)));
+    const accounts = accountFields(schema);
+    const passwords = [...schema.properties.keys()].filter(isPasswordName);
+    // A registration sends each name of the account, because the login may use any of them.
+    const wanted = isSignUp
+      ? [...accounts, ...passwords, 'name']
+      : [
+          highest(accounts, (name) => Number(schema.requires(name))),
+          highest(passwords, (name) => Number(/^password$/i.test(name))),
+        ];
     const entries = [...schema.properties].flatMap(([name, each]): [string, unknown][] => {
       if (each.keywords.readOnly === true || /[{}]/.test(name)) return [];
       if (each.type === 'object')
         return !isNested && fieldPaths(each).some(isPasswordName) ? [[name, fields(each, true)]] : [];
       if (name === 'grant_type') return [[name, 'password']];
-      if (!schema.requires(name) && name !== account && !isPasswordName(name)) return [];
-      if (isAccount(name))
-        return [[name, credentialVariable(namesUser && isUserName(name) ? name : 'email')]];
-      return [
-        [
-          name,
-          isCredentialName(name) || name === 'client_id'
-            ? credentialVariable(name)
-            : scalarExample(name, each),
-        ],
-      ];
+      if (!schema.requires(name) && !wanted.includes(name)) return [];
+      if (accounts.includes(name))
+        return [[name, namesUser && !isEmailName(name) ? USER : credentialVariable('email')]];
+      if (isCredentialName(name) || name === 'client_id') return [[name, credentialVariable(name)]];
+      const value = scalarExample(name, each);
+      return [[name, value === PLAIN_TEXT && !isSignUp ? todo(snakeCase(name)) : value]];
     });
     return Object.fromEntries(entries);
   };

@@ -1,7 +1,7 @@
 /** A short body that a schema accepts: its required fields, and enough text fields to hold marks. */
 import { type Data, objectOf } from './data.ts';
-import { isIdName, snakeCase } from './names.ts';
-import { isFreeText, scalarExample, textFormat } from './scalar-example.ts';
+import { isChoiceName, isCredentialName, isIdName, isProseName, snakeCase } from './names.ts';
+import { isFreeText, PLAIN_TEXT, scalarExample, textFormat } from './scalar-example.ts';
 import type { Schema } from './schema.ts';
 
 /** A lost update shows when two writers change different fields. */
@@ -9,11 +9,13 @@ const TEXT_FIELDS = 2;
 const VALUES_MAX = 200;
 /** The number of nested objects that are searched for text. A type may link to hundreds of others. */
 const NESTED_OBJECTS_MAX = 3;
-/** Servers often restrict such a text without saying so in the schema, so an example omits it if it may. */
-const SETTING =
-  /^default_|(^|_)(status|state|type|kind|mode|role|format|field|filter|interval|path|icon|image)$/;
-/** Servers rarely restrict such a text. */
-const PROSE = /(^|_)(name|title|description|body|text|content|summary|notes?|comment|message|label|value)$/;
+/** Servers often restrict such a text without saying so in the schema. */
+const SETTING = /^default_|(^|_)(field|filter|interval|path|image|pattern)s?$/;
+/** What the description of a field may say although its schema does not. */
+const SAYS_REQUIRED = /(^|\. |\()(required|mandatory)(\.|\)|$)/i;
+const SAYS_OPTIONAL = /\b(optional|if|when|only|defaults?)\b/i;
+const SAYS_READ_ONLY = /\b(output|read).only\b|\b(assigned|generated|set) by\b|\bcannot change\b/i;
+const SAYS_SYNTAX = /\b(encoded|expression|separated|one of|such as|valid|cron|regex|json|existing)\b/i;
 
 export interface ExampleOptions {
   /** The record as it is read, and the body of an update. A mark is of most use in a field of both. */
@@ -39,12 +41,14 @@ export function bodyExample(body: Schema, options: ExampleOptions): Data {
   const isIncluded = (parent: Schema, path: readonly string[], schema: Schema): boolean => {
     const name = path.at(-1)!;
     if (parent.requires(name) || wanted.some((each) => path.every((key, i) => each[i] === key))) return true;
-    if (name === 'password' && parent.properties.has('email')) return true;
-    if (parent.declaresRequired || path.length > 1 || schema.type === 'array') return false;
-    // The schema is silent, so the example has the fields for which a server rarely has a default.
-    if (schema.choices.length > 0) return !('default' in schema.keywords);
-    if (isIdName(name)) return schema.type !== undefined && options.reference(path, schema) !== undefined;
-    return schema.type === 'string' && /^(email|password|user_?name)$/.test(snakeCase(name));
+    // A constant tells the server which alternative an object is.
+    if (schema.choices.length === 1 && (path.length > 1 || 'const' in schema.keywords)) return true;
+    if (SAYS_REQUIRED.test(schema.description)) return true;
+    if (name === 'password') return parent.properties.has('email') || parent.properties.has('username');
+    if (path.length > 1 || !mayBeRequired(parent, schema)) return false;
+    if (!isIdName(name)) return isLikelyRequired(name, schema);
+    if (SAYS_OPTIONAL.test(schema.description) || SETTING.test(snakeCase(name))) return false;
+    return options.reference(path, schema) !== undefined || isNaturalKey(name, schema);
   };
 
   const value = (schema: Schema, path: readonly string[], ancestors: readonly Schema[]): unknown => {
@@ -72,23 +76,67 @@ export function bodyExample(body: Schema, options: ExampleOptions): Data {
   return { ...objectOf(value(body, [], [])), ...options.fixed };
 }
 
+/** Sentences about the parts of an example that the schema leaves in doubt. */
+export function exampleDoubts(body: Schema, example: Data): string[] {
+  const restricted = [...body.properties].filter(([name, each]) => hasUnknownSyntax(name, each));
+  const guessed = restricted.filter(([name]) => example[name] === PLAIN_TEXT);
+  const omitted = restricted.filter(([name, each]) => !(name in example) && mayBeRequired(body, each));
+  const empty = [...body.properties].filter(([name]) => /^\[?\{\}/.test(JSON.stringify(example[name] ?? 0)));
+  const sentence = (start: string, fields: typeof restricted): string[] =>
+    fields.length === 0 ? [] : [`${start} ${fields.map(([name]) => name).join(', ')}.`];
+  return [
+    ...sentence('The server may need another value for', [...guessed, ...empty]),
+    ...sentence('The document marks no field as required, so the server may also need', omitted),
+  ];
+}
+
+/** An id that the client chooses beside that of the server, such as a serial number. */
+export function isNaturalKey(name: string, schema: Schema): boolean {
+  return /unique/i.test(name) && schema.type === 'string';
+}
+
+function hasUnknownSyntax(name: string, schema: Schema): boolean {
+  if (!isFreeText(name, schema) || isProseName(name)) return false;
+  return isChoiceName(name) || SETTING.test(snakeCase(name)) || SAYS_SYNTAX.test(schema.description);
+}
+
+/** Whether a schema that marks no field as required also gives no sign that this field is optional. */
+function mayBeRequired(parent: Schema, { type, keywords, isNullable, description }: Schema): boolean {
+  if (parent.declaresRequired || (type !== 'string' && type !== 'integer')) return false;
+  if (isNullable || 'default' in keywords || keywords.deprecated || keywords.readOnly) return false;
+  return !SAYS_READ_ONLY.test(description) && !/^optional/i.test(description);
+}
+
+/** Whether a server rarely has a default for the field, and a valid value is known. */
+function isLikelyRequired(name: string, schema: Schema): boolean {
+  if (schema.choices.length > 0) return !schema.choices.includes(0);
+  if (schema.type !== 'string' || isCredentialName(name)) return false;
+  const format = textFormat(name, schema);
+  if (format === 'absolute-path' || /^(email|user_?name|(target_)?url)$/.test(snakeCase(name))) return true;
+  if (format?.startsWith('date') || SAYS_OPTIONAL.test(schema.description)) return false;
+  return Boolean(schema.example) && scalarExample(name, schema) !== PLAIN_TEXT;
+}
+
 function isWritable(name: string, { keywords }: Schema): boolean {
   return keywords.readOnly !== true && !/[{}]/.test(name);
 }
 
-/** The fields that are most likely to store any text, and then those for a number or an address. */
+/** The fields that store any text. A body without such a field gets one other field that can hold a mark. */
 function markedPaths(body: Schema, { related, fixed, reference }: ExampleOptions): string[][] {
   const fieldsIn = (parent: Schema, above: readonly string[]) =>
     [...parent.properties]
       .filter(
         ([name, each]) => isWritable(name, each) && !each.keywords.deprecated && !Object.hasOwn(fixed, name),
       )
-      .map(([name, schema]) => ({ name, schema, path: [...above, name], isRequired: parent.requires(name) }));
+      .map(([name, schema]) => ({ name, schema, path: [...above, name], isRequired: parent.requires(name) }))
+      .filter(({ schema, isRequired }) => isRequired || !SAYS_READ_ONLY.test(schema.description));
   const own = fieldsIn(body, []);
   const isText = ({ name, schema, isRequired }: (typeof own)[number]): boolean =>
-    isFreeText(name, schema) && (isRequired || !SETTING.test(snakeCase(name)));
-  const hasText =
-    Object.keys(fixed).length > 0 || own.some((each) => isText(each) && !SETTING.test(each.name));
+    isFreeText(name, schema) && (isProseName(name) || (isRequired && !hasUnknownSyntax(name, schema)));
+  const hasName = own.some(
+    ({ name, schema, isRequired }) => isRequired && isProseName(name) && schema.type === 'string',
+  );
+  const hasText = Object.keys(fixed).length > 0 || hasName || own.some(isText);
   const nested = own
     .filter(({ schema }) => schema.type === 'object')
     .filter(({ schema, isRequired }) => isRequired || (!hasText && !schema.properties.has('id')))
@@ -103,22 +151,27 @@ function markedPaths(body: Schema, { related, fixed, reference }: ExampleOptions
       (['integer', 'number'].includes(schema.type!) || /^(email|ur.)$/.test(textFormat(name, schema) ?? '')),
   );
   const score = ({ name, path, isRequired }: (typeof own)[number]): number =>
-    3 * Number(PROSE.test(snakeCase(name))) +
+    3 * Number(isProseName(name)) +
     2 * related.filter((each) => each.properties.has(path[0]!)).length +
     2 * Number(isRequired) +
     Number(!snakeCase(name).includes('_')) +
+    2 * Number(/name$/i.test(name) && !isProseName(name)) +
     0.5 * Number(/^(name|title)$/i.test(name)) -
     4 * path.length;
-  // An integer that may be null is often a foreign key.
-  const spare = others.filter(
-    ({ name, schema }) =>
-      texts.length === 0 ||
-      (!schema.isNullable && related.every((each) => each.properties.get(name)?.type === schema.type)),
+  const best = (fields: typeof own, count: number): string[][] => {
+    const paths: string[][] = [];
+    for (const { path, schema } of fields.toSorted((a, b) => score(b) - score(a)))
+      if (paths.length < count && reference(path, schema) === undefined) paths.push(path);
+    return paths;
+  };
+  const paths = best(texts, TEXT_FIELDS);
+  if (paths.length > 0 || (hasName && Object.keys(fixed).length === 0)) return paths;
+  const unknown = [...own, ...nested].filter(
+    ({ name, schema }) => isFreeText(name, schema) && !hasUnknownSyntax(name, schema),
   );
-  const paths: string[][] = [];
-  for (const { path, schema } of [texts, spare].flatMap((each) =>
-    each.toSorted((a, b) => score(b) - score(a)),
-  ))
-    if (paths.length < TEXT_FIELDS && reference(path, schema) === undefined) paths.push(path);
-  return paths;
+  const required = others.filter(
+    ({ name, schema, isRequired }) =>
+      isRequired || (mayBeRequired(body, schema) && isLikelyRequired(name, schema)),
+  );
+  return [required, unknown, others].flatMap((each) => best(each, 1)).slice(0, 1);
 }

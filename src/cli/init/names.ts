@@ -19,7 +19,7 @@ export function snakeCase(name: string): string {
 export function nounStem(name: string): string {
   return snakeCase(name)
     .replaceAll('_', '')
-    .replace(/(ies|ie|y)$/, 'i')
+    .replace(/(ies?|ys?)$/, 'i')
     .replace(/(?<=..)[es]{1,4}$/, '');
 }
 
@@ -28,17 +28,40 @@ export function isIdName(name: string): boolean {
 }
 
 export function isPasswordName(name: string): boolean {
+  if (/(^|_)(t?otp|[2m]fa|one_time)_/.test(snakeCase(name))) return false;
   return /(^|_)(pass(word|wd|phrase|code)?|pwd?|pin)\d?(_confirm\w*)?$/.test(snakeCase(name));
 }
 
 export function isCredentialName(name: string): boolean {
-  const words = /secret|token|credential|signature|cookie|[cx]srf|(api|access|private)_?key|authoriz/;
+  const words =
+    /secret|passw|passcode|token|credential|signature|cookie|[cx]srf|(api|access|private)_?key|authoriz/;
   const ending = /(^|_)(auth|jwt|t?otp|sid|session_?id|session)$/;
   return isPasswordName(name) || words.test(snakeCase(name)) || ending.test(snakeCase(name));
 }
 
 export function isUserName(name: string): boolean {
   return /(^|_)(user_?name|user|login|owner|account|identity|identifier)$/.test(snakeCase(name));
+}
+
+/** Servers rarely restrict the text in such a field. */
+export function isProseName(name: string): boolean {
+  const whole = /^((first|last|full|display|given|family|nick)_?)?name$|^(label|value|subject|caption|bio)$/;
+  const ending = /(^|_)(title|description|body|text|content|summary|notes?|comment|message|remarks?)$/;
+  return whole.test(snakeCase(name)) || ending.test(snakeCase(name));
+}
+
+const CHOICE_WORDS = `status state type kind mode role format visibility priority severity level category
+  currency unit language locale scope strategy method provider`.split(/\s+/);
+
+/** Such a field takes one of a few words that the server defines. */
+export function isChoiceName(name: string): boolean {
+  return CHOICE_WORDS.includes(snakeCase(name).split('_').at(-1)!);
+}
+
+export function startsWithActionVerb(text: string): boolean {
+  return /^((re)?(start|send)|stop|dispatch|trigger|execute|cancel|validate|verify)(_|$)/.test(
+    snakeCase(text),
+  );
 }
 
 /** The placeholder for a credential. The prefix keeps a document from selecting a variable of the shell. */

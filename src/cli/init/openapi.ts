@@ -3,7 +3,7 @@ import { plural } from '../../text/format.ts';
 import { type Api, type Body, bodyFormat } from './api.ts';
 import { type Data, highest, listOf, objectOf, scalarText } from './data.ts';
 import { documentedAccess, type SecuredEndpoint } from './documented-access.ts';
-import { snakeCase } from './names.ts';
+import { snakeCase, startsWithActionVerb } from './names.ts';
 import { Schemas } from './schema.ts';
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete'];
@@ -82,6 +82,8 @@ function readEndpoint(
     body: content(schemas, schemas.resolved(operation.requestBody)) ?? bodyAmong(schemas, parameters),
     result: content(schemas, success)?.schema ?? schemas.schema(success.schema),
     creates: '201' in responses || /(^|_)(create|upsert)s?(_|$)/.test(title),
+    isAction: startsWithActionVerb(scalarText(operation.summary ?? operation.operationId)),
+    isDeprecated: operation.deprecated === true,
     security,
   };
 }

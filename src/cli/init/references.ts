@@ -53,8 +53,12 @@ export class References {
         const noun = words.slice(start, end).join('');
         const parent =
           this.#nearest(child, noun) ?? this.#nearest(child, child.noun.replace(/s$/, '') + noun);
-        const field = parent && keyField(parent, words.slice(0, start), words.slice(end), schema);
-        if (field) return { parent, field };
+        if (parent === undefined) continue;
+        // In `project_view_id`, the first word names the parent of the view, and not a field of the view.
+        const before = words.slice(0, start);
+        const isScoped = end < words.length && this.#byNoun.has(nounStem(before.join('')));
+        const field = keyField(parent, isScoped ? [] : before, words.slice(end), schema);
+        if (field && canHold(schema, parent.output.properties.get(field))) return { parent, field };
       }
     return undefined;
   }
@@ -64,6 +68,10 @@ export class References {
     const others = this.#byNoun.get(nounStem(noun))?.filter((each) => each !== child) ?? [];
     return highest(others, ({ create }) => pathSegments(create.path).findIndex((each, i) => each !== own[i]));
   }
+}
+
+function canHold(field: Schema, key: Schema | undefined): boolean {
+  return key?.type !== 'string' || (field.type !== 'integer' && field.type !== 'number');
 }
 
 /** The field of the parent that the words before and after its noun select. */
@@ -89,9 +97,9 @@ export function itemEndpoint(collection: Collection): Endpoint | undefined {
 
 /** The first of the names, in snake case, that a record has. */
 function fieldNamed({ input, output }: Collection, names: readonly string[]): string | undefined {
-  const fields = [...output.properties.keys(), ...input.properties.keys()].filter((each) =>
-    /^[\w-]+$/.test(each),
-  );
+  const fields = [...output.properties, ...input.properties]
+    .filter(([name, { type }]) => /^[\w-]+$/.test(name) && type !== 'object' && type !== 'array')
+    .map(([name]) => name);
   const spellings = fields.map(snakeCase);
   return names.map((name) => fields[spellings.indexOf(name)]).find(Boolean);
 }
@@ -112,6 +120,8 @@ export function idParameter(collection: Collection): { name: string; schema: Sch
 
 /** The field whose value is in the path of a record. */
 export function idField(collection: Collection): string {
+  // The client takes the last segment of such a name, and offers it to children as `id`.
+  if (collection.output.properties.get('name')?.pathTemplate !== undefined) return 'id';
   const { name, schema } = idParameter(collection);
   const words = snakeCase(name).split('_');
   const withoutNoun = words.filter((word) => nounStem(word) !== nounStem(collection.noun));

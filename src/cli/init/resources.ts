@@ -13,12 +13,13 @@ import {
 } from './collections.ts';
 import type { Data } from './data.ts';
 import { todo } from './draft.ts';
-import { bodyExample, ExampleTooLarge } from './example.ts';
+import { bodyExample, ExampleTooLarge, exampleDoubts, isNaturalKey } from './example.ts';
 import {
   credentialVariable,
   IDEMPOTENCY_KEY,
   isCredentialName,
   isIdName,
+  isProseName,
   isUserName,
   snakeCase,
   USER,
@@ -29,6 +30,8 @@ import type { Schema } from './schema.ts';
 
 export interface DraftedResource {
   readonly name: string;
+  /** The path of the collection, if that is not the name. */
+  readonly path?: string | undefined;
   /** The example alone, or a description with `example`. */
   readonly entry: Data;
   readonly comment?: string | undefined;
@@ -48,10 +51,11 @@ interface Parts {
   readonly create: Step;
   /** The fields of the description beside `example` and `create`. */
   readonly explicit: Data;
-  /** The fields that look like foreign keys, but whose records no resource creates. */
-  readonly danglingKeys: readonly string[];
+  /** Sentences about what the user may have to correct. */
+  readonly doubts: readonly string[];
 }
 
+const NO_MARK = 'its body has no free text or integer, which the test needs to tell one write from another';
 const PARENTS_MAX = 16;
 /** The client sets these headers itself. */
 const OWN_HEADERS = /^(accept|content-type|content-length|authorization|cookie|host|if-match)$/i;
@@ -92,12 +96,16 @@ class Drafter {
     const leftOut: LeftOut[] = [];
     for (const [collection, parts] of this.#done) {
       const name = requestName(collection.create);
-      const resource =
-        typeof parts === 'string' ? parts : shortestEntry(collection, parts, this.#aliases.get(collection));
-      if (typeof resource === 'string') leftOut.push({ name, reason: resource });
-      else if (resources.has(resource.name))
-        leftOut.push({ name, reason: 'another resource has the same path' });
-      else resources.set(resource.name, resource);
+      if (typeof parts === 'string') {
+        leftOut.push({ name, reason: parts });
+        continue;
+      }
+      const alias = this.#aliases.get(collection);
+      const own = alias ?? parts.path;
+      const entry = shortestEntry(collection, parts, own);
+      const comment = parts.doubts.join('\n') || undefined;
+      if (resources.has(own)) leftOut.push({ name, reason: 'another resource has the same path' });
+      else resources.set(own, { name: own, path: alias && parts.path, entry, comment });
     }
     return { resources: [...resources.values()], leftOut };
   }
@@ -121,6 +129,7 @@ class Drafter {
   #parts(collection: Collection): Parts {
     const { create, input, output, update, noun } = collection;
     const id = idField(collection);
+    if (this.#isLink(collection)) throw new Undraftable('it only links records that already exist');
     const shape = (endpoint: Endpoint | undefined): string => pathShape(pathSegments(endpoint?.path ?? ''));
     const key =
       shape(create) === shape(itemEndpoint(collection)) ? keyFor(idParameter(collection).schema) : undefined;
@@ -133,35 +142,81 @@ class Drafter {
         related: update === undefined ? [output] : [output, unwrappedBody(update, noun).input],
         fixed,
         reference: (at, schema) => {
+          if (schema.pathTemplate !== undefined) return this.#recordPath(collection, schema.pathTemplate);
           const found = this.#placeholder(this.#references.inField(collection, at, schema));
-          if (found === undefined && isIdName(at.at(-1) ?? '') && at[0] !== id)
+          if (
+            found === undefined &&
+            isIdName(at.at(-1) ?? '') &&
+            at[0] !== id &&
+            !isNaturalKey(at.at(-1)!, schema)
+          )
             danglingKeys.add(at.join('.'));
           return found;
         },
       });
     const sentId = input.properties.get(id);
     const sendsId = sentId && !sentId.keywords.readOnly && (input.requires(id) || !/^_?(uu)?id$/i.test(id));
-    const keyed = exampleWith(sendsId ? { [id]: key ?? keyFor(sentId) } : {});
+    const keyed =
+      create.body === undefined ? {} : exampleWith(sendsId ? { [id]: key ?? keyFor(sentId) } : {});
     // The id holds the mark if no other field can, and a body without a schema may have any fields.
     const free =
-      input.type === 'object' && input.properties.size === 0 ? { title: PLAIN_TEXT, text: PLAIN_TEXT } : {};
+      create.body && input.type === 'object' && input.properties.size === 0
+        ? { title: PLAIN_TEXT, text: PLAIN_TEXT }
+        : {};
     const example = [keyed, sendsId && key === undefined ? exampleWith({}) : free].find(
       (each) => markablePaths(each).length > 0,
     );
-    if (example === undefined)
-      throw new Undraftable('its body has no text or integer that could hold a mark');
+    if (example === undefined && key === '{key}' && output.properties.get(id)?.type === 'string')
+      return this.#partsWithMarkedId(collection, path, { ...keyed, [id]: PLAIN_TEXT });
+    if (example === undefined) throw new Undraftable(NO_MARK);
     const idempotencyKey = create.parameters.find(
       (each) => each.location === 'header' && IDEMPOTENCY_KEY.test(each.name),
     );
     const explicit = this.#unconventionalSteps(collection, path, example);
     if (idempotencyKey !== undefined) explicit.idempotencyKey = idempotencyKey.name;
+    const dangling = [...danglingKeys].filter((each) => each in example);
+    const doubts = exampleDoubts(input, example);
+    if (dangling.length > 0) doubts.push(`${dangling.join(' and ')} may have to name an existing record.`);
+    return { path, example, create: createStep, explicit, doubts };
+  }
+
+  /** For a record whose only text is the name in its path. An update of that name would move the record. */
+  #partsWithMarkedId(collection: Collection, path: string, example: Data): Parts {
+    const id = idField(collection);
+    const create = this.#step(collection, collection.create, `{record.${id}}`);
+    const { body } = collection.create;
+    const sent = Object.entries(fieldByField(example)).filter(([name]) => body?.schema.properties.has(name));
+    const explicit = this.#unconventionalSteps(collection, path, example);
+    explicit.update = false;
     return {
       path,
       example,
-      create: createStep,
+      create: { ...create, [body?.format ?? 'json']: Object.fromEntries(sent) },
       explicit,
-      danglingKeys: [...danglingKeys].filter((each) => each in example),
+      doubts: [],
     };
+  }
+
+  /** The id of a link, such as a membership, is that of another record. A run has only one such parent. */
+  #isLink(collection: Collection): boolean {
+    const { input, create } = collection;
+    const { name, schema } = idParameter(collection);
+    if (!schema || !create.path.includes('{') || [...input.properties.keys()].some(isProseName)) return false;
+    return (
+      collection.read === undefined && this.#references.inField(collection, [name], schema) !== undefined
+    );
+  }
+
+  /** Fills a template such as `users/{user}`. The result is undefined unless each parameter has a parent. */
+  #recordPath(collection: Collection, template: string): string | undefined {
+    const segments = template
+      .split('/')
+      .map((each, i, all) =>
+        isParameter(each)
+          ? this.#placeholder(this.#references.atPath(collection, all.slice(0, i + 1).join('/')))
+          : each,
+      );
+    return segments.includes(undefined) ? undefined : segments.join('/');
   }
 
   #unconventionalSteps(collection: Collection, path: string, example: Data): Record<string, unknown> {
@@ -173,6 +228,7 @@ class Drafter {
       if (endpoint === undefined) continue;
       const hasId = f !== 'list' && isParameter(pathSegments(endpoint.path).at(-1));
       const step = this.#step(collection, endpoint, hasId ? '{id}' : undefined);
+      if (f === 'list' && endpoint.method === 'POST') Object.assign(step, { json: {} });
       if (f === 'update') Object.assign(step, unconventionalUpdateBody(collection, example, hasId));
       const target = step.request.slice(endpoint.method.length + 1);
       const isBare = Object.keys(step).length === 1;
@@ -270,15 +326,10 @@ function keyFor(schema: Schema | undefined): string {
   return schema?.type === 'integer' || schema?.type === 'number' ? '{key.number}' : '{key}';
 }
 
-function shortestEntry(collection: Collection, parts: Parts, alias: string | undefined): DraftedResource {
-  const { path, example, create, explicit, danglingKeys } = parts;
+function shortestEntry(collection: Collection, { example, create, explicit }: Parts, name: string): Data {
+  if ('json' in create || 'form' in create) return { example, create, ...explicit };
   const { wrapper } = collection;
   const { format, mediaType, schema } = collection.create.body!;
-  const name = alias ?? path;
-  const comment =
-    danglingKeys.length > 0
-      ? `${danglingKeys.join(' and ')} may have to name an existing record.`
-      : undefined;
   const wrapped = <T>(record: T): T | Data => (wrapper === undefined ? record : { [wrapper]: record });
   const step: Record<string, unknown> = { ...create };
   if (/^application\/[\w.-]+\+json$/.test(mediaType))
@@ -289,9 +340,9 @@ function shortestEntry(collection: Collection, parts: Parts, alias: string | und
     format === 'json' &&
     schema.type !== 'array';
   if (isPlain && Object.keys(explicit).length === 0 && !('example' in wrapped(example)))
-    return { name, comment, entry: wrapped(example) };
-  if (isPlain && wrapper === undefined) return { name, comment, entry: { example, ...explicit } };
+    return wrapped(example);
+  if (isPlain && wrapper === undefined) return { example, ...explicit };
   if (format === 'form') step.form = fieldByField(example);
   else step.json = schema.type === 'array' ? ['{record}'] : wrapped('{record}');
-  return { name, comment, entry: { example, create: step, ...explicit } };
+  return { example, create: step, ...explicit };
 }

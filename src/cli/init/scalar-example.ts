@@ -32,19 +32,29 @@ export const FORMAT_EXAMPLES: ReadonlyMap<string, string> = new Map(
     timezone: 'UTC',
     phone: '+12025550100',
     color: '#00aabb',
+    'absolute-path': '/tmp/faultline-example',
     password: 'Example-passw0rd',
   }),
 );
 
-/** The declared format, or else the format that the example has or that the name ends in. */
-export function textFormat(name: string, { keywords, example }: Schema): string | undefined {
+const DESCRIBED_FORMATS: readonly (readonly [RegExp, string])[] = [
+  [/\babsolute (\w+ )?path/i, 'absolute-path'],
+  [/^(an?|the) (timestamp|date)\b|ISO.?8601|RFC.?3339/i, 'date-time'],
+  [/\bbase64\b/i, 'byte'],
+];
+
+/** The declared format, or else the format that the name, the example or the description shows. */
+export function textFormat(name: string, { keywords, example, description }: Schema): string | undefined {
   const declared = scalarText(keywords.format).replace(/^idn-|(?<=uuid)\d$/, '');
   const named = isPasswordName(name)
     ? 'password'
-    : snakeCase(name).replace(/_at$/, '_date-time').split('_').at(-1)!;
-  return [declared, addressFormat(scalarText(example)), named].find((each) =>
-    FORMAT_EXAMPLES.has(each ?? ''),
-  );
+    : snakeCase(name)
+        .replace(/_at$|^(created|updated|modified)$/, '_date-time')
+        .split('_')
+        .at(-1)!;
+  const described = DESCRIBED_FORMATS.find(([words]) => words.test(description))?.[1];
+  const shown = named === 'url' ? named : addressFormat(scalarText(example));
+  return [declared, shown, named, described].find((each) => FORMAT_EXAMPLES.has(each ?? ''));
 }
 
 /** The format of a text that names a server or a person, and so must not be copied. */
@@ -52,12 +62,14 @@ export function addressFormat(text: string): string | undefined {
   if (text.includes('://')) return 'uri';
   if (/\w@\w/.test(text)) return 'email';
   if (/^\d+(\.\d+){3}/.test(text)) return 'ipv4';
+  if (/^[\w-]+\.(ya?ml|json|txt|csv|pdf|png|jpe?g|html)$/.test(text)) return undefined;
   return /^([\w.-]+\.[a-z]{2,}|localhost)([:/]|$)/.test(text) ? 'hostname' : undefined;
 }
 
 export function isFreeText(name: string, schema: Schema): boolean {
   const { pattern, format, maxLength, writeOnly } = schema.keywords;
   if (schema.type !== 'string' || schema.choices.length > 0 || pattern || writeOnly) return false;
+  if (schema.pathTemplate !== undefined) return false;
   if (format === 'binary' || Number(scalarText(maxLength) || Infinity) < FREE_TEXT_LENGTH_MIN) return false;
   return textFormat(name, schema) === undefined && !isIdName(name) && !isCredentialName(name);
 }
@@ -73,7 +85,7 @@ export function scalarExample(name: string, schema: Schema): unknown {
 
 /** A text of the document must not become a placeholder, which could read the user's environment. */
 function literal(value: unknown): unknown {
-  return typeof value === 'string' ? value.replace(/[{}]/g, '') : value;
+  return typeof value === 'string' && value !== '{}' ? value.replace(/[{}]/g, '') : value;
 }
 
 function bound({ keywords }: Schema, name: string): number | undefined {
@@ -98,11 +110,17 @@ function textExample(name: string, schema: Schema, shown: readonly string[]): st
   const [min, max] = [bound(schema, 'minLength') ?? 0, bound(schema, 'maxLength') ?? Infinity];
   if (min > TEXT_LENGTH_MAX) return todo(`text of ${min} characters`);
   const format = textFormat(name, schema) ?? '';
+  // A server may reject an end that has passed, and the example of a document soon has.
+  if (format.startsWith('date') && /expir|until/i.test(name) && shown.every((each) => each.includes('T')))
+    return FORMAT_EXAMPLES.get(format)!.replace(/^\d+/, '2037');
   const formatted = FORMAT_EXAMPLES.get(format);
-  const mayCopy = !isCredentialName(name) && !/^(password|host|ip|ur|email)/.test(format);
+  const mayCopy = !isCredentialName(name) && !/^(password|host|ip|ur|email|absolute)/.test(format);
   const given = shown.find(
     (each) =>
-      /^[^\p{C}{}<>]{1,48}$/u.test(each) && !addressFormat(each) && each.length >= min && each.length <= max,
+      /^([^\p{C}{}<>]{1,48}|\{\})$/u.test(each) &&
+      !addressFormat(each) &&
+      each.length >= min &&
+      each.length <= max,
   );
   if (mayCopy && given !== undefined) return given;
   const pattern = scalarText(schema.keywords.pattern);

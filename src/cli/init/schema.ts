@@ -2,10 +2,11 @@
  * The JSON Schemas of a document, in one form for all versions of OpenAPI. A schema reads its properties only
  * on demand, so types that refer to each other cost no more than the parts that a draft uses.
  */
-import { type Data, listOf, objectOf, scalarText } from './data.ts';
+import { type Data, isScalar, listOf, objectOf, scalarText } from './data.ts';
 
 /** Ends a chain of references, which may be a cycle. */
 const DEPTH_MAX = 32;
+const DESCRIPTION_LENGTH_MAX = 400;
 const NOTHING: Data = {};
 
 export class Schemas {
@@ -70,7 +71,7 @@ export class Schema {
     for (const part of parts) for (const [name, each] of part.#definitions) this.#define(name, each);
     for (const [name, each] of Object.entries(objectOf(own.properties))) this.#define(name, [each]);
     const { type, items, example, examples } = this.keywords;
-    this.example = example ?? listOf(examples)[0];
+    this.example = example ?? listOf(examples)[0] ?? this.keywords['x-example'];
     const types = [type].flat().filter((each) => typeof each === 'string');
     const implied = this.#definitions.size > 0 ? 'object' : items ? 'array' : jsonType(this.example);
     this.type = types.find((each) => each !== 'null') ?? types[0] ?? implied;
@@ -80,9 +81,13 @@ export class Schema {
   get properties(): ReadonlyMap<string, Schema> {
     const merged = (allOf: unknown[]): Schema =>
       this.#schemas.schema(allOf.length > 1 ? { allOf } : allOf[0]);
+    const shown = (name: string): Data[] => {
+      const example = objectOf(this.example)[name];
+      return isScalar(example) ? [{ example }] : [];
+    };
     this.#properties ??= new Map(
       this.#definitions.size > 0
-        ? [...this.#definitions].map(([name, each]) => [name, merged([...each])])
+        ? [...this.#definitions].map(([name, each]) => [name, merged([...each, ...shown(name)])])
         : Object.entries(objectOf(this.example)).map(([name, example]) => [name, merged([{ example }])]),
     );
     return this.#properties;
@@ -90,6 +95,15 @@ export class Schema {
 
   get items(): Schema {
     return this.#schemas.schema(this.keywords.items ?? { example: listOf(this.example)[0] });
+  }
+
+  get description(): string {
+    return scalarText(this.keywords.description).slice(0, DESCRIPTION_LENGTH_MAX);
+  }
+
+  /** A template such as `users/{user}`, if the value is the path of a record, as in Google's API style. */
+  get pathTemplate(): string | undefined {
+    return /\bformat:?\s+[`"]?((?:\/?[\w-]+\/\{\w+\})+)/i.exec(this.description)?.[1];
   }
 
   get isNullable(): boolean {
@@ -111,7 +125,8 @@ export class Schema {
   /** The values that the schema allows, or an empty list if it does not enumerate them. */
   get choices(): readonly unknown[] {
     const all = 'const' in this.keywords ? [this.keywords.const] : listOf(this.keywords.enum);
-    return all.filter((each) => scalarText(each) !== '');
+    // In Protocol Buffers, the first value of an enumeration stands for a missing value.
+    return all.filter((each) => !/^$|(^|_)UNSPECIFIED$/.test(scalarText(each)));
   }
 
   #define(name: string, definitions: Iterable<unknown>): void {

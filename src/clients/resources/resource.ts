@@ -122,7 +122,7 @@ export class Resource {
   idOf(record: unknown): RecordId | undefined {
     const id = fieldAt(record, this.description.id ?? 'id');
     // Only in a path does a link stand for its last segment. SQL and GraphQL need an id as it is.
-    const isLink = typeof id === 'string' && /^(https?:\/)?\//.test(id) && this.#hasRestPaths();
+    const isLink = typeof id === 'string' && this.#isLink(id) && this.#hasRestPaths();
     return this.#usableId(isLink ? lastSegment(id) : id);
   }
 
@@ -185,6 +185,16 @@ export class Resource {
     );
     const id = this.idOf(record) ?? this.idOf(values.record) ?? this.#usableId(chosen && values[chosen.name]);
     return { ...attempt, record, id };
+  }
+
+  /** A link may also be relative, such as `notes/7` for a record that was posted to `/v1/notes`. */
+  #isLink(id: string): boolean {
+    if (/^(https?:\/)?\//.test(id)) return true;
+    const collection = id.split('/').at(-2);
+    return (
+      Boolean(collection) &&
+      this.steps('create').some(({ request }) => String(request).endsWith(`/${collection}`))
+    );
   }
 
   #hasRestPaths(): boolean {

@@ -133,7 +133,10 @@ class SeenRecords {
       this.#nouns.set(id, (this.#nouns.get(id) ?? new Set()).add(noun));
   }
 
-  pathTemplate({ method, status, url: { pathname } }: Exchange): string {
+  pathTemplate({ method, status, response, url: { pathname } }: Exchange): string {
+    const echoed = leaves(response.body).filter(
+      ([path]) => /^\w+$/.test(path) && this.#redactor.isName(path),
+    );
     let noun = '';
     const segments = pathSegments(pathname).map((segment, i, all) => {
       const text = percentDecoded(segment);
@@ -143,6 +146,10 @@ class SeenRecords {
       if (field !== undefined) return `{${field}}`;
       const isPrefix = /^(|api)$/.test(noun);
       if (this.#users.has(text) && !isPrefix && !/^\d+$/.test(text)) return '{username}';
+      // The response repeats the owner in `/users/ann/tokens`, and the name in `POST /users/bob`.
+      const [echo = ''] = echoed.find(([, value]) => value === text) ?? [];
+      const namesRecord = isUserName(echo) || (i === all.length - 1 && /^(id|name|slug|key)$/.test(echo));
+      if (namesRecord && !isPrefix && all[i - 1] === noun && noun.endsWith('s')) return `{${echo}}`;
       const isChosenId = method === 'PUT' && status === 201 && i === all.length - 1 && !isPrefix;
       if (isChosenId) this.#fields.set(`${nounStem(noun)} ${text}`, 'id');
       if (isChosenId || !this.#redactor.isName(text) || (this.#redactor.isSecret(text) && !isPrefix))

@@ -1,22 +1,19 @@
 /**
- * Decides which texts of a recording may reach a draft. No list of names finds every credential, so a text
- * must pass two tests: it is plain, and it contains nothing that the recording uses as a credential.
+ * Decides which values of a recording may reach a draft. No list of names finds every credential, so each
+ * value is replaced, unless its kind is harmless and a server may accept no substitute for it.
  */
 import { LENGTH_MIN } from '../../../clients/secrets.ts';
-import { isCredentialName, isPasswordName } from '../names.ts';
+import { isChoiceName, isCredentialName, isPasswordName } from '../names.ts';
 import { addressFormat, FORMAT_EXAMPLES, PLAIN_TEXT } from '../scalar-example.ts';
 import { percentDecoded } from '../schema.ts';
 import { BODY_DEPTH_MAX, type Exchange, leaves } from './exchanges.ts';
 
 export const UUID: RegExp = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
-/** A server may accept no substitute for the value of an enumeration, a date, an amount or a colour. */
-const PLAIN_VALUES = [
-  /^([A-Z]?[a-z]{1,14}([_-][a-z]{1,12})?|[A-Z_]{1,14})$/,
-  /^\d{4}-\d\d-\d\d[\d:.TZ +-]{0,22}$/,
-  /^\d{1,5}([.:]\d\d?)?$/,
-  /^#[\da-fA-F]{6}$/,
-];
+const CHOICE = /^([A-Z]?[a-z]{1,14}([_-][a-z]{1,12})?|[A-Z_]{1,14})$/;
+const DATE = /^\d{4}-\d\d-\d\d([T ][\d:.Z +-]{5,21})?$/;
+/** A larger number could be a PIN. */
+const SMALL_NUMBER = /^-?\d\d?([.:]\d\d?)?$/;
 const NAME_LENGTH_MAX = 48;
 
 export function isCredentialHeader(name: string): boolean {
@@ -33,7 +30,17 @@ export class Redactor {
         if (isCredentialName(name) || name === 'key') this.#add(value);
       for (const { headers, cookies, body } of [request, response]) {
         for (const value of cookies) this.#add(value);
-        for (const [path, text] of leaves(body)) if (isCredentialName(path)) this.#add(text);
+        for (const [path, text] of leaves(body)) {
+          // A server describes a token with ordinary words, such as its scopes, which also occur in paths.
+          const isDetail = body === response.body && CHOICE.test(text);
+          const name = isDetail
+            ? path
+                .replace(/\.\d+$/, '')
+                .split('.')
+                .at(-1)!
+            : path;
+          if (isCredentialName(name)) this.#add(text);
+        }
         for (const [, value] of headers.filter(([name]) => isCredentialHeader(name))) {
           const token = value.split(' ').at(-1)!;
           this.#add(token);
@@ -63,7 +70,8 @@ export class Redactor {
   /** A value of the same structure and formats. A list keeps only its first item. */
   redacted(value: unknown, name = '', depth = 0): unknown {
     if (typeof value === 'string') return this.#redactedText(value, name);
-    if (typeof value === 'number') return isCredentialName(name) || this.isSecret(String(value)) ? 1 : value;
+    if (typeof value === 'number')
+      return SMALL_NUMBER.test(String(value)) && !isCredentialName(name) ? value : 1;
     if (typeof value !== 'object' || value === null) return value;
     if (depth === BODY_DEPTH_MAX - 1) return null;
     if (Array.isArray(value)) return value.slice(0, 1).map((each) => this.redacted(each, name, depth + 1));
@@ -72,8 +80,11 @@ export class Redactor {
   }
 
   #redactedText(text: string, name: string): string {
-    const isPlain = PLAIN_VALUES.some((pattern) => pattern.test(text));
-    if (isPlain && !isCredentialName(name) && !this.#hasSecret(text, true)) return text;
+    const isChoice = isChoiceName(name.replace(/(?<=e)s$/, '')) && CHOICE.test(text);
+    const isNeeded = isChoice || DATE.test(text) || SMALL_NUMBER.test(text) || /^(true|false|on)$/.test(text);
+    if (isNeeded && !isCredentialName(name) && !this.#hasSecret(text, true)) return text;
+    if (/^\d+(\.\d+)?$/.test(text) && !isPasswordName(name)) return '1';
+    if (/^#[\da-f]{6}$/i.test(text)) return FORMAT_EXAMPLES.get('color')!;
     const format = isPasswordName(name)
       ? 'password'
       : UUID.test(text)

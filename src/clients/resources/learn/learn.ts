@@ -1,5 +1,10 @@
 /** The check of a client for `resources`. It verifies what the user gave, and learns the rest. */
-import type { Learning, Misfit, ResourceFindings } from '../../../target/described-client.ts';
+import type {
+  Learning,
+  LearningOptions,
+  Misfit,
+  ResourceFindings,
+} from '../../../target/described-client.ts';
 import type { Link } from '../../link.ts';
 import type { Session } from '../../session.ts';
 import { parentNames } from '../descriptions.ts';
@@ -35,11 +40,13 @@ export async function learnResources(
   session: Session,
   links: readonly Link[],
   signal?: AbortSignal,
+  { onResource, skipsPages = false }: LearningOptions = {},
 ): Promise<Learning | (Misfit & ResourceFindings)> {
   const labs = Object.keys(session.resources!.given).map((name) => new Lab(session, links, name, signal));
   const misfits: Misfit[] = [];
   for (const lab of labs) {
-    const misfit = await misfitIn(() => learnResource(lab, misfits));
+    if (!signal?.aborted) onResource?.(lab.name);
+    const misfit = await misfitIn(() => learnResource(lab, misfits, skipsPages));
     if (misfit !== undefined) misfits.push(misfit);
   }
   // Children come after their parents, and must be deleted before them.
@@ -60,7 +67,7 @@ async function misfitIn(experiments: () => Promise<void>): Promise<Misfit | unde
   }
 }
 
-async function learnResource(lab: Lab, misfits: readonly Misfit[]): Promise<void> {
+async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: boolean): Promise<void> {
   const parent = parentNames(lab.name, lab.resources.given).find((name) =>
     misfits.some((each) => each.resource === name),
   );
@@ -68,7 +75,7 @@ async function learnResource(lab: Lab, misfits: readonly Misfit[]): Promise<void
   const format = await learnCreateAndRead(lab);
   if (!lab.draft.read && lab.given.read === undefined)
     lab.note('records are read only through the list, because no request for one was found; add "read"');
-  await learnList(lab);
+  await learnList(lab, skipsPages);
   await learnUpdate(lab, format);
   await learnConditionalUpdate(lab);
   await learnRepeatedCreates(lab);

@@ -7,7 +7,7 @@ import { described, extended, type Lab, lastResponse } from './lab.ts';
 import { resultAt } from './layout.ts';
 import { PageSearch } from './pagination.ts';
 
-export async function learnList(lab: Lab): Promise<void> {
+export async function learnList(lab: Lab, skipsPages: boolean): Promise<void> {
   if (lab.given.list === false) return;
   const specimens = [await lab.create(), await lab.create()];
   const tried: ResourceAttempt[] = [];
@@ -19,7 +19,7 @@ export async function learnList(lab: Lab): Promise<void> {
     );
     tried.push(attempt);
     for (const steps of resultCandidates(lab, candidate, attempt)) {
-      const paging = await new PageSearch(lab, steps, specimens).run();
+      const paging = await new PageSearch(lab, steps, specimens).run(skipsPages);
       if (paging === undefined) continue;
       lab.learn({ list: described(paging.steps), ...paging.facts });
       return dropAbridgedFields(lab);

@@ -48,11 +48,13 @@ export class PageSearch {
   }
 
   /** Undefined if the list does not show our records. */
-  async run(): Promise<Paging | undefined> {
+  async run(skipsPages: boolean): Promise<Paging | undefined> {
     const lab = this.#lab;
     const steps = this.#steps;
     const deadlineMs = nowMs() + GROWTH_MS_MAX;
     let listing = await this.#listing(steps);
+    // Without a read, the later experiments need the whole list.
+    if (skipsPages && lab.draft.read && this.#isComplete(listing)) return { steps };
     for (const length of LENGTHS) {
       await this.#create(length - listing.ids.size);
       listing = await this.#listing(steps);
