@@ -86,3 +86,25 @@ it.each([
   const results = [availability(), clientErrors()].map((each) => each.check(history, contextOf({ faults })));
   expect(results.map(({ valid }) => valid)).toEqual(verdicts);
 });
+
+it('only warns of unexpected errors that overlap the first success', () => {
+  const invoke = { type: 'invoke' };
+  const events = [
+    [0, invoke],
+    [0, thrown('starting')],
+    ...[1, 2, 3, 4].map((process) => [process, invoke]),
+    [1, thrown('boom')],
+    [2, { type: 'fail', error: 'unavailable' }],
+    [3, OK],
+    [4, thrown('boom')],
+    [3, invoke],
+    [3, OK],
+  ];
+  const history = History.of(
+    events.map(([process, event], timeNs) => ({ process, f: 'read', value: null, timeNs, ...event })),
+  );
+  expect(clientErrors().check(history, contextOf())).toMatchObject({
+    valid: true,
+    warnings: [expect.stringMatching(/warming up: 2 × boom$/)],
+  });
+});

@@ -3,7 +3,8 @@
  * fault and its recovery period. The other checkers accept any error, so a service that fails half of its
  * requests would pass them all.
  *
- * An error is unexpected if the client threw it without declaring it, or gave it no known code.
+ * An error is unexpected if the client threw it without declaring it, or gave it no known code. Such an error
+ * that overlaps the first success may be the end of a warm-up, so it gives only a warning.
  */
 import {
   type Anomaly,
@@ -107,22 +108,23 @@ function check(
   const isExcused = (fromMs: number, toMs: number): boolean =>
     faults.some(({ atMs, untilMs }) => atMs <= toMs && fromMs <= (untilMs ?? Infinity) + options.recoveryMs);
   const groups = new Map<string, Group>();
+  const earlyGroups = new Map<string, Group>();
   const lockedOut = lockedOutOperations(history);
   let operations = 0;
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (index < firstOk || completion === NONE || isExcused(timeNs[index]! / 1e6, timeNs[completion]! / 1e6))
-      return;
-    operations++;
+    if (completion === NONE || completion < history.pairOf(firstOk)) return;
+    if (isExcused(timeNs[index]! / 1e6, timeNs[completion]! / 1e6)) return;
+    if (index > firstOk) operations++;
     if (lockedOut.has(index)) return;
     const response = responseKind(outcome, history.errorAt(completion));
     if (!isFromState(response) && response !== 'unsupported' && response !== 'abandoned')
-      add(groups, history, index);
+      add(index > firstOk ? groups : earlyGroups, history, index);
   });
   const sorted = [...groups.values()].sort(
     (a, b) => Number(b.isUnexpected) - Number(a.isUnexpected) || b.count - a.count,
   );
   const examined: Examined = { count: operations, unit: 'operations outside faults', isSituational: true };
-  const result = resultOf(operations, sorted, options.strict);
+  const result = withEarlyErrors(resultOf(operations, sorted, options.strict), [...earlyGroups.values()]);
   if (lockedOut.size === 0 || result.valid === false) return withExamined(result, examined);
   const first = history.pairOf([...lockedOut][0]!);
   const summary =
@@ -170,13 +172,27 @@ function resultOf(operations: number, groups: readonly Group[], isStrict: boolea
     const anomalyCounts = { 'unexpected-error': unexpectedGroups.length };
     return { checker: NAME, valid: false, summary: found, anomalies, stats: { ...stats, anomalyCounts } };
   }
+  const isTolerated = unexpected <= Math.max(TOLERATED.count, TOLERATED.ratio * operations);
+  const verdict = isTolerated ? toleranceText(errors, unexpected) : ', too many for a valid run';
+  const summary = `${found}${verdict}: ${groupsText(groups)}`;
+  return { checker: NAME, valid: isTolerated || 'unknown', summary, anomalies: [], stats };
+}
+
+function groupsText(groups: readonly Group[]): string {
   const shown = groups.slice(0, GROUPS_SHOWN_MAX).map(({ count, message }) => `${count} × ${message}`);
   if (groups.length > shown.length)
     shown.push(`and ${counted(groups.length - shown.length, 'other message')}`);
-  const isTolerated = unexpected <= Math.max(TOLERATED.count, TOLERATED.ratio * operations);
-  const verdict = isTolerated ? toleranceText(errors, unexpected) : ', too many for a valid run';
-  const summary = `${found}${verdict}: ${shown.join('; ')}`;
-  return { checker: NAME, valid: isTolerated || 'unknown', summary, anomalies: [], stats };
+  return shown.join('; ');
+}
+
+function withEarlyErrors(result: CheckResult, groups: readonly Group[]): CheckResult {
+  const unexpected = groups.filter(({ isUnexpected }) => isUnexpected).sort((a, b) => b.count - a.count);
+  if (unexpected.length === 0) return result;
+  const functions = [...new Set(unexpected.flatMap(({ fs }) => fs))].sort().join(', ');
+  const warning =
+    `with no fault active, operations that overlapped the first success (${functions}) ended with errors, ` +
+    `which do not count because the system may have been warming up: ${groupsText(unexpected)}`;
+  return { ...result, summary: `after the first success, ${result.summary}`, warnings: [warning] };
 }
 
 /** A result that the client fetches only in part is no error of the system, but it leaves data unchecked. */

@@ -35,7 +35,9 @@ export async function freeCheckResults(
   const run = async (name: FreeCheck, options: Record<string, number | boolean>, findings: string) => {
     if (!due.includes(name)) return [];
     const checker = (await catalog.find('checker', name)).plugin.create(options);
-    return runCheckers([checker], input).filter(({ stats }) => Number(stats?.[findings]) > 0);
+    return runCheckers([checker], input).filter(
+      ({ stats, warnings = [] }) => Number(stats?.[findings]) > 0 || warnings.length > 0,
+    );
   };
   const recoveryMs = scenario.recoveryS * 1000;
   const errors = await run('client-errors', { strict: false, recoveryMs: Math.max(1, recoveryMs) }, 'errors');
