@@ -1,7 +1,7 @@
 /** Puts an anomaly into sentences: the record, the field, and who wrote or saw what and when. */
-import type { Anomaly, History, ReadFields, WeakerPromise } from '../../src/index.ts';
-import { describeOp, inOrder, timesOf } from '../lib/describe-op.ts';
-import { abridged, fitting } from '../lib/wording.ts';
+import type { Anomaly, FaultRecord, History, ReadFields, WeakerPromise } from '../../src/index.ts';
+import { describeOp, inOrder } from '../lib/describe-op.ts';
+import { abridged, clockFor, fitting } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
 import type { AnomalyType } from './anomalies.ts';
 import { type Access, isObservation } from './operations.ts';
@@ -92,6 +92,8 @@ const CONDITIONS: Readonly<Record<WeakerPromise, string>> = {
 };
 
 const VALUE_CHARS_MAX = 40;
+const NS_PER_MS = 1e6;
+const LEGEND = '(#N is the value that carries the number N of its write)';
 
 export function acceptLine(promises: readonly WeakerPromise[]): string {
   return `accept: [${promises.join(', ')}]`;
@@ -107,22 +109,18 @@ export function explain(
   history: History,
   resource: { readonly name: string; readonly accept: readonly WeakerPromise[] },
   finding: Finding,
+  faults: readonly FaultRecord[],
 ): Omit<Anomaly, 'type'> {
   const { id, field, culprit, against, remedy, failedDeletes = [] } = finding;
   const rows = witnessRows(history, finding);
   const ops = inOrder(rows.map(({ op }) => op));
-  const clock = timesOf(
-    history,
-    ops.flatMap((op) => [op, history.pairOf(op)]).filter((index) => index >= 0),
-  );
   const accept = remedy && [...resource.accept, ...remedy];
   const conditions = remedy?.map((promise) => CONDITIONS[promise]).join(', and ');
-  const steps = rows.map((row) => stepSentence(history, row, clock));
+  const steps = eventSentences(history, rows, faults);
   for (const op of failedDeletes)
     steps.push(
       `The record would be absent if ${describeOp(history, op)} took effect, but it was reported as failed.`,
     );
-  steps.push('Each write puts a number into its values: #N stands for the value with the number N.');
   if (accept) steps.push(`If ${conditions}, describe ${resource.name} with \`${acceptLine(accept)}\`.`);
   const detail: ResourceDetail = {
     resource: resource.name,
@@ -179,6 +177,36 @@ function witnessRows(history: History, finding: Finding): WitnessRow[] {
     }
   }
   return [...rows.values()].sort((a, b) => a.op - b.op);
+}
+
+/** A sentence for each row, and one for the faults that took effect among the rows. */
+function eventSentences(
+  history: History,
+  rows: readonly WitnessRow[],
+  faults: readonly FaultRecord[],
+): string[] {
+  const timesNs = rows
+    .flatMap(({ op }) => [op, history.pairOf(op)])
+    .filter((index) => index >= 0)
+    .map((index) => history.timeNsAt(index))
+    .sort((a, b) => a - b);
+  const between = faults
+    .map((fault) => ({ ...fault, atNs: Math.round(fault.atMs * NS_PER_MS) }))
+    .filter(({ atNs, effectCount }) => effectCount > 0 && atNs >= timesNs[0]! && atNs <= timesNs.at(-1)!);
+  const [first, ...later] = between;
+  const clock = clockFor(first ? [...timesNs, first.atNs] : timesNs);
+  const firstMarked = rows.find(({ fields }) => Object.values(fields ?? {}).some(Number.isInteger));
+  const sentences = rows.map((row) => {
+    const sentence = stepSentence(history, row, (index) => clock(history.timeNsAt(index)));
+    return row === firstMarked ? `${sentence.slice(0, -1)} ${LEGEND}.` : sentence;
+  });
+  if (first === undefined) return sentences;
+  const named = ({ nemesis, nodes }: FaultRecord): string =>
+    nodes.length === 0 ? nemesis : `${nemesis} of ${abridged(nodes)}`;
+  const others = abridged(later.map((fault) => `${named(fault)} at ${clock(fault.atNs)}`));
+  const sentence = `At ${clock(first.atNs)}, a fault began: ${named(first)}${others && `; then ${others}`}.`;
+  const position = rows.filter(({ op }) => history.timeNsAt(op) <= first.atNs).length;
+  return sentences.toSpliced(position, 0, sentence);
 }
 
 function stepSentence(history: History, row: WitnessRow, clock: (index: number) => string): string {

@@ -26,6 +26,7 @@ import { ANOMALIES, ANOMALY_TRAITS, LAG_ANOMALIES } from './anomalies.ts';
 import { type Budgets, checkResource, type Resource } from './check-resource.ts';
 import { acceptLine, explain } from './explain.ts';
 import { operationsByResource, requestDefect, responseDefect } from './operations.ts';
+import { untestedWarning } from './untested.ts';
 
 const NAME = 'resources';
 
@@ -56,7 +57,7 @@ export function resources(options: ResourcesOptions = {}): Checker {
     ...configurable(resources, options),
     check: skippingMalformed(
       ({ f, value }) => responseDefect(f, value) !== null,
-      (history, context) => check(history, context, described),
+      (history, context) => check(history, context, described, shapes),
     ),
   };
 }
@@ -102,7 +103,12 @@ function allowsLag(accept: readonly WeakerPromise[]): boolean {
   return accept.includes('lagging-lists') || accept.includes('stale-reads');
 }
 
-function check(history: History, context: CheckContext, described: (name: string) => Resource): CheckResult {
+function check(
+  history: History,
+  context: CheckContext,
+  described: (name: string) => Resource,
+  shapes: readonly ResourceShape[],
+): CheckResult {
   if (context.realtime === false)
     return unknownResult(NAME, 'the history has no real-time order, so what a read must show is unknown');
   const byResource = operationsByResource(history);
@@ -117,7 +123,7 @@ function check(history: History, context: CheckContext, described: (name: string
     const resource = described(name);
     const result = checkResource(resource, operations, budgets);
     for (const finding of result.findings) {
-      findings.add(finding.type, () => explain(history, resource, finding));
+      findings.add(finding.type, () => explain(history, resource, finding, context.faults));
       for (const promise of finding.remedy ?? [undefined]) remedies.add(promise);
     }
     for (const promise of resource.accept) accepted.add(promise);
@@ -153,5 +159,12 @@ function check(history: History, context: CheckContext, described: (name: string
   }
   const summary = `${scope}: no anomaly${accepted.size > 0 ? ` under \`${acceptLine([...accepted])}\`` : ''}`;
   const isLimited = examined.count > 0 && warnings.length > 0;
-  return validResult({ checker: NAME, summary, stats, examined, ...(isLimited && { warnings }) });
+  const singleRunWarning = examined.count > 0 && untestedWarning(history, shapes);
+  return validResult({
+    checker: NAME,
+    summary,
+    stats: singleRunWarning ? { ...stats, singleRunWarning } : stats,
+    examined,
+    ...(isLimited && { warnings }),
+  });
 }

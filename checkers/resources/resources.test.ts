@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, WEAKER_PROMISES, type WeakerPromise } from '../../src/index.ts';
 import { expectAgreement } from '../testing/agreement.ts';
-import { contextOf, historyOf } from '../testing/history.ts';
+import { contextOf, faultOf, historyOf } from '../testing/history.ts';
 import { onlyOps } from '../testing/witness.ts';
 import type { ResourceDetail } from './explain.ts';
 import plugin, { resources } from './index.ts';
@@ -167,4 +167,29 @@ it('is never valid with a malformed response, which hides no anomaly', () => {
 it.each([true, false])('warns of a final list only if it may be cut (complete: %s)', (isComplete) => {
   const { warnings = [] } = check([create(), final(list([['7', note(1)]], isComplete))]);
   expect(warnings).toEqual(isComplete ? [] : [expect.stringContaining('raise "listLimit"')]);
+});
+
+it('numbers only events in a witness, among them the faults between its operations', () => {
+  const faults = [faultOf(7, 8), { ...faultOf(8, 9), effectCount: 0 }, faultOf(90, 95)];
+  const { anomalies } = resources().check(historyOf(scripted([create(), read(null)])), contextOf({ faults }));
+  expect(anomalies[0]!.steps).toEqual([
+    expect.stringMatching(/made id 7 .*#N is/),
+    'At 0.007 s, a fault began: partition of n1.',
+    expect.stringContaining('did not find id 7'),
+  ]);
+});
+
+it('warns of operations that never succeeded, and of updates that never overlapped', () => {
+  const checker = plugin.create({
+    resources: [{ name: '/notes/', updatedFields: ['title'], hasDelete: true }],
+  });
+  const warning = (...script: Script) =>
+    checker.check(historyOf(scripted([create(), read(note(1)), ...script])), contextOf()).stats
+      ?.singleRunWarning;
+  const [first, second] = [update({ title: 2 }), update({ title: 3 })];
+  expect(warning(timedOut(remove()))).toMatch(/no update or delete of .notes. succeeded.*--time-limit/);
+  expect(warning(first, second, remove())).toMatch(/untested: no two updates.*--rate/);
+  expect(warning([first, failed(second, 'not-sent')], remove())).toContain('no two updates');
+  expect(warning([failed(first, 'txn-conflict'), second], remove())).toBeUndefined();
+  expect(warning([first, second], remove())).toBeUndefined();
 });

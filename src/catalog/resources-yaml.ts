@@ -4,16 +4,21 @@ import type { LearnedResources } from '../target/resource-description.ts';
 
 /** The number of lines up to which the terminal shows more than one resource. */
 const SHOWN_LINES_MAX = 24;
+const LIST_LIMIT_COMMENT = ' how far faultline trusts a list to be whole; not a setting of your server';
 
 /** The field `resources`, with one line for each field of a resource. */
 export async function resourcesYaml(resources: Readonly<Record<string, unknown>>): Promise<string> {
-  const { Document, isPair, visit } = await import('yaml');
+  const { Document, isPair, isScalar, visit } = await import('yaml');
   const document = new Document({ resources }, { aliasDuplicateObjects: false });
   visit(document, {
     Collection(_, node, ancestors) {
       node.flow = ancestors.filter(isPair).length > 2;
     },
   });
+  for (const name of Object.keys(resources)) {
+    const limit = document.getIn(['resources', name, 'listLimit'], true);
+    if (isScalar(limit)) limit.comment = LIST_LIMIT_COMMENT;
+  }
   return document.toString({ lineWidth: 0, singleQuote: true });
 }
 

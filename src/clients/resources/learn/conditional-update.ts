@@ -41,8 +41,17 @@ export async function learnConditionalUpdate(lab: Lab): Promise<void> {
     return lab.note(
       'If-Match is not tested, because an old ETag was not rejected; if it must be, add "conditionalUpdate"',
     );
-  if (preconditionFailed === undefined && stale.attempt?.completion.type !== 'fail')
-    lab.note('a conditional update with an old version was not rejected; check "preconditionFailed"');
+  if (isIgnored)
+    lab.note(
+      'the server applied a conditional update with an old version; that is a bug of the server ' +
+        'if "conditionalUpdate" sends {version} where the server expects it, ' +
+        'and "read" saves a version that each update changes',
+    );
+  else if (preconditionFailed === undefined && stale.attempt?.completion.type !== 'fail')
+    lab.note(
+      'the response to a conditional update with an old version does not look like a rejection; ' +
+        'if it is one, describe it with "preconditionFailed"',
+    );
   const mapping = preconditionFailed === undefined ? {} : { preconditionFailed };
   lab.learn({
     read: described(read),

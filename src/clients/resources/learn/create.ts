@@ -52,9 +52,7 @@ export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
     }
     if (!(found instanceof Error)) {
       const plain = fields.filter((field) => !found.places.has(field));
-      const format = learnLayout(lab, candidate.wrapper, pair, found);
-      if (plain.length > 0)
-        lab.note(`these fields keep the example's value, since no other was read back: ${plain.join(', ')}`);
+      const format = learnLayout(lab, candidate.wrapper, pair, found, plain);
       if (unreadable.length > 0)
         lab.note('the server accepted bodies in a wrong format, so empty records may remain');
       return format;

@@ -32,13 +32,22 @@ export interface BodyFormat {
 interface Shape {
   readonly example: ExampleRecord;
   readonly wrap: Wrapper['wrap'];
+  /** The wrapper that the user wrote into the example. */
+  readonly outer: Path;
   /** The part of the record that is sent as it is. Undefined if each field has a path of its own. */
   readonly sentPart: Path | undefined;
   /** The sent fields, each with its placeholder. */
   readonly spelledOut: ExampleRecord;
 }
 
-export function learnLayout(lab: Lab, wrapper: Wrapper, pair: Pair, sighting: Sighting): BodyFormat {
+/** `plain` has the fields of the given example in which no read has shown a mark. */
+export function learnLayout(
+  lab: Lab,
+  wrapper: Wrapper,
+  pair: Pair,
+  sighting: Sighting,
+  plain: readonly string[],
+): BodyFormat {
   const { action, steps, source, idPlace, attempt } = sighting;
   const { given } = lab;
   // The user's own templates refer to the example as it is.
@@ -61,6 +70,8 @@ export function learnLayout(lab: Lab, wrapper: Wrapper, pair: Pair, sighting: Si
     throw lab.misfit('fields', [pair[0].creation, attempt], problem);
   }
   const shape = shapeFor(given.example, paths, wrapper);
+  const unmarked = plain.map((field) => learnedPath(field, shape)).join(', ');
+  if (unmarked) lab.note(`these fields keep the example's value, since no other was read back: ${unmarked}`);
   const hasId = idPlace !== undefined && commonPrefix([root, idPlace]).length === root.length;
   const id = given.id ?? (hasId ? dotted(idPlace.slice(root.length)) : 'id');
   const renamed = (fields: readonly string[]): string[] => fields.map((field) => paths.get(field) ?? field);
@@ -129,8 +140,21 @@ function shapeFor(example: ExampleRecord, paths: ReadonlyMap<string, string>, wr
   }
   const [prefix, ...others] = moves.map(({ sent, read }) => prefixBefore(read, sent));
   if (prefix && isObject(inner) && others.every((other) => other && dotted(other) === dotted(prefix)))
-    return { example: withPart({}, prefix, inner) as ExampleRecord, wrap, sentPart: prefix, spelledOut };
-  return { example: reshaped, wrap, sentPart: undefined, spelledOut };
+    return {
+      example: withPart({}, prefix, inner) as ExampleRecord,
+      wrap,
+      outer,
+      sentPart: prefix,
+      spelledOut,
+    };
+  return { example: reshaped, wrap, outer, sentPart: undefined, spelledOut };
+}
+
+/** A field that has moved from the example into the template of the create keeps its path. */
+function learnedPath(field: string, { outer, sentPart }: Shape): string {
+  const path = segmentsIn(field);
+  const isInExample = sentPart !== undefined && commonPrefix([outer, path]).length === outer.length;
+  return isInExample ? dotted([...sentPart, ...path.slice(outer.length)]) : field;
 }
 
 function withIdSource(create: readonly Step[], { source }: Sighting, id: string): readonly Step[] {

@@ -249,3 +249,21 @@ it('lists every misfit, and keeps the resources that fit', async () => {
     'its parent /teams does not fit',
   ]);
 });
+
+it('names an unmarked field as the learned example does', async () => {
+  const given = { example: { note: { title: 'a', code: EXAMPLE.code } } };
+  const { notes } = await learnedFrom({ style: { format: 'rails' }, given });
+  expect(notes).toContain('no other was read back: code');
+});
+
+it('says what it means that the server applies an update with an old version', async () => {
+  const given = {
+    read: { request: `GET ${PATH}/{id}`, save: { version: 'title' } },
+    conditionalUpdate: {
+      request: `PATCH ${PATH}/{id}`,
+      headers: { 'x-seen': '{version}' },
+      json: '{changes}',
+    },
+  };
+  expect((await learnedFrom({ given })).notes).toContain('sends {version} where the server expects it');
+});
