@@ -196,6 +196,7 @@ async function ask<T = Misfit | null>(
   f: string,
   guard?: UserFileGuard,
 ): Promise<T | undefined> {
+  if (signal?.aborted) return undefined;
   const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
   let completion: Completion | undefined;
   client.invoke({ f, value: { ...learning, beforeCall: guard?.check } }, (done) => {
@@ -223,7 +224,9 @@ async function askOwnCluster<T>(
   const guard = UserFileGuard.create(parts);
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
+    if (f === CHECK_CLIENT) request.onPhase?.('checking the client: waiting for the nodes to start');
     await cluster.ready();
+    if (f === CHECK_CLIENT) request.onPhase?.('checking the client: trying requests');
     const reply = await ask<T>(cluster, request, parts, f, guard);
     const exit = exitDuringCheck(cluster);
     if (exit !== undefined) throw new FaultlineError('node-died', exit);

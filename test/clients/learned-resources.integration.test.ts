@@ -2,6 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { Catalog } from '../../src/catalog.ts';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
 const EXAMPLE = new URL('../../examples/notes/', import.meta.url);
@@ -36,8 +39,11 @@ describe('learned resources', () => {
     const { traceHash, reproduce } = latestResult(user);
     const again = `${reproduce.split('faultline ')[1]} --no-report`;
     expect(await user.runJson(again)).toMatchObject({ valid: false, traceHash });
-    user.write('target.yaml', `${START}${yaml}check: false\n`);
+    user.write('target.yaml', `${START}${yaml}`);
     expect(await user.runJson(again)).toMatchObject({ valid: false, traceHash });
+    // Without the check, the client reads an id before its first write to it, so the trace differs.
+    user.write('target.yaml', `${START}${yaml}check: false\n`);
+    expect(await user.runJson(again)).toMatchObject({ valid: false });
     user.write('target.yaml', `${TARGET}accept: last-writer-wins\n`);
     expect(await user.runJson(again)).toMatchObject({ valid: true });
   });
@@ -64,4 +70,27 @@ describe('learned resources', () => {
     expect(exitCode, stderr).toBe(2);
     expect(user.read('runs/latest/logs/n1.log')).toContain('no database');
   });
+});
+
+it.each([
+  ['the check', 'checking the client: trying requests', []],
+  ['the start of the nodes', 'loading', ['loading']],
+])('an interrupt during %s starts nothing more', async (_, moment, expected) => {
+  const user = notesUser();
+  const slow =
+    "console.log('loading'); setTimeout(() => { console.log('loaded'); import('./server.mjs'); }, 500);";
+  user.write('slow.mjs', slow);
+  user.write('target.yaml', TARGET.replace('server.mjs', 'slow.mjs'));
+  const catalog = new Catalog();
+  const scenario = await resolveScenario({ target: `${user.dir}/target.yaml`, on: 'sim', seed: 1 }, catalog);
+  const interrupt = new AbortController();
+  const lines: string[] = [];
+  const onPhase = (text: string): void => void (text === moment && interrupt.abort());
+  const log = ({ text }): void => {
+    lines.push(text);
+    onPhase(text);
+  };
+  const outcome = await run({ scenario, catalog, signal: interrupt.signal, onPhase, recorder: { log } });
+  expect(outcome).toMatchObject({ valid: 'unknown', evidence: { interrupted: true } });
+  expect(lines).toEqual(expected);
 });

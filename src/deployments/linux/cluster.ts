@@ -119,7 +119,9 @@ export class RealCluster implements Cluster {
       onClose: (client) => this.#clients.delete(client),
     };
     const start = (id: NodeId) => nodeOf(id).start();
-    this.#started = supervisor?.startAll() ?? Promise.all(spec.nodes.map(start));
+    // The user may have interrupted an earlier step, such as the check of the client.
+    if (spec.signal?.aborted) this.#started = Promise.resolve();
+    else this.#started = supervisor?.startAll() ?? Promise.all(spec.nodes.map(start));
     // `ready` reports the error. A run that is closed earlier ignores it.
     this.#started.catch(() => {});
   }

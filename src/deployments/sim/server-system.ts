@@ -263,7 +263,7 @@ export class ServerSystem implements SimSystem {
   }
 
   /** Runs the world until `task`, which runs as the control program, has settled. */
-  async #asControl<T>(time: Time, task: () => Promise<T>): Promise<T> {
+  async #asControl<T>(time: Time, task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
     this.#control.later(0, () => {
       task().then(
@@ -271,9 +271,11 @@ export class ServerSystem implements SimSystem {
         (error: unknown) => (outcome = { error }),
       );
     });
-    await time.runUntil(() => outcome !== undefined);
-    if ('error' in outcome!) throw outcome.error;
-    return outcome!.value;
+    await time.runUntil(() => outcome !== undefined || signal?.aborted === true);
+    if (outcome === undefined)
+      throw new FaultlineError('interrupted', 'the run was interrupted while it waited for its nodes');
+    if ('error' in outcome) throw outcome.error;
+    return outcome.value;
   }
 
   async health(time: Time): Promise<readonly NodeHealth[]> {
@@ -289,7 +291,7 @@ export class ServerSystem implements SimSystem {
 
   async ready(time: Time): Promise<void> {
     try {
-      await this.#asControl(time, () => this.#start());
+      await this.#asControl(time, () => this.#start(), this.#spec.signal);
     } catch (error) {
       if (error instanceof HangError)
         throw new FaultlineError('start-timeout', [error.message, ...error.frames.slice(0, 1)].join(', at '));
