@@ -24,6 +24,8 @@ export class SessionClient implements AsyncClient {
 
   async invoke(op: Invocation, signal?: AbortSignal): Promise<Completion> {
     const session = this.#session;
+    if (op.f === CHECK_CLIENT)
+      session.beforeCall = (op.value as Pick<Session, 'beforeCall'> | undefined)?.beforeCall;
     if (op.f === CHECK_CLIENT && session.resources !== undefined) {
       const { learnResources } = await import('./resources/learn/learn.ts');
       return this.#withAllLinks((links) =>
@@ -31,7 +33,6 @@ export class SessionClient implements AsyncClient {
       );
     }
     if (op.f === CHECK_CLIENT) {
-      session.beforeCall = (op.value as Pick<Session, 'beforeCall'> | undefined)?.beforeCall;
       const { checkMapping } = await import('./check/scripts.ts');
       return this.#withAllLinks((links) => checkMapping(session, links, signal));
     }
@@ -50,13 +51,18 @@ export class SessionClient implements AsyncClient {
     });
     if (completion.message === undefined) return completion;
     // Errors are grouped by their message, so it leaves out the request, which has the operation's values.
-    const response = exchanges.at(-1)?.response;
+    const last = exchanges.at(-1);
+    const response = last && session.filteredExchange(last).response;
     const detail = response?.isSuccess === false ? `: ${response.text}` : '';
     return { ...completion, message: session.shown(completion.message + detail) };
   }
 
   shownExchanges(value: unknown): readonly OpExchange[] {
-    return this.#link.transcript.take(value, (text) => this.#session.shown(text));
+    return this.#link.transcript.take(
+      value,
+      (text) => this.#session.shown(text),
+      (exchange) => this.#session.filteredExchange(exchange),
+    );
   }
 
   close(): void {

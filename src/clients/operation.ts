@@ -22,6 +22,8 @@ export interface Exchange {
   error?: string;
   /** The response matched `notFound`, and so stands for the result of a key that was never written. */
   isNotFound?: true;
+  /** The request asks for the records of a resource, among which may be the user's own. */
+  readsRecords?: true;
 }
 
 export interface OperationOptions {
@@ -167,10 +169,11 @@ export class Operation {
   }
 
   async #send(request: Request): Promise<Response> {
-    const { signal, exchanges } = this.#options;
+    const { signal, exchanges, result } = this.#options;
     signal.throwIfAborted();
     const exchange: Exchange = { request: request.text };
     exchanges.push(exchange);
+    if (result === 'records' || (result === 'record' && request.isReadOnly)) exchange.readsRecords = true;
     try {
       exchange.response = await request.send();
       return exchange.response;

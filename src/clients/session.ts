@@ -109,7 +109,14 @@ export class Session implements ClientSession {
     return line.length > SHOWN_CHARS_MAX ? `${line.slice(0, SHOWN_CHARS_MAX)}…` : line;
   }
 
-  shownExchange({ request, response, error = 'none in time' }: Exchange): Misfit['exchanges'][number] {
+  /** The exchange without the content of records that the run did not create. */
+  filteredExchange(exchange: Exchange): Exchange {
+    const response = this.resources?.filter.filteredResponse(exchange);
+    return response === undefined ? exchange : { ...exchange, response };
+  }
+
+  shownExchange(exchange: Exchange): Misfit['exchanges'][number] {
+    const { request, response, error = 'none in time' } = this.filteredExchange(exchange);
     const text = response === undefined ? error : `${response.status ?? ''} ${response.text}`;
     return { request: this.shown(request), response: this.shown(text) };
   }

@@ -26,9 +26,13 @@ export class Transcript {
   }
 
   /** Ends the operation, whose result is `value`. `shown` masks and shortens a text. */
-  take(value: unknown, shown: (text: string) => string): OpExchange[] {
+  take(
+    value: unknown,
+    shown: (text: string) => string,
+    filtered = (exchange: Exchange): Exchange => exchange,
+  ): OpExchange[] {
     const all = this.#attempts.flat();
-    const kept = all.toSpliced(1, Math.max(0, all.length - EXCHANGES_PER_OP_MAX));
+    const kept = all.toSpliced(1, Math.max(0, all.length - EXCHANGES_PER_OP_MAX)).map(filtered);
     const left = this.#droppedCount + all.length - kept.length;
     this.#attempts = [];
     this.#droppedCount = 0;

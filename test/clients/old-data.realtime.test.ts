@@ -1,5 +1,7 @@
 /** A real server that keeps its data outside its data directory. */
 import { expect, it, vi } from 'vitest';
+import { resolveScenario } from '../../src/run/resolve.ts';
+import { run } from '../../src/run.ts';
 import { freePorts } from '../../tools/bench/shared/free-ports.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 
@@ -41,4 +43,46 @@ it("stops after the first write to the user's file, but not for a log", async ()
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
   expect(stderr).toMatch(/your file db\.txt has changed.*real data.*\{data\}\/db\.txt.*mayChange/s);
   expect([exitCode, user.read('db.txt')]).toEqual([254, expect.stringMatching(/^\d+ $/)]);
+});
+
+it("stops the check of resources after its first write to the user's file", async () => {
+  const server = `
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+const [file, host, port] = process.argv.slice(2);
+const notes = JSON.parse(readFileSync(file, 'utf8'));
+createServer(async (request, response) => {
+  if (request.method !== 'POST') return response.end(JSON.stringify(notes));
+  notes.push({ ...(await json(request)), id: notes.length });
+  writeFileSync(file + '.new', JSON.stringify(notes));
+  renameSync(file + '.new', file);
+  response.end(JSON.stringify(notes.at(-1)));
+}).listen(Number(port), host);`;
+  const mine = { id: 0, title: 'mine' };
+  const user = new InProcessUser({
+    'target.yaml': TARGET.replace('db.txt', 'db.json').replace(
+      /clients.*/,
+      'resources: { /notes: { title: a } }',
+    ),
+    'server.mjs': server,
+    'db.json': JSON.stringify([mine]),
+  });
+  const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
+  expect(stderr).toContain('your file db.json has changed');
+  expect([exitCode, JSON.parse(user.read('db.json'))]).toEqual([254, [mine, expect.anything()]]);
+});
+
+it('is not started again after an interrupt of the check', async () => {
+  const user = new InProcessUser({
+    'target.yaml': TARGET.replace('run: node', 'run: sh {dir}/start.sh {dir}'),
+    'start.sh': 'echo started >> "$1/starts.log"; shift; exec node "$@"',
+    'server.mjs': SERVER,
+    'db.txt': '',
+  });
+  const scenario = await resolveScenario({ target: `${user.dir}/target.yaml`, on: 'local' });
+  const interrupt = new AbortController();
+  const onPhase = (doing: string): void => void (doing.endsWith('trying requests') && interrupt.abort());
+  const { valid } = await run({ scenario, signal: interrupt.signal, onPhase });
+  expect([valid, user.read('starts.log'), user.read('db.txt')]).toEqual(['unknown', 'started\n', '']);
 });

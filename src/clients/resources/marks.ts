@@ -92,6 +92,14 @@ export class Marks {
     return found.every((mark) => mark === found[0]) ? found[0] : undefined;
   }
 
+  /** Whether a text or a number holds a mark of this run, in any format. */
+  isTagged(value: unknown): boolean {
+    if (this.markIn(0, value) !== undefined) return true;
+    if (typeof value !== 'string') return false;
+    const { text, uuid } = this.#patterns;
+    return value.search(text) >= 0 || value.search(uuid) >= 0;
+  }
+
   /** The placeholders that are unique to a record. A letter keeps the texts from looking like marks. */
   keyValues(key: number): { key: string; 'key.number': number; 'key.uuid': string } {
     return {

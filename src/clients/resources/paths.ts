@@ -3,7 +3,7 @@ import { isObject } from '../template.ts';
 
 type Container = Readonly<Record<string, unknown>>;
 
-function isContainer(value: unknown): value is Container {
+export function isContainer(value: unknown): value is Container {
   return isObject(value) || Array.isArray(value);
 }
 

@@ -7,6 +7,7 @@ import { type Attempt, type Limits, type Link, unsent } from '../link.ts';
 import type { Step } from '../protocol.ts';
 import type { Section } from '../sections.ts';
 import { givenResources, missingPart, parentNames, shortName, withParentsFirst } from './descriptions.ts';
+import { ForeignRecordFilter } from './foreign-records.ts';
 import { Marks } from './marks.ts';
 import { fieldAt, pathsIn } from './paths.ts';
 import { type OuterSession, Resource, type ResourceAttempt, type ResourceContext } from './resource.ts';
@@ -21,6 +22,7 @@ export class ResourceSession implements ResourceContext {
   /** The user's descriptions, which may leave parts to learn. */
   readonly given: LearnedResources<Step>;
   readonly marks: Marks = new Marks();
+  readonly filter: ForeignRecordFilter;
   readonly parentValues: Record<string, unknown> = {};
   /** The descriptions that the clients execute. */
   readonly #executed: LearnedResources<Step>;
@@ -35,6 +37,7 @@ export class ResourceSession implements ResourceContext {
     this.given = givenResources(this.section);
     const isChecked = session.mapping.description.check !== false;
     this.#executed = withParentsFirst((resources as LearnedResources<Step> | undefined) ?? this.given);
+    this.filter = new ForeignRecordFilter(this.marks, Object.values(this.#executed));
     this.#isForCheck = resources === undefined && isChecked;
     for (const [name, description] of Object.entries(this.#executed))
       if (missingPart(description) === undefined)
