@@ -119,7 +119,7 @@ export function savedValue(
 
 /** The result in one response. Balances are a list here, since more pages may follow. */
 export function resultOf(kind: ResultKind, step: Step, response: Response, variables: Variables): unknown {
-  rejectEmptyBody(kind, step, response);
+  rejectEmptyBody(kind, response);
   if (kind === 'record' || kind === 'records') return recordsIn(kind, step, response, variables);
   const found = selected(kind, step, response, variables);
   if (found === null) return initialResult(kind);
@@ -133,12 +133,10 @@ export function resultOf(kind: ResultKind, step: Step, response: Response, varia
   return value === null ? initialResult(kind) : integers(value);
 }
 
-/** A body without any field does not show that a key was never written, unless the status 204 says so. */
-function rejectEmptyBody(kind: ResultKind, { result }: Step, response: Response): void {
-  const { status, body } = response;
-  if (status === undefined || body !== null || response.text.trim() !== '') return;
-  if (kind === 'message' || (status === 204 && kind !== 'record')) return;
-  if (kind === 'record' || kind === 'records' || isBodyPath(result))
+/** An empty body does not show that a record is missing. Only the status 204 shows that a list is empty. */
+function rejectEmptyBody(kind: ResultKind, { status, body, text }: Response): void {
+  if (status === undefined || body !== null || text.trim() !== '') return;
+  if (kind === 'record' || (kind === 'records' && status !== 204))
     throw new Unexpected('the body is empty; if that means "not found", add "notFound: { body: null }"');
 }
 

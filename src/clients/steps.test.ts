@@ -151,7 +151,8 @@ describe('GraphQL', () => {
 const cut = (text) => http(text, 200, { mayBeCut: true });
 
 it.each([
-  ['counter', { result: 'n' }, http(''), info('the body is empty')],
+  ['counter', { result: 'n' }, http(''), ok(0)],
+  ['counter', { result: 'n' }, cut(''), info('the connection closed')],
   ['counter', { result: 'n', notFound: { body: null } }, http(''), ok(0)],
   ['counter', { result: 'n' }, http('', 204), ok(0)],
   ['counter', { result: 'n', notFound: { body: { n: null } } }, cut(''), info('the connection closed')],
