@@ -158,6 +158,12 @@ function check(
     return { ...unknownResult(NAME, reason), stats };
   }
   const summary = `${scope}: no anomaly${accepted.size > 0 ? ` under \`${acceptLine([...accepted])}\`` : ''}`;
+  for (const { name, hasPartialUpdate, updatedFields } of shapes)
+    if (hasPartialUpdate && updatedFields?.length === 1)
+      warnings.push(
+        `updates of ${name} change only one field, so they cannot undo each other; ` +
+          'add a second text field to the example',
+      );
   const isLimited = examined.count > 0 && warnings.length > 0;
   const singleRunWarning = examined.count > 0 && untestedWarning(history, shapes);
   return validResult({

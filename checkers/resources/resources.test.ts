@@ -193,3 +193,13 @@ it('warns of operations that never succeeded, and of updates that never overlapp
   expect(warning([failed(first, 'txn-conflict'), second], remove())).toBeUndefined();
   expect(warning([first, second], remove())).toBeUndefined();
 });
+
+it('warns that one field cannot show a lost update', () => {
+  const history = historyOf(scripted([create(), read(note(1))]));
+  const warnings = (...updatedFields: string[]) =>
+    plugin
+      .create({ resources: [{ name: '/notes/', hasPartialUpdate: true, updatedFields }] })
+      .check(history, contextOf()).warnings;
+  expect(warnings('title')).toEqual([expect.stringContaining('a second text field')]);
+  expect(warnings('title', 'text')).toBeUndefined();
+});
