@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 
 const read = (file: string): string => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 
-/** Applies the first diff of a guide, with empty lines between its hunks. `noun` is what the server stores. */
+/** Applies the first diff of a guide. Empty lines separate its hunks. `noun` is what the server stores. */
 function withDiffOf(guide: string, code: string, noun = 'notes'): string {
   const page = read(`docs/guides/${guide}`).replaceAll('notes', noun);
   const hunks = /```diff\n([\s\S]*?)\n```/.exec(page)![1]!.split('\n\n');
