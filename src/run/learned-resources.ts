@@ -62,7 +62,10 @@ async function findingsOnce(request: LearningRequest, parts: Parts): Promise<Res
   const key = checkKey(request.scenario);
   if (checks.has(key)) return checks.get(key);
   request.onPhase?.('checking the client');
-  checks.set(key, unlessSystemFails(resourceFindings(request, parts)));
+  const names = Object.keys(givenResources(parts)!);
+  const onResource = (name: string): void =>
+    request.onPhase?.(`checking the client: ${name} (${names.indexOf(name) + 1} of ${names.length})`);
+  checks.set(key, unlessSystemFails(resourceFindings({ ...request, learning: { onResource } }, parts)));
   const findings = await checks.get(key);
   // A real system that did not start may start for the next seed.
   if (findings === undefined && (!parts.deployment.deterministic || request.signal?.aborted))

@@ -57,6 +57,22 @@ describe('faultline init --check', () => {
     expect(stdout).toContain('1 resource passed');
   });
 
+  it('checks the resources of an edited draft, and writes nothing', async () => {
+    const target = 'run: node {dir}/server.mjs\nports: [8080]\nresources:\n  /notes: { title: a }\n';
+    const user = new InProcessUser({
+      'server.mjs': SERVER,
+      'good.yaml': target,
+      'bad.yaml': `${target}  /mine: { title: a }`,
+    });
+    expect(await user.runJson('init good.yaml --check --on sim')).toMatchObject({
+      exitCode: 0,
+      resources: ['/notes'],
+    });
+    const { exitCode, stderr } = await user.run('init bad.yaml --check --on sim');
+    expect(stderr).toMatch(/1 resource passed.*POST \/mine .* gave 404/s);
+    expect([exitCode, readdirSync(user.dir).length]).toEqual([254, 3]);
+  });
+
   it.each([
     ['does not start', 'throw new Error("no database")', /no database/],
     ['has none of the resources', SERVER.replace('POST /notes', 'POST /other'), /no resource passed/],

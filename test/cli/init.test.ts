@@ -517,3 +517,45 @@ describe.concurrent('faultline init with a file', () => {
     expect([exitCode, readdirSync(user.dir).length]).toEqual([254, 2]);
   });
 });
+
+describe('the declared facts of a document', () => {
+  const components = {
+    securitySchemes: { token: { type: 'http', scheme: 'bearer' }, basic: { type: 'http', scheme: 'basic' } },
+  };
+  const drafted = async (paths, more = {}) => {
+    const user = new InProcessUser({ 'api.json': JSON.stringify(openApi(paths, { components, ...more })) });
+    const { leftOut } = await user.runJson('init api.json');
+    return { leftOut, ...parse(user.read('api.faultline.yaml')) };
+  };
+
+  it('keep a protected create from becoming the login', async () => {
+    const paths = collection('/authenticator/sms', object({ name: TEXT, auth_password: TEXT }));
+    const { login, headers } = await drafted(paths, { security: [{ token: [] }] });
+    expect([login, headers]).toEqual([undefined, { authorization: 'Bearer {env.API_TOKEN}' }]);
+  });
+
+  it('add no generated example, and no credentials of an unused request', async () => {
+    const client = { ...object({ name: TEXT, logo_uri: TEXT }), example: { logo_uri: 'logo_uri' } };
+    const { http, resources } = await drafted({
+      ...collection('/clients', client),
+      '/revoke': { post: { security: [{ basic: [] }] } },
+    });
+    expect([http, resources]).toEqual([undefined, { '/clients': { name: 'example' } }]);
+  });
+
+  it.each([[['name']], [[]]])('link a nested record that requires %j to its resource', async (required) => {
+    const site = object({ id: INTEGER, name: TEXT });
+    const { resources } = await drafted({
+      ...collection('/sites', site),
+      '/devices': { post: taking(object({ name: TEXT, site: object({ name: TEXT }, required) }, ['site'])) },
+      '/devices/{id}': { get: returning(object({ id: INTEGER, name: TEXT, site })) },
+    });
+    expect(resources['/devices']).toEqual({ name: 'example', site: { name: '{sites.name}' } });
+  });
+
+  it('explain why a GET is no list', async () => {
+    const peer = object({ name: TEXT });
+    const { leftOut } = await drafted({ '/peers': { post: taking(peer), get: returning(peer) } });
+    expect(leftOut[0].reason).toContain('not described as a list');
+  });
+});

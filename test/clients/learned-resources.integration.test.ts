@@ -74,6 +74,7 @@ describe('learned resources', () => {
 
 it.each([
   ['the check', 'checking the client: trying requests', []],
+  ['the check of a resource', 'checking the client: /notes (1 of 1)', []],
   ['the start of the nodes', 'loading', ['loading']],
 ])('an interrupt during %s starts nothing more', async (_, moment, expected) => {
   const user = notesUser();

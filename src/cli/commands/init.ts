@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { UNFINISHED } from '../../catalog/unfinished.ts';
+import { COMPOSE_FILE_SEPARATOR } from '../../core/compose-files.ts';
 import { BadInputError, messageOf } from '../../core/errors.ts';
 import { quoted } from '../../core/escaping/shell-word.ts';
 import { EXIT } from '../../core/verdict/verdict.ts';
@@ -17,7 +18,7 @@ import type { LeftOut } from '../init/collections.ts';
 import { type Draft, draftFrom, targetArgument } from '../init/describe.ts';
 import { environmentVariables } from '../init/draft.ts';
 import { shownName } from '../init/selection.ts';
-import { readSources, rejection } from '../init/sources.ts';
+import { hasResources, readSources, rejection, type Sources } from '../init/sources.ts';
 import type { Options } from '../options/option.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -58,12 +59,14 @@ async function describe(
   };
   if (start.only && !sources.api && !isChecked)
     throw rejection('--only needs a document, a recording or --check');
+  if (isChecked && !sources.api && hasResources(sources)) {
+    const unused = Object.keys(start).find((name) => options.has(name));
+    if (unused) throw rejection(`omit --${unused}, because init checks existing resources as they are`);
+    return checkExisting(sources, on, session);
+  }
   let draft = draftFrom(sources, start);
   const { file } = draft;
-  const words = [targetArgument(draft, file), ...(on === undefined ? [] : ['--on', on])].map((each) =>
-    quoted(each),
-  );
-  const next = `npx --no-install faultline test ${words.join(' ')} --time-limit 10`;
+  const next = testCommand(targetArgument(draft, file), on);
   let result: CheckedDraft | undefined = { kept: draft.resources, rejected: [], notes: [] };
   if (isChecked) {
     if (existsSync(file)) throw rejection(`${file} already exists; remove or rename it first`);
@@ -77,6 +80,35 @@ async function describe(
   }
   if (result === undefined) return { exitCode: EXIT.unknown, json: { created: [], skipped: [], next } };
   return writeDraft(draft, result, { next, isChecked }, session.terminal);
+}
+
+function testCommand(target: string, on: string | undefined): string {
+  const words = [target, ...(on === undefined ? [] : ['--on', on])].map((each) => quoted(each));
+  return `npx --no-install faultline test ${words.join(' ')} --time-limit 10`;
+}
+
+/** The user goes on editing the same file, so no copy is written. */
+async function checkExisting(
+  { target, compose }: Sources,
+  on: string | undefined,
+  session: Session,
+): Promise<CommandOutcome> {
+  const { checkTarget, misfitReason } = await import('../init/check-draft.ts');
+  const argument = target?.file ?? compose.map(({ file }) => file).join(COMPOSE_FILE_SEPARATOR);
+  const json = { created: [], skipped: [], next: testCommand(argument, on) };
+  const findings = await checkTarget(argument, compose.length > 0, on, session);
+  if (findings === undefined) return { exitCode: EXIT.unknown, json };
+  const { learned, misfits, notes } = findings;
+  const resources = Object.keys(learned);
+  const summary = resources.length > 0 ? resourcesSummary(resources, true) : 'no resource passed the check';
+  const failed = misfits.map((each) => ({ name: each.resource ?? 'the client', reason: misfitReason(each) }));
+  if (failed.length > 0)
+    throw new BadInputError(
+      'client-misfit',
+      [summary, ...leftOutLines(failed, `To correct in ${argument}:`)].join('\n'),
+    );
+  session.terminal.print([summary, ...notes, '', ...nextLines(json.next)]);
+  return { exitCode: EXIT.valid, json: { ...json, checked: true, resources, leftOut: [], notes } };
 }
 
 function writeDraft(
@@ -140,14 +172,14 @@ function firstNames(names: readonly string[]): string {
   return names.slice(0, NAMES_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
-function leftOutLines(leftOut: readonly LeftOut[]): string[] {
+function leftOutLines(leftOut: readonly LeftOut[], heading = 'Left out:'): string[] {
   const byReason = new Map<string, string[]>(leftOut.map(({ reason }) => [reason, []]));
   for (const { name, reason } of leftOut) byReason.get(reason)!.push(name);
   const lines = [...byReason].flatMap(([reason, names]) => [
     `  ${firstNames(names)}`,
     ...reason.split('\n').map((line) => `      ${line}`),
   ]);
-  return lines.length === 0 ? [] : ['', 'Left out:', ...lines];
+  return lines.length === 0 ? [] : ['', heading, ...lines];
 }
 
 function nextLines(next: string): string[] {

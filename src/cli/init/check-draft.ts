@@ -8,7 +8,7 @@ import { Catalog } from '../../catalog.ts';
 import { BadInputError, FaultlineError, messageOf } from '../../core/errors.ts';
 import { resolveScenario } from '../../run/resolve.ts';
 import { checkResources, type RunRequest, requestApiDocument } from '../../run.ts';
-import type { Misfit } from '../../target/described-client.ts';
+import type { Misfit, ResourceFindings } from '../../target/described-client.ts';
 import type { Session } from '../command.ts';
 import { type Draft, targetArgument } from './describe.ts';
 import { environmentVariables } from './draft.ts';
@@ -70,6 +70,28 @@ export async function checkDraft(
   return { kept, rejected, notes: findings.notes };
 }
 
+/** Checks the resources of the user's own files. Resolves to undefined after an interruption. */
+export async function checkTarget(
+  target: string,
+  isCompose: boolean,
+  on: string | undefined,
+  session: Session,
+): Promise<ResourceFindings | undefined> {
+  const { terminal, interrupt } = session;
+  const request = await runRequest(target, isCompose, on, session);
+  const onResource = (name: string): void => terminal.note(`Checking ${name}`);
+  interrupt.notice = 'stopping the system';
+  terminal.note(`Starting the system to check the resources of ${target}.`);
+  try {
+    return await checkResources(request, { onResource, skipsPages: true });
+  } catch (error) {
+    if (interrupt.signal.aborted) return undefined;
+    throw error instanceof FaultlineError ? new BadInputError(error.code, error.message, error) : error;
+  } finally {
+    terminal.live('');
+  }
+}
+
 /** Throws `BadInputError` if the system serves none. Resolves to undefined after an interruption. */
 export async function servedDocument(
   draft: Draft,
@@ -110,7 +132,7 @@ function unfinishedReason({ name, entry }: DraftedResource): string {
   return `only you can replace ${open ?? 'the TODO of its parent'}`;
 }
 
-function misfitReason({ problem, exchanges }: Misfit): string {
+export function misfitReason({ problem, exchanges }: Misfit): string {
   const shown = exchanges.slice(0, 1).map(({ request, response }) => `${request} gave ${response}`);
   return [problem, ...shown].join('\n');
 }
@@ -127,6 +149,23 @@ function rejectUnrunnable(text: string): void {
   }
   const unset = environmentVariables(text).filter((name) => process.env[name] === undefined);
   if (unset.length > 0) throw rejection(`--check needs ${unset.join(' and ')} in the environment`);
+}
+
+async function runRequest(
+  target: string,
+  isCompose: boolean,
+  on: string | undefined,
+  { terminal, interrupt }: Session,
+): Promise<RunRequest> {
+  const catalog = new Catalog();
+  const input = { target, workload: 'resources', settings: isCompose ? { egress: 'block' } : {} };
+  return {
+    scenario: await resolveScenario(on === undefined ? input : { ...input, on }, catalog),
+    catalog,
+    signal: interrupt.signal,
+    onPhase: (doing) => terminal.live(doing),
+    onNote: (note) => terminal.note(note),
+  };
 }
 
 async function withSystem<T>(
@@ -151,17 +190,7 @@ async function withSystem<T>(
   interrupt.onForcedExit(remove);
   try {
     terminal.note(`Starting the system to ${purpose}.`);
-    const catalog = new Catalog();
-    const settings = draft.project.length > 0 ? { egress: 'block' } : {};
-    const input = { target: targetArgument(draft, file), workload: 'resources', settings };
-    const scenario = await resolveScenario(on === undefined ? input : { ...input, on }, catalog);
-    return await work({
-      scenario,
-      catalog,
-      signal: interrupt.signal,
-      onPhase: (doing) => terminal.live(doing),
-      onNote: (note) => terminal.note(note),
-    });
+    return await work(await runRequest(targetArgument(draft, file), draft.project.length > 0, on, session));
   } catch (error) {
     if (interrupt.signal.aborted) return undefined;
     if (!(error instanceof FaultlineError)) throw error;

@@ -31,6 +31,7 @@ type Route = Partial<Record<string, Endpoint>>;
 const CREATE_VERB = /^(new|create|add)$/i;
 const IS_ACTION =
   'no request was found that reads or lists its records, so it counts as an action or a query';
+const NO_LIST = 'the response to the GET at its path is not described as a list of its records';
 const LIST_VERBS = ['filter', 'list', 'query'];
 
 /** The same text for paths that differ only in the names of parameters, or in a final slash. */
@@ -42,7 +43,10 @@ export function requestName({ method, path }: Endpoint): string {
   return `${method} ${path}`;
 }
 
-export function findCollections(api: Api): { collections: Collection[]; leftOut: LeftOut[] } {
+export function findCollections(api: Pick<Api, 'endpoints' | 'isPartial'>): {
+  collections: Collection[];
+  leftOut: LeftOut[];
+} {
   const routes = new Routes(api.endpoints);
   const collections: Collection[] = [];
   const reasons = new Map<Endpoint, string>();
@@ -134,7 +138,8 @@ function collectionCreatedBy(
     );
   const wasEchoed =
     isPartial && sharedFields(created, input) > 0 && [...created.properties.keys()].some(isIdName);
-  if (item.GET === undefined && list === undefined && !wasEchoed) return IS_ACTION;
+  if (item.GET === undefined && list === undefined && !wasEchoed)
+    return routes.at(base).GET === undefined ? IS_ACTION : NO_LIST;
   if (create.body === undefined && !choosesId) return 'it has no documented body';
   if (create.body && create.body.format === undefined)
     return `its body is ${create.body.mediaType}, and not JSON or a form`;

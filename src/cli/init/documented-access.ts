@@ -1,5 +1,6 @@
 /** Drafts the login and the credentials from the security schemes and the endpoints of a document. */
 import { type Access, type Endpoint, pathSegments } from './api.ts';
+import { findCollections } from './collections.ts';
 import { type Data, highest, objectOf, scalarText } from './data.ts';
 import { todo } from './draft.ts';
 import {
@@ -17,6 +18,8 @@ import type { Schema } from './schema.ts';
 export interface SecuredEndpoint extends Endpoint {
   /** The alternatives, each of which is a list of security schemes that apply together. */
   readonly security: readonly (readonly Data[])[];
+  /** The document allows the request without credentials. */
+  readonly isPublic: boolean;
 }
 
 const LOGIN = /log_?in|sign_?in|token|session|auth|jwt/;
@@ -28,7 +31,19 @@ export function documentedAccess(endpoints: readonly SecuredEndpoint[]): {
   access: Access;
   loginEndpoints: Endpoint[];
 } {
-  const writes = endpoints.filter(({ method }) => method === 'POST' || method === 'PUT');
+  const { collections } = findCollections({ endpoints, isPartial: false });
+  const secured = new Set<Endpoint | undefined>(endpoints.filter(({ isPublic }) => !isPublic));
+  const hasPublic = collections.some(({ create, update }) => !secured.has(create) && !secured.has(update));
+  // The creates select the credentials. The updates count too if no resource works without credentials.
+  const sent = new Set(
+    collections.flatMap(({ create, update }) => (hasPublic ? [create] : [create, update])),
+  );
+  const writes = endpoints.filter((each) =>
+    sent.size > 0 ? sent.has(each) : each.method === 'POST' || each.method === 'PUT',
+  );
+  // Such a request would store the password. Security alone says little, because logins often inherit it.
+  const isProtectedCreate = (each: SecuredEndpoint): boolean =>
+    !each.isPublic && collections.some(({ create, read, update }) => create === each && (read ?? update));
   const callable = endpoints.filter(
     ({ path, parameters, isDeprecated }) =>
       !isDeprecated &&
@@ -43,7 +58,7 @@ export function documentedAccess(endpoints: readonly SecuredEndpoint[]): {
   const isLogin = (each: Endpoint): boolean => LOGIN.test(ending(each)) && !NOT_LOGIN.test(ending(each));
   const likeliest = (candidates: readonly Endpoint[]): Endpoint | undefined =>
     highest(candidates, (each) => 100 * Number(tokenPath(each) !== undefined) - each.path.length);
-  const logins = withPassword.filter(isLogin);
+  const logins = withPassword.filter((each) => isLogin(each) && !isProtectedCreate(each));
   // Some servers take basic authentication only in the request that issues a token.
   const issuers = commonSchemes(writes, false).some(isBasic)
     ? []

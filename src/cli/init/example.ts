@@ -70,7 +70,11 @@ export function bodyExample(body: Schema, options: ExampleOptions): Data {
       if (id !== undefined) return [[name, id]];
       return isWritable(name, each) && isIncluded(schema, at, each) ? [[name, value(each, at, inside)]] : [];
     });
-    return Object.fromEntries(entries);
+    if (entries.length > 0 || path.length === 0) return Object.fromEntries(entries);
+    // An object that selects another record needs a field, even if its schema requires none.
+    const [name, first] = [...schema.properties].find((each) => isWritable(...each)) ?? [];
+    const selector = first?.type === 'string' ? options.reference([...path, name!], first) : undefined;
+    return selector === undefined ? {} : { [name!]: selector };
   };
 
   return { ...objectOf(value(body, [], [])), ...options.fixed };

@@ -64,9 +64,10 @@ function readEndpoint(
   const schemes = objectOf(document.securityDefinitions ?? objectOf(document.components).securitySchemes);
   const { base } = serverAddress(document, operation.servers ?? item.servers ?? document.servers);
   const title = snakeCase(`${scalarText(operation.operationId)} ${scalarText(operation.summary)}`);
-  const security = listOf(operation.security ?? document.security)
-    .map((each) => Object.keys(objectOf(each)).map((name) => schemas.resolved(schemes[name])))
-    .filter((each) => each.length > 0);
+  const alternatives = listOf(operation.security ?? document.security).map((each) =>
+    Object.keys(objectOf(each)).map((name) => schemas.resolved(schemes[name])),
+  );
+  const security = alternatives.filter((each) => each.length > 0);
   // A key that can only be sent in the query is one more parameter of each request.
   if (security.every(([first]) => first!.in === 'query'))
     for (const scheme of security[0] ?? []) parameters.push({ ...scheme, required: true, type: 'apiKey' });
@@ -85,6 +86,7 @@ function readEndpoint(
     isAction: startsWithActionVerb(scalarText(operation.summary ?? operation.operationId)),
     isDeprecated: operation.deprecated === true,
     security,
+    isPublic: security.length === 0 || security.length < alternatives.length,
   };
 }
 

@@ -14,10 +14,12 @@ const ID_FIELDS = ['id', 'uuid', 'uid', 'pk'];
 const NAME_FIELDS = ['slug', 'key', 'code', 'username', 'name'];
 
 export class References {
+  readonly #collections: readonly Collection[];
   readonly #byItemPath = new Map<string, Collection>();
   readonly #byNoun = new Map<string, Collection[]>();
 
   constructor(collections: readonly Collection[]) {
+    this.#collections = collections;
     for (const collection of collections) {
       const { noun, create } = collection;
       const created = pathSegments(create.path);
@@ -47,6 +49,8 @@ export class References {
     const observed = this.#nearest(child, child.create.foreignKeys?.get(name) ?? '');
     if (observed !== undefined) return { parent: observed, field: primaryKey(observed) };
     if (schema.choices.length > 0 || schema.type === 'boolean') return undefined;
+    const nested = this.#nestedRecord(child, path.slice(0, -1));
+    if (nested !== undefined && /^[\w-]+$/.test(name)) return { parent: nested, field: name };
     const words = snakeCase(name).split('_').slice(-4);
     for (let start = 0; start < words.length; start++)
       for (let end = words.length; end > start; end--) {
@@ -61,6 +65,26 @@ export class References {
         if (field && canHold(schema, parent.output.properties.get(field))) return { parent, field };
       }
     return undefined;
+  }
+
+  /**
+   * The collection whose record an object such as `site: { name, slug }` selects. The response must give that
+   * object an id, and the records of the collection must have all its fields.
+   */
+  #nestedRecord(child: Collection, path: readonly string[]): Collection | undefined {
+    const [sent, returned] = [child.input, child.output].map((record) =>
+      path.reduce<Schema | undefined>((at, name) => at?.properties.get(name), record),
+    );
+    if (path.length === 0 || !sent || sent.properties.has('id') || !returned?.properties.has('id'))
+      return undefined;
+    // The type, such as `BriefDeviceRole`, says more than the name of the field, such as `role`.
+    const typed = this.#collections.filter(
+      ({ output }) => output.name && returned.name?.endsWith(output.name),
+    );
+    const parent = highest(typed, ({ output }) => output.name!.length) ?? this.#nearest(child, path.at(-1)!);
+    return [...sent.properties.keys()].every((name) => parent?.output.properties.has(name))
+      ? parent
+      : undefined;
   }
 
   #nearest(child: Collection, noun: string): Collection | undefined {

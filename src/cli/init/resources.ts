@@ -55,7 +55,8 @@ interface Parts {
   readonly doubts: readonly string[];
 }
 
-const NO_MARK = 'its body has no free text or integer, which the test needs to tell one write from another';
+const NO_MARK =
+  'no field of its body is known to accept any text or integer, which the test needs to tell writes apart';
 const PARENTS_MAX = 16;
 /** The client sets these headers itself. */
 const OWN_HEADERS = /^(accept|content-type|content-length|authorization|cookie|host|if-match)$/i;
@@ -103,7 +104,10 @@ class Drafter {
       const alias = this.#aliases.get(collection);
       const own = alias ?? parts.path;
       const entry = shortestEntry(collection, parts, own);
-      const comment = parts.doubts.join('\n') || undefined;
+      const naming = alias
+        ? [`${alias} is the name by which other resources can refer to ${parts.path}.`]
+        : [];
+      const comment = [...naming, ...parts.doubts].join('\n') || undefined;
       if (resources.has(own)) leftOut.push({ name, reason: 'another resource has the same path' });
       else resources.set(own, { name: own, path: alias && parts.path, entry, comment });
     }

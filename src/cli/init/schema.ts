@@ -12,6 +12,8 @@ const NOTHING: Data = {};
 export class Schemas {
   /** The other files that the document refers to. They are never opened. */
   readonly externalFiles: Set<string> = new Set();
+  /** The name under which a `$ref` reaches each definition. */
+  readonly names: Map<unknown, string> = new Map();
   readonly #document: Data;
   readonly #known = new Map<unknown, Schema>();
   readonly #empty = new Schema(this, NOTHING, []);
@@ -30,6 +32,7 @@ export class Schemas {
     const part = (each: unknown): Schema => this.schema(each, depth + 1);
     const alternative = listOf(own.oneOf ?? own.anyOf).find((each) => part(each).type !== 'null');
     const parts = [this.#target(own), ...listOf(own.allOf), alternative, discriminant(own, alternative)];
+    if (parts[0]) this.names.set(parts[0], scalarText(own.$ref).split('/').at(-1)!);
     const isAlias = '$ref' in own && Object.keys(own).length === 1;
     const schema = isAlias ? part(parts[0]) : new Schema(this, own, parts.filter(Boolean).map(part));
     this.#known.set(own, schema);
@@ -58,6 +61,8 @@ export class Schema {
   readonly keywords: Data;
   readonly example: unknown;
   readonly type: string | undefined;
+  /** The name of the type in the document. */
+  readonly name: string | undefined;
   readonly #schemas: Schemas;
   readonly #required: ReadonlySet<unknown>;
   /** Several parts of an `allOf` may constrain one property. */
@@ -66,6 +71,7 @@ export class Schema {
 
   constructor(schemas: Schemas, own: Data, parts: readonly Schema[]) {
     this.#schemas = schemas;
+    this.name = schemas.names.get(own) ?? parts[0]?.name;
     this.keywords = Object.assign({}, ...parts.map((each) => each.keywords), own);
     this.#required = new Set([...parts.flatMap((each) => [...each.#required]), ...listOf(own.required)]);
     for (const part of parts) for (const [name, each] of part.#definitions) this.#define(name, each);
@@ -83,7 +89,8 @@ export class Schema {
       this.#schemas.schema(allOf.length > 1 ? { allOf } : allOf[0]);
     const shown = (name: string): Data[] => {
       const example = objectOf(this.example)[name];
-      return isScalar(example) ? [{ example }] : [];
+      // A generator that has no example for a field repeats the name of the field.
+      return isScalar(example) && example !== name ? [{ example }] : [];
     };
     this.#properties ??= new Map(
       this.#definitions.size > 0

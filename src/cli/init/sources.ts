@@ -42,6 +42,11 @@ export async function readSources(files: readonly string[]): Promise<Sources> {
   return { api: apis[0], compose, target: targets[0] };
 }
 
+export function hasResources({ target, compose }: Sources): boolean {
+  const sections = [target?.data, ...compose.map(({ data }) => data['x-faultline'])].map(objectOf);
+  return sections.some(({ resources, clients }) => resources ?? objectOf(clients).resources);
+}
+
 /** The document that a started server has returned. */
 export async function servedSource(text: string): Promise<Source> {
   const file = "the server's OpenAPI document";
