@@ -199,12 +199,19 @@ async function ask<T = Misfit | null>(
   if (signal?.aborted) return undefined;
   const client = cluster.client(0, clientNodesOf(parts.target.plugin, scenario.nodes)[0]!);
   let completion: Completion | undefined;
-  client.invoke({ f, value: { ...learning, beforeCall: guard?.check } }, (done) => {
+  // A report of progress reads the real clock, so it waits until the simulator has paused.
+  const unreported: string[] = [];
+  const onResource = (name: string): void => void unreported.push(name);
+  client.invoke({ f, value: { ...learning, onResource, beforeCall: guard?.check } }, (done) => {
     completion = done;
   });
   const isCutShort = (): boolean =>
     signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
-  await cluster.time.runUntil(() => completion !== undefined || isCutShort());
+  const isOver = (): boolean => completion !== undefined || isCutShort();
+  do {
+    await cluster.time.runUntil(() => isOver() || unreported.length > 0);
+    for (const name of unreported.splice(0)) learning?.onResource?.(name);
+  } while (!isOver());
   client.close();
   if (signal?.aborted) return undefined;
   guard?.check();
