@@ -3,7 +3,7 @@
  * Other braces, and a shell's `${name}`, are ordinary text.
  */
 import { BadInputError } from '../core/errors.ts';
-import { ExactNumber, jsonText } from './exact-number.ts';
+import { ExactNumber, jsonText, parseExactly } from './exact-number.ts';
 
 /** The value of a placeholder, or undefined if it has none. */
 export type Variables = (name: string) => unknown;
@@ -18,10 +18,15 @@ const PLACEHOLDER = new RegExp(String.raw`\{(\{${NAME}\})\}|(?<!\$)\{(${NAME})(?
 const LINK_REQUEST = new RegExp(String.raw`^\s*[A-Z]+\s+\{(${NAME})\}\s*$`);
 const UUID_DIGITS = 12;
 
-export const FILTERS: Readonly<Record<string, (value: unknown) => string>> = {
+export function urlEncoded(value: unknown): string {
+  return encodeURIComponent(textOf(value));
+}
+
+export const FILTERS: Readonly<Record<string, (value: unknown) => unknown>> = {
   string: textOf,
+  integer: (value) => (/^-?(0|[1-9]\d*)$/.test(textOf(value)) ? parseExactly(textOf(value)) : value),
   json: jsonText,
-  url: (value) => encodeURIComponent(textOf(value)),
+  url: urlEncoded,
   base64: (value) => Buffer.from(textOf(value)).toString('base64'),
   uuid: (value) => `00000000-0000-4000-8000-${textOf(value).padStart(UUID_DIGITS, '0')}`,
 };

@@ -4,12 +4,12 @@ import { jsonText } from '../exact-number.ts';
 import type { Step } from '../protocol.ts';
 import { SECRET_NAME } from '../secrets.ts';
 import {
-  FILTERS,
   fillData,
   fillFields,
   fillText,
   placeholdersIn,
   textOf,
+  urlEncoded,
   type Variables,
 } from '../template.ts';
 
@@ -35,7 +35,7 @@ export function requestLine({ request }: Step): { readonly method: string; reado
 
 export function filledPath(step: Step, variables: Variables): string {
   const query = new URLSearchParams(fillFields(step.query, variables)).toString().replaceAll('+', '%20');
-  const filled = fillText(requestLine(step).template, variables, FILTERS.url);
+  const filled = fillText(requestLine(step).template, variables, urlEncoded);
   const path = filled.replace(/[^!-~]+|["#<>{}]/g, encodeURIComponent);
   return query === '' ? path : `${path}${path.includes('?') ? '&' : '?'}${query}`;
 }

@@ -36,6 +36,8 @@ export interface Sighting {
   readonly places: ReadonlyMap<string, Path>;
   /** Undefined if the record does not show its id. */
   readonly idPlace: Path | undefined;
+  /** The record shows its id as a number. */
+  readonly hasNumericId: boolean;
 }
 
 const SOURCES_MAX = 6;
@@ -168,7 +170,8 @@ async function sighting(
   tried: ResourceAttempt[],
 ): Promise<Sighting | undefined> {
   const { action, steps, source } = candidate;
-  const views: { attempt: ResourceAttempt; places: Map<string, Path>; idPlaces: Path[] }[] = [];
+  const views: { attempt: ResourceAttempt; data: unknown; places: Map<string, Path>; idPlaces: Path[] }[] =
+    [];
   for (const [i, specimen] of pair.entries()) {
     const id = idFrom(lab, source, specimen);
     const attempt = await lab.query(action, { ...specimen, id }, { [action]: steps });
@@ -187,12 +190,13 @@ async function sighting(
       source,
     );
     if (idPlaces.length === 0 && (action === 'list' || source.place === 'sent')) return undefined;
-    views.push({ attempt, places, idPlaces });
+    views.push({ attempt, data, places, idPlaces });
   }
-  const { attempt, places, idPlaces } = views[0]!;
+  const { attempt, data, places, idPlaces } = views[0]!;
   // A foreign key can equal the id of one record, but not the ids of both.
   const idPlace = idPlaces.find((path) => views[1]!.idPlaces.some((other) => other.at(-1) === path.at(-1)));
-  return { ...candidate, attempt, places, idPlace };
+  const hasNumericId = idPlace !== undefined && typeof partAt(data, idPlace) !== 'string';
+  return { ...candidate, attempt, places, idPlace, hasNumericId };
 }
 
 /** The paths at which the record that contains `holder` shows the id, the likeliest first. */

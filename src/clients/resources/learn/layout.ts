@@ -95,10 +95,12 @@ export function learnLayout(
     const kept = Object.entries(specimen.fields).filter(([field]) => paths.has(field));
     specimen.fields = Object.fromEntries(kept.map(([field, mark]) => [paths.get(field), mark]));
   }
+  // An id from a Location header is a text, which a typed server rejects in a body.
+  const sentId = source.place === 'location' && sighting.hasNumericId ? '{id|integer}' : '{id}';
   return {
-    partial: shape.sentPart && shape.wrap(template('changes'), '{id}'),
-    whole: shape.wrap(record, '{id}'),
-    wholeWithId: shape.wrap({ ...shape.spelledOut, [id.includes('.') ? 'id' : id]: '{id}' }, '{id}'),
+    partial: shape.sentPart && shape.wrap(template('changes'), sentId),
+    whole: shape.wrap(record, sentId),
+    wholeWithId: shape.wrap({ ...shape.spelledOut, [id.includes('.') ? 'id' : id]: sentId }, sentId),
   };
 }
 

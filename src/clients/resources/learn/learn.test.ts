@@ -80,6 +80,11 @@ async function learnedFrom({ style, given, intercept }) {
 const isList = ({ method, url }) => method === 'GET' && url.pathname === PATH;
 const isRead = (request) => request.method === 'GET' && !isList(request);
 
+it('sends a numeric id from a Location header as a number', async () => {
+  const { facts } = await learnedFrom({ style: { format: 'json-api', created: 'location' } });
+  expect(facts.update.json.data.id).toBe('{id|integer}');
+});
+
 it('learns any mix of styles without harm, and accepts what it has learned', async () => {
   const styles = fc.record(
     Object.fromEntries(Object.entries(STYLES).map(([name, all]) => [name, fc.constantFrom(...all)])),
@@ -147,6 +152,15 @@ describe('a faulty system keeps its operations, so that the run reports the faul
     let count = 0;
     const intercept = ({ method }) => (method === 'PATCH' && ++count === 1 ? [204] : undefined);
     expect((await learnedFrom({ intercept })).facts).toEqual((await learnedFrom({})).facts);
+  });
+
+  it('with updates that do nothing, only if the user has described them', async () => {
+    const intercept = ({ method }) => (['PATCH', 'PUT'].includes(method) ? [204] : undefined);
+    const guessed = await learnedFrom({ intercept });
+    expect(guessed.facts.update).toBe(false);
+    expect(guessed.notes).toContain('updates are not tested');
+    const given = { update: `PATCH ${PATH}/{id}` };
+    expect((await learnedFrom({ intercept, given })).facts.update).toMatchObject({ request: given.update });
   });
 
   it('with one lost create', async () => {

@@ -12,10 +12,11 @@ import type { BodyFormat } from './layout.ts';
 import { awaitTask } from './task.ts';
 
 /**
- * What an update of one field did. `unseen`: the server acknowledged the update, and neither a read shows it
- * nor the response denies it. `erased`: the update also changed other fields. `moved`: the id changed.
+ * What an update of one field did. `unseen`: no read shows the update, although its response has the new
+ * value or the user has described the request. `unconfirmed`: nothing shows that the server supports the
+ * change. `erased`: the update also changed other fields. `moved`: the id changed.
  */
-type Effect = 'applied' | 'unseen' | 'ignored' | 'rejected' | 'erased' | 'moved';
+type Effect = 'applied' | 'unseen' | 'unconfirmed' | 'ignored' | 'rejected' | 'erased' | 'moved';
 
 interface Trial {
   steps: readonly Step[];
@@ -64,7 +65,10 @@ function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
     );
   lab.learn({ update: false });
   const cause = reason ? `no PATCH, PUT or POST changed a field${reason}` : 'no request for them is known';
-  lab.note(`updates are not tested, because ${cause}; to test them, add "update"`);
+  lab.note(
+    `updates are not tested, because ${cause}; ` +
+      'to test them, add a field that can change to the example, or add "update"',
+  );
 }
 
 function fieldsWith({ effects }: Trial, ...wanted: Effect[]): string[] {
@@ -145,7 +149,7 @@ class UpdateSearch {
     }
     // One lost update, or one passing error, must not make a field immutable.
     if (this.#hasGivenBody || fieldsWith(trial, 'applied').length > 0)
-      for (const field of fieldsWith(trial, 'unseen', 'rejected'))
+      for (const field of fieldsWith(trial, 'unseen', 'unconfirmed', 'rejected'))
         trial.effects.set(field, await this.#effect(trial, field));
     return trial;
   }
@@ -170,7 +174,11 @@ class UpdateSearch {
     );
     trial.attempts.push(read);
     if (!read.record) return 'moved';
-    if (lab.shows(read.record, specimen.fields)) return isDenied ? 'ignored' : 'unseen';
+    if (lab.shows(read.record, specimen.fields)) {
+      if (isDenied) return 'ignored';
+      const isEchoed = markPlaces(lab, body, { ...specimen, fields: changes }).has(field);
+      return isEchoed || lab.given.update ? 'unseen' : 'unconfirmed';
+    }
     specimen.fields = { ...specimen.fields, ...changes };
     if (!lab.shows(read.record, changes)) return 'ignored';
     if (String(lab.resource.idOf(read.record)) !== String(lab.resource.idOf(before))) return 'moved';
