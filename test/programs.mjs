@@ -34,6 +34,10 @@ const ADDED_BY_TIER = {
     { programs: ['/usr/lib/python3/dist-packages/psycopg2'], debian: ['python3-psycopg2'] },
     { programs: ['strace'], debian: ['strace'] },
     { programs: ['beanstalkd'], debian: ['beanstalkd'] },
+    {
+      programs: ['gunicorn', '/usr/lib/python3/dist-packages/rest_framework_simplejwt'],
+      debian: ['gunicorn', 'python3-djangorestframework-simplejwt'],
+    },
     { programs: ['influxd'], debian: ['influxdb'] },
     { programs: ['mariadbd', 'rsync', 'lsof'], debian: ['mariadb-server', 'galera-4', 'rsync', 'lsof'] },
     { programs: ['mongod'], conda: 'mongodb' },

@@ -11,7 +11,12 @@ import { runInCheckout } from '../../test/cli/in-checkout.ts';
 import { isInstalled } from '../../test/installed.ts';
 
 const TIMEOUT_MS = 600_000;
-const PROGRAMS = { beanstalkd: 'beanstalkd', influxdb: 'influxd', mosquitto: 'mosquitto' };
+const PROGRAMS = {
+  beanstalkd: 'beanstalkd',
+  django: 'gunicorn',
+  influxdb: 'influxd',
+  mosquitto: 'mosquitto',
+};
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const read = (path: string): string => readFileSync(pathOf(path), 'utf8');
 const filesIn = (directory: string) => readdirSync(pathOf(directory)).map((name) => `${directory}/${name}`);
