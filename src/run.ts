@@ -73,6 +73,7 @@ import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
 import { unknownIfStarved } from './run/starvation.ts';
 import { UserErrors } from './run/user-errors.ts';
+import { UserFileGuard } from './run/user-file-guard.ts';
 import { type RunRecord, verdictOfRun } from './run/verdict.ts';
 import {
   describedClientOf,
@@ -284,11 +285,12 @@ async function runAssembled(
   };
   const onNote = (text: string): void => request.onNote?.(mask.text(text));
   const watched = { ...request, onNote, ...(request.recorder !== undefined && { onNodeEvent }) };
+  const fileGuard = UserFileGuard.forExistingTests(parts);
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const shortRecovery =
     scenario.shortRecovery && new ShortRecovery(scenario, () => cluster.trace?.length ?? 0);
-  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors, mask };
+  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors, mask, fileGuard };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
   const lastWords = cluster.lastWords?.() ?? [];
@@ -364,6 +366,7 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
       (await asClient(() => getReady(cluster, parts))) ??
       (await asClient(() => unlearnedReason(cluster, stage.request, parts)));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
+    stage.fileGuard?.check();
     await asClient(() => rejectOldData(cluster, stage.request, parts));
     const abort = await asClient(() => drive(stage));
     const durationMs = cluster.time.nowNs() / 1e6;
@@ -474,6 +477,7 @@ interface Stage {
   readonly shortRecovery: ShortRecovery | undefined;
   readonly userErrors: UserErrors;
   readonly mask: EnvironmentMask;
+  readonly fileGuard: UserFileGuard | undefined;
 }
 
 /** Runs load and faults to their end, then heals. Returns the livelock or hang that ended them early. */

@@ -136,7 +136,7 @@ function check(
       warnings.push(`no final list of ${name} succeeded, so its lists may never catch up`);
     else if (lists.findLast(({ isFinal }) => isFinal)?.isComplete === false)
       warnings.push(
-        `the final list of ${name} may have been cut, so it was not checked for missing records; ` +
+        `the final list of ${name} may have been cut, so a record may be missing from it unnoticed; ` +
           'if the server never cuts that list, raise "listLimit"',
       );
   }

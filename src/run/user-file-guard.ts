@@ -6,6 +6,7 @@ import { fstatSync, lstatSync, type Stats } from 'node:fs';
 import path from 'node:path';
 import type { ResolvedTarget } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
+import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
 import { changedFiles, type Versions, versionsIn } from './changed-files.ts';
 
@@ -30,6 +31,14 @@ export class UserFileGuard {
       description.install?.from ?? path.dirname(target.file),
       description.mayChange ?? [],
     );
+  }
+
+  /** Existing tests have no check of the client. They first run during the start, which this covers. */
+  static forExistingTests(parts: Parts): UserFileGuard | undefined {
+    if (declaredTests(parts.target.plugin, parts.workload.name) === undefined) return undefined;
+    const guard = UserFileGuard.create(parts);
+    guard?.check();
+    return guard;
   }
 
   constructor(directory: string, mayChange: readonly string[]) {
@@ -62,7 +71,7 @@ export class UserFileGuard {
     if (file === undefined) return;
     const name = path.relative(this.#directory, file);
     const lines = [
-      `the check of the client stopped, because your file ${path.relative('', file)} has changed`,
+      `the run stopped before its load, because your file ${path.relative('', file)} has changed`,
       'That file may hold real data, and may now have a test value in it. On local, {dir} is not a copy.',
       `Make the server use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`,
       `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,

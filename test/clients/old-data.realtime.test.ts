@@ -73,6 +73,18 @@ createServer(async (request, response) => {
   expect([exitCode, JSON.parse(user.read('db.json'))]).toEqual([254, [mine, expect.anything()]]);
 });
 
+it("gets no fault after existing tests have changed the user's file", async () => {
+  const user = new InProcessUser({
+    'target.yaml': TARGET.replace(/clients.*/, 'tests: node put.mjs http://{host}:{port}/7'),
+    'put.mjs': "await fetch(process.argv[2], { method: 'PUT' });",
+    'server.mjs': SERVER,
+    'db.txt': '',
+  });
+  const { exitCode, stderr } = await user.run('test target.yaml --on local --nemesis kill -t 1 --no-report');
+  expect(stderr).toContain('your file db.txt has changed');
+  expect([exitCode, user.read('db.txt')]).toEqual([254, '7 7 ']);
+});
+
 it('is not started again after an interrupt of the check', async () => {
   const user = new InProcessUser({
     'target.yaml': TARGET.replace('run: node', 'run: sh {dir}/start.sh {dir}'),

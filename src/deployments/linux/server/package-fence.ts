@@ -34,7 +34,8 @@ export function packageMismatch(
   const predicate =
     `cannot start, because ${manager} would find ${found ?? 'no package'} from the node's data directory, ` +
     `and the target's package is ${meant}; name its directory, as in "npm --prefix {dir} start" in ` +
-    `the target; a script has no {dir}, so change to its directory there: cd "$(dirname "$0")"`;
+    `the target; a script has no {dir}, so change to its directory there: cd "$(dirname "$0")"; ` +
+    'the server then runs in your directory, so pass it {data} for its files';
   return { found, predicate };
 }
 
