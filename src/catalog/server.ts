@@ -36,7 +36,8 @@ const timeout = v.pipe(v.number(SECONDS), v.gtValue(0, SECONDS), v.maxValue(TIME
 const argument = v.union([v.string(), v.number()], 'a string');
 const ARGV = 'a list with a program and its arguments';
 const argv = v.pipe(listOf(argument, ARGV), v.minLength(1, ARGV));
-const runtime = v.optional(v.picklist(['native', 'node']));
+const runtime = v.optional(v.picklist(['native']));
+const nativeFallback = v.optional(v.boolean());
 const names = v.optional(listOf(text));
 
 const VERSIONS = 'a list of different names, oldest first';
@@ -55,6 +56,7 @@ const COMMAND = pluginFields(
     environment: v.optional(v.record(v.string(), v.optional(argument))),
     refusesRoot: v.optional(flag),
     runtime,
+    nativeFallback,
     disk: v.optional(v.picklist(['ext4', 'posix'])),
     tornSectors: v.optional(v.boolean()),
   } satisfies Fields<ServerCommand>,
@@ -71,7 +73,7 @@ const INSTALLATION = pluginFields(
   'an installation',
 );
 
-export const CLIENT_COMMAND = v.object({ command: argv, runtime });
+export const CLIENT_COMMAND = v.object({ command: argv, runtime, nativeFallback });
 
 /** `clientsProblem` checks a description. */
 const CLIENT = oneOf(

@@ -30,7 +30,8 @@ const NODE = {
   ready: v.optional(v.pipe(text, v.regex(/^[A-Z]+ \//, 'a method and a path, such as "GET /health"'))),
   ...LIFE_CYCLE,
   refusesRoot: v.optional(flag),
-  runtime: v.optional(v.picklist(['native', 'node'])),
+  runtime: v.optional(v.picklist(['native'])),
+  nativeFallback: v.optional(v.boolean()),
   disk: v.optional(v.picklist(['ext4', 'posix'])),
   tornSectors: v.optional(flag),
 };

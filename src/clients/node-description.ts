@@ -47,6 +47,7 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
     environment,
     refusesRoot,
     runtime,
+    nativeFallback,
     disk,
     tornSectors,
     ready,
@@ -65,6 +66,7 @@ export function roleFrom(description: NodeDescription, surroundings: Surrounding
       ...(environment && { environment: fillFields(environment, variables) }),
       ...(refusesRoot && { refusesRoot }),
       ...(runtime && { runtime }),
+      ...(nativeFallback !== undefined && { nativeFallback }),
       ...(disk && { disk }),
       ...(tornSectors && { tornSectors }),
     };

@@ -68,8 +68,10 @@ export interface ServerCommand {
   readonly environment?: Readonly<Record<string, string>>;
   /** The programs refuse to run as root. Under root they get a user namespace with another uid. */
   readonly refusesRoot?: boolean;
-  /** The simulator's runtime for Node programs. Default: `node`, or `native` if that rejects the program. */
-  readonly runtime?: 'native' | 'node';
+  /** Simulates a Node program on the native runtime, without trying the Node runtime first. */
+  readonly runtime?: 'native';
+  /** False ends the run if the Node runtime rejects the program, instead of using the native runtime. */
+  readonly nativeFallback?: boolean;
   /** What a simulated power failure keeps. Default: `ext4` for a native program, and `posix` for Node's. */
   readonly disk?: 'ext4' | 'posix';
   /** A simulated power failure can tear a write at any byte, although disks write a sector whole. */
@@ -95,7 +97,9 @@ export type ServerClientFactory = (node: ServerNode) => AsyncClient | Promise<As
 export interface ClientCommand {
   readonly command: CommandLine;
   /** See `ServerCommand.runtime`. */
-  readonly runtime?: 'native' | 'node';
+  readonly runtime?: 'native';
+  /** False ends the run if the Node runtime rejects the program, instead of using the native runtime. */
+  readonly nativeFallback?: boolean;
 }
 
 /** The client of a server for one workload: a function that connects, or a program. */

@@ -15,7 +15,7 @@ export default {
   },
   command: ({ installFolder, settings }) => ({
     run: [${JSON.stringify(process.execPath)}, installFolder + '/server.cjs', settings.features.replaceAll('+', ',')],
-    runtime: settings.runtime === 'unset' ? undefined : settings.runtime,
+    nativeFallback: settings.runtime === 'unset' ? undefined : false,
   }),
 };`;
 const TEST = 'test ./service.ts --on sim -t 1 --recovery 0.5 --rate 10 --seed 1 --no-report';
@@ -35,7 +35,7 @@ describe(title, options, () => {
 
   it.each(FEATURES)('with %s is rejected by the Node runtime, which names the option', async (feature) => {
     const { exitCode, stderr } = await user.run(`${TEST} --set features=${feature}`);
-    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('"runtime: node"')]);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('"nativeFallback: false"')]);
   });
 
   it('with a client that needs HTTP/2 is rejected, which names client programs', async () => {

@@ -9,7 +9,7 @@ const TEST = 'test ./my-server.ts --on sim --time-limit 2 --rate 20 --seed 1 --n
 /** The code is the first line of the server, which may not move to the native runtime. */
 const filesWith = (code: string, target = tutorial.target()) => ({
   'server.mjs': `${code}\n${tutorial.inMemory()}`,
-  'my-server.ts': target.replace('run: [', "runtime: 'node', run: ["),
+  'my-server.ts': target.replace('run: [', 'nativeFallback: false, run: ['),
 });
 
 async function outcomeOf(files: Record<string, string>, options = '') {
@@ -53,7 +53,7 @@ describe('a program that', () => {
       'uses child_process, and catches the error',
       "import { exec } from 'node:child_process'; try { exec('true'); } catch {}",
       254,
-      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; .*"runtime: node".*pass --on local/,
+      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; .*"nativeFallback: false".*pass --on local/,
     ],
     [
       'reads the real clock',
@@ -155,7 +155,7 @@ describe('a program that', () => {
       'a.node': '',
     };
     const { exitCode, output } = await outcomeOf(files);
-    expect(output).toMatch(/native addon \S+a\.node, required by \S+native\.cjs, .*"runtime: node"/);
+    expect(output).toMatch(/native addon \S+a\.node, required by \S+native\.cjs, .*"nativeFallback: false"/);
     expect(exitCode).toBe(254);
   });
 
@@ -215,7 +215,7 @@ describe('a target that', () => {
     [
       'passes an option to node',
       `run: ['node', '--inspect', ${SERVER}],`,
-      /--inspect of node is not simulated; .* "runtime: node"/,
+      /--inspect of node is not simulated; .* "nativeFallback: false"/,
     ],
     ['names a missing script', "run: ['node', 'missing.mjs'],", /no script missing\.mjs in \/data\/n1 or /],
     ['names a missing package script', "run: ['npm', 'run', 'serve'],", /package\.json/],

@@ -1,18 +1,20 @@
 /** Starts client programs on the clients' machine of the simulator, for the control program. */
+
 import type { NodeProgram } from '../../runtimes/node/program.ts';
 import type { Launcher } from '../../runtimes/program-runtime.ts';
 import type { ClientCommand } from '../../target/server-target.ts';
 import type { ClientLauncher } from '../linux/server/client-process.ts';
+import { requestedRuntime } from './fallback-obstacle.ts';
 import { stdioCommand } from './stdio-command.ts';
 
 export function simClientLauncher(
-  { command, runtime }: ClientCommand,
+  client: ClientCommand,
   control: NodeProgram,
   launcher: Launcher,
 ): ClientLauncher {
-  const subject = `the client "${command.join(' ')}"`;
+  const subject = `the client "${client.command.join(' ')}"`;
   const { words, context } = stdioCommand(
-    { words: command.map(String), runtime, subject },
+    { words: client.command.map(String), runtime: requestedRuntime(client), subject },
     control.kernel.files,
   );
   // Promises settle only in a turn of the control program.

@@ -1,7 +1,9 @@
 /** Moves a server's command from the Node runtime to the native one. */
+
 import path from 'node:path';
 import { isFile } from '../../runtimes/host-programs.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
+import { requestedRuntime } from './fallback-obstacle.ts';
 
 /** The option with which each package manager runs the scripts of another directory. */
 const DIRECTORY_OPTIONS: ReadonlyMap<string, string> = new Map([
@@ -15,8 +17,8 @@ const DIRECTORY_OPTIONS: ReadonlyMap<string, string> = new Map([
  * program does not, so the command must name the project.
  */
 export function nativeCommand(command: ServerCommand, project: string): ServerCommand {
-  const { run, beside = [], prepare = [], files = {}, runtime } = command;
-  if (runtime !== undefined) return command;
+  const { run, beside = [], prepare = [], files = {} } = command;
+  if (requestedRuntime(command) !== undefined) return command;
   const isInProject = (name: string): boolean =>
     !path.isAbsolute(name) && !(path.normalize(name) in files) && isFile(path.join(project, name));
   const located = (line: CommandLine): CommandLine => {

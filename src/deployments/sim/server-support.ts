@@ -15,7 +15,7 @@ import { composeTarget, type Stack } from '../compose/stack.ts';
 import type { ClusterSpec } from '../deployment.ts';
 import { NodeVersions } from '../deploys/versions.ts';
 import { rejectedFields } from './compose/fields.ts';
-import { fallbackObstacle } from './fallback-obstacle.ts';
+import { fallbackObstacle, requestedRuntime } from './fallback-obstacle.ts';
 import { NATIVE, runtimeFor } from './runtimes.ts';
 import { ENVIRONMENT } from './server.ts';
 
@@ -114,10 +114,11 @@ function commandLinesOf(
       .commandsOf(target, { ...node, nodes, settings, installFolder, dataDirectory: `/data/${node.id}` })
       .map((each) => [node, each] as const),
   );
-  return commands.flatMap(([node, { run, beside = [], prepare = [], environment = {}, files, runtime }]) => {
+  return commands.flatMap(([node, command]) => {
+    const { run, beside = [], prepare = [], environment = {}, files } = command;
     const context = {
       environment: { ...ENVIRONMENT, ...environment },
-      runtime,
+      runtime: requestedRuntime(command),
       files,
       hostname: node.id,
       cwd: `/data/${node.id}`,

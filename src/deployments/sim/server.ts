@@ -20,6 +20,7 @@ import type { Machine, Process } from '../../sim/process.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import type { CommandLine, ServerCommand } from '../../target/server-target.ts';
 import { EXIT_LINES, exitCodeText, exitReason } from '../server/exit-reason.ts';
+import { requestedRuntime } from './fallback-obstacle.ts';
 import type { SimNode, SimNodeEvents } from './node-set.ts';
 import type { Preparation } from './preparation.ts';
 import { logOutput } from './program-output.ts';
@@ -144,7 +145,8 @@ export class SimServer implements SimNode {
   }
 
   get #context(): CommandContext {
-    const { environment, runtime, files } = this.#command;
+    const { environment, files } = this.#command;
+    const runtime = requestedRuntime(this.#command);
     const [cwd, projects] = [dataDirectory(this.#machine.id), this.#host.projects];
     return { environment: { ...ENVIRONMENT, ...environment }, cwd, projects, runtime, files };
   }
