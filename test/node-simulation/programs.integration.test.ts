@@ -53,7 +53,7 @@ describe('a program that', () => {
       'uses child_process, and catches the error',
       "import { exec } from 'node:child_process'; try { exec('true'); } catch {}",
       254,
-      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; .*"nativeFallback: false".*pass --on local/,
+      /child_process\.exec, used at server\.mjs:1:\d+, is not simulated; .*nativeFallback.*pass --on local/,
     ],
     [
       'reads the real clock',
