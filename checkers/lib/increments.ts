@@ -23,8 +23,9 @@ export function startsAboveZero(history: History): boolean {
 }
 
 /**
- * Whether the totals that increments by one returned can be judged without being told the initial value. That
- * is so if every counter returned 1, or if some totals fit no initial value: they repeat or leave a gap.
+ * Whether the counter model can judge the history without being told the initial value. Totals such as 1, 2, 3
+ * show that the counter started at 0. Totals that repeat (5, 5) or leave a gap (5, 7) are wrong whatever the
+ * initial value was. Totals such as 5, 6, 7 decide nothing, because they are right only if it was 4.
  */
 export function hasDecisiveTotals(history: History): boolean {
   const counters = new Map<unknown, { attempts: number; totals: number[] }>();

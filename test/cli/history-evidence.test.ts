@@ -104,13 +104,21 @@ describe('increments that nothing reads', () => {
 
   it('do not pass by their end times', async () => {
     const { error } = await check(file('1', '2', '3'), '--sequential yes');
-    expect(error.message).toContain('pass --fields output=out');
+    expect(error.message).toContain('--fields output=COLUMN');
   });
 
   it('do not fail by their end times if all calls overlap', async () => {
     const nested = file('1', '2').map((each, i) => ({ ...each, ret: 10 - i }));
     const { error } = await check(nested, '--sequential yes');
-    expect(error.message).toContain('--fields output=inv or --fields output=out');
+    expect(error.message).toContain('--fields output=COLUMN');
+  });
+
+  it('get no suggestion of a column, because a wrong one would pass', async () => {
+    const numbered = file('1', '1').map(({ out, ...call }, i) => ({ ...call, attempt: i + 1 }));
+    for (const calls of [file('1', '1'), numbered]) {
+      const { error } = await check(calls, '--fields start=inv,end=ret');
+      expect(error.message).toMatch(/--fields output=COLUMN$/);
+    }
   });
 
   it('must leave no gap, unless they may be timestamps', async () => {

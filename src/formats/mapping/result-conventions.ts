@@ -28,14 +28,12 @@ export function requireTotals(draft: Draft): undefined {
   if (calls.some(({ request }) => !isBlank(mapping.get('value', request)))) return;
   const times = draft.timePairs.flat();
   const isInteger = (value: unknown): boolean => /^-?\d+$/.test(String(value));
-  const choices = draft
-    .spare()
-    .filter((column) => !times.includes(column) && draft.share(column, isInteger) === 1)
-    .map(({ path }) => asFlags({ fields: { output: excerpt(path) } }));
-  if (choices.length > 0)
-    throw draft.rejection(
-      `no operation has a result; if they return the new total, pass ${choices.join(' or ')}`,
-    );
+  if (!draft.spare().some((column) => !times.includes(column) && draft.share(column, isInteger) === 1))
+    return;
+  // Any column of distinct numbers would pass as the totals, so the message must not suggest one to try.
+  throw draft.rejection(
+    'no operation has a result; if a column holds the new total, name it with --fields output=COLUMN',
+  );
 }
 
 /** In a file with one column of data, the number of an increment is either its amount or the new total. */
