@@ -135,6 +135,48 @@ describe('increments that nothing reads', () => {
   });
 });
 
+describe('the totals of a counter', () => {
+  const file = (...totals: number[]) =>
+    totals.map((result, i) => ({ client: 0, op: 'incr', start: 10 * i, end: 10 * i + 5, result }));
+
+  it('may be ids if most of them skip numbers', async () => {
+    expect(await check(file(8, 16, 21, 22))).toMatchObject({ valid: 'unknown' });
+    expect(await check(file(8, 16, 21, 22), '--model counter')).toMatchObject({ valid: false });
+    expect(await check(file(8, 16, 16, 22))).toMatchObject({ valid: false });
+    expect(await check(file(8, 21, 16, 30))).toMatchObject({ valid: false });
+  });
+
+  it.each([
+    [[301, 302, 303, 303], 'got 303'],
+    [[9001, 9002, 9003, 9005], 'got 9005'],
+  ])('%j have their anomaly at the end, and not at the start', async (totals, blamed) => {
+    const result = await check(file(...totals));
+    expect(result.valid).toBe(false);
+    expect(JSON.stringify(result)).toContain(blamed);
+  });
+
+  it('may start above 0 with any amounts', async () => {
+    const calls = file(105, 110, 115).map((each) => ({ ...each, value: 5 }));
+    expect(await check(calls)).toMatchObject({ valid: 'unknown' });
+    expect(await check(calls, '-o init=100')).toMatchObject({ valid: true });
+  });
+
+  it('are not taken from the amounts', async () => {
+    const calls = [call(0, 'incr', 5), call(2, 'incr', 3)];
+    expect(await check(calls)).toMatchObject({ valid: 'unknown' });
+    const withTotals = calls.map((each, i) => ({ ...each, after: [5, 8][i] }));
+    expect((await check(withTotals)).error.message).toContain('--fields output=COLUMN');
+    expect(await check(withTotals, '--fields output=after')).toMatchObject({ valid: true });
+  });
+
+  it('may be in the column of the values, beside other numbers', async () => {
+    const calls = (last: number) =>
+      [1, last].map((total, i) => ({ ...call(2 * i, 'incr', total), shard: 7 }));
+    expect(await check(calls(2), '--fields output=value')).toMatchObject({ valid: true });
+    expect(await check(calls(1), '--fields output=value')).toMatchObject({ valid: false });
+  });
+});
+
 describe('the only number of an increment', () => {
   const file = (read: number) => [call(0, 'incr', 1), call(2, 'incr', 2), call(4, 'get', read)];
 

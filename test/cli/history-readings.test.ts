@@ -197,7 +197,7 @@ describe('the number that an add returns', () => {
 
   it('is said to be taken as the new total, also if the increments have no amount', async () => {
     const history = calls(...[0, 1].map((result) => ({ op: 'incr', result })), { op: 'get', result: 2 });
-    expect(await printed(history)).toContain('taken to return the new total, unless --outcomes addresult=ok');
+    expect(await printed(history)).toContain('taken to return the new total; --outcomes addresult=ok');
     expect(await check(history, '--outcomes addresult=ok')).toMatchObject({ valid: true });
     expect(await check(history, '--outcomes addresult=value')).toMatchObject({ valid: 'unknown' });
   });

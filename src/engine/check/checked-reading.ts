@@ -4,6 +4,7 @@ import { verdictWord } from '../../text/format.ts';
 import type { Context } from '../context.ts';
 import type { LoadedHistory } from '../history-source.ts';
 import type { CheckVerdict } from './check-verdict.ts';
+import type { CheckerRequest } from './checker-selection.ts';
 
 export interface CheckedReading {
   readonly subject: LoadedHistory;
@@ -12,10 +13,25 @@ export interface CheckedReading {
 
 /** Plausible choices that give different verdicts. */
 export interface Disagreement {
-  readonly about: 'how the file is read' | 'how the registers start' | 'what is checked';
+  readonly about:
+    | 'how the file is read'
+    | 'how the registers start'
+    | 'how the counters start'
+    | 'what is checked';
   /** Each choice is given as the options that select it. */
   readonly verdicts: readonly { readonly valid: Verdict; readonly choice: string }[];
   readonly hint: string;
+}
+
+export interface Doubt {
+  readonly about: Disagreement['about'];
+  /** The check without the default. */
+  readonly request: CheckerRequest;
+  /** The options that confirm the default, and those that drop it. */
+  readonly choices: readonly [strict: string, lenient: string];
+  readonly evidence: string;
+  /** A more specific hint than the evidence, for verdicts that differ. */
+  readonly hint?: string | undefined;
 }
 
 /** Of more choices than these, a message shows one for each verdict. */

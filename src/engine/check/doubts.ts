@@ -7,25 +7,15 @@ import { quoted } from '../../core/escaping/shell-word.ts';
 import { parseCheckerOption } from '../../core/verdict/checker.ts';
 import { isPlaceholder } from '../../formats/vocabulary.ts';
 import type { LoadedHistory } from '../history-source.ts';
-import type { CheckedReading, Disagreement } from './checked-reading.ts';
+import type { CheckedReading, Doubt } from './checked-reading.ts';
 import { type CheckerRequest, clientFs, optionNamesOf } from './checker-selection.ts';
 import { hasEvent } from './client-events.ts';
+import { counterStart, sparseSequence } from './counter-doubts.ts';
 import { canDecrease, unmarkedFinalReadsFrom } from './final-reads.ts';
 import { plausibleInit } from './initial-registers.ts';
 import { firstUnwritten, unwrittenValues } from './initial-value.ts';
 import { asRegisters, isPlainStore } from './key-value.ts';
 import { quotedNumber } from './quoted-numbers.ts';
-
-export interface Doubt {
-  readonly about: Disagreement['about'];
-  /** The check without the default. */
-  readonly request: CheckerRequest;
-  /** The options that confirm the default, and those that drop it. */
-  readonly choices: readonly [strict: string, lenient: string];
-  readonly evidence: string;
-  /** A more specific hint than the evidence, for verdicts that differ. */
-  readonly hint?: string | undefined;
-}
 
 type Rule = (reading: CheckedReading, request: CheckerRequest) => Doubt | undefined;
 
@@ -34,6 +24,8 @@ const RULES: readonly Rule[] = [
     found.isInvalidRegister ? registerDefaults(subject, request, found.hint) : undefined,
   staleZero,
   eventualCounter,
+  sparseSequence,
+  counterStart,
   filledStore,
   balances,
   initialRegisters,

@@ -25,7 +25,6 @@ export function requireTotals(draft: Draft): undefined {
   const { calls, mapping } = draft;
   if (mapping.shape === 'events' || !draft.lacks('output') || !calls.every(({ kind }) => isCounterStep(kind)))
     return;
-  if (calls.some(({ request }) => !isBlank(mapping.get('value', request)))) return;
   const times = draft.timePairs.flat();
   const isInteger = (value: unknown): boolean => /^-?\d+$/.test(String(value));
   if (!draft.spare().some((column) => !times.includes(column) && draft.share(column, isInteger) === 1))
@@ -53,12 +52,16 @@ function amountsOrTotals(draft: Draft): Question | undefined {
     reads.length === 0 || reads.filter((value) => steps.has(value)).length > reads.length / 2;
   if (steps.size < 2 || !fitsTotals) return undefined;
   const path = mapping.path('value');
-  const [amounts, totals] = [{ fields: { value: path } }, { fields: { value: '', output: path } }];
+  const [amounts, totals] = [{ fields: { value: path } }, { fields: { output: path } }];
   return {
     message:
       `"${excerpt(path)}" may hold the amount of an increment, or the new total; ` +
       `pass ${asFlags(amounts)} for amounts, or ${asFlags(totals)} for totals`,
-    answers: [{ options: amounts, isLiteral: true }, { options: totals }],
+    answers: [
+      // Without reads, amounts leave nothing to check, which does not prove that the numbers are totals.
+      { options: amounts, isLiteral: true, isRelaxed: !calls.some(({ kind }) => isRead(kind)) },
+      { options: totals },
+    ],
   };
 }
 
@@ -67,6 +70,9 @@ export function inferResults(draft: Draft): Question | undefined {
   const { words } = mapping;
   const updates = draft.calls.filter(({ kind }) => !isRead(kind));
   mapping.isOfCounters = updates.length > 0 && updates.every(({ kind }) => isCounterStep(kind));
+  // One number cannot be both the amount of an increment and its total.
+  if (mapping.isOfCounters && mapping.shape !== 'events' && !mapping.isGiven('value'))
+    mapping.columns.value = mapping.columns.value.filter((each) => !mapping.columns.output.includes(each));
   const calls = draft.calls.map(({ f, kind, request, response }) => {
     const value = mapping.get('value', request) ?? mapping.get('new', request);
     const argument = mapping.argumentForm !== 'value' && Array.isArray(value) ? value.at(-1) : value;
@@ -85,7 +91,7 @@ export function inferResults(draft: Draft): Question | undefined {
   // A step without an amount keeps its function, and the checkers take its result as the total too.
   if (returnsTotals && numeric.some(({ kind }) => isCounterStep(kind)))
     mapping.assumptions.push(
-      `increments and decrements are taken to return the new total, unless --outcomes ${ADD_RESULT}=ok`,
+      `increments and decrements are taken to return the new total; --outcomes ${ADD_RESULT}=ok ignores their results`,
     );
   if (words.get(ADD_RESULT) === 'value') withTotals.add('add');
   const placeholder = possiblePlaceholder(draft);

@@ -1,0 +1,68 @@
+/** The model `counter` starts at 0 and skips no number. The totals in a file can put both rules in doubt. */
+import type { History } from '../../core/history/history.ts';
+import type { CheckedReading, Doubt } from './checked-reading.ts';
+import { type CheckerRequest, optionNamesOf } from './checker-selection.ts';
+
+/** The totals before and after a successful operation. They are equal for a read. */
+interface Transition {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** A counter that only grows may have started at the lowest total that any operation met. */
+export function counterStart(reading: CheckedReading, request: CheckerRequest): Doubt | undefined {
+  if (!isInvalidCounter(reading) || optionNamesOf(request).includes('init')) return undefined;
+  const counters = transitionsByCounter(reading.subject.history);
+  const [init = 0, ...others] = new Set(counters.map(([lowest]) => lowest!.before));
+  if (init <= 0 || others.length > 0 || !counters.flat().some(isUpdate)) return undefined;
+  return {
+    about: 'how the counters start',
+    request: { ...request, checkerOptions: { ...request.checkerOptions, 'linearizable.init': String(init) } },
+    choices: ['-o init=0', `-o init=${init}`],
+    evidence: `no operation met a total below ${init}`,
+  };
+}
+
+/** A faulty counter skips a number now and then, whereas a generator of ids may do so all the time. */
+export function sparseSequence(reading: CheckedReading, request: CheckerRequest): Doubt | undefined {
+  if (!isInvalidCounter(reading) || (request.model ?? request.checkers) !== undefined) return undefined;
+  const gaps = transitionsByCounter(reading.subject.history).flatMap((transitions) => {
+    const updates = transitions.filter(isUpdate);
+    return updates.slice(1).map(({ before }, i) => before - updates[i]!.after);
+  });
+  if (gaps.some((gap) => gap < 0) || gaps.filter((gap) => gap > 0).length <= gaps.length / 2)
+    return undefined;
+  return {
+    about: 'what is checked',
+    request: { checkers: ['monotonic'], checkerOptions: { order: 'realtime' } },
+    choices: ['--model counter', '--checker monotonic -o order=realtime'],
+    evidence: 'the results are unique, and most of them skip numbers: ids may do that, but a counter may not',
+  };
+}
+
+function isInvalidCounter({ found }: CheckedReading): boolean {
+  return (found.choices ?? []).some(
+    ({ options }, i) => options.model === 'counter' && found.results[i]?.valid === false,
+  );
+}
+
+function isUpdate({ before, after }: Transition): boolean {
+  return before !== after;
+}
+
+/** Each counter's transitions, from its lowest total. The result is empty if a counter can decrease. */
+function transitionsByCounter(history: History): Transition[][] {
+  const counters = new Map<unknown, Transition[]>();
+  for (const { index, type, process, f, key, value } of history) {
+    if (type !== 'invoke' || process === 'nemesis') continue;
+    const amount = f === 'read' ? 0 : Number(value ?? 1);
+    if (f === 'decrement' || amount < 0) return [];
+    const end = history.pairOf(index);
+    const returnsTotal = value === null || f === 'add-and-get';
+    const after = returnsTotal && end >= 0 && history.typeAt(end) === 'ok' ? history.valueAt(end) : undefined;
+    if (typeof after !== 'number') continue;
+    if (!counters.has(key)) counters.set(key, []);
+    counters.get(key)!.push({ before: after - amount, after });
+  }
+  return [...counters.values()].map((transitions) => transitions.sort((a, b) => a.before - b.before));
+}
