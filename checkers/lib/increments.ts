@@ -41,10 +41,7 @@ export function hasDecisiveTotals(history: History): boolean {
   const all = [...counters.values()];
   for (const { attempts, totals } of all) {
     totals.sort((a, b) => a - b);
-    // Large numbers that are seldom consecutive may be timestamps, which leave gaps by design.
-    const consecutiveCount = totals.filter((total, i) => total - 1 === totals[i - 1]).length;
-    const mayBeTimestamps = totals[0]! > EXCESS_RATIO * attempts && consecutiveCount < totals.length / 2;
-    const hasGap = !mayBeTimestamps && totals.at(-1)! - totals[0]! >= attempts;
+    const hasGap = totals.at(-1)! - totals[0]! >= attempts;
     if (hasGap || new Set(totals).size < totals.length) return true;
   }
   return all.length > 0 && all.every(({ totals }) => totals[0] === 1);

@@ -20,6 +20,7 @@ import { clientFs, eachClientOp } from '../lib/client-ops.ts';
 import { describeOp, keyPrefix, timesOf } from '../lib/describe-op.ts';
 import { ElementCodes } from '../lib/element-codes.ts';
 import { Findings, formatValue, malformed, unknownResult, validResult } from '../lib/findings.ts';
+import { isIncrement } from '../lib/increments.ts';
 import { type Response, skippingMalformed } from '../lib/malformed-responses.ts';
 import { onlyOptions } from '../lib/options.ts';
 import { counted, listed } from '../lib/wording.ts';
@@ -113,13 +114,18 @@ function scan(history: History): Scanned | string {
   let attempted = 0;
   let acknowledged = 0;
   let inputError: string | undefined;
+  // A counter that hands out ids has increments instead.
+  const givesId = history.fs.includes('generate') ? (f: string) => f === 'generate' : isIncrement;
   eachClientOp(history, ({ index, completion, outcome }) => {
-    if (inputError !== undefined || history.fAt(index) !== 'generate') return;
+    const f = history.fAt(index);
+    // An increment with an amount may return that amount.
+    if (inputError !== undefined || !givesId(f) || (isIncrement(f) && history.valueAt(index) !== null))
+      return;
     attempted++;
     if (outcome !== 'ok') return;
     const id = history.valueAt(completion) ?? null;
     if (id === null) {
-      inputError = malformed({ index, f: 'generate' }, 'returned no id');
+      inputError = malformed({ index, f }, 'returned no id');
       return;
     }
     acknowledged++;

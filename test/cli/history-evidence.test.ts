@@ -125,7 +125,7 @@ describe('increments that nothing reads', () => {
     const options = '--fields start=inv,end=ret,output=out';
     expect(await check(file('1', '2', '4'), options)).toMatchObject({ valid: false });
     expect(await check(file('5', '6', '8'), options)).toMatchObject({ valid: false });
-    expect(await check(file('9001', '9002', '9050'), options)).toMatchObject({ valid: true });
+    expect(await check(file('9001', '9007', '9050'), options)).toMatchObject({ valid: 'unknown' });
   });
 
   it('must not return the same total, even concurrently', async () => {
@@ -142,7 +142,11 @@ describe('the totals of a counter', () => {
   it('may be ids if most of them skip numbers', async () => {
     expect(await check(file(8, 16, 21, 22))).toMatchObject({ valid: 'unknown' });
     expect(await check(file(8, 16, 21, 22), '--model counter')).toMatchObject({ valid: false });
-    expect(await check(file(8, 16, 16, 22))).toMatchObject({ valid: false });
+    const asIds = '--checker monotonic,unique-ids -o monotonic.order=realtime';
+    expect(await check(file(8, 16, 21, 22), asIds)).toMatchObject({ valid: true });
+    const concurrent = file(8, 16, 16, 22).map((each, client) => ({ ...each, client, end: 100 }));
+    expect(await check(concurrent, asIds)).toMatchObject({ valid: false });
+    expect(JSON.stringify(await check(concurrent))).toContain('duplicate-id');
     expect(await check(file(8, 21, 16, 30))).toMatchObject({ valid: false });
   });
 
@@ -159,6 +163,13 @@ describe('the totals of a counter', () => {
     const calls = file(105, 110, 115).map((each) => ({ ...each, value: 5 }));
     expect(await check(calls)).toMatchObject({ valid: 'unknown' });
     expect(await check(calls, '-o init=100')).toMatchObject({ valid: true });
+  });
+
+  it('show which column may hold the amounts', async () => {
+    const calls = file(5, 8, 18, 16).map((each, i) => ({ ...each, x: [5, 3, 10, -2][i] }));
+    const result = await check(calls);
+    expect(result.valid).toBe('unknown');
+    expect(JSON.stringify(result)).toContain('VALID with --fields value=x');
   });
 
   it('are not taken from the amounts', async () => {

@@ -19,24 +19,24 @@ export function counterStart(reading: CheckedReading, request: CheckerRequest): 
     about: 'how the counters start',
     request: { ...request, checkerOptions: { ...request.checkerOptions, 'linearizable.init': String(init) } },
     choices: ['-o init=0', `-o init=${init}`],
-    evidence: `no operation met a total below ${init}`,
+    evidence: `the totals suggest that the counter started at ${init}`,
   };
 }
 
 /** A faulty counter skips a number now and then, whereas a generator of ids may do so all the time. */
 export function sparseSequence(reading: CheckedReading, request: CheckerRequest): Doubt | undefined {
   if (!isInvalidCounter(reading) || (request.model ?? request.checkers) !== undefined) return undefined;
+  if (reading.subject.history.fs.includes('add-and-get')) return undefined;
   const gaps = transitionsByCounter(reading.subject.history).flatMap((transitions) => {
     const updates = transitions.filter(isUpdate);
     return updates.slice(1).map(({ before }, i) => before - updates[i]!.after);
   });
-  if (gaps.some((gap) => gap < 0) || gaps.filter((gap) => gap > 0).length <= gaps.length / 2)
-    return undefined;
+  if (gaps.filter((gap) => gap > 0).length <= gaps.length / 2) return undefined;
   return {
-    about: 'what is checked',
-    request: { checkers: ['monotonic'], checkerOptions: { order: 'realtime' } },
-    choices: ['--model counter', '--checker monotonic -o order=realtime'],
-    evidence: 'the results are unique, and most of them skip numbers: ids may do that, but a counter may not',
+    about: 'how the file is read',
+    request: { checkers: ['monotonic', 'unique-ids'], checkerOptions: { 'monotonic.order': 'realtime' } },
+    choices: ['--model counter', '--checker monotonic,unique-ids -o monotonic.order=realtime'],
+    evidence: 'most results skip numbers, which is right for ids or timestamps, and wrong for a counter',
   };
 }
 

@@ -31,7 +31,7 @@ import { bindAdjacentTimes, bindPositionalValue } from './positional-columns.ts'
 import { isBlank, type Profile } from './profile.ts';
 import type { Question } from './question.ts';
 import { bindRange } from './range-columns.ts';
-import { inferResults, requireTotals } from './result-conventions.ts';
+import { askAboutAmounts, inferResults, requireTotals } from './result-conventions.ts';
 import { releaseTimedResults } from './timed-results.ts';
 
 /** Each step sees only the columns that the steps before it have left. */
@@ -56,6 +56,7 @@ const STEPS: readonly ((draft: Draft) => Question | undefined)[] = [
   bindArgument,
   bindResult,
   requireTotals,
+  askAboutAmounts,
   bindRange,
   askAboutKey,
   (draft) => (draft.mapping.shape === 'list' ? orderList(draft) : undefined),

@@ -1,12 +1,13 @@
 /** Derives what the results of each function mean, from all the results that it has. */
 
 import { excerpt } from '../../store/line-error.ts';
+import type { OpFields } from '../../store/op-parser.ts';
 import { looksLikeOutcome } from '../outcome-words.ts';
 import { isOverwrite, isRead } from '../vocabulary.ts';
 import { possiblePlaceholder } from './data-columns.ts';
 import type { Draft } from './draft.ts';
 import { isBlank } from './profile.ts';
-import { asFlags, type Question } from './question.ts';
+import { asFlags, ignoring, type Question, whichColumn } from './question.ts';
 
 /** For `--outcomes`: as a `value`, what an add returns is the counter's new total. */
 export const ADD_RESULT = 'addresult';
@@ -33,6 +34,31 @@ export function requireTotals(draft: Draft): undefined {
   throw draft.rejection(
     'no operation has a result; if a column holds the new total, name it with --fields output=COLUMN',
   );
+}
+
+/** Steps without an amount count as 1, unless another column leads from one total to the next more often. */
+export function askAboutAmounts(draft: Draft): Question | undefined {
+  const { mapping } = draft;
+  const steps = draft.calls.filter(({ kind }) => isCounterStep(kind));
+  if (!draft.lacks('value') || steps.length === 0) return undefined;
+  const totals = steps.map(({ response }) => Number(response && mapping.get('output', response)));
+  const reached = new Set([0, ...totals.filter(Number.isFinite)]);
+  const linkCount = (amountIn: (request: OpFields) => unknown): number => {
+    const previous = steps.map(
+      ({ kind, request }, i) => totals[i]! - Number(amountIn(request)) * (kind === 'increment' ? 1 : -1),
+    );
+    return new Set(previous.filter((total, i) => total !== totals[i] && reached.has(total))).size;
+  };
+  const linksMin = Math.max(
+    linkCount(() => 1),
+    steps.length / 2,
+  );
+  const columns = draft.spare().filter((column) => linkCount((each) => column.in(each)) > linksMin);
+  if (columns.length === 0) return undefined;
+  return {
+    message: `"${excerpt(columns[0]!.path)}" may hold the amount of each increment`,
+    answers: [...whichColumn('value', columns).answers, ignoring(columns)],
+  };
 }
 
 /** In a file with one column of data, the number of an increment is either its amount or the new total. */
