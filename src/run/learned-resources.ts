@@ -10,7 +10,6 @@ import { describedClientOf, type ResourceFindings } from '../target/described-cl
 import type { LearnedResources } from '../target/resource-description.ts';
 import type { Parts } from './assemble.ts';
 import { type CheckRequest, resourceFindings, throwIfMisfit, unlessSystemFails } from './client-check.ts';
-import { overreach } from './stored-resources.ts';
 
 /** The fields of a scenario that hold what was learned. Both are absent if the system did not start. */
 export type LearnedFields = Pick<Scenario, 'resources' | 'learning'>;
@@ -29,13 +28,13 @@ export function learnedFields({ resources, learning }: LearnedFields): LearnedFi
 }
 
 /** The resources as the target describes them. Undefined if the client of the workload has none. */
-function givenResources({ target, workload }: Parts): LearnedResources | undefined {
+function targetResources({ target, workload }: Parts): LearnedResources | undefined {
   return describedClientOf(target.plugin, workload.name)?.resources;
 }
 
 /** Returns `request.scenario` itself if it needs no change. Throws `BadInputError` for a misfit. */
 export async function scenarioWithResources(request: LearningRequest, parts: Parts): Promise<Scenario> {
-  const given = givenResources(parts);
+  const given = targetResources(parts);
   if (given === undefined) return request.scenario;
   const { resources: stored, learning, ...scenario } = request.scenario;
   const described = describedClientOf(parts.target.plugin, parts.workload.name)!;
@@ -43,6 +42,7 @@ export async function scenarioWithResources(request: LearningRequest, parts: Par
   if (described.description.check === false)
     return { ...scenario, resources: given, learning: { digest, notes: [] } };
   if (stored !== undefined) {
+    const { overreach } = await import('../clients/resources/learn/overreach.ts');
     const problem =
       learning?.digest === digest
         ? overreach(stored as LearnedResources, given)
@@ -62,7 +62,7 @@ async function findingsOnce(request: LearningRequest, parts: Parts): Promise<Res
   const key = checkKey(request.scenario);
   if (checks.has(key)) return checks.get(key);
   request.onPhase?.('checking the client');
-  const names = Object.keys(givenResources(parts)!);
+  const names = Object.keys(targetResources(parts)!);
   const onResource = (name: string): void =>
     request.onPhase?.(`checking the client: ${name} (${names.indexOf(name) + 1} of ${names.length})`);
   checks.set(key, unlessSystemFails(resourceFindings({ ...request, learning: { onResource } }, parts)));
@@ -70,7 +70,7 @@ async function findingsOnce(request: LearningRequest, parts: Parts): Promise<Res
   // A real system that did not start may start for the next seed.
   if (findings === undefined && (!parts.deployment.deterministic || request.signal?.aborted))
     checks.delete(key);
-  if (findings?.misfits.length === 0) await request.onLearned?.(findings.learned, givenResources(parts)!);
+  if (findings?.misfits.length === 0) await request.onLearned?.(findings.learned, targetResources(parts)!);
   request.onPhase?.('starting the nodes');
   return findings;
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { overreach, validateResources } from './stored-resources.ts';
+import { overreach } from '../clients/resources/learn/overreach.ts';
+import { validateResources } from './stored-resources.ts';
 
 const example = { title: 'a', owner: '{env.OWNER}' };
 const GIVEN = { '/api/notes/': { example } };
@@ -36,6 +37,10 @@ describe('stored resources', () => {
     [{ list: 'GET /api/notes/../users' }, '"list"'],
     [{ create: 'POST /api/notes/reset' }, '"create"'],
     [{ read: { request: 'GET /api/notes/{id}', headers: { host: 'other' } } }, '"read"'],
+    [{ id: 'users', delete: 'DELETE /api/users/{id}' }, '"delete"'],
+    [{ delete: [{ request: LEARNED.read, save: { id: 'parent' } }, LEARNED.delete] }, '"delete"'],
+    [{ delete: { request: LEARNED.delete, query: { all: true } } }, '"delete"'],
+    [{ list: 'GET /api/notes/reset' }, '"list"'],
     [{ idempotencyKey: 'host' }, '"idempotencyKey"'],
   ])('may not have %j', (change, named) => {
     expect(overreach({ '/api/notes/': { ...LEARNED, ...change } }, GIVEN)).toContain(named);

@@ -111,7 +111,7 @@ function fieldNames({ field, rows }: Detail): string[] {
   return [...new Set(field === undefined ? names : [field, ...names])];
 }
 
-function markText(value: number | string = ''): string {
+function markLabel(value: number | string = ''): string {
   return typeof value === 'number' ? `#${value}` : clip(value, VALUE_CHARS_MAX);
 }
 
@@ -125,7 +125,7 @@ function caption(f: string, rows: readonly Row[], names: readonly string[], type
     .filter((name) => Object.hasOwn(fields, name))
     .filter((name) => rows.every((each) => each.fields?.[name] === fields[name]))
     .slice(0, CAPTION_FIELDS_MAX)
-    .map((name) => `${name} ${markText(fields[name])}`)
+    .map((name) => `${name} ${markLabel(fields[name])}`)
     .join(', ');
   const ids = rows.flatMap(({ id }) => (id === undefined ? [] : `id ${id}`)).join(' and ');
   if (isWrite(row)) return `${f} ${values}${f === 'create' && ids ? ` → ${ids}` : ''}`;
@@ -153,7 +153,7 @@ function recordTable(
         cell(opReference(history, row.op)),
         cell(row.id ?? ''),
         cell(effectText(history, row), tone()),
-        ...names.map((name) => cell(markText(row.fields?.[name]), tone(name))),
+        ...names.map((name) => cell(markLabel(row.fields?.[name]), tone(name))),
       ];
     }),
   });

@@ -28,8 +28,8 @@ export function isReadOnly(method: string): boolean {
   return method === 'GET' || method === 'HEAD';
 }
 
-export function requestLine({ request }: Step): { readonly method: string; readonly template: string } {
-  const [, method = '', template = ''] = /^(\S+)\s*(.*)$/s.exec(request!.trim()) ?? [];
+export function requestLine({ request = '' }: Step): { readonly method: string; readonly template: string } {
+  const [, method = '', template = ''] = /^(\S+)\s*(.*)$/s.exec(request.trim()) ?? [];
   return { method, template };
 }
 

@@ -68,7 +68,7 @@ export function recordedAccess(
       earlier.includes(each),
   );
   const variables = new Map<unknown, string>();
-  const step = credentialStep(login, redactor, variables, true);
+  const step = redactedStep(login, redactor, variables, true);
   const [path, token = ''] = issuedToken(login) ?? [];
   const carrier = carried.get(token);
   // The client finds out by itself how to send a token in the header Authorization.
@@ -77,7 +77,7 @@ export function recordedAccess(
     headers[carrier.name] = `${carrier.prefix}{token}`;
   }
   const access = {
-    signUp: signUp && credentialStep(signUp, redactor, variables, false),
+    signUp: signUp && redactedStep(signUp, redactor, variables, false),
     login: [...csrfRequests(login, earlier, redactor), step],
     headers,
     isBasic,
@@ -106,7 +106,7 @@ function csrfRequests(
 }
 
 /** `variables` gives a text the same variable in the sign-up as in the login, even in another field. */
-function credentialStep(
+function redactedStep(
   { url, request }: Exchange,
   redactor: Redactor,
   variables: Map<unknown, string>,

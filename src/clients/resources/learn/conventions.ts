@@ -1,4 +1,8 @@
-/** What web frameworks commonly do. A convention only proposes a candidate; an experiment decides. */
+/**
+ * What web frameworks commonly do. A convention only proposes a candidate; an experiment decides. A stored
+ * run may use these paths, methods and headers without an experiment (see `overreach.ts`).
+ */
+import { requestLine } from '../../http/message.ts';
 import type { Step } from '../../protocol.ts';
 import type { Lab } from './lab.ts';
 
@@ -10,6 +14,19 @@ export interface Wrapper {
 }
 
 export const BARE: Wrapper = { wrap: (record) => record };
+
+export const UPDATE_METHODS: readonly string[] = ['PATCH', 'PUT', 'POST'];
+
+/** The headers that the check may add to a request. */
+export const HEADERS = {
+  format: 'content-type',
+  version: 'if-match',
+  preference: 'prefer',
+  idempotency: 'Idempotency-Key',
+} as const;
+
+/** How PostgREST addresses a row. */
+export const ROW_FILTER = /\?\w+=eq\.\{id\}$/;
 
 /** The statuses with which a server rejects a method, a path or a format, whatever the fields are. */
 export const UNSUPPORTED: readonly unknown[] = [401, 404, 405, 406, 415, 501];
@@ -56,11 +73,35 @@ export function collectionPath(lab: Lab): string | undefined {
   const [create] = lab.steps('create');
   if (lab.resources.section.protocol !== 'http' || create?.graphql !== undefined) return undefined;
   const isNamed = lab.name.startsWith('/') && (create === undefined || lab.given.create !== undefined);
-  return isNamed ? lab.name : requestPath(create)?.replace(/\/[^/]*\{(key|uuid|record\.)[^/]*(\/?)$/, '$2');
+  return isNamed ? lab.name : create && createdUnder(create);
 }
 
-export function requestPath(step: Step | undefined): string | undefined {
-  return step?.request?.trim().replace(/^\S+\s+/, '');
+/** The path of a create, without the segment in which the client chooses the id. */
+export function createdUnder(create: Step): string {
+  return requestLine(create).template.replace(/\/[^/]*\{(key|uuid|record\.)[^/]*(\/?)$/, '$2');
+}
+
+export function createPaths({ base, ending, query }: Collection): string[] {
+  return [ending, ending === '' ? '/' : ''].map((end) => base + end + query);
+}
+
+/** The paths at which the task of a write to the collection may be. */
+export function taskPaths(collection: string = '/'): string[] {
+  const segments = collection.split('/').slice(0, 4);
+  const roots = segments.slice(1).map((_, i) => segments.slice(0, i + 1).join('/'));
+  return roots.flatMap((root) => ['tasks', 'jobs', 'operations'].map((name) => `${root}/${name}/{task}`));
+}
+
+/**
+ * The path of a read, if a write may go there too. A server may ignore a filter in the query of a write, and
+ * then change the whole collection, so the only filter that counts is `ROW_FILTER`.
+ */
+export function writablePath([read, other]: readonly Step[]): string | undefined {
+  if (read === undefined || (other ?? read.graphql) !== undefined) return undefined;
+  const { method, template } = requestLine(read);
+  return method === 'GET' && (/^[^?]*\{id\}/.test(template) || ROW_FILTER.test(template))
+    ? template
+    : undefined;
 }
 
 function singulars(plural: string): string[] {
@@ -70,7 +111,7 @@ function singulars(plural: string): string[] {
 
 export function wrappersFor({ plural }: Collection): Wrapper[] {
   const names = [...singulars(plural.replaceAll('-', '_')), 'data'].filter((name) => /^\w+$/.test(name));
-  const jsonApi = { 'content-type': 'application/vnd.api+json' };
+  const jsonApi = { [HEADERS.format]: 'application/vnd.api+json' };
   return [
     BARE,
     ...names.map((name): Wrapper => ({ wrap: (record) => ({ [name]: record }) })),
@@ -83,12 +124,12 @@ export function wrappersFor({ plural }: Collection): Wrapper[] {
     { wrap: (record) => [record] },
     { wrap: (record) => ({ [plural]: [record] }) },
     { ...BARE, headers: jsonApi },
-    { ...BARE, headers: { 'content-type': 'application/ld+json' } },
+    { ...BARE, headers: { [HEADERS.format]: 'application/ld+json' } },
   ];
 }
 
-/** The paths at which a record may be, if its id is in the field `idName`. The likeliest is first. */
-export function itemPaths({ base, ending, plural }: Collection, idName: string): string[] {
+/** The paths at which a record may be, the likeliest first. Some need the name of its id field. */
+export function itemPaths({ base, ending, plural }: Collection, idName: string = ''): string[] {
   const parent = base.slice(0, -plural.length - 1);
   const byName = [`${base}?${idName}=eq.{id}`, `${base}/${idName}/{id}`, `${parent}/${idName}/{id}`];
   return [

@@ -5,6 +5,8 @@ import { markablePaths } from '../marks.ts';
 import {
   BARE,
   collectionPath,
+  createPaths,
+  HEADERS,
   idRank,
   parseCollection,
   UNSUPPORTED,
@@ -83,10 +85,7 @@ class CreateSearch {
     const steps = lab.steps('create');
     if (!lacksBody(steps)) return yield { steps, wrapper: givenWrapper(steps) };
     const collection = parseCollection(collectionPath(lab)!);
-    const { base, ending, query } = collection;
-    const posts = [ending, ending === '' ? '/' : ''].map(
-      (end): Step => ({ request: `POST ${base}${end}${query}` }),
-    );
+    const posts = createPaths(collection).map((path): Step => ({ request: `POST ${path}` }));
     for (const bare of steps.length > 0 ? steps : posts)
       for (const wrapper of wrappersFor(collection)) {
         const headers = wrapper.headers && { ...wrapper.headers, ...bare.headers };
@@ -173,7 +172,7 @@ class CreateSearch {
   async #withRepresentation({ creation, fields }: Specimen): Promise<Specimen | undefined> {
     const steps = this.#steps;
     if (this.#lab.given.create !== undefined || lastResponse(creation)?.body !== null) return undefined;
-    const headers = { ...steps[0]!.headers, prefer: 'return=representation' };
+    const headers = { ...steps[0]!.headers, [HEADERS.preference]: 'return=representation' };
     this.#steps = steps.with(0, { ...steps[0], headers });
     const specimen = await this.#accepted(Object.keys(fields));
     if (specimen !== undefined && lastResponse(specimen.creation)?.body !== null) return specimen;

@@ -1,7 +1,7 @@
 /** What the experiments on updates and deletes share: where they may write, and how they send a version. */
 import type { Attempt } from '../../link.ts';
 import type { Step } from '../../protocol.ts';
-import { requestPath } from './conventions.ts';
+import { HEADERS, writablePath } from './conventions.ts';
 import { extended, type Lab, lastResponse } from './lab.ts';
 
 export const SAVE_ETAG: Step = { save: { version: 'header:etag' } };
@@ -9,20 +9,12 @@ export const SAVE_ETAG: Step = { save: { version: 'header:etag' } };
 /** The statuses with which a server asks for the record's version. */
 const VERSION_REQUIRED: readonly unknown[] = [409, 412, 428];
 
-/**
- * The path at which a read shows one record. A server may ignore a filter in the query of a write, and then
- * change the whole collection. The exception is `=eq.`, the way in which PostgREST addresses a row.
- */
 export function itemPath(lab: Lab): string | undefined {
-  const [step, ...others] = lab.steps('read');
-  if (others.length > 0 || step?.graphql !== undefined || !/^GET\s/.test(step?.request ?? ''))
-    return undefined;
-  const path = requestPath(step)!;
-  return /^[^?]*\{id\}|\?\w+=eq\.\{id\}$/.test(path) ? path : undefined;
+  return writablePath(lab.steps('read'));
 }
 
 export function withIfMatch(step: Step): Step {
-  return { ...step, headers: { ...step.headers, 'if-match': '{version}' } };
+  return { ...step, headers: { ...step.headers, [HEADERS.version]: '{version}' } };
 }
 
 /** The write after a read of its version, if the server has rejected the write for the lack of one. */

@@ -11,6 +11,7 @@ import { sectionsOf } from '../../sections.ts';
 import { Session } from '../../session.ts';
 import { fillData, fillFields, fillText } from '../../template.ts';
 import { learnResources } from './learn.ts';
+import { overreach } from './overreach.ts';
 import { EXAMPLE, MockApi, STYLES } from './testing/mock-api.ts';
 
 const PAUSE_MS_MAX = 5000;
@@ -74,6 +75,7 @@ async function learnedFrom({ style, given, intercept }) {
   const resources = { [PATH]: { example: { title: 'a', stars: 1 }, ...given } };
   const result = await checked(resources, (request) => intercept?.(request, pass) ?? pass(request));
   expect(api.harm).toEqual([]);
+  expect(overreach(result.learned, resources)).toBeUndefined();
   return { ...result, facts: result.learned[PATH], notes: result.notes.join('\n') };
 }
 
@@ -94,6 +96,7 @@ it('learns any mix of styles without harm, and accepts what it has learned', asy
     const api = new MockApi(style);
     const { learned, misfits } = await checked({ [PATH]: EXAMPLE }, (request) => api.respond(request));
     expect(misfits).toBeUndefined();
+    expect(overreach(learned, { [PATH]: { example: EXAMPLE } })).toBeUndefined();
     const [shape] = resourceShapes(learned);
     const [hasUpdate, hasDelete] = [style.update !== 'none', style.deleted !== 'none'];
     const mutable = [style.ids !== 'slug' && 'title', 'stars', !style.isEmailFixed && 'email'].filter(

@@ -1,9 +1,8 @@
 /** Learns what a create does if it repeats the values, or the idempotency key, of an earlier one. */
 import { distinguishingCondition, TAKEN_WORDS } from './conditions.ts';
+import { HEADERS } from './conventions.ts';
 import { writeIndex } from './item-writes.ts';
 import { described, extended, type Lab, lastResponse, type Specimen } from './lab.ts';
-
-const IDEMPOTENCY_HEADER = 'Idempotency-Key';
 
 export async function learnRepeatedCreates(lab: Lab): Promise<void> {
   const original = await lab.create();
@@ -58,7 +57,7 @@ async function learnUnique(lab: Lab, original: Specimen, fields: readonly string
 
 async function learnIdempotencyKey(lab: Lab): Promise<void> {
   if (lab.resources.section.protocol !== 'http') return;
-  const { idempotencyKey = IDEMPOTENCY_HEADER } = lab.given;
+  const { idempotencyKey = HEADERS.idempotency } = lab.given;
   const first = await lab.tryCreate(lab.newMarks(), { idempotencyKey });
   const isHonoured = isSameRecord(first, await lab.tryCreate(first.fields, { idempotencyKey }, first.key));
   if (lab.given.idempotencyKey !== undefined) {

@@ -2,7 +2,7 @@
 import type { Attempt } from '../../link.ts';
 import type { Response, Step } from '../../protocol.ts';
 import { nowMs, sleep } from '../../timers.ts';
-import { collectionPath, idRank } from './conventions.ts';
+import { collectionPath, idRank, taskPaths } from './conventions.ts';
 import { dotted, type Leaf, leavesIn, linkedPath, ranked, withPart } from './json-search.ts';
 import { extended, type Lab, lastResponse } from './lab.ts';
 
@@ -65,11 +65,7 @@ function taskAddresses(lab: Lab, { headers = {}, body }: Response): TaskAddress[
   const links = [...inHeaders, ...fields].filter(({ value }) => linkedPath(value) !== undefined);
   const rank = (from: string): number => (/task|job|operation/i.test(from) ? -1 : idRank(from));
   const ids = ranked(fields, ({ from }) => rank(from)).filter(({ from, value }) => from && value !== null);
-  const segments = (collectionPath(lab) ?? '/').split('/').slice(0, 4);
-  const requests = segments
-    .slice(1)
-    .map((_, i) => segments.slice(0, i + 1).join('/'))
-    .flatMap((root) => ['tasks', 'jobs', 'operations'].map((name) => `GET ${root}/${name}/{task}`));
+  const requests = taskPaths(collectionPath(lab)).map((path) => `GET ${path}`);
   return [
     ...links.map((link) => ({ ...link, request: 'GET {task}' })),
     ...ids.slice(0, 2).flatMap((id) => requests.map((request) => ({ ...id, request }))),

@@ -3,7 +3,7 @@ import type { WrittenFields } from '../../../core/resources.ts';
 import type { Step } from '../../protocol.ts';
 import { placeholdersIn } from '../../template.ts';
 import type { ResourceAttempt } from '../resource.ts';
-import { UNSUPPORTED } from './conventions.ts';
+import { HEADERS, UNSUPPORTED, UPDATE_METHODS } from './conventions.ts';
 import { markPlaces } from './identity.ts';
 import { itemPath, versionedSteps } from './item-writes.ts';
 import { dotted, leavesIn, partAt } from './json-search.ts';
@@ -111,11 +111,11 @@ class UpdateSearch {
     const given = lab.steps('update');
     if (this.#hasGivenBody) return [await this.#trial(given)];
     const path = itemPath(lab);
-    const methods = path === undefined ? [] : ['PATCH', 'PUT', 'POST'];
+    const methods = path === undefined ? [] : UPDATE_METHODS;
     const requests =
       given.length > 0 ? given : methods.map((method): Step => ({ request: `${method} ${path}` }));
     const { headers } = lab.steps('create')[0]!;
-    const mergePatch = { ...headers, 'content-type': 'application/merge-patch+json' };
+    const mergePatch = { ...headers, [HEADERS.format]: 'application/merge-patch+json' };
     const bodies = [partial, whole, wholeWithId].map((json): Step => ({ ...(headers && { headers }), json }));
     const trials: Trial[] = [];
     for (const bare of requests) {
