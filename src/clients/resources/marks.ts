@@ -70,6 +70,11 @@ export class Marks {
     return this.#nextSpare++;
   }
 
+  /** Whether `spare` has returned the value. */
+  isSpare(value: unknown): boolean {
+    return typeof value === 'number' && value >= FIRST_SPARE && value < this.#nextSpare;
+  }
+
   valueFor(example: unknown, mark: Mark): string | number {
     const format = markFormat(example);
     if (format === 'uuid') return this.#uuidPrefix + String(mark).padStart(UUID_MARK_DIGITS, '0');

@@ -7,7 +7,6 @@ import {
   collectionPath,
   createPaths,
   HEADERS,
-  idRank,
   parseCollection,
   UNSUPPORTED,
   type Wrapper,
@@ -25,6 +24,7 @@ import {
   type Specimen,
 } from './lab.ts';
 import { type BodyFormat, learnLayout } from './layout.ts';
+import { isSentId } from './sent-ids.ts';
 import { awaitTask } from './task.ts';
 
 /** A server that accepts any body keeps a record of each try, which nothing can then identify as ours. */
@@ -53,7 +53,7 @@ export async function learnCreateAndRead(lab: Lab): Promise<BodyFormat> {
       lab.note('a read did not show a record whose create was acknowledged');
     }
     if (!(found instanceof Error)) {
-      const plain = fields.filter((field) => !found.places.has(field));
+      const plain = fields.filter((field) => !found.places.has(field) && !isSentId(lab, field));
       const format = learnLayout(lab, candidate.wrapper, pair, found, plain);
       if (unreadable.length > 0)
         lab.note('the server accepted bodies in a wrong format, so empty records may remain');
@@ -159,7 +159,7 @@ class CreateSearch {
     const all = this.#fields;
     const reason = lastResponse(this.#rejections.at(-1)!)?.text.toLowerCase() ?? '';
     const isBlamed = (field: string): boolean => reason.includes(field.split('.').at(-1)!.toLowerCase());
-    const isId = (field: string): boolean => field === this.#lab.given.id || idRank(field) === 1;
+    const isId = (field: string): boolean => isSentId(this.#lab, field);
     const singles = ranked(all, (field) => Number(isBlamed(field))).slice(0, SEARCHED_FIELDS_MAX);
     const subsets = [
       all.filter((field) => isId(field) || !isBlamed(field)),

@@ -116,9 +116,9 @@ export class Lab {
     return Object.fromEntries(fields.map((field) => [field, this.resources.marks.spare()]));
   }
 
-  /** A value counts as a mark only if it has the tag of this session. */
+  /** The tag alone is no proof, because a timestamp or an amount of the user may start with its digits. */
   isOurs(record: unknown): boolean {
-    return Object.values(this.marksIn(record)).some((mark) => typeof mark === 'number');
+    return Object.values(this.marksIn(record)).some((mark) => this.resources.marks.isSpare(mark));
   }
 
   marksIn(record: unknown): Readonly<Record<string, unknown>> {

@@ -19,6 +19,7 @@ import {
   withPart,
 } from './json-search.ts';
 import { described, extended, type Lab, lacksBody } from './lab.ts';
+import { exampleWithOwnIds } from './sent-ids.ts';
 
 /** The templates of the bodies that an update may need. */
 export interface BodyFormat {
@@ -69,7 +70,8 @@ export function learnLayout(
       : `"${lost}" does not keep the value that a create writes; name only fields that do`;
     throw lab.misfit('fields', [pair[0].creation, attempt], problem);
   }
-  const shape = shapeFor(given.example, paths, wrapper);
+  const dropped = lab.fields.filter((field) => !paths.has(field));
+  const shape = shapeFor(exampleWithOwnIds(lab, dropped), paths, wrapper);
   const unmarked = plain.map((field) => learnedPath(field, shape)).join(', ');
   if (unmarked) lab.note(`these fields keep the example's value, since no other was read back: ${unmarked}`);
   const hasId = idPlace !== undefined && commonPrefix([root, idPlace]).length === root.length;

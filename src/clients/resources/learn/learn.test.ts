@@ -284,3 +284,71 @@ it('says what it means that the server applies an update with an old version', a
   };
   expect((await learnedFrom({ given })).notes).toContain('sends {version} where the server expects it');
 });
+
+describe("the user's records stay as they are", () => {
+  it.each([0, -5000])('if one has an integer that differs from a mark by %i', async (difference) => {
+    const api = new MockApi();
+    await checked({ [PATH]: { title: 'a', stars: 1 } }, (request) => {
+      if (request.method === 'POST') api.live[0].fields.stars = request.body.stars + difference;
+      return api.respond(request);
+    });
+    expect([api.harm, api.live.length]).toEqual([[], 2]);
+  });
+
+  it.each([
+    ['plain', { id: 1, title: 'a' }],
+    ['rails', { note: { id: '1', title: 'a', state: 'open' } }],
+  ])('if a %s example has the id of one, and the server chooses new ids', async (format, example) => {
+    const sentIds = [];
+    const intercept = ({ body = {} }) => {
+      const record = body.note ?? body;
+      sentIds.push(String(record.id));
+      delete record.id;
+    };
+    const { facts } = await learnedFrom({ style: { format }, given: { example }, intercept });
+    expect(sentIds).not.toContain('1');
+    expect(facts).toMatchObject({
+      fields: ['title'],
+      example: { id: expect.stringContaining('{key.number') },
+    });
+  });
+
+  it('if the example names one in the path of the create', async () => {
+    const paths = [];
+    const pages = {
+      example: { title: 'a', slug: 'home' },
+      create: { request: 'PUT /pages/{record.slug}', json: '{record}' },
+    };
+    await checked({ pages }, ({ url }) => {
+      paths.push(url.pathname);
+      return [422];
+    });
+    expect(paths.length).toBeGreaterThan(1);
+    expect(paths).not.toContain('/pages/home');
+  });
+});
+
+it("does not send the create's idempotency key with updates", async () => {
+  const headers = { 'x-request': '{key.uuid}', 'x-tenant': 'a' };
+  const { facts } = await learnedFrom({ given: { create: { request: `POST ${PATH}`, headers } } });
+  expect(facts.update.headers).toEqual({ 'x-tenant': 'a' });
+});
+
+it('does not take a quota for a unique field', async () => {
+  let count = 0;
+  const { facts, notes } = await learnedFrom({
+    given: { list: false, update: false, delete: false },
+    intercept: ({ method }) => (method === 'POST' && ++count > 3 ? [402] : undefined),
+  });
+  expect(facts.unique).toBeUndefined();
+  expect(notes).toContain('also rejected a record with new values');
+});
+
+it('does not take the status of an envelope for that of a task', async () => {
+  const intercept = (request, pass) =>
+    request.url.pathname.startsWith('/api/tasks/')
+      ? [200, { status: 'success', data: pass(request)[1] }]
+      : undefined;
+  const { facts } = await learnedFrom({ style: { created: 'task' }, intercept });
+  expect(facts.create[1].until).toEqual({ body: { status: 'success', data: { status: 'succeeded' } } });
+});

@@ -8,6 +8,8 @@ import type {
 import type { Link } from '../../link.ts';
 import type { Session } from '../../session.ts';
 import { parentNames } from '../descriptions.ts';
+import { markFormat } from '../marks.ts';
+import { fieldAt } from '../paths.ts';
 import { learnConditionalUpdate } from './conditional-update.ts';
 import { learnCreateAndRead } from './create.ts';
 import { learnDelete } from './delete.ts';
@@ -104,8 +106,16 @@ async function cleanUp(lab: Lab): Promise<void> {
   const known = new Set([...lab.specimens].map(({ id }) => String(id)));
   for (const record of (await lab.query('list')).records ?? []) {
     const id = lab.resource.idOf(record);
-    if (lab.isOurs(record) && !known.has(String(id))) await remove({ ...any, id });
+    if (isSurelyOurs(lab, record) && !known.has(String(id))) await remove({ ...any, id });
   }
+}
+
+/** In a long list, one of the user's integers may equal a mark by chance. A text or a UUID cannot. */
+function isSurelyOurs(lab: Lab, record: unknown): boolean {
+  return Object.entries(lab.marksIn(record)).some(
+    ([field, mark]) =>
+      lab.resources.marks.isSpare(mark) && markFormat(fieldAt(lab.draft.example, field)) !== 'integer',
+  );
 }
 
 function inOrder(draft: Description): Description {

@@ -39,6 +39,11 @@ async function learnUnique(lab: Lab, original: Specimen, fields: readonly string
       if (lab.given.unique) lab.note(`the server accepted a second record with the same "${field}"`);
       continue;
     }
+    // A server whose quota is used up rejects new values too.
+    if (!lab.given.unique && !isCreated(await copyOf(lab, original, [])))
+      return lab.note(
+        'unique fields are not tested, because the server also rejected a record with new values',
+      );
     unique.push(field);
     const [rejection, success] = [copy.creation, original.creation].map(lastResponse);
     const preconditionFailed = distinguishingCondition(rejection, success, TAKEN_WORDS);

@@ -10,6 +10,7 @@ const TASK_MS_MAX = 10_000;
 const POLL_MS = 100;
 const STATE_FIELD = /status|state|phase|done|finished$|completed?$/i;
 const SUCCEEDED = /^(succe\w+|completed?|done|finished|processed|ready|true)$/i;
+const PENDING = /^(pending|(en)?queued|scheduled|waiting|started|running|processing|in.?progress|false)$/i;
 const FAILED = /^(fail\w*|error\w*|cancel\w+|rejected)$/i;
 
 interface TaskAddress {
@@ -35,9 +36,10 @@ export async function awaitTask(lab: Lab, steps: readonly Step[], write: Attempt
       const states = statesIn(lab, lastResponse(poll));
       if (states.length === 0) break;
       if (states.some((each) => FAILED.test(String(each.value)))) return { steps, failure: poll };
-      const end = states.find((each) => SUCCEEDED.test(String(each.value)));
-      if (end === undefined) continue;
-      const until = { body: withPart({}, end.path, end.value) };
+      // An envelope may say `status: success` about the poll itself, so all states must agree.
+      const ends = states.filter((each) => SUCCEEDED.test(String(each.value)));
+      if (ends.length === 0 || states.some((each) => PENDING.test(String(each.value)))) continue;
+      const until = { body: ends.reduce<unknown>((body, end) => withPart(body, end.path, end.value), {}) };
       return { steps: [...extended(steps, -1, { save: { task: from } }), { request, until }] };
     }
   }

@@ -93,6 +93,15 @@ export function newMutableMarks(lab: Lab): WrittenFields {
   return lab.newMarks(lab.fields.filter((field) => !lab.draft.immutable?.includes(field)));
 }
 
+/** With the create's idempotency key, a server would take each update of a record for a retry. */
+function inheritedHeaders({ headers = {} }: Step): Step['headers'] {
+  const inherited = Object.entries(headers).filter(
+    ([header, value]) =>
+      !/^if-none-match$/i.test(header) && !placeholdersIn(value).some(({ name }) => /^key\b/.test(name)),
+  );
+  return inherited.length === 0 ? undefined : Object.fromEntries(inherited);
+}
+
 class UpdateSearch {
   readonly #lab: Lab;
   readonly #fields: readonly string[];
@@ -114,7 +123,7 @@ class UpdateSearch {
     const methods = path === undefined ? [] : UPDATE_METHODS;
     const requests =
       given.length > 0 ? given : methods.map((method): Step => ({ request: `${method} ${path}` }));
-    const { headers } = lab.steps('create')[0]!;
+    const headers = inheritedHeaders(lab.steps('create')[0]!);
     const mergePatch = { ...headers, [HEADERS.format]: 'application/merge-patch+json' };
     const bodies = [partial, whole, wholeWithId].map((json): Step => ({ ...(headers && { headers }), json }));
     const trials: Trial[] = [];
