@@ -132,6 +132,28 @@ describe('login', () => {
     expect(api.seen).toEqual(['POST /login', 'POST /tags/1']);
   });
 
+  it("does not take a visitor's empty list for the user's", async () => {
+    const api = await start({ login: 'POST /login' }, (line, { authorization }) => {
+      if (line === 'POST /login') return [200, { access: 'abcdefgh' }];
+      if (authorization !== 'Bearer abcdefgh') return line === 'GET /tags' ? [200, []] : [401];
+      return clock.ms === 1 ? [401] : [200, [1]];
+    });
+    await api.setUp();
+    await api.add();
+    clock.ms = 1;
+    expect(await api.read()).toMatchObject(LOCKED_OUT);
+    clock.ms = 2;
+    expect(await api.read()).toEqual({ type: 'ok', value: [1] });
+  });
+
+  it('blames the description for a token that ends in a line break', async () => {
+    const api = await start({ headers: { 'x-key': 'abcd\n' } }, () => [204]);
+    expect(await api.add()).toMatchObject({
+      error: 'client-error',
+      message: expect.stringContaining('"x-key" has a line break'),
+    });
+  });
+
   it('backs off if a login does not cure a 403', async () => {
     const { add, state } = await withTokens();
     await add();
@@ -225,6 +247,21 @@ describe('cookies', () => {
     const more = { setUp: { request: 'GET /home', save: { t: source } }, headers: { own: '{t}' } };
     const api = await formLogin('right', page, 'own', more);
     await api.setUp();
+    expect(await api.add()).toEqual(OK);
+  });
+
+  const form = (hidden: string, controls = '') =>
+    `<form method=post><input type=hidden name=csrf value=t><input type=hidden ${hidden}>${controls}</form>`;
+  const TEXT = '<textarea name=text></textarea>';
+  it.each([
+    ['csrf=t&do=add&text=1', form('name=delete value=7') + form('name=do value=add', TEXT)],
+    ['csrf=t&text=1', form('name=id value=7', TEXT) + form('name=id', TEXT)],
+    ['csrf=t&text=1', form('name=delete value=7')],
+  ])("sends %s, without the fields of a form for the user's record", async (expected, page) => {
+    const add = ['GET /tags', { request: 'POST /tags', form: { text: '{value}' } }];
+    const api = await start({ cookies: true, add }, (line, _, body) =>
+      line === 'GET /tags' ? [200, page, HTML] : [body === expected ? 204 : 400, body],
+    );
     expect(await api.add()).toEqual(OK);
   });
 

@@ -5,7 +5,7 @@ import type { DriverHost, Response, Step } from '../protocol.ts';
 import { Unexpected } from '../result.ts';
 import type { Variables } from '../template.ts';
 import { type CookieJar, cookiesSetBy, cookieValues } from './cookies.ts';
-import { barePath, destination, differsByFinalSlash, redirection } from './links.ts';
+import { destination, differsByFinalSlash, redirection } from './links.ts';
 import {
   filledBody,
   filledHeaders,
@@ -15,7 +15,7 @@ import {
   requestLine,
   type Texts,
 } from './message.ts';
-import { type Page, parsePage } from './page.ts';
+import { hiddenFields, type Page, parsePage } from './page.ts';
 import type { Transport } from './transport.ts';
 
 const REDIRECTS_MAX = 5;
@@ -72,7 +72,8 @@ export class Browser {
 
   async send(visit: Visit): Promise<Reply> {
     const { step, variables, path = filledPath(step, variables), jar, token } = visit;
-    const { body, type } = filledBody(step, variables, jar && this.#page?.forms.get(barePath(path)));
+    const hidden = jar && step.form && this.#page && hiddenFields(this.#page, path, Object.keys(step.form));
+    const { body, type } = filledBody(step, variables, hidden);
     const headers: Record<string, string> = {
       ...token,
       ...filledHeaders(step, this.#description.headers, variables),
@@ -118,7 +119,8 @@ export class Browser {
     jar?.store(cookies, path, response);
     jar?.storeTokens(response, page);
     const cookie = { ...jar?.values, ...cookieValues(cookies) };
-    const secrets = [...(page?.forms.values() ?? []), cookie, jar?.csrfHeaders ?? {}].flatMap(Object.values);
+    const hidden = page?.forms.map((form) => form.hidden) ?? [];
+    const secrets = [...hidden, cookie, jar?.csrfHeaders ?? {}].flatMap(Object.values);
     const bareTokens = Object.values(token ?? {}).map((value) => value.split(' ').at(-1)!);
     // A hidden field may hold the path to return to, which must stay readable in requests.
     this.#host?.hide([...secrets.filter((each) => !/^\/[a-z\d/_-]*$/.test(each)), ...bareTokens]);

@@ -169,6 +169,8 @@ export class Login implements Sender {
     // A server that ignores the header responds as to a visitor, which must not displace a working carrier.
     const isBetter = this.#hasWritten ? reply.isSuccess : reply.status! < 500;
     if (!isBetter) return isRead ? undefined : reply;
+    // If a visitor may read too, the reply may be a visitor's, which lacks the user's data.
+    if (isRead && this.#hasWritten && !this.#isRefused(await browser.send(visit), visit)) return undefined;
     this.#carriers = [carrier, ...this.#carriers.filter((each) => each !== carrier)];
     this.#settled.clear();
     node.pauses.clear();

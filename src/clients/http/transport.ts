@@ -52,6 +52,11 @@ export class Transport {
     const auth = user === undefined ? undefined : `${user}:${password}`;
     const headers: Record<string, string> = { host: this.#authority, 'accept-encoding': 'identity', ...own };
     if (body !== undefined) headers['content-length'] = String(Buffer.byteLength(body));
+    const invalid = Object.keys(headers).find((name) => /[^\t -~\x80-\xff]/.test(headers[name]!));
+    if (invalid !== undefined) {
+      const problem = `the header "${invalid}" has a line break, or another character that HTTP does not allow`;
+      return Promise.reject(new BadInputError('bad-description', problem));
+    }
     return new Promise((resolve, reject) => {
       const options = { method, path, headers, auth, host, port, agent: this.#agent };
       const request = this.#scheme.library.request(options, (response) => {
