@@ -229,9 +229,12 @@ async function withoutRun<T>(
   const { catalog = new Catalog() } = request;
   const parts = await assemble(request.scenario, catalog);
   const mask = maskOf(parts.target.plugin, parts.workload.name);
-  return work(checkRequest(request, catalog, mask), parts).catch((thrown) => {
-    throw mask.error(thrown);
-  });
+  const check = checkRequest(request, catalog, mask);
+  return notingChangedFiles(parts, request.onNote?.bind(request), () => work(check, parts)).catch(
+    (thrown) => {
+      throw mask.error(thrown);
+    },
+  );
 }
 
 function checkRequest(request: RunRequest, catalog: Catalog, mask: EnvironmentMask): LearningRequest {
@@ -366,7 +369,7 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
       (await asClient(() => getReady(cluster, parts))) ??
       (await asClient(() => unlearnedReason(cluster, stage.request, parts)));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
-    stage.fileGuard?.check();
+    stage.fileGuard?.check('tests');
     await asClient(() => rejectOldData(cluster, stage.request, parts));
     const abort = await asClient(() => drive(stage));
     const durationMs = cluster.time.nowNs() / 1e6;

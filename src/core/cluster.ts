@@ -433,8 +433,11 @@ export interface Cluster {
   readonly faults: Faults;
   /** A new client for one process, initially connected to `node`. */
   client(process: number, node: NodeId): Client;
-  /** Resolves when every node responds. Rejects with a `FaultlineError` that names the node and the cause. */
-  ready(): MaybePromise<void>;
+  /**
+   * Resolves when every node responds. Rejects with a `FaultlineError` that names the node and the cause.
+   * A real cluster calls `beforeSetUp` between the start of its nodes and the target's `setUp`.
+   */
+  ready(beforeSetUp?: () => void): MaybePromise<void>;
   /** Whether the nodes are still in their first start, if `ready` does not wait for that. */
   isStarting?(): boolean;
   /** Set if the nodes are servers. */

@@ -202,9 +202,12 @@ async function ask<T = Misfit | null>(
   // A report of progress reads the real clock, so it waits until the simulator has paused.
   const unreported: string[] = [];
   const onResource = (name: string): void => void unreported.push(name);
-  client.invoke({ f, value: { ...learning, onResource, beforeCall: guard?.check } }, (done) => {
-    completion = done;
-  });
+  client.invoke(
+    { f, value: { ...learning, onResource, beforeCall: () => guard?.check('client') } },
+    (done) => {
+      completion = done;
+    },
+  );
   const isCutShort = (): boolean =>
     signal?.aborted === true || cluster.exits.some(({ isRestarted }) => !isRestarted);
   const isOver = (): boolean => completion !== undefined || isCutShort();
@@ -214,7 +217,7 @@ async function ask<T = Misfit | null>(
   } while (!isOver());
   client.close();
   if (signal?.aborted) return undefined;
-  guard?.check();
+  guard?.check('client');
   if (completion?.type === 'info') throw new Error(`the check of the client failed: ${completion.message}`);
   return isCutShort() ? undefined : (completion!.value as T);
 }
@@ -232,7 +235,10 @@ async function askOwnCluster<T>(
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     if (f === CHECK_CLIENT) request.onPhase?.('checking the client: waiting for the nodes to start');
-    await cluster.ready();
+    await cluster.ready(() => guard?.begin());
+    // Released targets of the other workloads may have a `setUp` that rewrites a file on purpose.
+    if (describedClientOf(parts.target.plugin, parts.workload.name)?.resources) guard?.check('set-up');
+    else guard?.acceptChanges();
     if (f === CHECK_CLIENT) request.onPhase?.('checking the client: trying requests');
     const reply = await ask<T>(cluster, request, parts, f, guard);
     const exit = exitDuringCheck(cluster);

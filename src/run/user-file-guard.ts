@@ -15,13 +15,20 @@ const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
 /** In WAL mode, SQLite writes to a new file, and changes the database only later. */
 const WAL_SUFFIX = /-wal$/;
 
+/** What each stage may have left in a file. */
+const LEFT_BEHIND = {
+  'set-up': 'faultline has not undone what "login" or "setUp" wrote there.',
+  client: 'The check of the client may have left a test record there, which faultline does not remove.',
+  tests: 'faultline has not undone what the start of the server or your tests wrote there.',
+} as const;
+
 export class UserFileChanged extends BadInputError {}
 
 export class UserFileGuard {
   readonly #directory: string;
   /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
   readonly #guarded = new Map<string, string>();
-  #versions: Versions | undefined;
+  #versions: Versions = new Map();
 
   /** Call before the nodes start. Undefined unless a target file runs on the user's own files. */
   static create({ target, deployment }: Parts): UserFileGuard | undefined {
@@ -37,7 +44,7 @@ export class UserFileGuard {
   static forExistingTests(parts: Parts): UserFileGuard | undefined {
     if (declaredTests(parts.target.plugin, parts.workload.name) === undefined) return undefined;
     const guard = UserFileGuard.create(parts);
-    guard?.check();
+    guard?.begin();
     return guard;
   }
 
@@ -55,16 +62,22 @@ export class UserFileGuard {
     }
   }
 
-  /** Throws `UserFileChanged` if a guarded file has changed since the first call. */
-  readonly check = (): void => {
-    if (this.#versions === undefined) {
-      for (const [file, known] of this.#guarded) {
-        const stats = lstatSync(file, { throwIfNoEntry: false });
-        if (stats === undefined || identity(stats) !== known) this.#guarded.delete(file);
-      }
-      this.#versions = versionsIn(this.#directory);
-      return;
+  /** Call before the first request, because a server may save a write by replacing its file. */
+  begin(): void {
+    for (const [file, known] of this.#guarded) {
+      const stats = lstatSync(file, { throwIfNoEntry: false });
+      if (stats === undefined || identity(stats) !== known) this.#guarded.delete(file);
     }
+    this.acceptChanges();
+  }
+
+  /** The files stay guarded against further changes. */
+  acceptChanges(): void {
+    this.#versions = versionsIn(this.#directory);
+  }
+
+  /** Throws `UserFileChanged` if a guarded file has changed. */
+  check(stage: keyof typeof LEFT_BEHIND): void {
     const file = changedFiles(this.#versions, versionsIn(this.#directory))
       .map((each) => each.replace(WAL_SUFFIX, ''))
       .find((each) => this.#guarded.has(each));
@@ -72,12 +85,13 @@ export class UserFileGuard {
     const name = path.relative(this.#directory, file);
     const lines = [
       `the run stopped before its load, because your file ${path.relative('', file)} has changed`,
-      'That file may hold real data, and may now have a test value in it. On local, {dir} is not a copy.',
+      'That file may hold real data. On local, {dir} is not a copy.',
+      LEFT_BEHIND[stage],
       `Make the server use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`,
       `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
     ];
     throw new UserFileChanged('client-misfit', lines.join('\n'));
-  };
+  }
 }
 
 function identity({ dev, ino, birthtimeMs }: Stats): string {

@@ -45,7 +45,14 @@ it("stops after the first write to the user's file, but not for a log", async ()
   expect([exitCode, user.read('db.txt')]).toEqual([254, expect.stringMatching(/^\d+ $/)]);
 });
 
-it("stops the check of resources after its first write to the user's file", async () => {
+const RESOURCES = 'resources: { /notes: { title: a } }';
+const POST = '{ request: POST /notes, json: { title: a } }';
+const ADD = "{ request: POST /notes, json: { n: '{value}' } }";
+it.each([
+  [RESOURCES, 'left a test record', 1],
+  [`${RESOURCES}\nsetUp: ${POST}`, '"setUp" wrote', 1],
+  [`clients: { set: { http: { setUp: ${POST}, add: ${ADD}, read: GET /none } } }`, 'left a test record', 2],
+])("stops %j if a write replaces the user's file", async (client, leftBehind, writes) => {
   const server = `
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -53,6 +60,7 @@ import { json } from 'node:stream/consumers';
 const [file, host, port] = process.argv.slice(2);
 const notes = JSON.parse(readFileSync(file, 'utf8'));
 createServer(async (request, response) => {
+  if (request.url === '/none') return response.end('[]');
   if (request.method !== 'POST') return response.end(JSON.stringify(notes));
   notes.push({ ...(await json(request)), id: notes.length });
   writeFileSync(file + '.new', JSON.stringify(notes));
@@ -61,16 +69,15 @@ createServer(async (request, response) => {
 }).listen(Number(port), host);`;
   const mine = { id: 0, title: 'mine' };
   const user = new InProcessUser({
-    'target.yaml': TARGET.replace('db.txt', 'db.json').replace(
-      /clients.*/,
-      'resources: { /notes: { title: a } }',
-    ),
+    'target.yaml': TARGET.replace('db.txt', 'db.json').replace(/clients.*/, client),
     'server.mjs': server,
     'db.json': JSON.stringify([mine]),
   });
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
   expect(stderr).toContain('your file db.json has changed');
-  expect([exitCode, JSON.parse(user.read('db.json'))]).toEqual([254, [mine, expect.anything()]]);
+  expect(stderr).toContain(leftBehind);
+  const [first, ...added] = JSON.parse(user.read('db.json'));
+  expect([exitCode, first, added.length]).toEqual([254, mine, writes]);
 });
 
 it("gets no fault after existing tests have changed the user's file", async () => {

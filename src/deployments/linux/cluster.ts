@@ -141,8 +141,9 @@ export class RealCluster implements Cluster {
     }
   }
 
-  async ready(): Promise<void> {
+  async ready(beforeSetUp?: () => void): Promise<void> {
     await this.#unlessInterrupted(() => this.#started);
+    beforeSetUp?.();
     await this.#unlessInterrupted(() => this.#servers?.setUp());
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
