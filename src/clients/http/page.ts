@@ -52,12 +52,17 @@ export async function parsePage(html: string, path: string): Promise<Page> {
  * The hidden fields for a request that posts the fields `names`. Another form with the same action may delete
  * one of the user's records, so a field other than a token must be the same in all the forms that fit best.
  */
-export function hiddenFields({ forms }: Page, path: string, names: readonly string[]): Texts {
+export function hiddenFields(
+  { forms, asksForPassword }: Page,
+  path: string,
+  names: readonly string[],
+): Texts {
   const candidates = forms.filter((form) => form.path === barePath(path));
   const fit = (form: Form): number => names.filter((name) => form.names.has(name)).length;
   const bestFit = candidates.reduce((most, form) => Math.max(most, fit(form)), 0);
   const best = candidates.filter((form) => fit(form) === bestFit);
-  const isMeant = bestFit > 0 || names.length === 0;
+  // The inputs of a login form need no names if a script submits them.
+  const isMeant = bestFit > 0 || names.length === 0 || (asksForPassword && forms.length === 1);
   const fields = Object.entries(best[0]?.hidden ?? {}).filter(
     ([name, value]) =>
       TOKEN_NAME.test(name) || (isMeant && best.every(({ hidden }) => hidden[name] === value)),

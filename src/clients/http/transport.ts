@@ -54,7 +54,7 @@ export class Transport {
     if (body !== undefined) headers['content-length'] = String(Buffer.byteLength(body));
     const invalid = Object.keys(headers).find((name) => /[^\t -~\x80-\xff]/.test(headers[name]!));
     if (invalid !== undefined) {
-      const problem = `the header "${invalid}" has a line break, or another character that HTTP does not allow`;
+      const problem = `the header "${invalid}" has a line break or another invalid character`;
       return Promise.reject(new BadInputError('bad-description', problem));
     }
     return new Promise((resolve, reject) => {
