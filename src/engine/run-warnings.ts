@@ -1,5 +1,8 @@
 /** The warnings of a run or a suite's cell: from the checkers, about the schedule, and about downtime. */
 
+import { isFaultOfKind } from '../core/faults/fault-kind.ts';
+import type { FaultRecord } from '../core/faults/fault-record.ts';
+import { type History, NONE } from '../core/history/history.ts';
 import { mergedRecoveryNotes, type RecoveryNotes } from '../core/liveness/declared-bounds.ts';
 import { isShrunk, type Scenario } from '../core/scenario.ts';
 import { egressWarnings } from '../core/verdict/egress.ts';
@@ -37,8 +40,33 @@ export function warningsOfRun(
   return [
     ...ofCheckers,
     ...scheduleWarnings(valid, run),
+    ...(valid === true ? unmetCrashWarnings(history, faults) : []),
     ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${outageAdvice(scenario)}`),
   ];
+}
+
+/**
+ * The time limit can heal a crash as soon as it is injected. The verdict counts that crash, because it tests
+ * what survives a restart, but a reader would assume that requests ran into it.
+ */
+function unmetCrashWarnings(history: History, faults: readonly FaultRecord[]): string[] {
+  const crashes = faults.filter((fault) => fault.effectCount > 0 && isFaultOfKind(fault, 'kill', 'power'));
+  return [...new Set(crashes.map(({ nemesis }) => nemesis))]
+    .filter((name) => !crashes.some((fault) => fault.nemesis === name && meetsOperation(fault, history)))
+    .map(
+      (name) =>
+        `no operation was in flight during a fault of the nemesis "${name}", so the run tested only ` +
+        'a restart between requests; raise --time-limit or --rate',
+    );
+}
+
+function meetsOperation({ atMs, untilMs }: FaultRecord, history: History): boolean {
+  for (let i = 0; i < history.length && history.timeNsAt(i) / 1e6 < (untilMs ?? Infinity); i++) {
+    if (!history.isClient(i) || history.typeAt(i) !== 'invoke') continue;
+    const completion = history.pairOf(i);
+    if (completion === NONE || history.timeNsAt(completion) / 1e6 >= atMs) return true;
+  }
+  return false;
 }
 
 function outageAdvice({ nodes, nemeses, schedule }: Scenario): string {

@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { History } from '../core/history/history.ts';
+import { warningsOfRun } from './run-warnings.ts';
+
+it.each([
+  [[50], [expect.stringContaining('only a restart between requests')]],
+  [[5], []],
+  [[50, 95], []],
+])('warns about kills at %j ms only if no operation meets one', (times, warnings) => {
+  const read = (type, ms) => ({ process: 0, type, f: 'read', value: null, timeNs: ms * 1e6 });
+  const history = History.of([0, 100].flatMap((ms) => [read('invoke', ms), read('ok', ms + 10)]));
+  const kill = { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {} };
+  const faults = times.map((atMs) => ({ ...kill, atMs, untilMs: atMs + 10 }));
+  expect(warningsOfRun(true, { scenario: { rate: 10 }, history, faults, results: [] })).toEqual(warnings);
+});
