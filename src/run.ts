@@ -267,6 +267,7 @@ async function runAssembled(
 ): Promise<RunOutcome> {
   const history = new History();
   history.accesses = declaredAccesses(parts.workload.operations);
+  history.notation = parts.workload.notation;
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
   const logs: LogLine[] = [];
   let logLines = 0;
@@ -304,6 +305,7 @@ async function runAssembled(
     isExternal: traitsOf(parts.target.plugin).isExternal,
     nemeses: testedNemeses(parts.nemeses, request).map(({ name }) => name),
     accesses: history.accesses,
+    ...(history.notation !== undefined && { notation: history.notation }),
     ...end,
     ...(request.signal?.aborted && { interrupted: true }),
     ...(cluster.heldUp !== undefined && { heldUp: cluster.heldUp }),

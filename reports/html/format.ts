@@ -77,6 +77,14 @@ export function opText(history: History, invocation: number, charsMax?: number):
 export function argumentAndResult(history: History, invocation: number, charsMax?: number) {
   const value = history.valueAt(invocation);
   const outcome = history.outcomeOf(invocation);
+  const wording = history.wordingAt(invocation);
+  if (wording !== undefined) {
+    const clipped = (text: string): string => clip(text, charsMax ?? VALUE_CHARS_MAX);
+    return {
+      argument: clipped(wording.argument),
+      output: outcome === 'info' ? '?' : clipped(wording.result) || null,
+    };
+  }
   if (isMicroOps(value)) {
     const completed = outcome === 'ok' ? history.valueAt(history.pairOf(invocation)) : value;
     const steps = isMicroOps(completed) ? completed : value;

@@ -22,6 +22,7 @@ const FIELDS = {
   transactional: v.optional(v.boolean()),
   usesKeyPool: v.optional(v.boolean()),
   recoversWithoutLoad: v.optional(v.boolean()),
+  notation: v.optional(v.unknown()),
   operations: v.optional(listOf(v.unknown())),
   generator: fn,
   finalGenerator: v.optional(fn),
@@ -72,6 +73,9 @@ export function checkedWorkload(given: Workload, file: string): Workload {
     throw new BadInputError('module-failed', `the workload "${given.name}" in ${file}: ${problem}`);
   };
   reject(findProblem(pluginFields(FIELDS, 'a workload'), given)?.message);
+  warnAboutDeclarations({ notation: given.notation }, `the workload "${given.name}"`, {
+    notation: ['records'],
+  });
   for (const each of given.operations ?? [])
     warnAboutDeclarations(
       each,

@@ -77,6 +77,8 @@ export interface Workload {
    * lost.
    */
   readonly recoversWithoutLoad?: true;
+  /** Its values have the form of those of `resources`, so reports show ids and marks, not keys and JSON. */
+  readonly notation?: 'records';
   readonly operations: readonly OperationContract[];
   /** An endless series of client operations. */
   generator(options: WorkloadOptions): GeneratorLike;

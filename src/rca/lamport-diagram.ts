@@ -5,6 +5,7 @@
 import { isViolation, parseAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { FaultRecord } from '../core/faults/faults.ts';
+import type { History } from '../core/history/history.ts';
 import type { Key } from '../core/history/op.ts';
 import type { Ending } from '../core/node-event.ts';
 import type { DiagramRow, LamportDiagram } from '../views/report.ts';
@@ -98,4 +99,10 @@ export function invocationText(
 ): string {
   if (value === undefined || value === null) return key === undefined ? f : `${f} key ${key}`;
   return `${f} ${format(value)}${key === undefined ? '' : ` on key ${key}`}`;
+}
+
+/** An invocation of a history, in the notation of its workload if there is one. */
+export function invocationTextAt(history: History, op: number, format?: (value: unknown) => string): string {
+  const wording = history.wordingAt(op);
+  return wording ? `${history.fAt(op)} ${wording.argument}` : invocationText(history.op(op), format);
 }

@@ -23,6 +23,8 @@ export interface Difference {
   readonly f: string;
   readonly key?: Key;
   readonly argument: unknown;
+  /** The key and the argument in the notation of the workload, if it has one. */
+  readonly text?: string;
   readonly client: number;
   readonly fails: Outcome;
   readonly passes: Outcome;
@@ -31,6 +33,8 @@ export interface Difference {
 export interface Outcome {
   readonly type: OpType | 'none';
   readonly value: unknown;
+  /** The value in the notation of the workload, if it has one. */
+  readonly text?: string;
 }
 
 interface Candidate {
@@ -70,11 +74,13 @@ function differencesOf(failing: History, passing: History, threads: number): Dif
     const fails = outcomeOf(failing, here);
     if (fails.type === passes.type && JSON.stringify(fails.value) === JSON.stringify(passes.value)) return [];
     const key = failing.keyAt(here);
+    const wording = failing.wordingAt(here);
     return [
       {
         f: failing.fAt(here),
         ...(key === undefined ? {} : { key }),
         argument: failing.valueAt(here),
+        ...(wording && { text: wording.argument }),
         client: failing.processAt(here) as number,
         fails,
         passes,
@@ -103,5 +109,10 @@ function clientOpsOf(history: History, threads: number): Map<string, number> {
 function outcomeOf(history: History, invocation: number): Outcome {
   const completion = history.pairOf(invocation);
   if (completion === NONE) return NOTHING;
-  return { type: history.typeAt(completion), value: history.valueAt(completion) ?? null };
+  const wording = history.wordingAt(invocation);
+  return {
+    type: history.typeAt(completion),
+    value: history.valueAt(completion) ?? null,
+    ...(wording && { text: wording.result }),
+  };
 }

@@ -10,7 +10,7 @@ import { citedOperations } from '../core/verdict/cited-operations.ts';
 import type { Anomaly } from '../core/verdict/verdict.ts';
 import type { DiagramRow } from '../views/report.ts';
 import { stepHitText } from './conclusion/wording/step-faults.ts';
-import { invocationText, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
+import { invocationTextAt, processLane, readableAssertions, withNodeStates } from './lamport-diagram.ts';
 import { type ComparedLogs, distinctiveLines, type LogGroup } from './log-templates.ts';
 import { eventText, valueText } from './plain-text.ts';
 import { notableHits, tracedHits } from './steps/step-hits.ts';
@@ -74,17 +74,13 @@ export function timelineOf(run: RecordedEvents, anomaly: Anomaly, others: Compar
 
 function operationRows(history: History, invocation: number): DiagramRow[] {
   const lanes = [processLane(history.processAt(invocation))];
-  const invoked = {
-    f: history.fAt(invocation),
-    key: history.keyAt(invocation),
-    value: history.valueAt(invocation),
-  };
   const node = history.nodeOf(invocation);
-  const text = `${invocationText(invoked, valueText)}${node === undefined ? '' : ` at ${node}`}`;
+  const text = invocationTextAt(history, invocation, valueText) + (node === undefined ? '' : ` at ${node}`);
   const rows = [row('operation', history.timeNsAt(invocation) / 1e6, lanes, text)];
   const completion = history.pairOf(invocation);
   if (completion !== NONE) {
-    const response = `${history.typeAt(completion)} ${valueText(history.valueAt(completion))}`;
+    const result = history.wordingAt(invocation)?.result ?? valueText(history.valueAt(completion));
+    const response = `${history.typeAt(completion)} ${result}`.trimEnd();
     rows.push(row('result', history.timeNsAt(completion) / 1e6, lanes, response));
   }
   return rows.map((each) => ({ ...each, isWitness: true }));

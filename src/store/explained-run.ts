@@ -20,8 +20,8 @@ export function writeExplainedRun(dir: string, run: ExplainedRun): void {
   const { results, faults, outages, logs } = run;
   const encoder = new OpEncoder();
   const history = Array.from(run.history, (op) => encoder.line(op).trimEnd());
-  const { accesses } = run.history;
-  const text = storedText('explanation', { results, faults, outages, history, accesses, logs });
+  const { accesses, notation } = run.history;
+  const text = storedText('explanation', { results, faults, outages, history, accesses, notation, logs });
   writeContained(dir, FILES.explainedRun, text);
 }
 
@@ -42,7 +42,8 @@ export function readExplainedRun(dir: string): ExplainedRun | null {
     const message = `${join(dir, FILES.explainedRun)} is damaged: ${thrown.message}`;
     throw new BadInputError(EXPLAINED_RUN_FORMAT.code, message, thrown);
   }
-  const { accesses = {}, ...run } = stored;
+  const { accesses = {}, notation, ...run } = stored;
   builder.history.accesses = accesses;
+  builder.history.notation = notation;
   return { ...run, history: builder.history };
 }

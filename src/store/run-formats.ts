@@ -229,6 +229,7 @@ export const EGRESS_EVIDENCE: v.GenericSchema = v.object({
 
 const evidence = v.object({
   accesses,
+  notation: v.optional(string),
   historyLines: integerFrom(0),
   nemeses: v.optional(v.array(v.string())),
   logLines: integerFrom(0),
@@ -415,6 +416,7 @@ export const EXPLANATION_FORMAT: StoredFormat<Cause> = {
 type StoredExplainedRun = Omit<ExplainedRun, 'history'> & {
   readonly history: readonly string[];
   readonly accesses?: Accesses;
+  readonly notation?: string;
 };
 
 export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
@@ -423,6 +425,7 @@ export const EXPLAINED_RUN_FORMAT: StoredFormat<StoredExplainedRun> = {
     ...v.pick(result, ['results', 'faults', 'outages']).entries,
     history: strings,
     accesses,
+    notation: v.optional(string),
     logs: v.array(v.object({ node: string, timeNs: number, text: string })),
   }),
   code,

@@ -48,6 +48,7 @@ export function readRun(dirOrName: string, runsDir: string = RUNS_DIR): StoredRu
   const cause = readStored(dir, FILES.explanation, EXPLANATION_FORMAT);
   const result = readResult(dir);
   history.accesses = result?.evidence?.accesses ?? {};
+  history.notation = result?.evidence?.notation;
   return {
     dir,
     scenario,

@@ -3,7 +3,7 @@
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import type { RunResult } from '../core/verdict/run-result.ts';
-import { invocationText } from '../rca/lamport-diagram.ts';
+import { invocationTextAt } from '../rca/lamport-diagram.ts';
 import { faultText } from '../rca/steps/fault-text.ts';
 import { anomaliesOf } from '../views/seed.ts';
 import { moment, plural } from './format.ts';
@@ -27,7 +27,7 @@ export function historyLines(
           op.value,
           faults.find(({ f }) => f === op.f),
         )
-      : `${invocationText(op)} → ${responseText(history, op.index)}`;
+      : `${invocationTextAt(history, op.index)} → ${responseText(history, op.index)}`;
     return `${moment(op.timeNs)}  ${who}  ${what}${witness.includes(op.index) ? '  ✗' : ''}`;
   });
   const omitted = invocations.length - lines.length;
@@ -47,7 +47,8 @@ function responseText(history: History, op: number): string {
   const completion = history.pairOf(op);
   if (completion === NONE) return 'no response';
   const { type, value, error, node } = history.op(completion);
-  const result = type === 'ok' ? JSON.stringify(value ?? null) : (error ?? '');
+  const result =
+    type === 'ok' ? (history.wordingAt(op)?.result ?? JSON.stringify(value ?? null)) : (error ?? '');
   const clipped = result.length > RESPONSE_CHARS_MAX ? `${result.slice(0, RESPONSE_CHARS_MAX)}…` : result;
   return `${type} ${clipped}`.trimEnd() + (node === undefined ? '' : ` (${node})`);
 }

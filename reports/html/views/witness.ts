@@ -184,12 +184,17 @@ export function witnessOf(
   };
 }
 
+/** A workload's notation replaces the key, which means nothing to the system under test. */
+function shownKey(history: History, op: number): Anomaly['key'] {
+  return history.wordingAt(op) === undefined ? history.keyAt(op) : undefined;
+}
+
 /** Names each operation as the message and the argument do: by its label, process, index and key. */
 function plainScene(anomaly: Anomaly, invocations: readonly number[], history: History): Scene {
   const labels = labelsOf(anomaly);
   const scene = witnessScene(invocations);
   const marks = scene.marks.map(({ op }) => {
-    const key = history.keyAt(op);
+    const key = shownKey(history, op);
     const otherKey = key !== undefined && key !== anomaly.key && `key ${plainText(key)}`;
     const names = [labels.get(op), `process ${history.processAt(op)}`, `op ${op}`, otherKey];
     return { op, note: names.filter(Boolean).join(', ') };
@@ -220,7 +225,7 @@ function rowsOf(own: readonly number[], others: readonly number[], source: RowSo
   return invocations.map((index) => {
     const pair = history.pairOf(index);
     const outcome = history.outcomeOf(index);
-    const key = history.keyAt(index);
+    const key = shownKey(history, index);
     const open = outcome === 'info';
     const x = positions.get(index)!;
     const end = open || pair === NONE ? 100 : positions.get(pair)!;

@@ -12,6 +12,7 @@ import type { Key, Op, OpExchange, OpType, ProcessId } from './op.ts';
 import { PollPacker } from './packed-polls.ts';
 import { type PackedTxns, TxnPacker } from './packed-txns.ts';
 import { ProcessTable } from './process-table.ts';
+import { type OperationWording, recordWording } from './record-notation.ts';
 
 /** What `append` takes: an operation without its index. */
 export type NewOp = Omit<Op, 'index'>;
@@ -46,6 +47,8 @@ function grown<C extends Column>(column: C): C {
 export class History {
   /** What the workload has declared about its functions. Empty for a history from another source. */
   accesses: Accesses = {};
+  /** The notation that the workload has declared, if any. */
+  notation: string | undefined;
   #length = 0;
   #type = new Uint8Array(256);
   #process = new Int32Array(256);
@@ -164,6 +167,11 @@ export class History {
   accessAt(index: number): Access {
     const invocation = this.#type[index] === TYPE.invoke ? index : this.#pair[index]!;
     return operationAccess(this.accesses, this.fAt(invocation), () => this.valueAt(invocation));
+  }
+
+  /** A client's invocation in the declared notation. Undefined if the workload has none. */
+  wordingAt(invocation: number): OperationWording | undefined {
+    return this.notation === 'records' ? recordWording(this, invocation) : undefined;
   }
 
   /** The value. A packed one is unpacked into a new object at each call. */

@@ -16,6 +16,8 @@ export interface RunEvidence {
   readonly nemeses?: readonly string[];
   /** What the workload has declared about its functions. Missing in runs of older releases. */
   readonly accesses?: Accesses;
+  /** The notation that the workload has declared for its operations. */
+  readonly notation?: string;
   /** Why the system did not start. */
   readonly notReady?: string;
   /** The user ended the run early. */

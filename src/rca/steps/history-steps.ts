@@ -1,7 +1,7 @@
 /** The steps of the history: faults, and client operations with the requests that carried them. */
 import type { FaultRecord } from '../../core/faults/fault-record.ts';
 import { type History, NONE } from '../../core/history/history.ts';
-import { invocationText, processLane } from '../lamport-diagram.ts';
+import { invocationTextAt, processLane } from '../lamport-diagram.ts';
 import { valueText } from '../plain-text.ts';
 import type { Draft } from './draft.ts';
 import { fieldsOf, linksText, parameterTexts } from './fault-text.ts';
@@ -87,14 +87,7 @@ export class HistorySteps {
     const node =
       requests.length === 1 ? requests[0]!.to : history.nodeOf(completion === NONE ? index : completion);
     const lanes = [processLane(history.processAt(index)), ...(node === undefined ? [] : [node])];
-    const title = invocationText(
-      {
-        f: history.fAt(index),
-        key: history.keyAt(index),
-        value: history.valueAt(index),
-      },
-      valueText,
-    );
+    const title = invocationTextAt(history, index, valueText);
     const common = { operation: index, ...(witness.has(index) && { isWitness: true as const }) };
     const only = requests.length === 1 ? requests[0] : undefined;
     if (only !== undefined) this.absorbed.add(only);
@@ -108,7 +101,8 @@ export class HistorySteps {
     ];
     const [argument, returned] = [history.valueAt(index), value].map((each) => JSON.stringify(each ?? null));
     const isNews = returned === 'null' ? type === 'ok' && argument === 'null' : returned !== argument;
-    const outcome = [type === 'info' ? 'info (outcome unknown)' : type, isNews && valueText(value), error];
+    const news = history.wordingAt(index)?.result ?? (isNews && valueText(value));
+    const outcome = [type === 'info' ? 'info (outcome unknown)' : type, news, error];
     const response =
       only?.response?.received === undefined || isLate(only.response) ? undefined : only.response;
     if (response !== undefined) this.absorbed.add(response);

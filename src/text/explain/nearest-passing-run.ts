@@ -20,12 +20,12 @@ function differenceLines({ change, divergesNs, differences }: PassingRun): strin
   ];
 }
 
-function differenceText({ f, key, argument, client, fails, passes }: Difference): string {
-  const what = invocationText({ f, value: argument, ...(key === undefined ? {} : { key }) });
+function differenceText({ f, key, argument, text, client, fails, passes }: Difference): string {
+  const what = text === undefined ? invocationText({ f, key, value: argument }) : `${f} ${text}`;
   return `"${what}" of process ${client} gets ${outcomeText(passes)} there, and ${outcomeText(fails)} here.`;
 }
 
-function outcomeText({ type, value }: Outcome): string {
+function outcomeText({ type, value, text }: Outcome): string {
   if (type === 'none') return 'no response';
-  return `${type} ${JSON.stringify(value)}`;
+  return `${type} ${text ?? JSON.stringify(value)}`.trimEnd();
 }

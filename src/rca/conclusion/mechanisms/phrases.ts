@@ -37,7 +37,8 @@ export function clipped(text: string, length = VALUE_LENGTH_MAX): string {
 }
 
 /** Such as `add 3 on key 0`, or `transfer {from: 1, to: 2, amount: 3}`. */
-export function nameOf({ f, key, value }: Request): string {
+export function nameOf({ index, f, key, value, subject }: Request): string {
+  if (subject !== undefined) return `the ${f} (op ${index}) of ${subject}`;
   const on = key === undefined ? '' : ` on key ${clipped(String(key))}`;
   // The beginning of nested objects, which is all that would fit, says nothing about the operation.
   const isNested = JSON.stringify(value ?? null).includes('":{');

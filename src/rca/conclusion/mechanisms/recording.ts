@@ -23,6 +23,8 @@ export interface Request {
   readonly f: string;
   readonly key: unknown;
   readonly value: unknown;
+  /** What the key stands for, if the workload has a notation. */
+  readonly subject: string | undefined;
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly isRead: boolean;
   readonly node: string;
@@ -142,7 +144,8 @@ type Exchange = Pick<Request, 'node' | 'received' | 'responded' | 'stack'>;
 function operationAt(history: History, index: number): Omit<Request, keyof Exchange | 'calls'> {
   const [f, key, value] = [history.fAt(index), history.keyAt(index), history.valueAt(index)];
   const outcome = history.pairOf(index) === NONE ? 'info' : history.outcomeOf(index);
-  return { index, f, key, value, outcome, isRead: history.accessAt(index) === 'read' };
+  const subject = history.wordingAt(index)?.subject;
+  return { index, f, key, value, subject, outcome, isRead: history.accessAt(index) === 'read' };
 }
 
 /** If a client has tried several nodes, the last one has served the operation. */

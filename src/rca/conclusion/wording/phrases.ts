@@ -63,6 +63,8 @@ export function valueText(value: unknown): string | undefined {
 /** `"write 3" on key 0`. The quotes let any name of an operation stand in a sentence. */
 export function operationText(history: History, op: number): string {
   const [f, key, value = null] = [history.fAt(op), history.keyAt(op), history.valueAt(op)];
+  const subject = history.wordingAt(op)?.subject;
+  if (subject !== undefined) return `"${f}" (op ${op}) of ${subject}`;
   const argument = value === null ? '' : valueText(value)?.replaceAll('"', '');
   const call = argument === undefined ? `"${f}" (op ${op})` : `"${`${f} ${argument}`.trimEnd()}"`;
   return key === undefined ? call : `${call} on key ${key}`;
