@@ -144,6 +144,7 @@ export { fMap } from './core/generators/f-map.ts';
 export { filter } from './core/generators/filter.ts';
 export { flipFlop } from './core/generators/flip-flop.ts';
 export { type ConcurrentKeysOptions, concurrentKeys } from './core/generators/independent.ts';
+export { lazy } from './core/generators/lazy.ts';
 export { limit } from './core/generators/limit.ts';
 export { map } from './core/generators/map.ts';
 export { mix, type Weighted } from './core/generators/mix.ts';

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { planOf } from '../src/core/plan.ts';
 import resources from './resources.ts';
 import { checkHistory, OPTIONS, runAgainst } from './testing/run-workload.ts';
@@ -89,4 +89,39 @@ it('gives a lagging list time to catch up, also in a shrunk plan', () => {
       1,
     ),
   ).toBe(false);
+});
+
+describe.each([[[]], [['lagging-lists']]])('a list beyond its known limit, under %j,', (accept) => {
+  /** Only the lists after the load succeed, so that no earlier one proves anything. */
+  function runWithList(shown) {
+    const respond = table();
+    let hasLoadEnded = false;
+    return run({ accept }, (op) => {
+      const { type, value, error } = respond(op);
+      if (op.f !== 'list') return { type, value, error };
+      hasLoadEnded ||= op.value.isFinal;
+      if (!hasLoadEnded) return { type: 'fail', error: 'txn-conflict' };
+      const records = shown(value.records);
+      return { type, value: { ...value, records, possibleLimit: records.length } };
+    });
+  }
+
+  it('must not lose a record', () => {
+    const { results, history } = runWithList((records) => records.slice(1));
+    expect(results.resources.anomalies.map(({ type }) => type)).toEqual(['list-disagrees']);
+    expect(resources.isFair(planOf(history, OPTIONS.concurrency).ops, 1)).toBe(true);
+  });
+
+  it('may be cut at either end', () => {
+    for (const cut of [(records) => records.slice(0, 9), (records) => records.slice(-9)]) {
+      const { valid, results } = runWithList(cut);
+      expect([valid, results.resources.warnings]).toEqual([true, [expect.stringContaining('more than 9')]]);
+    }
+  });
+
+  it('needs no further records if it lacks none', () => {
+    const { valid, results, invoked } = runWithList((records) => records);
+    expect([valid, results.resources.warnings]).toEqual([true, undefined]);
+    expect(invoked('list').at(-1).value.isFinal).toBe(true);
+  });
 });

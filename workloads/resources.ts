@@ -2,12 +2,17 @@
  * The records of an ordinary application, whose ids the server chooses. Clients create, read, update, delete
  * and list them. At the end, they list every resource, and read every record that was acknowledged.
  */
+
+import { allowsLag } from '../checkers/resources/decide.ts';
 import { resources } from '../checkers/resources/index.ts';
+import { operationsByResource, seemsCut } from '../checkers/resources/operations.ts';
 import {
+  type CreateValue,
   firstKeys,
   type GeneratorLike,
   type History,
   type Invocation,
+  lazy,
   type PlanOp,
   phases,
   type RecordValue,
@@ -25,6 +30,8 @@ import { standardCheckers } from './shared/standard-checkers.ts';
 const ACTIVE_RECORDS = 2;
 /** A resource whose reads may lag gets this long without writes before the final reads. */
 const CATCH_UP_NS = 10e9;
+/** A list that loses records may lose a new one too, so one record might not make it longer. */
+const PROBE_RECORDS = 3;
 const WRITES: readonly string[] = ['create', 'update', 'delete'];
 
 /** The resource that a client must serve if it is code, and not a description. */
@@ -51,7 +58,7 @@ interface FinalValue extends RecordValue {
 }
 
 function finalValue({ name, accept }: ResourceShape): FinalValue {
-  const mayLag = accept.includes('lagging-lists') || accept.includes('stale-reads');
+  const mayLag = allowsLag(accept);
   return { resource: name, isFinal: true, ...(mayLag && { mayLag }) };
 }
 
@@ -69,28 +76,67 @@ function finalGenerator(options: WorkloadOptions, history?: History): GeneratorL
     .filter(({ hasList }) => hasList)
     .map((each) => ({ f: 'list', value: finalValue(each) }));
   return phases(
-    shapes.some((each) => finalValue(each).mayLag) ? sleep(CATCH_UP_NS) : null,
+    catchUp(shapes),
     readAll([...lists, ...reads.values()], {
       ...options,
       isDone: ({ type, error }) => type === 'ok' || error === 'not-sent',
     }),
+    history === undefined ? null : lazy(() => limitProbe(shapes, history, options)),
   );
 }
 
-/** Shrinking must leave a resource that may lag its time to catch up. */
+function catchUp(shapes: readonly ResourceShape[]): GeneratorLike {
+  return shapes.some(({ accept }) => allowsLag(accept)) ? sleep(CATCH_UP_NS) : null;
+}
+
+/** Adds records to each list that seems cut. If the list then grows, no limit excuses what it lacked. */
+function limitProbe(
+  shapes: readonly ResourceShape[],
+  history: History,
+  options: WorkloadOptions,
+): GeneratorLike {
+  const byResource = operationsByResource(history);
+  if (typeof byResource === 'string') return null;
+  const probed = shapes.filter(({ name }) => byResource.has(name) && seemsCut(byResource.get(name)!));
+  if (probed.length === 0) return null;
+  const first = firstUnusedNumber(history);
+  const creates = probed
+    .flatMap((shape) => Array<ResourceShape>(PROBE_RECORDS).fill(shape))
+    .map((shape, i): Invocation => {
+      const fields = Object.fromEntries(shape.fields.map((field) => [field, first + i]));
+      return { f: 'create', key: first + i, value: { resource: shape.name, fields } };
+    });
+  const lists = probed.map(({ name }) => ({ f: 'list', value: { resource: name } }));
+  return phases(catchUp(shapes), creates, catchUp(probed), readAll(lists, options));
+}
+
+/** From this number on, no operation has used a key or a mark. */
+function firstUnusedNumber(history: History): number {
+  let last = 0;
+  for (const { type, f, key, value } of history)
+    if (type === 'invoke' && WRITES.includes(f) && typeof key === 'number')
+      last = Math.max(last, key, ...Object.values((value as Partial<CreateValue>).fields ?? {}));
+  return last + 1;
+}
+
+/**
+ * Shrinking must leave a resource that may lag its time to catch up. A later write must keep its distance
+ * too, or it could overtake a final read whose thread is busy.
+ */
 function isFair(ops: readonly PlanOp[]): boolean {
-  const lastWriteNs = ops.reduce(
-    (last, { f, timeNs }) => (WRITES.includes(f) ? Math.max(last, timeNs) : last),
-    0,
-  );
-  return ops.every(
-    ({ value, timeNs }) => !(value as FinalValue | null)?.mayLag || timeNs >= lastWriteNs + CATCH_UP_NS,
-  );
+  const timesNs = ops
+    .filter(({ value }) => (value as FinalValue | null)?.mayLag)
+    .map(({ timeNs }) => timeNs)
+    .sort((a, b) => a - b);
+  if (timesNs.length === 0) return true;
+  const [fromNs, untilNs] = [timesNs[0]! - CATCH_UP_NS, timesNs.at(-1)! + CATCH_UP_NS];
+  return !ops.some(({ f, timeNs }) => WRITES.includes(f) && timeNs > fromNs && timeNs < untilNs);
 }
 
 const resourcesWorkload: Workload = {
   name: 'resources',
   summary: 'records that are created, updated and deleted are read and listed as they were written',
+  notation: 'records',
   operations: [
     {
       f: 'create',

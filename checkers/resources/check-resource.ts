@@ -2,7 +2,7 @@
 import type { ResourceShape } from '../../src/index.ts';
 import { decide, lagTest, type Rules, smallProof } from './decide.ts';
 import { diagnose, type Failure, remedy, sourceWrite } from './diagnose.ts';
-import type { Finding } from './explain.ts';
+import type { Diagnosis, Finding } from './explain.ts';
 import { type Access, isObservation, type Operations } from './operations.ts';
 import { type RecordHistory, Records } from './records.ts';
 import { UniqueValues } from './unique-values.ts';
@@ -90,7 +90,29 @@ function illegalRecord(record: RecordHistory, records: Records, failure: Failure
     .filter(({ key }) => records.addressedBy(key).includes(record))
     .map(({ op }) => op)
     .slice(-1);
-  return { ...diagnosis, id: record.id, remedy: remedy(failure, diagnosis), support, failedDeletes };
+  const promises = remedy(failure, diagnosis);
+  return {
+    ...diagnosis,
+    id: record.id,
+    remedy: promises,
+    support,
+    failedDeletes,
+    overwriter: promises?.includes('last-writer-wins') ? overwriter(accesses, diagnosis) : undefined,
+    uncut: uncutList(records.operations, diagnosis),
+  };
+}
+
+function overwriter(accesses: readonly Access[], { against, field = '' }: Diagnosis): Access | undefined {
+  if (against === undefined) return undefined;
+  return accesses
+    .filter((each) => each !== against && each.op < against.end && each.end > against.op)
+    .findLast(({ kind, ifMatch, fields }) => kind === 'update' && !ifMatch && !Object.hasOwn(fields!, field));
+}
+
+function uncutList({ lists, longestList }: Operations, { culprit, against }: Diagnosis): Finding['uncut'] {
+  const absence = [culprit, against].find((each) => each?.kind === 'list' && each.fields === null);
+  const list = absence && lists.find(({ op }) => op === absence.op);
+  return list?.possibleLimit === undefined ? undefined : { list, longer: longestList! };
 }
 
 function duplicateCreates({ creations, operations }: Records): Finding[] {

@@ -34,10 +34,15 @@ interface RecordCall {
  */
 type WriteBacks = 'none' | 'certain' | 'all' | 'loose';
 
+/** Whether lists, and perhaps reads too, may show an earlier state. */
+export function allowsLag(accept: readonly WeakerPromise[]): boolean {
+  return accept.includes('lagging-lists') || accept.includes('stale-reads');
+}
+
 /** Returns a test for the observations that may show any earlier state. */
 export function lagTest(accesses: readonly Access[], { accept }: Rules): (access: Access) => boolean {
   const readsLag = accept.includes('stale-reads');
-  const listsLag = readsLag || accept.includes('lagging-lists');
+  const listsLag = allowsLag(accept);
   const finalRead = readsLag && accesses.findLast(({ kind, isFinal }) => kind === 'read' && isFinal);
   return (access) =>
     access.kind === 'list'

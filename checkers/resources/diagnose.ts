@@ -212,8 +212,22 @@ const REMEDIES: Partial<Record<Diagnosis['type'], readonly WeakerPromise[]>> = {
   'inconsistent-record': WEAKER_PROMISES,
 };
 
+/**
+ * Lag would excuse even a lasting loss in a run without final observations, such as a shrunk one, but not in
+ * the user's next run. The last read and the last list of the record therefore stand in for the final ones.
+ */
+function withFinalObservations({ accesses, rules }: Failure): Access[] {
+  const mayLag = lagTest(accesses, rules);
+  const standIns = ['read', 'list'].map((kind) => {
+    const observations = accesses.filter((each) => each.kind === kind && !mayLag(each));
+    return observations.some(({ isFinal }) => isFinal) ? undefined : observations.at(-1);
+  });
+  return accesses.map((each) => (standIns.includes(each) ? { ...each, isFinal: true } : each));
+}
+
 /** One further promise, or else two, under which the whole history of the record is legal. */
-export function remedy(failure: Failure, { type }: Diagnosis): WeakerPromise[] | undefined {
+export function remedy(found: Failure, { type }: Diagnosis): WeakerPromise[] | undefined {
+  const failure: Failure = { ...found, accesses: withFinalObservations(found) };
   const open = WEAKER_PROMISES.filter((promise) => !failure.rules.accept.includes(promise));
   const singles = (REMEDIES[type] ?? [])
     .filter((promise) => open.includes(promise))

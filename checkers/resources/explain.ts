@@ -1,10 +1,12 @@
 /** Puts an anomaly into sentences: the record, the field, and who wrote or saw what and when. */
+
 import type { Anomaly, FaultRecord, History, ReadFields, WeakerPromise } from '../../src/index.ts';
 import { describeOp, inOrder } from '../lib/describe-op.ts';
-import { abridged, clockFor, fitting } from '../lib/wording.ts';
+import { abridged, clockFor, counted, fitting } from '../lib/wording.ts';
 import { NEVER } from '../linearizable/index.ts';
+import { adviceSentences, faultName, suspectFaults } from './advice.ts';
 import type { AnomalyType } from './anomalies.ts';
-import { type Access, isObservation } from './operations.ts';
+import { type Access, isObservation, type List } from './operations.ts';
 
 export interface Diagnosis {
   readonly type: AnomalyType;
@@ -29,6 +31,10 @@ export interface Finding extends Diagnosis {
   /** The rest of the witness. It can take searches, so only a finding that is shown computes it. */
   readonly support?: () => readonly Access[];
   readonly failedDeletes?: readonly number[];
+  /** An update that may have written an old copy of the record over `against`. */
+  readonly overwriter?: Access | undefined;
+  /** A long list that lacks the record, and the list that proves it whole. */
+  readonly uncut?: { readonly list: List; readonly longer: List } | undefined;
 }
 
 /** One operation of a witness, reduced to the record in question. */
@@ -50,6 +56,8 @@ export interface ResourceDetail {
   readonly rows: readonly WitnessRow[];
   /** The whole `accept` line that accepts the anomaly. */
   readonly accept?: readonly WeakerPromise[];
+  /** The faults that may have caused the anomaly, although `accept` accepts it. */
+  readonly suspectFaults?: readonly string[];
 }
 
 /** `culprit` and `against` name those operations, `got` and `had` are their values of the field. */
@@ -84,20 +92,9 @@ const SENTENCES = {
     `this record and id ${w.otherId} both have the unique value ${w.got}, as ${w.against} and ${w.culprit} show`,
 } as const;
 
-const CONDITIONS: Readonly<Record<WeakerPromise, string>> = {
-  'last-writer-wins': 'an update may write back the whole record over concurrent changes',
-  'lagging-lists': 'lists may lag behind writes',
-  'stale-reads': 'reads and lists may lag behind writes',
-  'reused-ids': 'a new record may get the id of a deleted one',
-};
-
 const VALUE_CHARS_MAX = 40;
 const NS_PER_MS = 1e6;
 const LEGEND = '(#N is the value that carries the number N of its write)';
-
-export function acceptLine(promises: readonly WeakerPromise[]): string {
-  return `accept: [${promises.join(', ')}]`;
-}
 
 /** `#7` for a mark, or else the JSON text that was read. */
 export function markText(value: number | string): string {
@@ -111,17 +108,23 @@ export function explain(
   finding: Finding,
   faults: readonly FaultRecord[],
 ): Omit<Anomaly, 'type'> {
-  const { id, field, culprit, against, remedy, failedDeletes = [] } = finding;
+  const { id, field, culprit, against, remedy, uncut, failedDeletes = [] } = finding;
   const rows = witnessRows(history, finding);
   const ops = inOrder(rows.map(({ op }) => op));
   const accept = remedy && [...resource.accept, ...remedy];
-  const conditions = remedy?.map((promise) => CONDITIONS[promise]).join(', and ');
+  const suspects = accept ? suspectFaults(history, finding, faults) : [];
   const steps = eventSentences(history, rows, faults);
   for (const op of failedDeletes)
     steps.push(
       `The record would be absent if ${describeOp(history, op)} took effect, but it was reported as failed.`,
     );
-  if (accept) steps.push(`If ${conditions}, describe ${resource.name} with \`${acceptLine(accept)}\`.`);
+  if (uncut)
+    steps.push(
+      `The server did not cut ${briefOp(history, uncut.list.op)} ` +
+        `at ${counted(uncut.list.possibleLimit!, 'record')}, ` +
+        `because ${describeOp(history, uncut.longer.op)} returned ${uncut.longer.possibleLimit}.`,
+    );
+  if (accept) steps.push(...adviceSentences(history, { name: resource.name, accept }, finding, suspects));
   const detail: ResourceDetail = {
     resource: resource.name,
     id,
@@ -130,6 +133,7 @@ export function explain(
     ...(against && { against: completedOp(history, against) }),
     ...(field !== undefined && { field }),
     ...(accept && { accept }),
+    ...(suspects.length > 0 && { suspectFaults: suspects.map(faultName) }),
   };
   const message = fitting(
     ...[describeOp, briefOp].map(
@@ -201,10 +205,9 @@ function eventSentences(
     return row === firstMarked ? `${sentence.slice(0, -1)} ${LEGEND}.` : sentence;
   });
   if (first === undefined) return sentences;
-  const named = ({ nemesis, nodes }: FaultRecord): string =>
-    nodes.length === 0 ? nemesis : `${nemesis} of ${abridged(nodes)}`;
-  const others = abridged(later.map((fault) => `${named(fault)} at ${clock(fault.atNs)}`));
-  const sentence = `At ${clock(first.atNs)}, a fault began: ${named(first)}${others && `; then ${others}`}.`;
+  const others = abridged(later.map((fault) => `${faultName(fault)} at ${clock(fault.atNs)}`));
+  const began = `${faultName(first)}${others && `; then ${others}`}`;
+  const sentence = `At ${clock(first.atNs)}, a fault began: ${began}.`;
   const position = rows.filter(({ op }) => history.timeNsAt(op) <= first.atNs).length;
   return sentences.toSpliced(position, 0, sentence);
 }

@@ -22,10 +22,12 @@ import { Findings, unknownResult, validResult } from '../lib/findings.ts';
 import { skippingMalformed } from '../lib/malformed-responses.ts';
 import { choiceOption, namesOption, onlyOptions } from '../lib/options.ts';
 import { counted } from '../lib/wording.ts';
+import { acceptLine, suspectFaults } from './advice.ts';
 import { ANOMALIES, ANOMALY_TRAITS, LAG_ANOMALIES } from './anomalies.ts';
 import { type Budgets, checkResource, type Resource } from './check-resource.ts';
-import { acceptLine, explain } from './explain.ts';
-import { operationsByResource, requestDefect, responseDefect } from './operations.ts';
+import { allowsLag } from './decide.ts';
+import { explain } from './explain.ts';
+import { operationsByResource, requestDefect, responseDefect, seemsCut } from './operations.ts';
 import { untestedWarning } from './untested.ts';
 
 const NAME = 'resources';
@@ -99,10 +101,6 @@ function shapesOption({ resources: shapes = [] }: CheckerOptions): ResourceShape
   throw new BadInputError('bad-argument', message);
 }
 
-function allowsLag(accept: readonly WeakerPromise[]): boolean {
-  return accept.includes('lagging-lists') || accept.includes('stale-reads');
-}
-
 function check(
   history: History,
   context: CheckContext,
@@ -119,12 +117,14 @@ function check(
   const accepted = new Set<WeakerPromise>();
   const remedies = new Set<WeakerPromise | undefined>();
   const warnings: string[] = [];
+  let suspectsFault = false;
   for (const [name, operations] of byResource) {
     const resource = described(name);
     const result = checkResource(resource, operations, budgets);
     for (const finding of result.findings) {
       findings.add(finding.type, () => explain(history, resource, finding, context.faults));
       for (const promise of finding.remedy ?? [undefined]) remedies.add(promise);
+      suspectsFault ||= suspectFaults(history, finding, context.faults).length > 0;
     }
     for (const promise of resource.accept) accepted.add(promise);
     stats.records += result.records;
@@ -135,9 +135,12 @@ function check(
     else if (allowsLag(resource.accept) && lists.length > 0 && !lists.some(({ isFinal }) => isFinal))
       warnings.push(`no final list of ${name} succeeded, so its lists may never catch up`);
     else if (lists.findLast(({ isFinal }) => isFinal)?.isComplete === false)
+      warnings.push(`the final list of ${name} was incomplete, so a record may be missing from it unnoticed`);
+    else if (seemsCut(operations))
       warnings.push(
-        `the final list of ${name} may have been cut, so a record may be missing from it unnoticed; ` +
-          'if the server never cuts that list, raise "listLimit"',
+        `the final list of ${name} lacks records, but no list had more than ` +
+          `${operations.longestList?.possibleLimit}, so the server may cut it there; ` +
+          'describe its pages, or raise "listLimit" if the server never cuts it',
       );
   }
   const scope = `${counted(stats.records, 'record')} of ${counted(stats.resources, 'resource')}`;
@@ -151,7 +154,8 @@ function check(
     const result = findings.result({ checker: NAME, scope, stats, examined });
     if (remedies.has(undefined)) return result;
     const line = acceptLine(WEAKER_PROMISES.filter((each) => remedies.has(each) || accepted.has(each)));
-    return { ...result, summary: `${result.summary}; \`${line}\` accepts that` };
+    const caveat = suspectsFault ? ', but a fault may be the cause' : '';
+    return { ...result, summary: `${result.summary}; \`${line}\` accepts that${caveat}` };
   }
   if (stats.undecidedRecords > 0) {
     const reason = `no violation found, but the search reached its limit on ${stats.undecidedRecords} of ${scope}`;

@@ -30,6 +30,7 @@ export interface List extends Required<Pick<ListValue, 'records' | 'isComplete'>
   readonly op: number;
   readonly end: number;
   readonly isFinal: boolean;
+  readonly possibleLimit: number | undefined;
 }
 
 /** The operations on one resource, each kind in the order of invocation. */
@@ -38,6 +39,8 @@ export interface Operations {
   readonly rejected: KeyedAccess[];
   readonly lists: List[];
   readonly contestedFields: Set<string>;
+  /** The first of the longest lists that the server may have cut. */
+  longestList?: List;
 }
 
 type Value = Partial<CreateValue & UpdateValue & ListValue>;
@@ -55,6 +58,27 @@ export function earliest(accesses: readonly Access[]): Access | undefined {
   let first: Access | undefined;
   for (const access of accesses) if (access.end < (first?.end ?? NEVER)) first = access;
   return first;
+}
+
+/** A server cuts all its lists at one length, so any longer list shows that this one is whole. */
+export function provesAbsence({ isComplete, possibleLimit }: List, { longestList }: Operations): boolean {
+  return isComplete && (possibleLimit === undefined || possibleLimit < (longestList?.possibleLimit ?? 0));
+}
+
+/** Whether the final list lacks a record that should exist, and only a length limit can excuse that. */
+export function seemsCut(operations: Operations): boolean {
+  const { accesses, lists } = operations;
+  const final = lists.findLast(({ isFinal }) => isFinal);
+  if (!final?.isComplete || provesAbsence(final, operations)) return false;
+  const ids = new Map(accesses.flatMap(({ key, id }) => (id === undefined ? [] : [[key, id] as const])));
+  const expected = new Set<string | undefined>();
+  for (const { op, records } of lists) if (op < final.op) for (const { id } of records) expected.add(id);
+  for (const { kind, key, end, fields, isFinal } of accesses) {
+    if (kind === 'delete') expected.delete(ids.get(key));
+    else if (kind === 'create' ? end < final.op : isFinal && fields !== null) expected.add(ids.get(key));
+  }
+  for (const { id } of final.records) expected.delete(id);
+  return expected.size > 0;
 }
 
 /** The operations by the name of their resource, or the reason why the history cannot be checked. */
@@ -82,8 +106,10 @@ export function operationsByResource(history: History): Map<string, Operations> 
     if (f === 'list') {
       hasLoadEnded ||= request.isFinal === true;
       if (outcome !== 'ok') return;
-      const { records = [], isComplete = true } = response!;
-      operations.lists.push({ op, end, records, isComplete, isFinal: request.isFinal === true });
+      const { records = [], isComplete = true, possibleLimit } = response!;
+      const list: List = { op, end, records, isComplete, isFinal: request.isFinal === true, possibleLimit };
+      operations.lists.push(list);
+      if ((possibleLimit ?? 0) > (operations.longestList?.possibleLimit ?? 0)) operations.longestList = list;
       return;
     }
     if (typeof request.contested === 'string') operations.contestedFields.add(request.contested);

@@ -5,7 +5,14 @@
 import type { Key } from '../../src/index.ts';
 import { partitionPoint } from '../lib/partition-point.ts';
 import { NEVER } from '../linearizable/index.ts';
-import { type Access, byInvocation, type KeyedAccess, type List, type Operations } from './operations.ts';
+import {
+  type Access,
+  byInvocation,
+  type KeyedAccess,
+  type List,
+  type Operations,
+  provesAbsence,
+} from './operations.ts';
 import { withoutRepeats } from './shortcuts.ts';
 
 /** A create with its retries, which together may take effect once. */
@@ -102,14 +109,19 @@ export class Records {
     for (let at = this.#firstListPast(accesses[0]!.op); at < lists.length; at++) {
       const list = lists[at]!;
       while (listing < listings.length && listings[listing]! < at) listing += 2;
-      if (listings[listing] === at || !list.isComplete || list === this.finalList) continue;
+      if (listings[listing] === at || !provesAbsence(list, this.operations) || list === this.finalList)
+        continue;
       absences.push(this.#listed(list, null));
       for (; next < accesses.length && accesses[next]!.op < list.op; next++)
         if (accesses[next]!.end !== NEVER) busyUntil = Math.max(busyUntil, accesses[next]!.end);
       if (busyUntil < list.op) at = Math.max(at, this.#firstListPast(accesses[next]?.op ?? NEVER) - 1);
     }
     const { finalList } = this;
-    if (finalList?.isComplete && !accesses.some(({ op }) => op === finalList.op))
+    if (
+      finalList &&
+      provesAbsence(finalList, this.operations) &&
+      !accesses.some(({ op }) => op === finalList.op)
+    )
       absences.push(this.#listed(finalList, null));
     return absences;
   }

@@ -164,9 +164,70 @@ it('is never valid with a malformed response, which hides no anomaly', () => {
   expect(types(check([create(), broken, read(null)]))).toEqual(['lost-create']);
 });
 
-it.each([true, false])('warns of a final list only if it may be cut (complete: %s)', (isComplete) => {
+it.each([true, false])('warns of a final list only if it is incomplete (complete: %s)', (isComplete) => {
   const { warnings = [] } = check([create(), final(list([['7', note(1)]], isComplete))]);
-  expect(warnings).toEqual(isComplete ? [] : [expect.stringContaining('raise "listLimit"')]);
+  expect(warnings).toEqual(isComplete ? [] : [expect.stringContaining('was incomplete')]);
+});
+
+describe('a list that may be cut', () => {
+  const long = (possibleLimit: number, ...ids: string[]) => {
+    const op = list(ids.map((id) => [id, note(1)]));
+    return { ...op, output: { ...(op.output as object), possibleLimit } };
+  };
+  const lacking = [create(), final(long(100)), read(note(1))];
+
+  it('must have every record if an earlier or a later list was longer', () => {
+    expect(types(check([long(101), ...lacking]))).toEqual(['list-disagrees']);
+    expect(check([...lacking, long(101)]).anomalies[0]!.steps).toContain(
+      "The server did not cut the list (op 2) at 100 records, because process 3's list (op 6) returned 101.",
+    );
+  });
+
+  it('otherwise gets a warning, but only if it lacks a record', () => {
+    expect(check([...lacking, long(100)]).warnings).toEqual([expect.stringContaining('more than 100')]);
+    expect(check([create(), final(long(100, '7'))]).warnings).toBeUndefined();
+    expect(check([create(), read(note(1)), timedOut(remove()), final(long(100))]).warnings).toBeUndefined();
+  });
+
+  it('must not repeat a record', () => {
+    expect(types(check([create(), final(long(100, '7', '7'))]))).toEqual(['list-disagrees']);
+  });
+});
+
+describe('advice', () => {
+  const [title, text] = [update({ title: 2 }), update({ text: 3 })];
+
+  it.each([
+    [17, 18, true],
+    [7, null, true],
+    [7, 8, false],
+    [40, 41, false],
+  ])('suspects a fault from %d to %s ms: %s', (atMs, untilMs, isSuspect) => {
+    const history = historyOf(scripted([create(), [title, text], update({ title: 4 }), read(note(4, 1))]));
+    const faults = [{ ...faultOf(atMs, untilMs), nemesis: 'power' }];
+    const { summary, anomalies } = resources().check(history, contextOf({ faults }));
+    const suspicion = /may be a fault \(power of n1 .*race with process 1's update.*Only if/;
+    expect(summary.endsWith('accepts that, but a fault may be the cause')).toBe(isSuspect);
+    expect(suspicion.test(anomalies[0]!.steps!.join(' '))).toBe(isSuspect);
+  });
+
+  it.each<[string, Script]>([
+    ['both concurrent updates are lost', [[title, text], read(note(1))]],
+    ['the concurrent update failed', [[failed(title, 'unavailable'), text], read(note(1))]],
+    ['the value was read after the race', [[title, text], read(note(2, 3)), read(note(2, 1))]],
+    ['an indeterminate update began too late', [text, timedOut(title), read(note(2, 1))]],
+    ['an indeterminate update had ended', [timedOut(title), read(note(2, 1)), text, read(note(2, 1))]],
+    ['a record returns without the update', [[remove(), timedOut(title)], list([['7', note(1)]])]],
+  ])('is absent, and last-writer-wins is no excuse, if %s', (_, script) => {
+    expect(check([create(), ...script]).summary).not.toContain('accept');
+    expect(check([create(), ...script], 'last-writer-wins').valid).toBe(false);
+  });
+
+  it('suggests lag only if the list was seen to catch up', () => {
+    const script = [create(), list([]), read(note(1))];
+    expect(check(script).summary).not.toContain('accept');
+    expect(check([...script, list([['7', note(1)]])]).summary).toContain('accept: [lagging-lists]');
+  });
 });
 
 it('numbers only events in a witness, among them the faults between its operations', () => {

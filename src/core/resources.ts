@@ -85,4 +85,9 @@ export interface ListValue {
   readonly records?: readonly ListedRecord[];
   /** False if a missing or repeated record proves nothing, as when records can move between pages. */
   readonly isComplete?: boolean;
+  /**
+   * The length of a list that the server may have cut, with the records of others. A record that this list
+   * lacks proves something only if another list of the resource was longer.
+   */
+  readonly possibleLimit?: number;
 }

@@ -4,15 +4,14 @@
  * the load continues for the recovery period. Make-up faults (see `main-phase.ts`) and final reads follow.
  */
 
-import type { Context } from '../core/context.ts';
 import type { Nemesis, NemesisOptions } from '../core/faults/nemesis.ts';
 import { areTriggeredFaultsLong, type TriggerSource } from '../core/faults/trigger.ts';
-import type { Generator, GeneratorLike } from '../core/generator.ts';
+import type { GeneratorLike } from '../core/generator.ts';
 import { afterFirstSuccess } from '../core/generators/after-first-success.ts';
 import { any } from '../core/generators/any.ts';
-import { nextOp } from '../core/generators/ask.ts';
 import { between } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
+import { lazy } from '../core/generators/lazy.ts';
 import type { Gap } from '../core/generators/paced.ts';
 import { phases } from '../core/generators/phases.ts';
 import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
@@ -136,12 +135,6 @@ function paced(
   const gapNs: Gap = (random, { timeNs }) =>
     random.int((2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, short?.rateMin ?? 0)));
   return spaced({ firstNs: 0, gapNs }, load);
-}
-
-/** Creates the generator only when its first operation is due. */
-function lazy(create: (context: Context) => GeneratorLike): Generator {
-  const generator: Generator = { op: (context) => nextOp(create(context), context), update: () => generator };
-  return generator;
 }
 
 /** The nemeses, and what they are run with. */

@@ -243,14 +243,14 @@ describe('a list', () => {
     expect(await run('delete', 1)).toMatchObject({ type: 'ok', value: { id: '1' } });
   });
 
-  it('is complete only if the server is known to return longer ones', async () => {
+  it('states its whole length if the server may have cut it', async () => {
     const { run, reply } = await start({ listLimit: 2 });
     const found = [];
     for (const length of [1, 2, 4, 3]) {
       reply([200, Array.from({ length }, (_, id) => ({ ...FOREIGN, id }))]);
-      found.push((await run('list')).value.isComplete);
+      found.push((await run('list')).value.possibleLimit);
     }
-    expect(found).toEqual([true, false, false, true]);
+    expect(found).toEqual([undefined, 2, 4, 3]);
   });
 
   it('may lose its last page under load, but not at the end', async () => {

@@ -46,6 +46,7 @@ interface Detail {
   readonly against?: number;
   readonly rows: readonly Row[];
   readonly accept?: readonly string[];
+  readonly suspectFaults?: readonly string[];
 }
 
 const view: AnomalyView = {
@@ -71,7 +72,8 @@ const view: AnomalyView = {
       [...tones].map(([op, tone]) => ({ op, tone })),
     );
     const notes = ['#N is a value that carries the number N of its write.'];
-    if (detail.accept)
+    if (detail.suspectFaults) notes.push(`A fault may be the cause: ${detail.suspectFaults.join('; ')}.`);
+    else if (detail.accept)
       notes.push(
         `If this behavior is intended, describe ${detail.resource} with accept: [${detail.accept.join(', ')}].`,
       );

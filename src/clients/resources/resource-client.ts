@@ -23,7 +23,7 @@ interface Pass {
   readonly attempt: Attempt;
   /** The records of the run. They are absent if the list failed. */
   readonly records?: readonly ListedRecord[];
-  readonly mayBeCut?: boolean;
+  readonly possibleLimit?: number;
 }
 
 const FINAL_PASSES_MAX = 5;
@@ -36,14 +36,11 @@ export class ResourceClient {
   readonly #resource: Resource;
   readonly #timeoutMs: number;
   readonly #records: OwnRecords;
-  /** The server does not cut a list that is shorter than this. */
-  #uncutLength: number;
 
   constructor(resource: Resource, timeoutMs: number, isChecked: boolean) {
     this.#records = new OwnRecords(isChecked || !resource.description.read);
     this.#resource = resource;
     this.#timeoutMs = timeoutMs;
-    this.#uncutLength = resource.description.listLimit ?? Infinity;
   }
 
   /** The value of the completion is that of the invocation, with what the operation found out. */
@@ -161,7 +158,7 @@ export class ResourceClient {
     const mustSettle = isFinal && [this.#resource.description.accept].flat().includes('lagging-lists');
     let previous: string | undefined;
     for (let passes = 1; ; passes++) {
-      const { attempt, records, mayBeCut } = await this.#pass(send);
+      const { attempt, records, possibleLimit } = await this.#pass(send);
       // Under load, a delete can remove the last page after the previous page has announced it.
       if (attempt.unexpected?.isPageGone && !isFinal)
         return { ...attempt, completion: { type: 'fail', error: 'txn-conflict' } };
@@ -171,7 +168,7 @@ export class ResourceClient {
       const content = isFinal ? String(records.map((each) => JSON.stringify(each)).sort()) : '';
       const isStable = (isOnePage && !mustSettle) || content === previous;
       if (isStable || !isFinal || passes === FINAL_PASSES_MAX)
-        return withValue(attempt, { records, isComplete: isStable && !mayBeCut });
+        return withValue(attempt, { records, isComplete: isStable, ...(possibleLimit && { possibleLimit }) });
       previous = content;
       if (mustSettle) await sleep(SETTLE_MS);
     }
@@ -195,8 +192,8 @@ export class ResourceClient {
     }
     // The server's limit also counts the records of others, and those that count as deleted.
     const { length } = attempt.completion.value as readonly unknown[];
-    this.#uncutLength = Math.max(this.#uncutLength, length);
-    return { attempt, records, mayBeCut: length === this.#uncutLength };
+    const { listLimit = Infinity } = this.#resource.description;
+    return length < listLimit ? { attempt, records } : { attempt, records, possibleLimit: length };
   }
 }
 
