@@ -3,9 +3,7 @@
  * and list them. At the end, they list every resource, and read every record that was acknowledged.
  */
 
-import { allowsLag } from '../checkers/resources/decide.ts';
-import { resources } from '../checkers/resources/index.ts';
-import { operationsByResource, seemsCut } from '../checkers/resources/operations.ts';
+import { allowsLag, operationsByResource, resources, seemsCut } from '../checkers/resources/index.ts';
 import {
   type CreateValue,
   firstKeys,

@@ -30,6 +30,8 @@ import { explain } from './explain.ts';
 import { operationsByResource, requestDefect, responseDefect, seemsCut } from './operations.ts';
 import { untestedWarning } from './untested.ts';
 
+export { allowsLag, operationsByResource, seemsCut };
+
 const NAME = 'resources';
 
 /** Options of `resources`. */

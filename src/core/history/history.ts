@@ -12,7 +12,7 @@ import type { Key, Op, OpExchange, OpType, ProcessId } from './op.ts';
 import { PollPacker } from './packed-polls.ts';
 import { type PackedTxns, TxnPacker } from './packed-txns.ts';
 import { ProcessTable } from './process-table.ts';
-import { type OperationWording, recordWording } from './record-notation.ts';
+import { type KnownIds, type OperationWording, recordWording } from './record-notation.ts';
 
 /** What `append` takes: an operation without its index. */
 export type NewOp = Omit<Op, 'index'>;
@@ -65,6 +65,7 @@ export class History {
   readonly #values: unknown[] = [];
   readonly #messages = new Map<number, string>();
   #exchanges: ExchangeLog | undefined;
+  #knownIds: KnownIds | undefined;
   readonly #packer = new TxnPacker();
   readonly #polls = new PollPacker();
   readonly #fs = new Interner<string>();
@@ -171,7 +172,9 @@ export class History {
 
   /** A client's invocation in the declared notation. Undefined if the workload has none. */
   wordingAt(invocation: number): OperationWording | undefined {
-    return this.notation === 'records' ? recordWording(this, invocation) : undefined;
+    if (this.notation !== 'records') return undefined;
+    this.#knownIds ??= { length: 0, byKey: new Map() };
+    return recordWording(this, invocation, this.#knownIds);
   }
 
   /** The value. A packed one is unpacked into a new object at each call. */

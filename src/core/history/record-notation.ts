@@ -15,10 +15,13 @@ export interface OperationWording {
 const LISTED_MAX = 4;
 
 /** The first id of each key, among the first `length` events of a history. */
-const knownIds = new WeakMap<History, { length: number; readonly byKey: Map<Key | undefined, string> }>();
+export interface KnownIds {
+  length: number;
+  readonly byKey: Map<Key | undefined, string>;
+}
 
 /** Undefined if the invocation names no resource. A stored history may have values of any form. */
-export function recordWording(history: History, op: number): OperationWording | undefined {
+export function recordWording(history: History, op: number, known: KnownIds): OperationWording | undefined {
   const request = properties(history.valueAt(op));
   const { resource } = request;
   if (typeof resource !== 'string') return undefined;
@@ -27,7 +30,7 @@ export function recordWording(history: History, op: number): OperationWording | 
   const isOk = history.outcomeOf(op) === 'ok';
   if (key === undefined)
     return { subject: resource, argument: resource, result: isOk ? listedRecords(response.records) : '' };
-  const id = typeof response.id === 'string' ? response.id : firstId(history, key);
+  const id = typeof response.id === 'string' ? response.id : firstId(history, key, known);
   const subject = id === undefined ? resource : `${resource} id ${id}`;
   const written = markedFields(request.fields);
   const { version } = properties(response.ifMatch);
@@ -45,9 +48,7 @@ function properties(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** An operation that timed out has no id of its own, but another operation on its record may have one. */
-function firstId(history: History, key: Key): string | undefined {
-  const known = knownIds.get(history) ?? { length: 0, byKey: new Map() };
-  knownIds.set(history, known);
+function firstId(history: History, key: Key, known: KnownIds): string | undefined {
   for (; known.length < history.length; known.length++) {
     const { id } = properties(history.valueAt(known.length));
     const owner = history.keyAt(known.length);
