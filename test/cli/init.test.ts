@@ -109,11 +109,21 @@ async function drafted(source, name = 'api.json') {
 }
 
 describe('the draft from an OpenAPI document', () => {
+  it('invents no address to match a pattern', async () => {
+    const record = object({ title: TEXT, storage: { type: 'string', pattern: '^(s3|gs)://.*$' } }, [
+      'storage',
+    ]);
+    const user = new InProcessUser({ 'api.json': JSON.stringify(openApi(collection('/repos', record))) });
+    await user.run('init api.json --run server');
+    expect(parse(user.read('api.faultline.yaml')).resources['/repos'].storage).toMatch(/^<TODO .*address/);
+  });
+
   it('has a valid value for each required field, and two text fields', async () => {
     const cases = {
       contact: [{ type: 'string', format: 'email', example: 'ann@real.test' }, 'a@example.com'],
       hook: [{ type: 'string', example: 'https://real.test/hook' }, 'https://example.invalid/a'],
       due: [{ anyOf: [{ type: 'null' }, { type: 'string', format: 'date' }] }, '2020-01-02'],
+      endsAt: [{ type: 'string', format: 'date-time' }, '2037-01-02T03:04:05Z'],
       size: [{ type: 'integer', minimum: 10, exclusiveMinimum: true, multipleOf: 5 }, 15],
       ratio: [{ type: 'number', exclusiveMinimum: 0, exclusiveMaximum: 1 }, 0.5],
       sku: [{ type: 'string', pattern: '^(AB|CD)-\\d{3}[a-z]?$' }, 'AB-111'],

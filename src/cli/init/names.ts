@@ -43,6 +43,11 @@ export function isUserName(name: string): boolean {
   return /(^|_)(user_?name|user|login|owner|account|identity|identifier)$/.test(snakeCase(name));
 }
 
+/** Such a date ends a period. */
+export function isEndName(name: string): boolean {
+  return /expir|until|(^|_)(ends?|to)(_|$)/.test(snakeCase(name));
+}
+
 /** Servers rarely restrict the text in such a field. */
 export function isProseName(name: string): boolean {
   const whole = /^((first|last|full|display|given|family|nick)_?)?name$|^(label|value|subject|caption|bio)$/;

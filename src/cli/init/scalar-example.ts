@@ -1,7 +1,7 @@
 /** A text, number or boolean that a schema accepts. */
 import { isScalar, scalarText } from './data.ts';
 import { todo } from './draft.ts';
-import { isCredentialName, isIdName, isPasswordName, snakeCase } from './names.ts';
+import { isCredentialName, isEndName, isIdName, isPasswordName, snakeCase } from './names.ts';
 import type { Schema } from './schema.ts';
 
 export const PLAIN_TEXT = 'example';
@@ -111,7 +111,7 @@ function textExample(name: string, schema: Schema, shown: readonly string[]): st
   if (min > TEXT_LENGTH_MAX) return todo(`text of ${min} characters`);
   const format = textFormat(name, schema) ?? '';
   // A server may reject an end that has passed, and the example of a document soon has.
-  if (format.startsWith('date') && /expir|until/i.test(name) && shown.every((each) => each.includes('T')))
+  if (format.startsWith('date') && isEndName(name) && shown.every((each) => each.includes('T')))
     return FORMAT_EXAMPLES.get(format)!.replace(/^\d+/, '2037');
   const formatted = FORMAT_EXAMPLES.get(format);
   const mayCopy = !isCredentialName(name) && !/^(password|host|ip|ur|email|absolute)/.test(format);
@@ -127,7 +127,10 @@ function textExample(name: string, schema: Schema, shown: readonly string[]): st
   if (formatted !== undefined && (pattern === '' || 'format' in schema.keywords))
     return formatted.padEnd(min, 'a');
   if (pattern === '') return PLAIN_TEXT.padEnd(min, 'a').slice(0, max);
-  return textMatching(pattern, min) ?? todo('text that matches the pattern of this field');
+  const matching = textMatching(pattern, min);
+  if (matching === undefined) return todo('text that matches the pattern of this field');
+  // An invented address may belong to someone else.
+  return addressFormat(matching) === undefined ? matching : todo('an address of your own');
 }
 
 const PATTERN_TOKEN =

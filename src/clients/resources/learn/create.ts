@@ -217,5 +217,5 @@ function advice(status: number | undefined): string {
     );
   if (UNSUPPORTED.includes(status))
     return `check the path, or add the request, as in "create: 'PUT /PATH/{key}'"`;
-  return 'correct the example as the response asks; it needs one field that accepts any text or integer';
+  return 'correct the example as the response asks, and keep one field that accepts any text or integer';
 }

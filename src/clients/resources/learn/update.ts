@@ -67,7 +67,7 @@ function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
   const cause = reason ? `no PATCH, PUT or POST changed a field${reason}` : 'no request for them is known';
   lab.note(
     `updates are not tested, because ${cause}; ` +
-      'to test them, add a field that can change to the example, or add "update"',
+      'if records can change, add "update", or put a field that can change into the example',
   );
 }
 
