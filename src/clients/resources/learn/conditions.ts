@@ -26,9 +26,12 @@ export function distinguishingCondition(
   if (rows !== undefined) return rows === 0 && success?.rows !== 0 ? { rows } : undefined;
   if (status !== success?.status) return status;
   if (Array.isArray(body) && body.length === 0) return text === success?.text ? undefined : { body: [] };
-  const emptied = leavesIn(body).find(
+  const emptied = leavesIn(body).filter(
     ({ path, value }) =>
       !value && path.every((name) => typeof name === 'string') && partAt(success?.body, path),
   );
-  return emptied && { body: withPart({}, emptied.path, emptied.value) };
+  // A number such as a duration can be 0 by chance. It counts only as the number of records, which was 1.
+  const sign =
+    emptied.find(({ value }) => value !== 0) ?? emptied.find(({ path }) => partAt(success?.body, path) === 1);
+  return sign && { body: withPart({}, sign.path, sign.value) };
 }
