@@ -131,7 +131,8 @@ function checkExistingTests(executions: readonly Execution[], faults: readonly F
   const stats = { passed: executions.length - failed.length, failed: failed.length };
   const examined: Examined = { count: executions.length, unit: 'executions' };
   if (final.exitCode === 0) {
-    const summary = `${scope}: ${failed.length} failed${faults.length > 0 ? ' under faults' : ''}, and the tests pass at the end`;
+    const when = faults.length > 0 ? ' under faults' : '';
+    const summary = `${scope}: ${failed.length} failed${when}, and the tests pass at the end`;
     const warnings = [
       `no fault made ${name} fail; check that they use the run's nodes, and not a server of their own`,
     ];

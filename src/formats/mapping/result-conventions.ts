@@ -117,7 +117,8 @@ export function inferResults(draft: Draft): Question | undefined {
   // A step without an amount keeps its function, and the checkers take its result as the total too.
   if (returnsTotals && numeric.some(({ kind }) => isCounterStep(kind)))
     mapping.assumptions.push(
-      `increments and decrements are taken to return the new total; --outcomes ${ADD_RESULT}=ok ignores their results`,
+      'increments and decrements are taken to return the new total; ' +
+        `--outcomes ${ADD_RESULT}=ok ignores their results`,
     );
   if (words.get(ADD_RESULT) === 'value') withTotals.add('add');
   const placeholder = possiblePlaceholder(draft);
