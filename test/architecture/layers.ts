@@ -43,7 +43,8 @@ export const LAYERS: readonly Layer[] = [
   { name: 'sdk-api', files: /^src\/api\/sdk\.ts$/, imports: ['sdk'] },
   { name: 'core', files: /^src\/core\//, imports: [] },
   { name: 'views', files: /^src\/views\//, imports: ['core'] },
-  { name: 'kernel', files: /^src\/sim\/kernel\//, imports: ['core', 'sim'] },
+  { name: 'protocols', files: /^src\/protocols\//, imports: ['core'] },
+  { name: 'kernel', files: /^src\/sim\/kernel\//, imports: ['core', 'sim', 'protocols'] },
   { name: 'sim', files: /^src\/sim\//, imports: ENV },
   { name: 'runtimes', files: /^src\/runtimes\/[^/]+$/, imports: ['core', 'sim', 'kernel'] },
   { name: 'sim-env', files: /^src\/runtimes\/env\//, imports: [...ENV, 'sim'] },
@@ -58,7 +59,7 @@ export const LAYERS: readonly Layer[] = [
   { name: 'store', files: /^src\/store\//, imports: ['core', 'views'] },
   { name: 'formats', files: /^src\/formats\//, imports: ['core', 'store'] },
   { name: 'serve', files: /^src\/serve\//, imports: ['core', 'views', 'store'] },
-  { name: 'rca', files: /^src\/rca[./]/, imports: ['core', 'views'] },
+  { name: 'rca', files: /^src\/rca[./]/, imports: ['core', 'views', 'protocols'] },
   {
     name: 'catalog',
     files: /^src\/catalog[./]/,
