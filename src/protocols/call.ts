@@ -1,4 +1,5 @@
-/** What a decoder makes of the bytes of a connection: calls, their outcomes, and the messages between them. */
+/** What a decoder makes of the bytes of a connection: calls, their outcomes, and other messages. */
+import type { Facts } from './facts.ts';
 
 export type Protocol = 'postgres' | 'mysql' | 'redis' | 'http';
 
@@ -11,7 +12,7 @@ export interface Span {
   end: number;
 }
 
-/** A number is given as its decimal digits, and SQL's NULL as null. A huge value is cut off. */
+/** A number is given as text, unless it is in PostgreSQL's binary format. A huge value is cut off. */
 export type Value = Uint8Array | null;
 
 /** A Redis map is a list of alternating keys and values. */
@@ -58,7 +59,7 @@ export interface HttpMessage {
 /** The calls of one transaction share this object. */
 export interface Transaction {
   readonly begin: Call;
-  /** The commit or the rollback. */
+  /** The commit, the rollback, or the call after which the server reported the end. */
   end?: Call;
 }
 
@@ -73,13 +74,15 @@ export interface Call {
   readonly command: string;
   /** The SQL, the target of an HTTP request, or the source of a Redis script, also one called by its SHA. */
   readonly text: string;
-  /** The parameters of the SQL, or the arguments of a Redis command. Empty if one may be a credential. */
+  /** The parameters of the SQL, or the arguments of a Redis command up to a possible credential. */
   readonly parameters: readonly Value[];
   /** The request without its values, such as `SET lock:*`. */
   readonly name: string;
+  /** What the call reads and writes. */
+  readonly facts: Facts;
   /** The call sets up the connection. It has no text and no parameters. */
   readonly isHandshake: boolean;
-  /** The call concerns the connection or the server and no data, as a handshake, a ping or a prepare does. */
+  /** The call concerns no data. Examples are a handshake, a ping, a prepare and Redis's MULTI. */
   readonly isControl: boolean;
   /** False if the call only reads, or is SQL inside a transaction that has yet to commit. */
   readonly hasEffect: boolean;
@@ -103,7 +106,7 @@ export interface OneWayMessage extends Span {
 
 /** The decoder calls these during the write that causes them. */
 export interface CallListener {
-  /** The request is known. The body of an HTTP request, or the rest of a huge one, may still follow. */
+  /** The request is known. The body of an HTTP request may still follow. */
   onRequest?(call: Call): void;
   /** The reply has begun, at `call.reply.start`. */
   onReply?(call: Call): void;
@@ -113,7 +116,7 @@ export interface CallListener {
 export interface DecoderOptions extends CallListener {
   /** Identifies the connection in its calls. Default: 0. */
   readonly connection?: number;
-  /** Saves time and memory: the calls get no SQL parameters, rows, Redis replies or HTTP bodies. */
+  /** Saves time and memory: the calls get no SQL parameters, rows, scripts, Redis replies or HTTP bodies. */
   readonly omitsValues?: boolean;
   /** The sources of Redis scripts by SHA. Connections to one server should share this map. */
   readonly scripts?: Map<string, string>;
