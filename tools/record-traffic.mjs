@@ -108,7 +108,7 @@ async function useMysql(port) {
 }
 
 async function useRedis(port) {
-  const client = new Redis({ host, port, password, enableReadyCheck: false });
+  const client = new Redis({ host, port, password, protocol: 2, enableReadyCheck: false });
   await client.pipeline().set('user:1', 'a\r\n*1\r\n').get('user:2').lpop('user:1').exec();
   await client.multi().lpush('jobs', 7).lrange('jobs', 0, -1).exec();
   client.defineCommand('bump', { numberOfKeys: 1, lua: "return redis.call('INCR', KEYS[1])" });

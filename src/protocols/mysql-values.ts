@@ -9,6 +9,7 @@ const TYPE = { float: 4, double: 5, null: 6, timestamp: 7, date: 10, time: 11, d
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8, 9: 4, 13: 2 };
 const LENGTH_BYTES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 const NULL = 0xfb;
+const VALUES_MAX = 4096;
 
 /** What the client has sent for a statement before an execution. */
 export interface Bindings {
@@ -29,7 +30,7 @@ export function columnType(definition: Buffer): number {
 
 export function textRow(packet: Buffer): Value[] {
   const values: Value[] = [];
-  for (const fields = new Fields(packet); !fields.isAtEnd; ) {
+  for (const fields = new Fields(packet); !fields.isAtEnd && values.length < VALUES_MAX; ) {
     const first = fields.byte();
     values.push(first === NULL ? null : fields.take(readLength(fields, first)));
   }

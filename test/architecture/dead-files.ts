@@ -19,7 +19,7 @@ const ENTRIES = [
   /^tools\/(docs|mutation|plans)\/main\.ts$/,
   /^examples\/((npm|servers)\/)?[^/]+\/[^/]+\.ts$/,
   /^test\/fuzz\/main\.ts$/,
-  /^checkers\/.*\/testing\/[^/]+\.fuzz\.ts$/,
+  /^(checkers\/.*|src\/protocols)\/testing\/[^/]+\.fuzz\.ts$/,
   /^vitest\.config\.ts$/,
   /^test\/setup\/[^/]+\.ts$/,
 ];

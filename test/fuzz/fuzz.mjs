@@ -1,6 +1,6 @@
 /**
- * Bundles the fuzz command with every fuzzer under `checkers/` (`testing/NAME.fuzz.ts`) and runs it. The
- * built package contains neither tests nor fast-check, and plain Node cannot load TypeScript.
+ * Bundles the fuzz command with every fuzzer (`testing/NAME.fuzz.ts`) of the checkers and the protocols, and
+ * runs it. The built package contains neither tests nor fast-check, and Node cannot load TypeScript.
  */
 import { mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -8,11 +8,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const checkers = path.join(root, 'checkers');
-const files = readdirSync(checkers, { recursive: true })
+const files = ['checkers', 'src/protocols']
+  .flatMap((top) => readdirSync(path.join(root, top), { recursive: true }).map((file) => path.join(top, file)))
   .filter((file) => file.endsWith('.fuzz.ts'))
   .sort();
-const imports = files.map((file, i) => `import f${i} from './checkers/${file.split(path.sep).join('/')}';`);
+const imports = files.map((file, i) => `import f${i} from './${file.split(path.sep).join('/')}';`);
 const contents = `${imports.join('\n')}
 import { main } from './test/fuzz/main.ts';
 await main([${files.map((_, i) => `f${i}`).join(', ')}].flat());

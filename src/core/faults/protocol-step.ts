@@ -16,6 +16,10 @@ export interface ProtocolStep {
   readonly isFromClient: boolean;
   /** False if the request only reads, or writes inside a transaction that has yet to commit. */
   readonly hasEffect: boolean;
+  /** Undefined if the traffic cannot be decoded. */
+  readonly protocol?: 'postgres' | 'mysql' | 'redis' | 'http';
+  /** Set if the request sets up its connection, as a login does. */
+  readonly isHandshake?: boolean;
 }
 
 /** As the name in a step fault, it matches every step. */

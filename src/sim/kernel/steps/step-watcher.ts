@@ -1,8 +1,8 @@
 /** Follows the requests and replies on all TCP connections between machines, and lists the distinct steps. */
 import type { ProtocolStep, StepFault } from '../../../core/faults/protocol-step.ts';
+import type { Call } from '../../../protocols/call.ts';
+import { ConnectionDecoder } from '../../../protocols/decoder.ts';
 import type { Endpoint } from '../net/tcp.ts';
-import { RequestNamer } from './request-namer.ts';
-import type { NamedRequest } from './sql-session.ts';
 
 /** Bounds the list if a program puts values into its requests that are not recognized as such. */
 const STEPS_MAX = 200;
@@ -14,29 +14,44 @@ export interface StepEvent {
   readonly step: ProtocolStep;
   readonly at: StepFault['at'];
   readonly sender: Endpoint;
+  /** The bytes of the write. */
+  readonly data: Uint8Array;
+  /** Where the request or the reply begins in `data`, or 0 if it began in an earlier write. */
+  readonly offset: number;
 }
 
 interface Conversation {
-  readonly namer: RequestNamer;
+  readonly decoder: ConnectionDecoder;
+  /** The calls whose request or reply the decoder has found in the current write. */
+  readonly found: Call[];
   requestBytes: number;
-  /** Each has the offset of its request in the stream. */
-  unanswered: { readonly step: ProtocolStep; readonly offset: number }[];
+  replyBytes: number;
+  /** The requests whose replies cannot be decoded, each with the offset of its write in the stream. */
+  readonly unanswered: { readonly step: ProtocolStep; readonly offset: number }[];
 }
 
 export class StepWatcher {
   readonly #onStep: (event: StepEvent) => void;
+  readonly #onHandshake: ((event: StepEvent) => void) | undefined;
   /** By the end that opened the connection, which is taken for the one that sends requests. */
   readonly #conversations = new WeakMap<Endpoint, Conversation>();
   readonly #steps = new Map<string, ProtocolStep>();
+  readonly #handshakeSteps = new Map<string, ProtocolStep>();
   #isStopped = false;
 
-  constructor(onStep: (event: StepEvent) => void) {
+  constructor(onStep: (event: StepEvent) => void, onHandshake?: (event: StepEvent) => void) {
     this.#onStep = onStep;
+    this.#onHandshake = onHandshake;
   }
 
-  /** In the order in which they first occurred. */
+  /** In the order in which they first occurred, without handshakes. */
   get steps(): readonly ProtocolStep[] {
     return [...this.#steps.values()];
+  }
+
+  /** `clear` keeps these, because every new connection repeats them. */
+  get handshakeSteps(): readonly ProtocolStep[] {
+    return [...this.#handshakeSteps.values()];
   }
 
   /** Forgets the steps so far, such as those that create a schema, which no fault could meet again. */
@@ -53,39 +68,82 @@ export class StepWatcher {
     if (this.#isStopped || !sender.crossesNetwork) return;
     const conversation = this.#conversationOf(sender.isActiveOpen ? sender : sender.peer!);
     if (sender.isActiveOpen) this.#onRequests(sender, data, conversation);
-    else if (conversation.requestBytes === 0) conversation.namer.onGreeting(data);
-    else this.#onReply(sender, conversation);
+    else this.#onReplies(sender, data, conversation);
   }
 
   #conversationOf(opener: Endpoint): Conversation {
-    if (!this.#conversations.has(opener))
-      this.#conversations.set(opener, { namer: new RequestNamer(), requestBytes: 0, unanswered: [] });
+    if (!this.#conversations.has(opener)) this.#conversations.set(opener, newConversation());
     return this.#conversations.get(opener)!;
   }
 
   #onRequests(sender: Endpoint, data: Uint8Array, conversation: Conversation): void {
-    for (const request of conversation.namer.onWrite(data)) {
-      if (request.name === '') continue;
-      const step = this.#stepOf(request, sender);
-      if (conversation.unanswered.length === UNANSWERED_MAX) conversation.unanswered.shift();
-      conversation.unanswered.push({ step, offset: conversation.requestBytes });
-      this.#onStep({ step, at: 'request', sender });
-    }
+    const { decoder, found, unanswered, requestBytes } = conversation;
+    decoder.write('client', data);
     conversation.requestBytes += data.length;
+    const requests: (Call | undefined)[] = found.splice(0);
+    // The frames that follow an HTTP upgrade are no requests.
+    if (decoder.protocol === undefined || (decoder.isOpaque('client') && decoder.protocol !== 'http'))
+      requests.push(undefined);
+    for (const call of requests) {
+      const step = protocolStep(sender, call);
+      this.#list(step);
+      if (call === undefined || decoder.isOpaque('server')) unanswered.push({ step, offset: requestBytes });
+      if (unanswered.length > UNANSWERED_MAX) unanswered.shift();
+      const offset = Math.max(0, (call?.request.start ?? 0) - requestBytes);
+      this.#report({ step, at: 'request', sender, data, offset });
+    }
   }
 
-  /** A write of the server counts as the reply to every request that it has read by then. */
-  #onReply(sender: Endpoint, conversation: Conversation): void {
-    const answered = conversation.unanswered.filter(({ offset }) => offset < sender.readByteCount);
-    conversation.unanswered = conversation.unanswered.slice(answered.length);
-    for (const { step } of answered) this.#onStep({ step, at: 'reply', sender });
+  #onReplies(sender: Endpoint, data: Uint8Array, conversation: Conversation): void {
+    const { decoder, found, unanswered, replyBytes } = conversation;
+    decoder.write('server', data);
+    conversation.replyBytes += data.length;
+    for (const call of found.splice(0)) {
+      const step = protocolStep(sender.peer!, call);
+      if (!hasRequest(call)) this.#list(step);
+      this.#report({ step, at: 'reply', sender, data, offset: Math.max(0, call.reply!.start - replyBytes) });
+    }
+    // An opaque write counts as the reply to every request that the server has read by then.
+    while (unanswered.length > 0 && unanswered[0]!.offset < sender.readByteCount)
+      this.#report({ step: unanswered.shift()!.step, at: 'reply', sender, data, offset: 0 });
   }
 
-  #stepOf(request: NamedRequest, { machine, peerMachine }: Endpoint): ProtocolStep {
-    const isFromClient = machine.storage === null;
-    const step = { ...request, node: (isFromClient ? peerMachine : machine).id, isFromClient };
-    const key = `${step.node} ${isFromClient} ${step.name}`;
-    if (this.#steps.size < STEPS_MAX && !this.#steps.has(key)) this.#steps.set(key, step);
-    return step;
+  #list(step: ProtocolStep): void {
+    const steps = step.isHandshake ? this.#handshakeSteps : this.#steps;
+    const key = `${step.node} ${step.isFromClient} ${step.name}`;
+    if (steps.size < STEPS_MAX && !steps.has(key)) steps.set(key, step);
   }
+
+  #report(event: StepEvent): void {
+    if (event.step.isHandshake) this.#onHandshake?.(event);
+    else this.#onStep(event);
+  }
+}
+
+function newConversation(): Conversation {
+  const found: Call[] = [];
+  const decoder = new ConnectionDecoder({
+    omitsValues: true,
+    onRequest: (call) => isStep(call) && hasRequest(call) && found.push(call),
+    onReply: (call) => isStep(call) && found.push(call),
+  });
+  return { decoder, found, requestBytes: 0, replyBytes: 0, unanswered: [] };
+}
+
+function isStep({ isHandshake, isControl, name }: Call): boolean {
+  return isHandshake || (!isControl && name !== '');
+}
+
+/** MySQL's greeting has none. */
+function hasRequest({ request }: Call): boolean {
+  return request.end > request.start;
+}
+
+/** Without a call, the step is a write that could not be decoded. */
+function protocolStep({ machine, peerMachine }: Endpoint, call: Call | undefined): ProtocolStep {
+  const isFromClient = machine.storage === null;
+  const node = (isFromClient ? peerMachine : machine).id;
+  if (call === undefined) return { name: 'data', hasEffect: true, node, isFromClient };
+  const { name, hasEffect, protocol, isHandshake } = call;
+  return { name, hasEffect, node, isFromClient, protocol, isHandshake };
 }
