@@ -21,6 +21,7 @@ const beside = (file) => fileURLToPath(new URL(file, import.meta.url));
 async function bundle() {
   const { viteImportGlobPlugin } = await import('rolldown/experimental');
   const helpLayout = beside('substitutes/help-layout.mjs');
+  const tokenizer = fileURLToPath(new URL('lexer/Tokenizer.js', import.meta.resolve('sql-formatter')));
   const inputs = await Promise.all([
     writeBundle('entries/yargs.mjs', {
       resolve: { alias: { cliui: helpLayout, 'string-width': helpLayout } },
@@ -29,6 +30,12 @@ async function bundle() {
       resolve: { alias: { d3: beside('substitutes/d3.mjs'), jsdom: beside('substitutes/chart-dom.mjs') } },
     }),
     writeBundle('entries/handlebars.mjs'),
+    // CommonJS, because a decoder loads it synchronously when it meets its first SQL statement.
+    writeBundle(
+      'entries/sql-tokenizer.mjs',
+      { resolve: { alias: { 'sql-formatter/tokenizer': tokenizer } } },
+      'cjs',
+    ),
     writeBundle('entries/standalone.mjs', {
       // Lets the bundle drop the parts of the SDK that no checker uses.
       treeshake: { moduleSideEffects: false },
@@ -45,14 +52,15 @@ async function bundle() {
  * Returns the bundled source files. V8 folds a top-level `const` into optimized code, but not a `var` or an
  * import, which slows the hot loops. Hence one file, and Rolldown: esbuild writes `var` for `const`.
  */
-async function writeBundle(entry, options) {
+async function writeBundle(entry, options, format = 'esm') {
   const { build } = await import('rolldown');
+  const file = path.join(OUTDIR, `${path.parse(entry).name}.${format === 'cjs' ? 'cjs' : 'js'}`);
   const { output } = await build({
     ...options,
     input: beside(entry),
     platform: 'node',
     checks: { pluginTimings: false },
-    output: { file: path.join(OUTDIR, `${path.parse(entry).name}.js`), comments: false, minify: MINIFY },
+    output: { file, format, comments: false, minify: MINIFY },
   });
   return output[0].moduleIds;
 }
