@@ -21,7 +21,7 @@ const beside = (file) => fileURLToPath(new URL(file, import.meta.url));
 async function bundle() {
   const { viteImportGlobPlugin } = await import('rolldown/experimental');
   const helpLayout = beside('substitutes/help-layout.mjs');
-  const tokenizer = fileURLToPath(new URL('lexer/Tokenizer.js', import.meta.resolve('sql-formatter')));
+  const lexer = fileURLToPath(new URL('lexer', import.meta.resolve('sql-formatter')));
   const inputs = await Promise.all([
     writeBundle('entries/yargs.mjs', {
       resolve: { alias: { cliui: helpLayout, 'string-width': helpLayout } },
@@ -31,11 +31,7 @@ async function bundle() {
     }),
     writeBundle('entries/handlebars.mjs'),
     // CommonJS, because a decoder loads it synchronously when it meets its first SQL statement.
-    writeBundle(
-      'entries/sql-tokenizer.mjs',
-      { resolve: { alias: { 'sql-formatter/tokenizer': tokenizer } } },
-      'cjs',
-    ),
+    writeBundle('entries/sql-tokenizer.mjs', { resolve: { alias: { 'sql-formatter/lexer': lexer } } }, 'cjs'),
     writeBundle('entries/standalone.mjs', {
       // Lets the bundle drop the parts of the SDK that no checker uses.
       treeshake: { moduleSideEffects: false },

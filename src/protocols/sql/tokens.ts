@@ -30,20 +30,19 @@ interface Tokenizer {
 }
 
 interface Library extends Record<SqlDialect, DialectOptions> {
-  Tokenizer: new (options: DialectOptions['tokenizerOptions']) => Tokenizer;
+  createTokenizer(options: DialectOptions['tokenizerOptions']): Tokenizer;
 }
 
 /** Bounds the time that one text takes. */
-const CHARACTERS_MAX = 64 * 1024;
+const CHARACTERS_MAX = 32 * 1024;
 /** The library tries this after its own strings and comments, so it matches only those that do not end. */
 const UNCLOSED = String.raw`(?:[Ee]?'|["\x60]|/\*|\$(?:[\p{L}_][\p{L}\w]*)?\$)[^]*`;
 /** With these, every character belongs to some token, so the library never throws. */
 const ODD_VALUE = String.raw`\d\w*|[^ -~\p{Alphabetic}]`;
 const SYMBOLS = ['::', '||', ...'!#$%&:?@\\^{|}~[]'];
-/** A comment with these words would make the library skip the statements after it. */
-const FORMATTER_DIRECTIVE = 'sql-formatter-disable';
 
 const TYPES: Readonly<Record<string, Token['type']>> = {
+  IDENTIFIER: 'word',
   QUOTED_IDENTIFIER: 'quoted',
   STRING: 'string',
   NUMBER: 'number',
@@ -59,24 +58,12 @@ function lexicon(dialect: SqlDialect): Vocabulary & { readonly tokenizer: Tokeni
   if (lexicons[dialect] !== undefined) return lexicons[dialect];
   const library: Library = createRequire(import.meta.url)('#sql-tokenizer');
   const options = library[dialect].tokenizerOptions;
-  // The library would compile its thousand words into regular expressions, which is slower than a set.
-  const tokenizer = new library.Tokenizer({
+  const tokenizer = library.createTokenizer({
     ...options,
-    reservedSelect: [],
-    reservedClauses: [],
-    reservedSetOperations: [],
-    reservedJoins: [],
-    reservedKeywordPhrases: [],
-    reservedDataTypePhrases: [],
-    reservedKeywords: [],
-    reservedDataTypes: [],
-    reservedFunctionNames: [],
-    operatorKeyword: false,
     underscoresInNumbers: false,
     operators: SYMBOLS,
     paramTypes: { ...options.paramTypes, custom: [{ regex: UNCLOSED }] },
     variableTypes: [{ regex: ODD_VALUE }],
-    postProcess: (tokens) => tokens,
   });
   lexicons[dialect] = {
     tokenizer,
@@ -102,9 +89,7 @@ export function sqlTokens(sql: string, dialect: SqlDialect): Token[] {
     tokens.push({ type, text, key, isSpaced: start > end, parameter });
     end = start + length;
   };
-  const input = sql
-    .slice(0, CHARACTERS_MAX)
-    .replaceAll(FORMATTER_DIRECTIVE, FORMATTER_DIRECTIVE.toUpperCase());
+  const input = sql.slice(0, CHARACTERS_MAX);
   for (const { type, raw, start } of lexicon(dialect).tokenizer.tokenize(input)) {
     if (type.endsWith('_COMMENT')) {
       if (dialect === 'mysql' && /^\/\*M?!/.test(raw)) add('unreadable', start, 0);
@@ -113,8 +98,7 @@ export function sqlTokens(sql: string, dialect: SqlDialect): Token[] {
       const digits = raw.slice(1).trimStart().length;
       add('symbol', start, 1);
       add('number', start + raw.length - digits, digits);
-    } else
-      add(TYPES[type] ?? (type === 'IDENTIFIER' || /^\w/.test(raw) ? 'word' : 'symbol'), start, raw.length);
+    } else add(TYPES[type] ?? 'symbol', start, raw.length);
   }
   if (sql.length > CHARACTERS_MAX) add('unreadable', end, 0);
   return tokens;
