@@ -87,7 +87,13 @@ async function usePostgres(port) {
 }
 
 async function useMysql(port) {
-  const client = await mysql.createConnection({ host, port, user: 'app', password, multipleStatements: true });
+  const client = await mysql.createConnection({
+    host,
+    port,
+    user: 'app',
+    password,
+    multipleStatements: true,
+  });
   await client.query('CREATE DATABASE d; USE d');
   await client.query('CREATE TABLE t (id int PRIMARY KEY, v text, at datetime)');
   const insert = await client.prepare('INSERT INTO t VALUES (?, ?, ?)');
@@ -123,7 +129,13 @@ async function useRedis(port) {
 }
 
 async function useResp3(port) {
-  const lines = [`HELLO 3 AUTH default ${password}`, 'SUBSCRIBE a', 'PUBLISH a hi', 'HSET h f 1', 'HGETALL h'];
+  const lines = [
+    `HELLO 3 AUTH default ${password}`,
+    'SUBSCRIBE a',
+    'PUBLISH a hi',
+    'HSET h f 1',
+    'HGETALL h',
+  ];
   const client = net.connect(port, host).resume();
   for (const words of [...lines, 'GET none', 'QUIT'].map((line) => line.split(' ')))
     client.write(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`);
@@ -160,9 +172,17 @@ try {
   await start('postgres', ['-D', 'pg', '-k', directory, '-h', ''], 'ready to accept');
   await record('postgres', '.s.PGSQL.5432', usePostgres);
   const paths = [`--datadir=${directory}`, `--socket=${directory}/mariadb`];
-  await start('mariadbd', ['--no-defaults', '--skip-grant-tables', '--skip-networking', ...paths], 'ready for');
+  await start(
+    'mariadbd',
+    ['--no-defaults', '--skip-grant-tables', '--skip-networking', ...paths],
+    'ready for',
+  );
   await record('mysql', 'mariadb', useMysql);
-  await start('redis-server', ['--port', '0', '--unixsocket', 'redis', '--requirepass', password], 'to accept');
+  await start(
+    'redis-server',
+    ['--port', '0', '--unixsocket', 'redis', '--requirepass', password],
+    'to accept',
+  );
   await record('redis', 'redis', useRedis);
   await record('resp3', 'redis', useResp3);
   await record('http', 'http', useHttp);

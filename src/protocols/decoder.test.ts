@@ -3,7 +3,17 @@ import { describe, expect, it } from 'vitest';
 import { sliceOf } from '../../test/fuzz/slice.ts';
 import { KEPT_BYTES_MAX } from './byte-stream.ts';
 import protocols from './testing/decoder.fuzz.ts';
-import { decode, int32, mysqlPacket, postgresPacket as pg, redisCommand, STARTUP, split, TRAFFIC, transcript } from './testing/traffic.ts';
+import {
+  decode,
+  int32,
+  mysqlPacket,
+  postgresPacket as pg,
+  redisCommand,
+  STARTUP,
+  split,
+  TRAFFIC,
+  transcript,
+} from './testing/traffic.ts';
 import { PENDING_MAX } from './wire.ts';
 
 const lines = (...writes: string[]) => transcript(decode(writes));
@@ -44,7 +54,11 @@ describe('recorded traffic', () => {
   });
 
   it('is the same wherever it is split, even if it is corrupt', () => {
-    expect(sliceOf(protocols, { seed: 1, numRuns: 150 })).toEqual({ kind: 'agreed', name: 'protocols', cases: 150 });
+    expect(sliceOf(protocols, { seed: 1, numRuns: 150 })).toEqual({
+      kind: 'agreed',
+      name: 'protocols',
+      cases: 150,
+    });
   });
 });
 
@@ -55,9 +69,21 @@ describe('PostgreSQL', () => {
   const error = (code: string, severity = 'ERROR') => pg('E', `V${severity}\0C${code}\0\0`);
 
   it.each([
-    ['a prepare with Flush', [`>${parse}${pg('H')}`, `<${pg('1')}`, `>${execute}`, `<${deleted}${READY}`], ['prepare ->', '* DELETE FROM t -> 2']],
-    ['a failed commit at Sync', [`>${parse}${execute}`, `<${pg('1')}${deleted}${error('40001')}${READY}`], ['* DELETE FROM t -> !40001']],
-    ['an error before the Execute', [`>${parse}`, `<${error('42P01')}`, `>${execute}`, `<${READY}`], ['* DELETE FROM t -> !42P01']],
+    [
+      'a prepare with Flush',
+      [`>${parse}${pg('H')}`, `<${pg('1')}`, `>${execute}`, `<${deleted}${READY}`],
+      ['prepare ->', '* DELETE FROM t -> 2'],
+    ],
+    [
+      'a failed commit at Sync',
+      [`>${parse}${execute}`, `<${pg('1')}${deleted}${error('40001')}${READY}`],
+      ['* DELETE FROM t -> !40001'],
+    ],
+    [
+      'an error before the Execute',
+      [`>${parse}`, `<${error('42P01')}`, `>${execute}`, `<${READY}`],
+      ['* DELETE FROM t -> !42P01'],
+    ],
     ['a shutdown', [`<${error('57P01', 'FATAL')}`], ['server: error !57P01']],
   ])('decodes %s', (_, writes, expected) => {
     expect(lines(...POSTGRES, ...writes).slice(1)).toEqual(expected);
@@ -73,23 +99,35 @@ it("decodes MySQL 8's fast login, query attributes, and results without EOF pack
   const login = mysqlPacket(1, `\0\x02\0\x09${'\0'.repeat(28)}u\0`);
   const accepted = mysqlPacket(2, '\x01\x03') + mysqlPacket(3, '\0\0\0\x02\0\0\0');
   const query = mysqlPacket(0, '\x03\x01\x01\0\x01\xfd\0\x01k\x01vSELECT 7');
-  const result = ['\x01', '\x03def', '\x017', '\xfe\0\0\x02\0\0\0'].map((each, i) => mysqlPacket(i + 1, each));
-  expect(lines(`<${greeting}`, `>${login}`, `<${accepted}`, `>${query}`, `<${result.join('')}`)).toEqual(['~ greeting ->', '~ login ->', 'SELECT ? -> [[7]]']);
+  const result = ['\x01', '\x03def', '\x017', '\xfe\0\0\x02\0\0\0'].map((each, i) =>
+    mysqlPacket(i + 1, each),
+  );
+  expect(lines(`<${greeting}`, `>${login}`, `<${accepted}`, `>${query}`, `<${result.join('')}`)).toEqual([
+    '~ greeting ->',
+    '~ login ->',
+    'SELECT ? -> [[7]]',
+  ]);
 });
 
 it('knows a Redis script by its SHA on another connection', () => {
   const scripts = new Map<string, string>();
   decode([`>${redisCommand('SCRIPT', 'LOAD', "return redis.call('INCR', KEYS[1])")}`], { scripts });
-  const { calls } = decode(TRAFFIC.redis.filter((each) => each.includes('evalsha')), { scripts });
+  const { calls } = decode(
+    TRAFFIC.redis.filter((each) => each.includes('evalsha')),
+    { scripts },
+  );
   expect(calls).toMatchObject([{ text: expect.stringContaining('INCR'), facts: { writes: ['n:1'] } }]);
 });
 
-it.each(['AUTH', 'HELLO 3 AUTH u', 'CONFIG SET requirepass', 'ACL SETUSER u'])('hides what follows %s', (text) => {
-  const secret = redisCommand(...text.split(' '), 'hunter2');
-  const decoded = decode([`>${redisCommand('GET', 'a')}${secret}`, "<_\r\n-ERR unknown: 'hunter2'\r\n"]);
-  expect(decoded.calls[1]!.outcome!.error!.code).toBe('ERR');
-  expect(transcript(decoded) + JSON.stringify(decoded.calls)).not.toContain('hunter2');
-});
+it.each(['AUTH', 'HELLO 3 AUTH u', 'CONFIG SET requirepass', 'ACL SETUSER u'])(
+  'hides what follows %s',
+  (text) => {
+    const secret = redisCommand(...text.split(' '), 'hunter2');
+    const decoded = decode([`>${redisCommand('GET', 'a')}${secret}`, "<_\r\n-ERR unknown: 'hunter2'\r\n"]);
+    expect(decoded.calls[1]!.outcome!.error!.code).toBe('ERR');
+    expect(transcript(decoded) + JSON.stringify(decoded.calls)).not.toContain('hunter2');
+  },
+);
 
 it('completes an HTTP response without a length when the server closes', () => {
   const decoded = decode([GET, '<HTTP/1.0 200 OK\r\n\r\na', '<b']);
@@ -123,7 +161,11 @@ describe('a huge reply', () => {
 
   it.each([
     ['PostgreSQL', [...POSTGRES, `>${pg('Q', 'TABLE t\0')}`, `<D${int32(size + 4)}`], READY],
-    ['MySQL', [...MYSQL, `>${mysqlPacket(0, '\x03TABLE t')}`, `<${columns}\xff\xff\xff\x04`], `\0\0\0\x05${eof}`],
+    [
+      'MySQL',
+      [...MYSQL, `>${mysqlPacket(0, '\x03TABLE t')}`, `<${columns}\xff\xff\xff\x04`],
+      `\0\0\0\x05${eof}`,
+    ],
     ['Redis', [`>${redisCommand('GET', 'a')}`, `<$${size}\r\n`], '\r\n'],
     ['HTTP', [GET, `<HTTP/1.1 200 OK\r\nContent-Length: ${size + 1}\r\n\r\n`], '.'],
   ])('of %s is skipped', (_, writes, last) => {

@@ -83,7 +83,8 @@ export class HttpDecoder implements ProtocolDecoder {
 
   *#body(stream: ByteStream, { headers, body, status }: HttpMessage, span: Span): Parser {
     const declared = headers.get('content-length');
-    if (/chunked$/i.test(headers.get('transfer-encoding') ?? '')) return yield* this.#chunks(stream, body, span);
+    if (/chunked$/i.test(headers.get('transfer-encoding') ?? ''))
+      return yield* this.#chunks(stream, body, span);
     if (declared === undefined && status === undefined) return;
     const start = stream.startMessage();
     expectThat(declared === undefined || /^\d{1,15}$/.test(declared));
@@ -133,7 +134,10 @@ function* takeHeaders(stream: ByteStream, status?: number): Parser<HttpMessage> 
 
 function httpFacts(method: string, target: string): Facts {
   const path = PATH.exec(target)![1]!;
-  const segments = path.slice(0, PATH_CHARACTERS_MAX).split('/', 1 + PATH_SEGMENTS_MAX).slice(1);
+  const segments = path
+    .slice(0, PATH_CHARACTERS_MAX)
+    .split('/', 1 + PATH_SEGMENTS_MAX)
+    .slice(1);
   const name = `${method} /${segments.map((each) => (/^(\D*|v\d)$/.test(each) ? each : '*')).join('/')}`;
   if (SAFE_METHOD.test(method)) return { name, kind: 'read', reads: [path], writes: [] };
   return { name, kind: 'write', reads: [], writes: [path], change: CHANGES[method] ?? 'unknown' };

@@ -44,7 +44,12 @@ export function binaryRow(packet: Buffer, types: readonly number[]): Value[] {
   return types.map((type, i) => (hasBit(nulls, i + 2) ? null : readBinary(fields, type)));
 }
 
-export function readParameters(fields: Fields, count: number, bindings: Bindings, hasNames: boolean): Value[] {
+export function readParameters(
+  fields: Fields,
+  count: number,
+  bindings: Bindings,
+  hasNames: boolean,
+): Value[] {
   if (count === 0) return [];
   const nulls = fields.take(Math.ceil(count / 8));
   const hasNewTypes = fields.byte() === 1;
@@ -77,7 +82,8 @@ function readBinary(fields: Fields, type: number): Value {
   const bytes = fields.take(readLength(fields));
   const parts = new Fields(bytes);
   if (code === TYPE.date) return Buffer.from(readDate(parts));
-  if (code === TYPE.time) return Buffer.from((parts.byte() ? '-' : '') + readTime(parts, parts.littleEndian(4)));
+  if (code === TYPE.time)
+    return Buffer.from((parts.byte() ? '-' : '') + readTime(parts, parts.littleEndian(4)));
   if (code !== TYPE.datetime && code !== TYPE.timestamp) return bytes;
   return Buffer.from(`${readDate(parts)} ${readTime(parts, 0)}`);
 }

@@ -157,7 +157,13 @@ export class MysqlDecoder implements ProtocolDecoder {
     } else if (command === 'prepare') {
       const call = this.#wire.draft('mysql', command);
       call.text = fields.rest().toString();
-      const statement: Statement = { text: call.text, parameterCount: 0, columns: [], types: [], streamed: new Set() };
+      const statement: Statement = {
+        text: call.text,
+        parameterCount: 0,
+        columns: [],
+        types: [],
+        streamed: new Set(),
+      };
       remember(this.#statements, LATEST_STATEMENT, statement);
       this.#send(call, statement);
     } else if (STATEMENT_COMMAND.test(command)) this.#onStatementCommand(command, fields);
@@ -200,7 +206,11 @@ export class MysqlDecoder implements ProtocolDecoder {
     if (code === DEADLOCK) this.#status &= ~STATUS.inTransaction;
     else if (code !== undefined) return;
     if (this.#pending.length > 0) return;
-    this.#sql.onStatus(call, (this.#status & STATUS.inTransaction) > 0, (this.#status & STATUS.autocommit) > 0);
+    this.#sql.onStatus(
+      call,
+      (this.#status & STATUS.inTransaction) > 0,
+      (this.#status & STATUS.autocommit) > 0,
+    );
   }
 
   /** Skips MariaDB's progress reports, which are errors with the number 0xffff. */

@@ -157,7 +157,10 @@ export class PostgresDecoder implements ProtocolDecoder {
       remember(this.#statements, name, this.#parsed);
     } else if (type === 'B') {
       const text = this.#statements.get(fields.string());
-      remember(this.#portals, name, { text, parameters: this.#wire.keepsValues ? readParameters(fields) : [] });
+      remember(this.#portals, name, {
+        text,
+        parameters: this.#wire.keepsValues ? readParameters(fields) : [],
+      });
     } else (name.startsWith('S') ? this.#statements : this.#portals).delete(name.slice(1));
   }
 
@@ -190,7 +193,10 @@ export class PostgresDecoder implements ProtocolDecoder {
   #onUnrequested(type: string, fields: Fields): void {
     if (type === 'A') {
       fields.take(4);
-      this.#wire.reportOneWay('server', 'NOTIFY', [Buffer.from(fields.string()), Buffer.from(fields.string())]);
+      this.#wire.reportOneWay('server', 'NOTIFY', [
+        Buffer.from(fields.string()),
+        Buffer.from(fields.string()),
+      ]);
     } else {
       const error = type === 'E' || type === 'N' ? readError(fields) : undefined;
       this.#wire.reportOneWay('server', ONE_WAY_NAMES[type] ?? 'status', error);
@@ -293,6 +299,7 @@ function readValues(fields: Fields): Value[] {
 
 function readError(fields: Fields): CallError {
   const parts: Record<string, string> = {};
-  for (let key = fields.byte(); key !== 0; key = fields.byte()) parts[String.fromCharCode(key)] = fields.string();
+  for (let key = fields.byte(); key !== 0; key = fields.byte())
+    parts[String.fromCharCode(key)] = fields.string();
   return { code: parts.C ?? '', message: parts.M ?? '', severity: parts.V ?? parts.S };
 }

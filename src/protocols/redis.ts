@@ -115,7 +115,8 @@ export class RedisDecoder implements ProtocolDecoder {
     if (command.startsWith('EVALSHA')) return this.#scripts.get(first.toLowerCase());
     const source = SCRIPT.test(command) ? first : undefined;
     const loaded = command === 'SCRIPT' && first.toUpperCase() === 'LOAD' ? second : source;
-    if (loaded !== undefined) remember(this.#scripts, createHash('sha1').update(loaded).digest('hex'), loaded);
+    if (loaded !== undefined)
+      remember(this.#scripts, createHash('sha1').update(loaded).digest('hex'), loaded);
     return source;
   }
 
@@ -133,11 +134,13 @@ export class RedisDecoder implements ProtocolDecoder {
     const [first, , count] = Array.isArray(value) ? value : [];
     const word = String(first).toUpperCase();
     const prefix = SUBSCRIPTION.exec(word)?.[1];
-    const left = prefix === undefined ? undefined : this.#countSubscriptions(prefix, Number(String(count)), type);
+    const left =
+      prefix === undefined ? undefined : this.#countSubscriptions(prefix, Number(String(count)), type);
     if (left !== undefined && pending?.call.command === word) {
       this.#wire.extendReply(pending.call);
       // Without arguments, the command ends all subscriptions of its kind.
-      if (pending.confirmations === 0 ? left === 0 : --pending.confirmations === 0) this.#complete(pending, value);
+      if (pending.confirmations === 0 ? left === 0 : --pending.confirmations === 0)
+        this.#complete(pending, value);
     } else if (pending === undefined || type === PUSH || left !== undefined || PUBLICATION.test(word))
       this.#wire.reportOneWay('server', isRedisError(value) ? 'error' : 'push', value);
     else this.#complete(pending, value);
@@ -174,7 +177,9 @@ export class RedisDecoder implements ProtocolDecoder {
 /** The index of the first word that may be a credential. */
 function credentialIndex(command: string, words: readonly string[]): number | undefined {
   if (command === 'AUTH') return 1;
-  const keyword = ADMINISTRATION.test(command) ? words.findIndex((word) => CREDENTIAL_KEYWORD.test(word)) : -1;
+  const keyword = ADMINISTRATION.test(command)
+    ? words.findIndex((word) => CREDENTIAL_KEYWORD.test(word))
+    : -1;
   return keyword < 0 ? undefined : keyword + 1;
 }
 

@@ -9,7 +9,9 @@ import { build } from 'esbuild';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const files = ['checkers', 'src/protocols']
-  .flatMap((top) => readdirSync(path.join(root, top), { recursive: true }).map((file) => path.join(top, file)))
+  .flatMap((top) =>
+    readdirSync(path.join(root, top), { recursive: true }).map((file) => path.join(top, file)),
+  )
   .filter((file) => file.endsWith('.fuzz.ts'))
   .sort();
 const imports = files.map((file, i) => `import f${i} from './${file.split(path.sep).join('/')}';`);

@@ -7,11 +7,18 @@ const bytes = fc.oneof(
   fc.uint8Array({ maxLength: 8 }).map((each) => String.fromCharCode(...each)),
   fc.constantFrom('\0', '\xff\xff\xff\xff', '\xfe', '\r\n', '-1', '99999999999', '*1\r\n'),
 );
-const edit = fc.record({ write: fc.nat(), at: fc.nat(), bytes, kind: fc.constantFrom('replace', 'insert', 'cut') });
+const edit = fc.record({
+  write: fc.nat(),
+  at: fc.nat(),
+  bytes,
+  kind: fc.constantFrom('replace', 'insert', 'cut'),
+});
 
 function listing(writes: readonly string[], omitsValues: boolean): string[] {
   const decoded = decode(writes, { omitsValues });
-  const spans = decoded.messages.map((each) => ('sender' in each ? [each.start, each.end] : [each.request, each.reply]));
+  const spans = decoded.messages.map((each) =>
+    'sender' in each ? [each.start, each.end] : [each.request, each.reply],
+  );
   const lines = transcript(decoded).map((line, i) => `${line} ${JSON.stringify(spans[i])}`);
   return [...lines, `opaque from ${JSON.stringify(decoded.decoder.opaqueFrom)}`];
 }

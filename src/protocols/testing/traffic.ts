@@ -72,7 +72,9 @@ function callParts(call: Call): unknown[] {
     httpRequest?.body.map(({ data }) => format(data)).join(''),
     outcome && '->',
     outcome?.results?.map(({ count, rows }) => (rows ? format(rows) : count)).join('; '),
-    outcome?.isSkipped ? 'skipped' : format(outcome?.error ?? (call.isHandshake ? undefined : outcome?.value)),
+    outcome?.isSkipped
+      ? 'skipped'
+      : format(outcome?.error ?? (call.isHandshake ? undefined : outcome?.value)),
     httpResponse?.body.map(({ data }) => format(data)).join(''),
   ];
 }

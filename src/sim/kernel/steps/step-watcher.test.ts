@@ -1,12 +1,20 @@
 import { expect, it } from 'vitest';
-import { postgresPacket as packet, redisCommand as command, STARTUP, TRAFFIC } from '../../../protocols/testing/traffic.ts';
+import {
+  redisCommand as command,
+  postgresPacket as packet,
+  STARTUP,
+  TRAFFIC,
+} from '../../../protocols/testing/traffic.ts';
 import type { Endpoint } from '../net/tcp.ts';
 import { type StepEvent, StepWatcher } from './step-watcher.ts';
 
 /** A write starts with `>` for the client or `<` for the server. */
 function watch(writes: readonly string[]) {
   const [events, handshakes]: [StepEvent[], StepEvent[]] = [[], []];
-  const watcher = new StepWatcher((event) => events.push(event), (event) => handshakes.push(event));
+  const watcher = new StepWatcher(
+    (event) => events.push(event),
+    (event) => handshakes.push(event),
+  );
   const client = { crossesNetwork: true, isActiveOpen: true, machine: { id: 'api' } };
   const server = { crossesNetwork: true, peer: client, readByteCount: Number.POSITIVE_INFINITY };
   for (const write of writes)
@@ -51,16 +59,15 @@ it('names Redis commands by the prefix of their key, and leaves out credentials'
     pipeline,
     command('EVAL', 'x', '1', 'lock:a'),
   ];
-  expect(names(...writes)).toEqual([
-    'GET user:*',
-    '* LPUSH jobs',
-    '* EXEC',
-    '* EVAL lock:*',
-  ]);
+  expect(names(...writes)).toEqual(['GET user:*', '* LPUSH jobs', '* EXEC', '* EVAL lock:*']);
 });
 
 it('names HTTP requests without their keys and bodies, and any other protocol as data', () => {
-  const writes = ['POST /v1/orders/17/items?token=a HTTP/1.1\r\nContent-Length: 7\r\n\r\n', '{"a":1}', 'GET / HTTP/1.1\r\n\r\n'];
+  const writes = [
+    'POST /v1/orders/17/items?token=a HTTP/1.1\r\nContent-Length: 7\r\n\r\n',
+    '{"a":1}',
+    'GET / HTTP/1.1\r\n\r\n',
+  ];
   expect(names(...writes)).toEqual(['* POST /v1/orders/*', 'GET /']);
   expect(names('\x16\x03\x01')).toEqual(['* data']);
 });
@@ -79,7 +86,15 @@ it('keeps handshakes apart from the other steps', () => {
 });
 
 it('takes an opaque write for the reply to the requests before it', () => {
-  expect(watch(['<hello', '>a', '<b', '<c']).events.map(summary)).toEqual(['request data @0', 'reply data @0']);
+  expect(watch(['<hello', '>a', '<b', '<c']).events.map(summary)).toEqual([
+    'request data @0',
+    'reply data @0',
+  ]);
   const replica = [`>${command('PSYNC', '?')}`, '<\n', `>${command('REPLCONF', 'ACK')}`, '<stream'];
-  expect(watch(replica).events.map(summary)).toEqual(['request PSYNC @0', 'reply PSYNC @0', 'request REPLCONF ACK @0', 'reply REPLCONF ACK @0']);
+  expect(watch(replica).events.map(summary)).toEqual([
+    'request PSYNC @0',
+    'reply PSYNC @0',
+    'request REPLCONF ACK @0',
+    'reply REPLCONF ACK @0',
+  ]);
 });
