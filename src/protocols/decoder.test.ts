@@ -25,23 +25,111 @@ const SSL_REQUEST = `>${int32(8)}${int32(80877103)}`;
 
 describe('recorded traffic', () => {
   it('of pg', () => {
-    expect(lines(...TRAFFIC.postgres)).toMatchInlineSnapshot();
+    expect(lines(...TRAFFIC.postgres)).toMatchInlineSnapshot(`
+      [
+        "~ startup ->",
+        "~ password ->",
+        "~ password ->",
+        "* CREATE TABLE t (id int PRIMARY KEY, v text); LISTEN news -> 0; 0",
+        "| BEGIN -> 0",
+        "| INSERT INTO t VALUES (?) [1, null] -> 1",
+        "| INSERT INTO t VALUES (?) [2, null] -> 1",
+        "| * COMMIT after INSERT INTO t -> 0",
+        "SELECT id FROM t -> [[1], [2]]",
+        "SELECT id FROM t -> []",
+        "Sync ->",
+        "* NOTIFY news, ? -> 0",
+        "server: NOTIFY [news, hello]",
+        "COPY t TO STDOUT -> 2",
+        "* COPY t FROM STDIN -> 1",
+        "client: CopyData",
+        "client: CopyDone",
+        "Sync ->",
+        "SELECT ? -> [[7]]",
+        "* INSERT INTO t VALUES (?) -> !23505",
+        "* DELETE FROM t -> skipped",
+        "SELECT v FROM missing WHERE id = ? [1] -> !42P01",
+        "* UPDATE t SET v = ? [é] -> 3",
+        "client: Terminate",
+      ]
+    `);
   });
 
   it('of mysql2', () => {
-    expect(lines(...TRAFFIC.mysql)).toMatchInlineSnapshot();
+    expect(lines(...TRAFFIC.mysql)).toMatchInlineSnapshot(`
+      [
+        "~ greeting ->",
+        "~ login ->",
+        "* CREATE DATABASE d; USE d -> 1; 0",
+        "* CREATE TABLE t (id int PRIMARY KEY, v text, at datetime) -> 0",
+        "prepare ->",
+        "prepare ->",
+        "| START TRANSACTION -> 0",
+        "| INSERT INTO t VALUES (?) [-1, a, null] -> 1",
+        "| INSERT INTO t VALUES (?) [2, null, 2020-01-02 03:04:05] -> 1",
+        "| * COMMIT after INSERT INTO t -> 0",
+        "SELECT * FROM t WHERE id < ? [9] -> [[-1, a, null], [2, null, 2020-01-02 03:04:05]]",
+        "client: close",
+        "* INSERT INTO t VALUES (?) [2, b, null] -> !1062",
+        "ping ->",
+        "SELECT v FROM t; SELECT ? -> [[a], [null]]; [[7]]",
+        "SET autocommit = ? -> 0",
+        "| DELETE FROM t -> 2",
+        "| * COMMIT after DELETE FROM t -> 0",
+        "client: quit",
+      ]
+    `);
   });
 
   it('of ioredis', () => {
-    expect(lines(...TRAFFIC.redis)).toMatchInlineSnapshot();
+    expect(lines(...TRAFFIC.redis)).toMatchInlineSnapshot(`
+      [
+        "~ AUTH ->",
+        "~ CLIENT -> !ERR",
+        "~ CLIENT -> !ERR",
+        "* SET user:* [user:1, a⏎*1⏎] -> OK",
+        "GET user:* [user:2] -> null",
+        "* LPOP user:* [user:1] -> !WRONGTYPE",
+        "| MULTI -> OK",
+        "| * LPUSH jobs [jobs, 7] -> 1",
+        "| LRANGE jobs [jobs, 0, -1] -> [7]",
+        "| * EXEC -> [1, [7]]",
+        "* EVAL n:* [return redis.call('INCR', KEYS[1]), 1, n:1] -> 1",
+        "* EVALSHA n:* [61636018f4e6b5817b89791bbed242f93fa089e3, 1, n:1] -> 2",
+        "SUBSCRIBE a [a, b] -> [subscribe, b, 2]",
+        "server: push [message, a, hello]",
+        "UNSUBSCRIBE -> [unsubscribe, a, 0]",
+        "GET n:* [n:1] -> 2",
+        "QUIT -> OK",
+      ]
+    `);
   });
 
   it('in RESP 3', () => {
-    expect(lines(...TRAFFIC.resp3)).toMatchInlineSnapshot();
+    expect(lines(...TRAFFIC.resp3)).toMatchInlineSnapshot(`
+      [
+        "~ HELLO ->",
+        "SUBSCRIBE a [a] -> [subscribe, a, 1]",
+        "* PUBLISH a [a, hi] -> 1",
+        "* HSET h [h, f, 1] -> 1",
+        "HGETALL h [h] -> [f, 1]",
+        "GET none [none] -> null",
+        "QUIT -> OK",
+        "server: push [message, a, hi]",
+      ]
+    `);
   });
 
   it('of fetch', () => {
-    expect(lines(...TRAFFIC.http)).toMatchInlineSnapshot();
+    expect(lines(...TRAFFIC.http)).toMatchInlineSnapshot(`
+      [
+        "* POST /v1/orders/* {} -> done",
+        "* PUT /stream abc -> not done",
+        "server: interim response",
+        "GET /missing -> !404 done",
+        "HEAD / ->",
+      ]
+    `);
   });
 
   it.each(Object.entries(TRAFFIC))('of %s is the same byte by byte, and has no password', (_, writes) => {
