@@ -1,8 +1,8 @@
 /**
  * The fuzzers that `npm run fuzz` runs. Each compares a fast checker with a naive reference implementation on
  * small random histories. A fuzzer is the default export of a `testing/NAME.fuzz.ts` file anywhere under
- * `checkers/`, and is discovered automatically. The unit tests run a few hundred cases of each; the fuzz
- * command runs as many as time allows.
+ * `checkers/` or `src/protocols/`, and is discovered automatically. The unit tests run a few hundred cases of
+ * each; the fuzz command runs as many as time allows.
  */
 import type fc from 'fast-check';
 import type { History } from '../../src/index.ts';

@@ -37,6 +37,7 @@ export interface SqlResult {
 }
 
 export interface Outcome {
+  /** A write in a PostgreSQL pipeline also gets the error of a later call that has rolled it back. */
   readonly error?: CallError | undefined;
   /** PostgreSQL did not run the call, because an earlier one before the same Sync had failed with `error`. */
   readonly isSkipped?: boolean;

@@ -172,6 +172,11 @@ describe('PostgreSQL', () => {
       [`>${parse}`, `<${error('42P01')}`, `>${execute}`, `<${READY}`],
       ['* DELETE FROM t -> !42P01'],
     ],
+    [
+      'a write that a later error rolls back',
+      [`>${parse}${execute.replace(pg('S'), execute)}`, `<${pg('1')}${deleted}${error('23503')}${READY}`],
+      ['* DELETE FROM t -> !23503', '* DELETE FROM t -> !23503'],
+    ],
     ['a shutdown', [`<${error('57P01', 'FATAL')}`], ['server: error !57P01']],
   ])('decodes %s', (_, writes, expected) => {
     expect(lines(...POSTGRES, ...writes).slice(1)).toEqual(expected);

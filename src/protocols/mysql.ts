@@ -1,4 +1,4 @@
-/** Decodes the client/server protocol of MySQL and MariaDB. The server's greeting is a call without a request. */
+/** Decodes the protocol of MySQL and MariaDB. The server's greeting is a call without a request. */
 import { type ByteStream, expectThat, Fields, KEPT_BYTES_MAX, type Parser } from './byte-stream.ts';
 import type { Call, CallError, Outcome, SqlResult, Value } from './call.ts';
 import { type Bindings, binaryRow, columnType, readLength, readParameters, textRow } from './mysql-values.ts';

@@ -6,7 +6,7 @@
 import { type ByteStream, expectThat, Fields, KEPT_BYTES_MAX, type Parser } from './byte-stream.ts';
 import type { Call, CallError, SqlResult, Value } from './call.ts';
 import { SqlCalls } from './sql-calls.ts';
-import { enqueue, type ProtocolDecoder, ROWS_MAX, remember, type Wire } from './wire.ts';
+import { enqueue, PENDING_MAX, type ProtocolDecoder, ROWS_MAX, remember, type Wire } from './wire.ts';
 
 const MAJOR_VERSION = 3;
 const HEADER_BYTES = 5;
@@ -71,6 +71,8 @@ export class PostgresDecoder implements ProtocolDecoder {
   #unassigned = 0;
   #parsed: string | undefined;
   #copies = 0;
+  /** The writes outside a transaction that the next Sync commits together. */
+  #uncommitted: Call[] = [];
   /** After this error, the server skips all messages up to a Sync. */
   #skipCause: CallError | undefined;
 
@@ -214,6 +216,7 @@ export class PostgresDecoder implements ProtocolDecoder {
     else if (type === 'Z') {
       expectThat(pending.until === 'ready' || pending.until === 'sync');
       this.#skipCause = undefined;
+      this.#uncommitted = [];
       this.#complete(pending);
       if (this.#pending.length === 0) this.#sql.onStatus(pending.call, fields.string() !== 'I');
     } else if (type === 'E') this.#onError(readError(fields), pending);
@@ -230,11 +233,16 @@ export class PostgresDecoder implements ProtocolDecoder {
     if (pending.results.length < ROWS_MAX) pending.results.push({ tag, count, rows });
     pending.rows = undefined;
     pending.rowCount = 0;
-    if (pending.until === 'result') this.#complete(pending);
+    const { call, until } = pending;
+    if (call.facts.kind === 'commit') this.#uncommitted = [];
+    else if (until === 'result' && call.hasEffect && this.#uncommitted.length < PENDING_MAX)
+      this.#uncommitted.push(call);
+    if (until === 'result') this.#complete(pending);
   }
 
   #onError(error: CallError, pending: Pending): void {
     pending.error = error;
+    for (const call of this.#uncommitted.splice(0)) call.outcome = { error };
     // After a fatal error, the server closes the connection.
     if (error.severity === 'FATAL' || error.severity === 'PANIC') this.#complete(pending);
     else if (pending.until !== 'ready' && pending.until !== 'sync') {

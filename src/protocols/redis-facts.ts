@@ -58,10 +58,10 @@ export function redisFacts(words: readonly string[], source?: string): RedisFact
   const [command, args] = [words[0]?.toUpperCase() ?? '', words.slice(1)];
   const keys = commandKeys(command, args);
   const facts: RedisFacts = {
-    ...commandAccess(command, args[0], keys),
     name: commandName(command, SCRIPT.test(command) ? keys[0] : args[0]),
     isHousekeeping: HOUSEKEEPING.test(command),
     keys,
+    ...commandAccess(command, args[0], keys),
   };
   if (!command.startsWith('EVAL')) return facts;
   const script = scriptCalls((command.startsWith('EVALSHA') ? source : args[0]) ?? '')?.map((call) => {

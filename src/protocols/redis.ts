@@ -87,8 +87,9 @@ export class RedisDecoder implements ProtocolDecoder {
   }
 
   #onCommand(items: readonly Buffer[]): void {
-    const words = items.map((item) => item.toString());
-    const command = words[0]!.toUpperCase();
+    const command = items[0]!.toString().toUpperCase();
+    const omitsScript = !this.#wire.keepsValues && SCRIPT.test(command);
+    const words = items.map((item, i) => (i === 1 && omitsScript ? '' : item.toString()));
     const source = this.#wire.keepsValues ? this.#scriptSource(command, words) : undefined;
     const isHandshake = this.#isInHandshake && HANDSHAKE.test(command);
     const secretStart = credentialIndex(command, words);
