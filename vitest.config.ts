@@ -74,7 +74,8 @@ export default defineConfig({
       }),
       tier({ name: 'golden', include: [GOLDEN], ...SHARED_PROCESS }),
       tier({ name: 'integration', include: [INTEGRATION], ...SHARED_PROCESS }),
-      tier({ name: 'realtime', include: [REALTIME], env: NO_EXTRA_CERTIFICATES }),
+      // These files share a process too, but keep V8's concurrent collector, whose pauses are shorter.
+      tier({ name: 'realtime', include: [REALTIME], isolate: false, env: NO_EXTRA_CERTIFICATES }),
       tier({ name: 'nightly', include: [NIGHTLY], execArgv: SHARED_PROCESS.execArgv }),
     ],
     globalSetup: ['test/setup/fresh-build.ts', 'test/setup/worker-exits.ts'],

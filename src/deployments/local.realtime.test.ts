@@ -271,10 +271,13 @@ describe('a local cluster', () => {
   });
 
   linuxTest('close leaves no process or open port, even of paused nodes, and is idempotent', async () => {
+    // Other test files have run in this process.
+    const earlier = listeningPorts(process.pid);
     const { faults } = await start();
     const refs = runningIn(runDir);
     expect(refs.map(({ name }) => name).sort()).toEqual(['guardian', ...NODES]);
-    const ports = [...NODES.flatMap((node) => listeningPorts(pidOf(node))), ...listeningPorts(process.pid)];
+    const proxies = listeningPorts(process.pid).filter((port) => !earlier.includes(port));
+    const ports = [...NODES.flatMap((node) => listeningPorts(pidOf(node))), ...proxies];
     // One for each node, and one for each ordered pair.
     expect(ports.length).toBe(3 + 6);
     await faults.process.pause!(['n1']);

@@ -6,7 +6,7 @@ import { randomInt, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import Dockerode from 'dockerode';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test, vi } from 'vitest';
 import docker from '../../src/deployments/docker.ts';
 import { type Started, User } from '../cli/user.ts';
 import { IS_LINUX } from '../platform.ts';
@@ -32,8 +32,6 @@ const user = new User();
 const mark = randomUUID();
 const temporary = path.join(user.dir, 'tmp');
 mkdirSync(temporary);
-process.env.FAULTLINE_LEFTOVERS_MARK = mark;
-process.env.TMPDIR = temporary;
 
 function starts(words: string): Started {
   return user.start(`test raft --on docker --nodes 3 --no-report ${words}`);
@@ -73,6 +71,8 @@ function isCut(): boolean {
 }
 
 describe.runIf(available)(titled('a run in containers leaves nothing behind', reason), () => {
+  beforeAll(() => void vi.stubEnv('FAULTLINE_LEFTOVERS_MARK', mark).stubEnv('TMPDIR', temporary));
+
   test('killed by SIGKILL in the middle of a partition', { timeout: RUN_MS_MAX }, async () => {
     const run = starts('--nemesis partition --nemesis-interval 0.5 --rate 20 --time-limit 600');
     await until(isCut);

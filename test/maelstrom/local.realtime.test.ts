@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { execa, execaSync } from 'execa';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
 import { gates, startGated, succeedsAfter } from '../deployments/gates.ts';
@@ -15,14 +15,14 @@ const FAULTS = '--nemesis partition --nemesis-interval 0.5 --latency 5 --latency
 const CONVERGENT = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
 // Keeps __pycache__ out of the examples.
-process.env.PYTHONDONTWRITEBYTECODE = '1';
+vi.stubEnv('PYTHONDONTWRITEBYTECODE', '1');
 
 const has = (program: string) => execaSync(program, ['--version'], { reject: false }).exitCode === 0;
 
 async function expectValid(workload: string, program: string): Promise<void> {
   const recoveryS = CONVERGENT.includes(workload) ? 6 : 2;
   const words = `maelstrom test -w ${workload} --bin ${program} ${LOAD} ${FAULTS} --recovery ${recoveryS}`;
-  const { exitCode, stdout, stderr } = await new User().run(words);
+  const { exitCode, stdout, stderr } = await new InProcessUser().run(words);
   expect(exitCode, stdout + stderr).toBe(0);
 }
 
