@@ -30,6 +30,15 @@ prepare_image() {
     DOCKER_BUILDKIT=0 docker build --network host --target machine --file docker/Dockerfile . >/dev/null
 }
 
+# Waits for the job of prepare_image, and adds the compiled files. Otherwise each of the tests that start
+# together would build the same image.
+finish_image() {
+  wait "$1" && node --input-type=module --eval "
+    import { connectEngine } from './dist/src/deployments/docker/engine.js';
+    import { nodeImage } from './dist/src/deployments/docker/image.js';
+    await nodeImage(await connectEngine(), () => {});"
+}
+
 stop_engine() {
   if [ -z "$engine_dir" ]; then return; fi
   kill "$engine_pid" 2>/dev/null && wait "$engine_pid" || true
