@@ -16,7 +16,7 @@ const ADDED_BY_TIER = {
     { programs: ['etcd'], debian: ['etcd-server'] },
     { programs: ['/usr/lib/postgresql/*/bin/postgres'], debian: ['postgresql'] },
     { programs: ['python3'], debian: ['python3'] },
-    { programs: ['chromium'], debian: ['chromium'] },
+    { programs: ['chromium-headless-shell'], debian: ['chromium-headless-shell'] },
     // Debian 12 has only Compose 1.
     { programs: ['docker-compose'], conda: 'docker-compose>=2' },
   ],
@@ -32,6 +32,8 @@ const ADDED_BY_TIER = {
     { programs: ['rustc'], debian: ['rustc'] },
     { programs: ['go'], conda: 'go-nocgo' },
     { programs: ['/usr/lib/python3/dist-packages/psycopg2'], debian: ['python3-psycopg2'] },
+    // The benchmark of the report measures frame times in a whole browser.
+    { programs: ['chromium'], debian: ['chromium'] },
     { programs: ['strace'], debian: ['strace'] },
     { programs: ['beanstalkd'], debian: ['beanstalkd'] },
     {

@@ -9,7 +9,13 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 import { test } from 'vitest';
 import { EXHAUSTIVE } from '../tiers.ts';
 
-const PATHS = ['/usr/bin/chromium', '/usr/bin/google-chrome', '/usr/bin/chromium-browser'];
+/** The headless shell is the cheapest, because a whole browser builds a hidden window for each page. */
+const PATHS = [
+  '/usr/bin/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/google-chrome',
+  '/usr/bin/chromium-browser',
+];
 const PICTURES = fileURLToPath(new URL('../../.cache/pages', import.meta.url));
 const HOW = 'install it, for example with "apt-get install chromium"';
 
