@@ -21,13 +21,11 @@ export default {
 };
 `;
 
-/** Fails every operation, so that nothing is tested, and prints to standard output. */
-export const REFUSING = FORGETFUL.replace('forgetful', 'refusing')
-  .replace(
-    "done({ type: 'ok', value: f === 'read' ? null : value })",
-    "done({ type: 'fail', error: 'unavailable' })",
-  )
-  .concat("\nconsole.log('a module may print');\nprocess.stdout.write('and write');\n");
+/** Fails every operation, so that nothing is tested. */
+export const REFUSING = FORGETFUL.replace('forgetful', 'refusing').replace(
+  "done({ type: 'ok', value: f === 'read' ? null : value })",
+  "done({ type: 'fail', error: 'unavailable' })",
+);
 
 /** Kills the process that runs it. */
 export const DEADLY = FORGETFUL.replace('forgetful', 'deadly').replace(
