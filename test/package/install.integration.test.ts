@@ -1,17 +1,19 @@
 /**
  * The package as a user gets it: packed, installed into an empty project outside the checkout, and run there.
- * Dependencies come from npm's cache, or else from the configured registry. A release passes its tarball in
- * `FAULTLINE_TARBALL`.
+ * A full run gets the dependencies from npm's cache or the configured registry, and any other run uses those
+ * of the checkout. A release passes its tarball in `FAULTLINE_TARBALL`.
  */
 import {
   cpSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,6 +38,26 @@ const manifest = JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'
 /** The files of the tarball. */
 const packed = new Set<string>();
 
+async function install(tarball: string): Promise<void> {
+  // Install scripts only compile the optional native addons of ssh2.
+  const flags = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
+  const env = { NODE_EXTRA_CA_CERTS: process.env.REGISTRY_CA_CERTS };
+  await execa('npm', ['install', ...flags, `./${tarball}`], { cwd: project, env });
+}
+
+/** Links only the declared dependencies, so that an import of any other package fails as for a user. */
+async function unpack(tarball: string): Promise<void> {
+  const link = (name: string, target: string) => {
+    const file = path.join(project, 'node_modules', name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    symlinkSync(target, file);
+  };
+  mkdirSync(installed, { recursive: true });
+  await execa('tar', ['-xzf', tarball, '--strip-components=1', '-C', installed], { cwd: project });
+  for (const name of Object.keys(manifest.dependencies)) link(name, path.join(ROOT, 'node_modules', name));
+  link('.bin/faultline', path.join(installed, manifest.bin.faultline));
+}
+
 beforeAll(async () => {
   const { stdout } = await execa(
     'npm',
@@ -52,10 +74,7 @@ beforeAll(async () => {
   const [tarball] = Object.values<{ filename: string; files: { path: string }[] }>(JSON.parse(stdout));
   for (const file of tarball!.files) packed.add(file.path);
   writeFileSync(path.join(project, 'package.json'), '{ "private": true, "type": "module" }');
-  // Install scripts only compile the optional native addons of ssh2.
-  const flags = ['--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund'];
-  const env = { NODE_EXTRA_CA_CERTS: process.env.REGISTRY_CA_CERTS };
-  await execa('npm', ['install', ...flags, `./${tarball!.filename}`], { cwd: project, env });
+  await (IS_FULL ? install : unpack)(tarball!.filename);
 }, 600_000);
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -134,17 +153,18 @@ it('declares every package that its code imports', () => {
   );
 });
 
-it('installs at most 70 MB of files, and no optional peer', () => {
-  const modules = path.join(project, 'node_modules');
-  const entries = readdirSync(modules, { recursive: true, withFileTypes: true });
-  const sizes = entries
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => statSync(path.join(parentPath, name)).size);
-  expect(
-    Object.keys(manifest.peerDependencies).filter((name) => existsSync(path.join(modules, name))),
-  ).toEqual([]);
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(INSTALLED_BYTES_MAX);
-});
+if (IS_FULL)
+  it('installs at most 70 MB of files, and no optional peer', () => {
+    const modules = path.join(project, 'node_modules');
+    const entries = readdirSync(modules, { recursive: true, withFileTypes: true });
+    const sizes = entries
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => statSync(path.join(parentPath, name)).size);
+    expect(
+      Object.keys(manifest.peerDependencies).filter((name) => existsSync(path.join(modules, name))),
+    ).toEqual([]);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(INSTALLED_BYTES_MAX);
+  });
 
 it("runs the README's main command, and writes its report", async () => {
   const [, args] = /npx --no-install faultline (test .*)/.exec(read('README.md'))!;
