@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
 import * as compiled from '../../test/contract/compiled.ts';
+import { nightly, sample } from '../../test/tiers.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -45,9 +46,12 @@ function calm(scratch, more = {}) {
   });
 }
 
-it.each(['by-size', 'by-age', 'unsynced'])('a topic that is %s violates nothing', async (scratch) => {
-  expect(await calm(scratch)).toEqual([]);
-});
+it.each(sample(['by-size', 'by-age', 'unsynced'], 1))(
+  'a topic that is %s violates nothing',
+  async (scratch) => {
+    expect(await calm(scratch)).toEqual([]);
+  },
+);
 
 it.each([
   ['storage/cleaner Cleaner dropBefore', 'log-cleanup', () => {}],
@@ -70,34 +74,40 @@ it('a broker that drops records within the retention limit fails an assertion', 
 const BUSY = { workload: 'set', concurrency: '12', rate: 5, opTimeoutS: 10, timeLimitS: 12, recoveryS: 5 };
 const SLOW_DISK = { nemeses: ['disk-slow', 'power'], nemesisIntervalS: 2 };
 
-it.each([
-  ['has an empty log', 'by-size', { ...SLOW_DISK, seed: 366 }],
-  ['has records that its leader lost', 'unsynced', { nemeses: ['power'], nemesisIntervalS: 0.7, seed: 338 }],
-])('a follower that %s resynchronizes', async (_, scratch, faults) => {
-  expect(await anomalies({ ...BUSY, ...faults, settings: { scratch } })).toEqual([]);
-});
-
-it('a leader may append in the turn of its election', async () => {
-  const faults = {
-    nemeses: ['packet', 'partition'],
-    nemesisTargets: ['bridge', 'duplicate', 'succession'],
-    nemesisIntervalS: 0.25,
-    triggers: ['any'],
-  };
-  const load = {
-    workload: 'log',
-    nodes: 5,
-    concurrency: 10,
-    rate: 400,
-    timeLimitS: 6,
-    opTimeoutS: 1,
-    recoveryRate: 25,
-  };
-  let count = 0;
-  patch('invariants/history PartitionHistory onElected', (original, replica, leader) => {
-    if (replica.log.lastEpoch === leader.epoch) count++;
-    return original(replica, leader);
+nightly(() => {
+  it.each([
+    ['has an empty log', 'by-size', { ...SLOW_DISK, seed: 366 }],
+    [
+      'has records that its leader lost',
+      'unsynced',
+      { nemeses: ['power'], nemesisIntervalS: 0.7, seed: 338 },
+    ],
+  ])('a follower that %s resynchronizes', async (_, scratch, faults) => {
+    expect(await anomalies({ ...BUSY, ...faults, settings: { scratch } })).toEqual([]);
   });
-  expect(await anomalies({ ...faults, ...load, seed: 481, settings: { scratch: 'unsynced' } })).toEqual([]);
-  expect(count).toBeGreaterThan(0);
+
+  it('a leader may append in the turn of its election', async () => {
+    const faults = {
+      nemeses: ['packet', 'partition'],
+      nemesisTargets: ['bridge', 'duplicate', 'succession'],
+      nemesisIntervalS: 0.25,
+      triggers: ['any'],
+    };
+    const load = {
+      workload: 'log',
+      nodes: 5,
+      concurrency: 10,
+      rate: 400,
+      timeLimitS: 6,
+      opTimeoutS: 1,
+      recoveryRate: 25,
+    };
+    let count = 0;
+    patch('invariants/history PartitionHistory onElected', (original, replica, leader) => {
+      if (replica.log.lastEpoch === leader.epoch) count++;
+      return original(replica, leader);
+    });
+    expect(await anomalies({ ...faults, ...load, seed: 481, settings: { scratch: 'unsynced' } })).toEqual([]);
+    expect(count).toBeGreaterThan(0);
+  });
 });

@@ -163,27 +163,29 @@ describe('with a debugger', () => {
   });
 });
 
-it('maps breakpoints around coverage probes under node --inspect', async () => {
-  user.write('server.ts', `${SERVER}debugger;`);
-  onTestFinished(() => user.write('server.ts', SERVER));
-  const { ended, client } = await attach(`replay ${run}`, ['--inspect-brk=127.0.0.1:0']);
-  await client.until('Runtime.runIfWaitingForDebugger');
-  // The service's `debugger` statement, by which time its modules are loaded.
-  await client.until('Debugger.resume');
-  await client.breakAt('common.cjs', 5);
-  const frame = await client.until('Debugger.resume');
-  expect([frame.at, await frame.read('same === given')]).toEqual(['common.cjs:5', true]);
-  client.detach();
-  expect((await ended()).stdout).toContain('same trace hash');
+nightly(() => {
+  it('maps breakpoints around coverage probes under node --inspect', async () => {
+    user.write('server.ts', `${SERVER}debugger;`);
+    onTestFinished(() => user.write('server.ts', SERVER));
+    const { ended, client } = await attach(`replay ${run}`, ['--inspect-brk=127.0.0.1:0']);
+    await client.until('Runtime.runIfWaitingForDebugger');
+    // The service's `debugger` statement, by which time its modules are loaded.
+    await client.until('Debugger.resume');
+    await client.breakAt('common.cjs', 5);
+    const frame = await client.until('Debugger.resume');
+    expect([frame.at, await frame.read('same === given')]).toEqual(['common.cjs:5', true]);
+    client.detach();
+    expect((await ended()).stdout).toContain('same trace hash');
+  });
 });
 
 describe('--disk', () => {
   it('has a write after its completion, but not at its invocation', async () => {
     const first = history.find(({ f }) => f === 'write');
     const done = history.find(({ index, process }) => index > first.index && process === first.process);
-    await debug(`--op ${first.index} --disk before`);
+    await user.run(`debug ${run} --op ${first.index} --disk before`);
     expect(existsSync(path.join(user.dir, 'before/n1/journal'))).toBe(false);
-    const { stdout, exitCode } = await debug(`--op ${done.index} --disk after --json`);
+    const { stdout, exitCode } = await user.run(`debug ${run} --op ${done.index} --disk after --json`);
     const { disks } = JSON.parse(stdout);
     expect(exitCode).toBe(0);
     expect(disks).toMatchObject([{ node: 'n1', unsynced: ['journal'], links: ['link -> /etc'] }]);

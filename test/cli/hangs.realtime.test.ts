@@ -9,13 +9,14 @@ import { suite } from '../../src/engine/suite.ts';
 import { ManualClock } from '../inline-workers.ts';
 import { nightly, sample } from '../tiers.ts';
 import { faultline, LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
+import { InProcessUser } from './in-process.ts';
 import { User } from './user.ts';
 
 const BLOCK = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);';
 
 describe('the watchdog', () => {
   it('reports the seed, the stack and the command of a hang', async () => {
-    const user = new User({ 't.mjs': register(SPIN) });
+    const user = new InProcessUser({ 't.mjs': register(SPIN) });
     const { stdout, exitCode } = await faultline(user, 'test ./t.mjs -t 3 -s 5 --no-report');
     expect(stdout).toMatch(/^INVALID .* seed 5\n/);
     expect(stdout).toMatch(
@@ -42,7 +43,7 @@ describe('the watchdog', () => {
 
   it('stops a run whose virtual time crawls, with an unknown verdict', async () => {
     const crawl = 'for (const from = process.cpuUsage(); process.cpuUsage(from).user < 5000; );';
-    const user = new User({ 't.mjs': register(`(function f() { ${crawl} env.after(1, f); })();`) });
+    const user = new InProcessUser({ 't.mjs': register(`(function f() { ${crawl} env.after(1, f); })();`) });
     const env = { FAULTLINE_SLOW_TIMEOUT: '1' };
     const { stdout, exitCode } = await faultline(user, 'test ./t.mjs -t 30 -s 1 --no-report', env);
     expect(stdout).toMatch(/^UNKNOWN .*advanced by only \d\.\d+ s in 1 s of CPU time/s);
@@ -89,13 +90,15 @@ describe('the watchdog', () => {
     });
   });
 
-  it('does not mistake a suspended process for a hang', async () => {
-    const user = new User({ 't.mjs': register("process.kill(process.pid, 'SIGSTOP');") });
-    const running = faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
-    await expect.poll(() => stateOf(running.pid), { timeout: 120_000, interval: 200 }).toBe('T');
-    await sleep(3500);
-    running.kill('SIGCONT');
-    expect((await running).stdout).toMatch(/^VALID/);
+  nightly(() => {
+    it('does not mistake a suspended process for a hang', async () => {
+      const user = new User({ 't.mjs': register("process.kill(process.pid, 'SIGSTOP');") });
+      const running = faultline(user, 'test ./t.mjs -t 3 -s 1 --no-report');
+      await expect.poll(() => stateOf(running.pid), { timeout: 120_000, interval: 200 }).toBe('T');
+      await sleep(3500);
+      running.kill('SIGCONT');
+      expect((await running).stdout).toMatch(/^VALID/);
+    });
   });
 
   it.each(sample(['SIGTERM', 'SIGINT'] as const, 1))('%s ends a process that is blocked', async (signal) => {

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { sample } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 import { recorded } from './recorded.ts';
 import { COMMAND, User } from './user.ts';
@@ -104,10 +105,15 @@ describe.skipIf(process.platform !== 'linux')(
   () => {
     const start = '{"type":"invoke","value":"';
     const check = `"${process.execPath}" "${COMMAND}" check`;
-    it.each([
-      ['a gzip file of 3 GiB', `${check} h.jsonl.gz`],
-      ['a pipe', `{ printf '${start}'; yes | tr -d '\\n'; } | ${check} -`],
-    ])('in %s', async (_, command) => {
+    it.each(
+      sample(
+        [
+          ['a gzip file of 3 GiB', `${check} h.jsonl.gz`],
+          ['a pipe', `{ printf '${start}'; yes | tr -d '\\n'; } | ${check} -`],
+        ],
+        1,
+      ),
+    )('in %s', async (_, command) => {
       const user = new User();
       const members = new Array(768).fill(gzipSync(Buffer.alloc(2 ** 22, 'x')));
       writeFileSync(path.join(user.dir, 'h.jsonl.gz'), Buffer.concat([gzipSync(start), ...members]));

@@ -11,6 +11,7 @@ import { nightly } from '../tiers.ts';
 import { InProcessUser } from './in-process.ts';
 import { DEADLY, FORGETFUL } from './modules.ts';
 import { type Started, User } from './user.ts';
+import { withoutSuspects } from './without-suspects.ts';
 
 /** A correct server. */
 const CORRECT = readFileSync(new URL('../fixtures/my-target.ts', import.meta.url), 'utf8');
@@ -77,6 +78,7 @@ describe('a suite', () => {
     const again = /\n {2}reproduce +npx --no-install faultline (.+)\n/.exec(stdout)![1]!;
     expect(await user.run(`${again} --no-report`)).toMatchObject({ exitCode: 1 });
     const next = /\n {2}next +npx --no-install faultline (.+)\n {2}report +\S+\n\n/.exec(stdout)![1]!;
+    withoutSuspects();
     const explained = await user.runHere(`${next} -j 1 --budget 3600 --json`, { jobMs: 600_000 });
     expect(JSON.parse(explained.stdout).conclusion).not.toHaveLength(0);
   });

@@ -5,10 +5,10 @@ import { entryPoints } from './entry-points.ts';
 import { faultline, LIBRARY, node, register, SPIN, started } from './faulty-register.ts';
 import { User } from './user.ts';
 
-// The tests of the watchdog have a hang in `test` and in the library's `run`, and an interrupted `soak`.
+// In CI, hangs.realtime.test.ts and io-errors.integration.test.ts cover the other commands.
 const ALL = ['test', 'soak', 'suite'];
 
-it.each(scaled(['soak', 'suite'], ALL))('a hung scenario is invalid in %s', async (name) => {
+it.each(scaled(['soak'], ALL))('a hung scenario is invalid in %s', async (name) => {
   const { files, words } = entryPoints('none', 1)[name];
   const { stdout, stderr, exitCode } = await faultline(
     new User({ 't.mjs': register(SPIN), ...files }),
@@ -29,7 +29,7 @@ nightly(() => {
   });
 });
 
-it.each(scaled(['test', 'suite'], ALL))('an interrupted scenario is unknown in %s', async (name) => {
+it.each(scaled(['suite'], ALL))('an interrupted scenario is unknown in %s', async (name) => {
   const { files, words } = entryPoints('none', 20_000)[name];
   const user = new User({ 't.mjs': register(), ...files });
   const running = user.start(words);

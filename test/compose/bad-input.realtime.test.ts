@@ -48,12 +48,6 @@ type Case = readonly [name: string, project: Project, exitCode: number, message:
 
 const UNUSABLE_FILES: readonly Case[] = [
   [
-    'an invalid file',
-    { services: { db: { imagee: 'x' } } },
-    254,
-    /Compose rejects .*compose\.yaml: .*imagee/,
-  ],
-  [
     'the network of the host',
     { services: { db: { ...IDLE, network_mode: 'host' } } },
     254,
@@ -68,6 +62,12 @@ const UNUSABLE_FILES: readonly Case[] = [
 ];
 
 const SETUP_MISTAKES: readonly Case[] = [
+  [
+    'an invalid file',
+    { services: { db: { imagee: 'x' } } },
+    254,
+    /Compose rejects .*compose\.yaml: .*imagee/,
+  ],
   [
     'a misspelled option',
     { extension: { job: [] } },

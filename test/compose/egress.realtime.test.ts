@@ -97,13 +97,13 @@ describe.runIf(CAN_RUN)(title('connections that leave a run'), { timeout: RUN_MS
     return start(user, `test compose.yaml --nemesis none ${DRIVER_TIME_LIMIT} --recovery 0 --no-report`);
   }
 
-  it('are allowed under egress=block if share names the host', async () => {
-    const { exitCode, stdout, stderr } = await connect('app', ['real']);
-    expect(exitCode, stdout + stderr).toBe(0);
-    expect(stdout).toContain('as "share" requests, the run allowed a connection from app');
-  });
-
   nightly(() => {
+    it('are allowed under egress=block if share names the host', async () => {
+      const { exitCode, stdout, stderr } = await connect('app', ['real']);
+      expect(exitCode, stdout + stderr).toBe(0);
+      expect(stdout).toContain('as "share" requests, the run allowed a connection from app');
+    });
+
     it('make a failed command unknown if they were blocked', async () => {
       const { exitCode, stdout, stderr } = await connect('app', []);
       expect(exitCode, stdout + stderr).toBe(2);

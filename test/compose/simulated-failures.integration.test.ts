@@ -4,7 +4,7 @@ import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { tinyArchive } from '../../src/deployments/images/testing/tiny-image.ts';
 import { type JsonOutput, User } from '../cli/user.ts';
-import { nightly } from '../tiers.ts';
+import { nightly, sample } from '../tiers.ts';
 import {
   CAN_SIMULATE,
   IDLE,
@@ -47,10 +47,16 @@ describe.runIf(CAN_SIMULATE)(withCompose('a failure of a simulated project'), ()
     [firstFault] = JSON.parse(user.read('runs', path.basename(failed.run), 'result.json')).faults;
   });
 
-  it.each([
-    ['always', true],
-    ['no', false],
-  ])('is found by existing tests only if it outlasts the fault: appendfsync %s', async (fsync, valid) => {
+  it.each(
+    sample(
+      [
+        ['always', true],
+        ['no', false],
+      ],
+      1,
+      1,
+    ),
+  )('is found by existing tests only if it outlasts the fault: appendfsync %s', async (fsync, valid) => {
     // The tests fail for good once the store has lost an increment.
     const script =
       'n=$$(redis-cli -h store incr n) && : >>/n && read m </n; [ "$$n" -gt "$${m:-0}" ] && echo $$n >/n ' +

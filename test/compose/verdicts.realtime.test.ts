@@ -59,24 +59,25 @@ async function tested(services: object, victims: string, waits: readonly Gate[])
 }
 
 describe.runIf(CAN_RUN)(title('a project without test commands'), { timeout: RUN_MS_MAX }, () => {
-  it('is valid if its services recover, beside a one-shot service', async () => {
-    const { exitCode, stdout } = await tested(
-      { db: running('true', healthcheck('true')), api: IDLE, init: { ...IDLE, command: 'true' } },
-      'db',
-      [
-        { before: 'kill', log: 'init', match: /"finished"/ },
-        { before: 'kill', match: /"found":"finished"/ },
-      ],
-    );
-    expect(stdout).toMatch(
-      /covers only exits.*published port in api; init ran to completion.*; init exited with code 0/s,
-    );
-    expect(stdout).toMatch(/^VALID \(liveness only\).*warning: only liveness.*probes +ok \d/ms);
-    expect(stdout).not.toContain('operations');
-    expect(exitCode, stdout).toBe(0);
-  });
-
   nightly(() => {
+    // In CI, the tests of disks and of deploys have valid projects without test commands.
+    it('is valid if its services recover, beside a one-shot service', async () => {
+      const { exitCode, stdout } = await tested(
+        { db: running('true', healthcheck('true')), api: IDLE, init: { ...IDLE, command: 'true' } },
+        'db',
+        [
+          { before: 'kill', log: 'init', match: /"finished"/ },
+          { before: 'kill', match: /"found":"finished"/ },
+        ],
+      );
+      expect(stdout).toMatch(
+        /covers only exits.*published port in api; init ran to completion.*; init exited with code 0/s,
+      );
+      expect(stdout).toMatch(/^VALID \(liveness only\).*warning: only liveness.*probes +ok \d/ms);
+      expect(stdout).not.toContain('operations');
+      expect(exitCode, stdout).toBe(0);
+    });
+
     it('is unknown if a service exits with code 0 after a fault, even with restart: "no"', async () => {
       const { exitCode, stdout } = await tested(
         { db: LOCK_HOLDER, late: endsWithKill(), worker: endsWithKill({ restart: 'no' }) },

@@ -5,7 +5,7 @@ import netns from '../../src/deployments/netns.ts';
 import { InProcessUser } from '../cli/in-process.ts';
 import { User } from '../cli/user.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
-import { sample } from '../tiers.ts';
+import { nightly } from '../tiers.ts';
 
 const TARGET = fileURLToPath(new URL('../fixtures/connection-errors/target.mjs', import.meta.url));
 const LINK = 'from: opener, to: acceptor';
@@ -83,6 +83,8 @@ async function expectErrors(deployment: string, { mode, faults, opener, acceptor
 it.each(CASES)('the simulator gives the errors of Linux for $name', (each) => expectErrors('sim', each));
 
 // In CI, test/deployments/network-conformance.ts checks each of these faults on Linux.
-describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () => {
-  it.each(sample(CASES, 1))('gives these errors for $name', (each) => expectErrors('netns', each));
+nightly(() => {
+  describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, () => {
+    it.each(CASES)('gives these errors for $name', (each) => expectErrors('netns', each));
+  });
 });

@@ -87,8 +87,8 @@ export function lifeCycleTests(on: string) {
 
 /** The cases that depend on how a deployment reports the starts and exits of its processes. */
 export function exitTests(on: string) {
-  // In CI, local processes stand for every real deployment in the tests of restart policies.
-  const testsPolicies = EXHAUSTIVE || on !== 'netns';
+  // In CI, only the simulator tests the restart policies, which all deployments share.
+  const testsPolicies = EXHAUSTIVE || on === 'sim';
 
   it('nodes that restart together keep their order, and no kill is an exit', async () => {
     const { valid, reasons, exits, health } = await runLifeCycle({

@@ -1,6 +1,6 @@
 import { describe } from 'vitest';
 import netns from '../../src/deployments/netns.ts';
-import { scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 import { inFlightTests, installationTest, shutdownTests } from './shutdown.ts';
 
 const { available, reason } = await netns.available();
@@ -10,6 +10,7 @@ describe.runIf(available)(available ? 'netns' : `netns: NOT TESTED, ${reason}`, 
 );
 describe('local', () => {
   shutdownTests('local', ['close']);
-  inFlightTests('local');
+  // In CI, the simulator runs these cases.
+  nightly(() => inFlightTests('local'));
   installationTest('local');
 });

@@ -81,8 +81,8 @@ export function shutdownTests(on: string, modes = Object.keys(CASES), more = () 
     },
   );
 
-  // In CI, `installationTest` upgrades local processes.
-  if (EXHAUSTIVE || on !== 'local')
+  // In CI, `installationTest` upgrades real processes.
+  if (EXHAUSTIVE || on === 'sim')
     it('upgrades and rolls back the nodes whose command differs', { timeout: TIMEOUT_MS }, async () => {
       const schedule = scheduled(
         ...['rollback', 'upgrade', 'upgrade', 'upgrade', 'rollback'].map((fault, i) => ({

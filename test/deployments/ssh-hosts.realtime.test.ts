@@ -9,7 +9,7 @@ import { EchoCluster, NODES, until } from './echo-cluster.ts';
 import { GUEST, SshHosts, sshOn, whyNoHosts } from './ssh-hosts.ts';
 
 /** Each look at the hosts starts several programs. */
-const POLL_MS = 200;
+const POLL_MS = 500;
 
 const reason = await whyNoHosts();
 const here = reason === undefined ? await SshHosts.start(NODES, { bare: 'n3' }) : null;

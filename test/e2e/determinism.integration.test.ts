@@ -11,7 +11,7 @@ import { SEEDS, shortScenario } from './short-scenario.ts';
 
 const targets = new Catalog().names('target');
 
-describe.each(sample(targets, 2, 2))('runs of %s', (target) => {
+describe.each(sample(targets, 1, 2))('runs of %s', (target) => {
   it.each([SEEDS[targets.indexOf(target) % SEEDS.length]!])(
     'are the same in another process, through the printed reproduce command: seed %i',
     async (seed) => {

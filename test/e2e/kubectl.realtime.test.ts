@@ -130,16 +130,18 @@ it('accepts definitions of other kinds, and sends bookmarks on an idle watch', a
   expect(await watch.text()).toContain('"type":"BOOKMARK"');
 });
 
-it('reports an unreachable or invalid kubeconfig', async () => {
-  const words = await wordsFor(`http://127.0.0.1:${(await freePorts(1))[0]}`);
-  const stderrOf = async (given: string[]) =>
-    (await execa(process.execPath, given, { reject: false })).stderr;
-  expect(await stderrOf(words)).toMatch(
-    /^the API server at http:..127.0.0.1:\d+ lists no databases .*a running cluster$/,
-  );
-  expect(await stderrOf(words.with(-1, 'none.yaml'))).toMatch(
-    /^the kubeconfig none.yaml cannot be used .*ENOENT.*$/,
-  );
+nightly(() => {
+  it('reports an unreachable or invalid kubeconfig', async () => {
+    const words = await wordsFor(`http://127.0.0.1:${(await freePorts(1))[0]}`);
+    const stderrOf = async (given: string[]) =>
+      (await execa(process.execPath, given, { reject: false })).stderr;
+    expect(await stderrOf(words)).toMatch(
+      /^the API server at http:..127.0.0.1:\d+ lists no databases .*a running cluster$/,
+    );
+    expect(await stderrOf(words.with(-1, 'none.yaml'))).toMatch(
+      /^the kubeconfig none.yaml cannot be used .*ENOENT.*$/,
+    );
+  });
 });
 
 /** Writes to the database `db` continuously, and reports the outcomes. */

@@ -1,11 +1,12 @@
 /** The life cycle of servers as real processes: run by the control process, and by agents. */
 import { describe, expect, it } from 'vitest';
 import { exitTests, fault, runLifeCycle, supervisorTests } from '../deployments/life-cycle.ts';
-import { nightly, scaled } from '../tiers.ts';
+import { scaled } from '../tiers.ts';
 
-describe.each(['local', 'netns'])('on %s', (on) => {
+// In CI, the tests of disks below show how an agent reports exits.
+describe.each(scaled(['local'], ['local', 'netns']))('on %s', (on) => {
   exitTests(on);
-  if (on === 'netns') nightly(() => supervisorTests(on));
+  if (on === 'netns') supervisorTests(on);
 });
 
 it.each([['disk-logged', 'proven', true], ...scaled([], [['disk-silent', 'possible', 'unknown']])])(

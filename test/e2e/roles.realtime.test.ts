@@ -55,21 +55,23 @@ describe('a target with roles', () => {
     expect(daemonsOf(result.user).map(isRunning)).toEqual([false]);
   });
 
-  it('names the readiness check that timed out, with the log of the node', async () => {
-    const { valid, reasons } = await tested('', './never-ready.mjs');
-    expect(reasons).toEqual([
-      'node db-1 did not get ready within 4 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up' +
-        '; if the machine is busy, raise --start-timeout',
-    ]);
-    expect(valid).toBe('unknown');
-  });
+  nightly(() => {
+    it('names the readiness check that timed out, with the log of the node', async () => {
+      const { valid, reasons } = await tested('', './never-ready.mjs');
+      expect(reasons).toEqual([
+        'node db-1 did not get ready within 4 s (readyTimeoutS): ready() returned false; last log lines of db-1: warming up' +
+          '; if the machine is busy, raise --start-timeout',
+      ]);
+      expect(valid).toBe('unknown');
+    });
 
-  it("is still checked after a client library emits an 'error' without a listener", async () => {
-    // In this process, vitest would report the uncaught error.
-    const { valid, reasons, results } = await tested('-t 3', './stray-error.mjs', User);
-    expect(reasons).toEqual([expect.stringMatching(/^user-code: .*ECONNRESET, at .*stray-error\.mjs:4:/)]);
-    expect(results).toContainEqual(expect.objectContaining({ checker: 'linearizable', valid: true }));
-    expect(valid).toBe('unknown');
+    it("is still checked after a client library emits an 'error' without a listener", async () => {
+      // In this process, vitest would report the uncaught error.
+      const { valid, reasons, results } = await tested('-t 3', './stray-error.mjs', User);
+      expect(reasons).toEqual([expect.stringMatching(/^user-code: .*ECONNRESET, at .*stray-error\.mjs:4:/)]);
+      expect(results).toContainEqual(expect.objectContaining({ checker: 'linearizable', valid: true }));
+      expect(valid).toBe('unknown');
+    });
   });
 
   it('leaves no daemon behind when the control process is killed', async () => {

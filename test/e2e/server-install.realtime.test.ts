@@ -3,6 +3,7 @@
  * image.
  */
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -12,7 +13,7 @@ import docker from '../../src/deployments/docker.ts';
 import { installHere } from '../../src/deployments/linux/server/install.ts';
 import type { Installation } from '../../src/target/server-target.ts';
 import etcd from '../../targets/external/etcd/index.ts';
-import { faultline } from '../contract/faultline.ts';
+import { runInCheckout } from '../cli/in-checkout.ts';
 import { LONG_BOUND } from '../deployments/gates.ts';
 import { SshHosts, whyNoHosts } from '../deployments/ssh-hosts.ts';
 import { nightly } from '../tiers.ts';
@@ -33,7 +34,8 @@ const noHosts = await whyNoHosts();
 
 /** The guide's example, with a different installation method. */
 function example(install: Installation): string {
-  const file = path.join(scratch, 'target.ts');
+  // A process loads each module only once.
+  const file = path.join(scratch, `target-${randomUUID()}.ts`);
   writeFileSync(
     file,
     `import own from './my-server.ts';\nexport default { ...own, install: ${JSON.stringify(install)} };`,
@@ -42,11 +44,9 @@ function example(install: Installation): string {
 }
 
 async function outputOf(target: string, words: string, timeLimitS = 2): Promise<string> {
-  const { stdout, stderr } = await faultline([
-    'test',
-    target,
-    ...`${words} --rate 100 --time-limit ${timeLimitS} ${LONG_BOUND} --seed 1 --no-report`.split(' '),
-  ]);
+  const { stdout, stderr } = await runInCheckout(
+    `test ${target} ${words} --rate 100 --time-limit ${timeLimitS} ${LONG_BOUND} --seed 1 --no-report`,
+  );
   return stdout + stderr;
 }
 

@@ -86,7 +86,7 @@ describe('a server that', () => {
         ['hangs-later', /nothing has succeeded since/],
         ['wrong-port', /did not start within 6 s.*on 127[.\d]+:8080.*about to have trouble: wrong-port/],
       ],
-      2,
+      1,
     ),
   )('%s gives an unknown verdict, with the reason', async (trouble, reason) => {
     // The run is shorter than the liveness bound, so it cannot prove an outage.

@@ -1,6 +1,7 @@
 /** Invariants of the bundled targets, mostly of liveness: each reports a method that has stopped working. */
 import { afterEach, expect, it, vi } from 'vitest';
 import * as compiled from '../contract/compiled.ts';
+import { scaled } from '../tiers.ts';
 import { SHORT_WAIT, violationsOf, violationsUntil } from './violations.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -11,7 +12,7 @@ const KILL = { fault: 'kill', on: ['n3'], atS: 1, forS: 2, settings: {}, line: 1
 /** The scenarios that have passed with the correct target. Several cases have the same scenario. */
 const passed = new Set<string>();
 
-it.each([
+const CASES = [
   [
     'cache',
     'register',
@@ -49,15 +50,25 @@ it.each([
   ['scheduler', 'effects', {}, 'worker/worker Worker onInstructions', 'workers-in-step'],
   ['scheduler', 'effects', {}, 'state/tables Tables putTenant', 'accounting'],
   ['stream', 'counter', {}, 'job-runner JobRunner tick', 'job-rebalanced'],
-])('%s %s %j without %s violates %s', async (target, workload, settings, method, invariant) => {
-  const input = {
-    ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
-    ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, seed: 1 },
-  };
-  if (!passed.has(JSON.stringify(input))) expect(await violationsOf(input, SHORT_WAIT)).toEqual([]);
-  passed.add(JSON.stringify(input));
-  const [file, type, name] = method.split(' ');
-  const module = compiled.load(`../targets/${target}/${file}.js`);
-  vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
-  expect(await violationsUntil(invariant, input, { ...SHORT_WAIT, mutesOthers: true })).toContain(invariant);
-});
+];
+
+/** The sample has the first case of each target. */
+const FIRST_CASES = CASES.filter(([target], i) => CASES[i - 1]?.[0] !== target);
+
+it.each(scaled(FIRST_CASES, CASES))(
+  '%s %s %j without %s violates %s',
+  async (target, workload, settings, method, invariant) => {
+    const input = {
+      ...{ target, workload, settings, schedule: { file: 'faults.yaml', faults: [KILL] } },
+      ...{ nodes: 3, rate: 50, timeLimitS: 3, recoveryS: 1, seed: 1 },
+    };
+    if (!passed.has(JSON.stringify(input))) expect(await violationsOf(input, SHORT_WAIT)).toEqual([]);
+    passed.add(JSON.stringify(input));
+    const [file, type, name] = method.split(' ');
+    const module = compiled.load(`../targets/${target}/${file}.js`);
+    vi.spyOn(module[type].prototype, name).mockImplementation(() => {});
+    expect(await violationsUntil(invariant, input, { ...SHORT_WAIT, mutesOthers: true })).toContain(
+      invariant,
+    );
+  },
+);

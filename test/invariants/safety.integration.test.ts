@@ -53,10 +53,14 @@ it('a write with a stale fence that is accepted violates fencing', async () => {
   expect(await violationsUntil('fencing', { ...BASE, ...options })).toContain('fencing');
 });
 
-it('a sweep from a cache without backups violates backup-retention', async () => {
-  patch('operator/vault/vault DiskVault clear', (clear, { revision }) => clear({ revision, list: () => [] }));
-  const input = { ...BASE, target: 'operator', workload: 'rollout' };
-  expect(await violationsUntil('backup-retention', input)).toContain('backup-retention');
+nightly(() => {
+  it('a sweep from a cache without backups violates backup-retention', async () => {
+    patch('operator/vault/vault DiskVault clear', (clear, { revision }) =>
+      clear({ revision, list: () => [] }),
+    );
+    const input = { ...BASE, target: 'operator', workload: 'rollout' };
+    expect(await violationsUntil('backup-retention', input)).toContain('backup-retention');
+  });
 });
 
 it.each(sample(['syncDir', 'sync'], 1))(
@@ -69,32 +73,32 @@ it.each(sample(['syncDir', 'sync'], 1))(
   },
 );
 
-it('a command that gets a new session after a timeout violates session-renewal', async () => {
-  const options = {
-    target: 'raft',
-    workload: 'counter',
-    settings: { sessionsMax: 2 },
-    nemeses: ['partition'],
-    nemesisTargets: ['leader'],
-  };
-  expect(await violations(options)).toEqual([]);
-  patch('../src/runtimes/env/sim-env SimEnv send', (send, to, message) =>
-    send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
-  );
-  expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
-});
-
-it('a coordinator that outlives its term fails an assertion', async () => {
-  const scenario = await resolveScenario({
-    ...{ target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'], nemesisIntervalS: 0.7 },
-    ...{ nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, seed: 1 },
-  });
-  patch('limiter/coordinator-host CoordinatorHost close', () => {});
-  const { results } = await run({ scenario });
-  expect(JSON.stringify(results)).toContain('a coordinator must end with its term');
-});
-
 nightly(() => {
+  it('a command that gets a new session after a timeout violates session-renewal', async () => {
+    const options = {
+      target: 'raft',
+      workload: 'counter',
+      settings: { sessionsMax: 2 },
+      nemeses: ['partition'],
+      nemesisTargets: ['leader'],
+    };
+    expect(await violations(options)).toEqual([]);
+    patch('../src/runtimes/env/sim-env SimEnv send', (send, to, message) =>
+      send(to, message.kind === 'request' ? { ...message, startIndex: message.attempt } : message),
+    );
+    expect(await violations({ ...options, settings: {} })).toContain('session-renewal');
+  });
+
+  it('a coordinator that outlives its term fails an assertion', async () => {
+    const scenario = await resolveScenario({
+      ...{ target: 'limiter', nemeses: ['partition'], nemesisTargets: ['leader'], nemesisIntervalS: 0.7 },
+      ...{ nodes: 3, rate: 30, timeLimitS: 6, recoveryS: 2, seed: 1 },
+    });
+    patch('limiter/coordinator-host CoordinatorHost close', () => {});
+    const { results } = await run({ scenario });
+    expect(JSON.stringify(results)).toContain('a coordinator must end with its term');
+  });
+
   it('a retried backup leaves no timer behind', async () => {
     const options = {
       ...{ target: 'raft', workload: 'backup', settings: { sweepChanges: 2, requests: 'varied' }, seed: 8 },

@@ -56,7 +56,7 @@ describe(title, options, () => {
         [['node', 'client.mjs']],
         [['sh', '-c', 'echo starting >&2; node client.mjs']],
       ],
-      2,
+      1,
     ),
   )('the client %j is replaced after a timeout, and replays', (command) =>
     user.expectClientToWork({ command }),
@@ -70,7 +70,7 @@ describe(title, options, () => {
         [['/usr/bin/python3', '-c', 'import absent'], "ModuleNotFoundError: No module named 'absent'"],
         [['sh', '-c', `read node; echo '{"type":"ok"}'; cat >/dev/null`], 'does it flush its output'],
       ],
-      2,
+      1,
     ),
   )('the client %j gives its reason, and no verdict', async (command, message) => {
     const { error, valid, reasons } = await user.testClient({ command });

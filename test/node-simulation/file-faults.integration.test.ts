@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { tutorial } from '../e2e/tutorial.ts';
-import { scaled } from '../tiers.ts';
+import { nightly, sample, scaled } from '../tiers.ts';
 import { withoutBaseline } from './without-baseline.ts';
 
 const SOAK =
@@ -65,11 +65,13 @@ describe('disk-error', () => {
     expect((await user.run('replay latest')).exitCode).toBe(1);
   });
 
-  it('finds a recovery that trusts the page cache', async () => {
-    const user = userWith(logWith({ onError: 'process.exit(1)', recover: TRUST }));
-    const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds 20`);
-    expect(exitCode, stdout).toBe(1);
-    expect(stdout).toMatch(/✗ .*linearizable/);
+  nightly(() => {
+    it('finds a recovery that trusts the page cache', async () => {
+      const user = userWith(logWith({ onError: 'process.exit(1)', recover: TRUST }));
+      const { exitCode, stdout } = await user.run(`${SOAK} ${CACHED} --seeds 20`);
+      expect(exitCode, stdout).toBe(1);
+      expect(stdout).toMatch(/✗ .*linearizable/);
+    });
   });
 
   it('passes a program that exits, and rewrites its log when it recovers', async () => {
@@ -83,7 +85,7 @@ describe('crash-point', () => {
   const LOAD = "const load = () => JSON.parse(read('state') || '[]');";
   const STATE = 'JSON.stringify([...registers])';
 
-  it.each(['', '--nemesis-option crash=kill'])(
+  it.each(sample(['', '--nemesis-option crash=kill'], 1))(
     'finds a file that is rewritten in place %s',
     async (option) => {
       const user = userWith(`${LOAD} const save = () => {

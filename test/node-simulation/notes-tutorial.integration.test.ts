@@ -2,12 +2,18 @@
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
 import { notesTutorial } from '../e2e/tutorial.ts';
+import { scaled } from '../tiers.ts';
 
 const OPTIONS = '--on sim -t 3 --rate 20 --recovery 2 --nemesis-interval 0.5 --jobs 1 --no-report';
 
 it.each([
-  ['inMemory', 'kill', 1],
-  ['unsynced', 'kill', 0],
+  ...scaled(
+    [],
+    [
+      ['inMemory', 'kill', 1],
+      ['unsynced', 'kill', 0],
+    ],
+  ),
   ['unsynced', 'power', 1],
   ['synced', 'power', 0],
 ])('the %s server under %s exits with %i', async (variant, nemesis, expected) => {

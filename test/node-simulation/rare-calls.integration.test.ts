@@ -1,7 +1,7 @@
 /** A default soak crashes a server inside a procedure that the server runs only once in 200 writes. */
 import { expect, it } from 'vitest';
 import { InProcessUser } from '../cli/in-process.ts';
-import { scaled } from '../tiers.ts';
+import { nightly, scaled } from '../tiers.ts';
 
 const TARGET = `
 run: node {dir}/server.mjs
@@ -50,16 +50,22 @@ const serverWith = (skips) => `
 const userWith = (skips) => new InProcessUser({ 'server.mjs': serverWith(skips), 'target.yaml': TARGET });
 const SOAK = 'soak ./target.yaml --on sim --jobs 1 --no-report';
 
+/** The sample skips the seeds of other faults. The soak must still discover the rare call, and aim at it. */
+const FAULTS = scaled('--nemesis crash-point --pace brief', '');
+
 it('finds a log that is applied twice', async () => {
-  const { exitCode, stdout } = await userWith('false').run(`${SOAK} --first-seed 0`);
+  const { exitCode, stdout } = await userWith('false').run(`${SOAK} ${FAULTS} --first-seed 0`);
   expect(exitCode, stdout).toBe(1);
   expect(stdout).toMatch(/crash-point/);
 });
 
-it('passes a server that skips the records of its snapshot', async () => {
-  const user = userWith('record.position <= state.last');
-  const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 6)}`);
-  expect(exitCode, stdout).toBe(0);
+// In CI, file-faults.integration.test.ts passes a correct server under crash points.
+nightly(() => {
+  it('passes a server that skips the records of its snapshot', async () => {
+    const user = userWith('record.position <= state.last');
+    const { exitCode, stdout } = await user.run(`${SOAK} --nemesis crash-point --seeds ${scaled(3, 6)}`);
+    expect(exitCode, stdout).toBe(0);
+  });
 });
 
 it('restarts a node within seconds, although its crash point may wait for minutes', async () => {

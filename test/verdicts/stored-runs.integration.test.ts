@@ -26,7 +26,7 @@ const RUNS = [
 
 const COMMANDS = ['check RUN', 'replay RUN', 'report RUN --out report.html'];
 
-describe.each(RUNS)('test $args', ({ args, valid, code }) => {
+describe.each(sample(RUNS, 5))('test $args', ({ args, valid, code }) => {
   it(`is ${valid} in every command, and no damage makes it valid`, async () => {
     const user = serviceUser({ 'drifting.mjs': DRIFTING });
     const tested = await user.runJson(`test ${args} -s 1`);
