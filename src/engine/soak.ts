@@ -149,6 +149,7 @@ export async function soak(given: SoakRequest, context: Context): Promise<SoakRe
     totals: totalsOf(results),
     coverage: coverage.summary,
     ...(shape && { shape }),
+    drawsFaults,
     openingSeeds: opening.length + (seedSearch?.openingSeeds ?? 0),
     wallMs: Math.round(performance.now() - startMs),
   };

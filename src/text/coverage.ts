@@ -14,6 +14,7 @@ const WHY = {
 interface SoakTraits {
   readonly isSingleNode?: boolean;
   readonly hasSchedule?: boolean;
+  readonly drawsFaults?: boolean;
   readonly isProbing?: boolean;
 }
 
@@ -54,9 +55,12 @@ function outageLines(coverage: SoakCoverage, traits: SoakTraits): string[] {
   return [labelled('warning', `${outageText(coverage)};`), labelled('', outageAdvice(coverage, traits))];
 }
 
-function outageAdvice({ nemeses }: SoakCoverage, { isSingleNode = false, hasSchedule }: SoakTraits): string {
+function outageAdvice({ nemeses }: SoakCoverage, traits: SoakTraits): string {
+  const { isSingleNode = false, hasSchedule, drawsFaults } = traits;
   if (isSingleNode && nemeses.some(({ name }) => name === 'disconnect'))
     return 'that is usual for a single node, and the line "nemeses" shows under which faults it responded';
+  if (drawsFaults)
+    return 'the soak chose these faults itself, and the line "nemeses" shows what succeeded during them';
   if (hasSchedule) return scheduleAdvice(isSingleNode);
   if (isSingleNode) return SINGLE_NODE_ADVICE;
   return 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';

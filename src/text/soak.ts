@@ -81,7 +81,12 @@ export function soakLines(soak: SoakResult, paint: Painter): string[] {
     ),
     labelled('faults', grouped(faults)),
     ...(notes.keptBounds ? [labelled('bounds', keptBoundsText(notes.keptBounds))] : []),
-    ...coverageLines(soak.coverage, { isSingleNode, hasSchedule, isProbing: probes !== undefined }),
+    ...coverageLines(soak.coverage, {
+      isSingleNode,
+      hasSchedule,
+      drawsFaults: soak.drawsFaults === true,
+      isProbing: probes !== undefined,
+    }),
     ...searchLines(soak),
     ...(assertions.length === 0
       ? []

@@ -156,6 +156,8 @@ export interface SoakResult extends SeedsVerdict {
   readonly coverage: SoakCoverage;
   /** What a guided soak of a server has learned about it. */
   readonly shape?: Shape;
+  /** The soak chose the nemeses itself, because the user named none and gave no schedule. */
+  readonly drawsFaults?: boolean;
   /** A soak with fewer seeds has not tried the basic kinds of fault on every workload. */
   readonly openingSeeds?: number;
   readonly wallMs: number;

@@ -134,6 +134,15 @@ describe('the coverage of a soak', () => {
     expect(coverageLines(summaryOf())).toEqual([]);
   });
 
+  it.each([{}, { isSingleNode: true }, { hasSchedule: true }])(
+    'gives no advice on faults that the soak chose: %j',
+    (traits) => {
+      const lines = coverageLines(summaryOf(seed(['kill'], [], 1000)), { ...traits, drawsFaults: true });
+      expect(lines.at(-1)).toContain('the soak chose these faults');
+      expect(lines.join()).not.toMatch(/--|also/);
+    },
+  );
+
   it('names the nemeses that no seed had', () => {
     const totals = new CoverageTotals(['disk-full', 'kill', 'reset']);
     totals.add(seed(['kill'], [], 0));
