@@ -24,7 +24,13 @@ import { NodeFailure } from './core/node-failure.ts';
 import { type NodeOutage, OutageLog } from './core/outage.ts';
 import type { Plan, PlannedLoad } from './core/plan.ts';
 import type { ProgramAction } from './core/program-action.ts';
-import { isShrunk, loadMsOf, type Scenario } from './core/scenario.ts';
+import {
+  isShrunk,
+  loadMsOf,
+  type RecoveryPeriod,
+  type Scenario,
+  withFirstRecovery,
+} from './core/scenario.ts';
 import type { SentMessage } from './core/sent-message.ts';
 import { scenarioSettings } from './core/setting.ts';
 import type { StateInvariants } from './core/state-invariant.ts';
@@ -41,6 +47,7 @@ import { assertionResults, withClientAssertions } from './run/assertions.ts';
 import { unknownIfBlocked } from './run/blocked-connections.ts';
 import { usedCapabilities } from './run/capabilities.ts';
 import { notingChangedFiles } from './run/changed-files.ts';
+import { checkersOf } from './run/checkers.ts';
 import {
   type CheckRequest,
   ownClusterReply,
@@ -68,6 +75,8 @@ import { withMissedRoles } from './run/missed-roles.ts';
 import { withNativeFallback } from './run/native-fallback.ts';
 import { waitsMsOf } from './run/operation-waits.ts';
 import { observedRecoveryNotes } from './run/recovery-bounds.ts';
+import { RecoveryExtension } from './run/recovery-extension.ts';
+import { RecoveryPeriods } from './run/recovery-periods.ts';
 import { ineffectiveFaults } from './run/resolve/cluster-size.ts';
 import { plannedSchedule, scheduleOf } from './run/schedule.ts';
 import { ShortRecovery } from './run/short-recovery.ts';
@@ -106,6 +115,10 @@ export interface RunRequest extends LearningReports {
   readonly recorder?: Recorder;
   /** Set if only this checker's result matters, which may save the wait for liveness invariants. */
   readonly soughtChecker?: string;
+  /** The periods to which a simulated run may extend its recovery while it fails, the shortest first. */
+  readonly longerRecoveries?: readonly RecoveryPeriod[];
+  /** Called at each such extension, with the run so far and the checks that it has failed. */
+  onExtend?(soFar: RunOutcome): void;
   /** Retain each trace entry, to compare two runs. */
   readonly recordTrace?: boolean;
   /** Ends the run early; it is still healed and checked. */
@@ -271,11 +284,14 @@ async function runAssembled(
   const readsLogs = parts.checkers.some((checker) => checker.readsLogs);
   const logs: LogLine[] = [];
   let logLines = 0;
-  const { scenario, plan, catalog = new Catalog() } = request;
+  const { scenario: given, plan, catalog = new Catalog(), longerRecoveries = [] } = request;
   const activity =
-    scenario.pace !== undefined && plan === undefined
-      ? new Activity(history, scenario.clientNodes ?? parts.nodes, scenario.concurrency)
+    given.pace !== undefined && plan === undefined
+      ? new Activity(history, given.clientNodes ?? parts.nodes, given.concurrency)
       : undefined;
+  const hasRecovery = given.recoveryS > 0 && parts.nemeses.length > 0 && !parts.workload.recoversWithoutLoad;
+  const mayExtend = hasRecovery && longerRecoveries.length > 0;
+  const extension = mayExtend && (await RecoveryExtension.create(given, longerRecoveries, catalog));
   const onLog = (line: LogLine): void => {
     logLines++;
     activity?.onLog(line);
@@ -293,10 +309,25 @@ async function runAssembled(
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const shortRecovery =
-    scenario.shortRecovery && new ShortRecovery(scenario, () => cluster.trace?.length ?? 0);
-  const stage = { request, parts, cluster, history, activity, shortRecovery, userErrors, mask, fileGuard };
+    given.shortRecovery && new ShortRecovery(withFirstRecovery(given), () => cluster.trace?.length ?? 0);
+  const periods = new RecoveryPeriods(given, (hasFinalReads) =>
+    extension ? cluster.time.unguarded?.(() => nextPeriod(stage, extension, logs, hasFinalReads)) : undefined,
+  );
+  const stage: Stage = {
+    request,
+    parts,
+    cluster,
+    history,
+    activity,
+    shortRecovery,
+    periods,
+    userErrors,
+    mask,
+    fileGuard,
+  };
   // Checking may take a while, and does not need the cluster.
   const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
+  const { scenario } = periods;
   const lastWords = cluster.lastWords?.() ?? [];
   const { starved = [], egress } = cluster;
   const evidence: RunEvidence = {
@@ -319,15 +350,15 @@ async function runAssembled(
   const input = { scenario, history, faults, logs, evidence };
   const results: CheckResult[] = [];
   if (isCheckable(evidence, counts)) {
-    const checkers = [...parts.checkers, ...(cluster.checkers ?? [])];
+    const listed = scenario === given ? parts.checkers : await checkersOf(scenario, catalog);
+    const checkers = [...listed, ...(cluster.checkers ?? [])];
     results.push(...runCheckers(checkers, { ...input, logs: readsLogs ? logs : undefined }));
     results.push(...(await freeCheckResults({ scenario, evidence, results }, input, catalog)));
   }
   // A server that exits before it is ready may only be misconfigured.
   if ((end.notReady === undefined || !evidence.isExternal) && !end.isAborted) {
-    const exits = unexcused(cluster.exits, faults, parts.nemeses);
-    results.push(...exitResults(exits, testStartNs(stage), nounOf(parts.target.plugin)));
-    results.push(...[cluster.invariants, cluster.diskReach?.()].filter((each) => each !== undefined));
+    results.push(...nodeResults(stage, faults));
+    results.push(...[cluster.diskReach?.()].filter((each) => each !== undefined));
   }
   results.push(...(scenario.schedule === undefined ? withMissedRoles(observed, faults, parts) : observed));
   results.push(...(await assertionResults(results, input, catalog)), ...(await userErrors.results()));
@@ -351,9 +382,55 @@ async function runAssembled(
     ...(request.recorder && { outages: mask.messages(outages.before(durationMs)) }),
     ...(nativeFiles.length > 0 && { nativeFiles, hostLookups: cluster.hostLookups?.() ?? [] }),
     ...(end.incomplete !== undefined && { isTooSlow: true as const }),
-    ...(shortRecovery?.endedAtNs !== undefined && { shortRecoveryEndNs: shortRecovery.endedAtNs }),
+    ...shortRecoveryEnd(stage),
   };
   return { ...record, ...verdictOfRun(record), ...mask.messages(observedRecoveryNotes(record)), ...ran };
+}
+
+function shortRecoveryEnd({ shortRecovery, periods }: Stage): Pick<RunOutcome, 'shortRecoveryEndNs'> {
+  const endNs = shortRecovery?.endedAtNs;
+  return endNs === undefined || periods.isExtended ? {} : { shortRecoveryEndNs: endNs };
+}
+
+/** Checks the run so far, and returns the longer recovery period that it gets, if any. */
+function nextPeriod(
+  stage: Stage,
+  extension: RecoveryExtension,
+  logs: readonly LogLine[],
+  hasFinalReads: boolean,
+): RecoveryPeriod | undefined {
+  const { request, parts, cluster, history, periods, mask } = stage;
+  const faults = faultsOf(history, parts.nemeses);
+  const { isExternal } = traitsOf(parts.target.plugin);
+  const evidence = { historyLines: history.length, logLines: logs.length, isExternal };
+  const durationMs = cluster.time.nowNs() / 1e6;
+  const soFar = {
+    scenario: periods.scenario,
+    history,
+    faults,
+    evidence,
+    durationMs,
+    ...shortRecoveryEnd(stage),
+  };
+  const counts = countOutcomes(history);
+  if (!isCheckable(evidence, counts)) return undefined;
+  const decision = extension.decide({ ...soFar, logs, results: nodeResults(stage, faults) }, hasFinalReads);
+  if (decision === undefined) return undefined;
+  const record = { ...soFar, ...mask.messages({ results: decision.failed }) };
+  const outcome = { ...record, ...verdictOfRun(record), counts, trace: undefined };
+  cluster.time.afterEvent?.(() => request.onExtend?.(outcome));
+  return decision.period;
+}
+
+/** The exits of nodes, and the result of their state invariants. */
+function nodeResults(stage: Stage, faults: readonly FaultRecord[]): CheckResult[] {
+  const { cluster, parts } = stage;
+  const exits = unexcused(cluster.exits, faults, parts.nemeses);
+  const results = [
+    ...exitResults(exits, testStartNs(stage), nounOf(parts.target.plugin)),
+    cluster.invariants,
+  ];
+  return results.filter((each) => each !== undefined);
 }
 
 interface Execution extends Pick<RunEvidence, 'notReady' | 'isAborted' | 'incomplete'> {
@@ -460,7 +537,7 @@ async function startCluster(
     installation: scenario.nemesisOptions?.['upgrade.installation']?.toString(),
     hasSelectedNodes: parts.eligibleNodes !== null,
     selectedNodes: parts.eligibleNodes ?? undefined,
-    loadMs: loadMsOf(scenario),
+    loadMs: loadMsOf(withFirstRecovery(scenario)),
     recordTrace: request.recordTrace ?? false,
     runDir: recorder?.dir ?? '',
     onLog,
@@ -480,6 +557,7 @@ interface Stage {
   readonly history: History;
   readonly activity: Activity | undefined;
   readonly shortRecovery: ShortRecovery | undefined;
+  readonly periods: RecoveryPeriods;
   readonly userErrors: UserErrors;
   readonly mask: EnvironmentMask;
   readonly fileGuard: UserFileGuard | undefined;
@@ -493,6 +571,7 @@ async function drive({
   history,
   activity,
   shortRecovery,
+  periods,
   userErrors,
   mask,
 }: Stage): Promise<FaultlineError | undefined> {
@@ -503,7 +582,7 @@ async function drive({
   const interpreter = new Interpreter({
     generator:
       plan === undefined
-        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor, shortRecovery })
+        ? scheduleOf(scenario, parts, { history, triggers, activity, extendedFor, shortRecovery, periods })
         : plannedSchedule(plan, request.load, parts),
     concurrency: scenario.concurrency,
     cluster,

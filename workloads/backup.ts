@@ -10,7 +10,6 @@ import { backup as backupChecker } from '../checkers/backup/index.ts';
 import {
   type Asked,
   type Context,
-  delay,
   eachThread,
   fewerSteps,
   type Generator,
@@ -21,10 +20,10 @@ import {
   onThreads,
   phases,
   renumbered,
-  untilOk,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { retried } from './shared/retried.ts';
 import { nextUpdate, STATE_SHAPE, UPDATE_CONTRACTS, type Updates } from './shared/revisions.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
@@ -67,7 +66,7 @@ function keyCountOf({ keyCount }: WorkloadOptions): number {
 }
 
 function untilDone(f: string): GeneratorLike {
-  return delay(RETRY_GAP_NS, untilOk(limit(TRIES_MAX, () => ({ f, value: null }))));
+  return retried({ f, value: null }, { gapNs: RETRY_GAP_NS, attemptsMax: TRIES_MAX });
 }
 
 function finalGenerator(options: WorkloadOptions): GeneratorLike {

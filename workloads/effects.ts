@@ -7,16 +7,14 @@ import { exactlyOnce } from '../checkers/exactly-once/index.ts';
 import {
   type Asked,
   type Context,
-  delay,
   type Generator,
   type Invocation,
-  limit,
   nextOp,
   renumbered,
-  untilOk,
   valuesOf,
   type Workload,
 } from '../src/index.ts';
+import { retried } from './shared/retried.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const RETRY_RATIO = 0.2;
@@ -72,7 +70,8 @@ const effects: Workload = {
     },
   ],
   generator: () => new Submissions(0),
-  finalGenerator: () => delay(READ_GAP_NS, untilOk(limit(READS_MAX, () => READ))),
+  finalGenerator: () => retried(READ, { gapNs: READ_GAP_NS, attemptsMax: READS_MAX }),
+  hasRepeatableFinalReads: true,
   simplifiers: [renumbered(valuesOf('submit'))],
   checkers: (options) => [exactlyOnce(), ...standardCheckers(options)],
 };

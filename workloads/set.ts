@@ -10,21 +10,19 @@ import { setFull } from '../checkers/set-full/index.ts';
 import {
   type Asked,
   type Context,
-  delay,
   eachThread,
   firstKeys,
   type Generator,
   type GeneratorLike,
   type Invocation,
-  limit,
   nextOpThen,
   onThreads,
   renumbered,
-  untilOk,
   valuesOf,
   type Workload,
   type WorkloadOptions,
 } from '../src/index.ts';
+import { retried } from './shared/retried.ts';
 import { standardCheckers } from './shared/standard-checkers.ts';
 
 const KEYS = 1;
@@ -76,9 +74,9 @@ function readOf(key: number): Invocation {
 
 function finalGenerator(options: WorkloadOptions): GeneratorLike {
   const reads = Array.from({ length: keyCountOf(options) }, (_, key) =>
-    delay(READ_GAP_NS, untilOk(limit(READS_MAX, () => readOf(key)))),
+    retried(readOf(key), { gapNs: READ_GAP_NS, attemptsMax: READS_MAX }),
   );
-  // Consecutive threads use different nodes.
+  // Consecutive threads use different nodes. Each node is read, because one replica may lack an element.
   return onThreads((thread) => thread >= 0 && thread < options.nodeCount, eachThread(reads));
 }
 
@@ -105,6 +103,7 @@ const setWorkload: Workload = {
   ],
   generator: (options) => new SetOperations(keyCountOf(options)),
   finalGenerator,
+  hasRepeatableFinalReads: true,
   simplifiers: [firstKeys, renumbered(valuesOf('add'))],
   checkers: (options) => [set(), setFull({ linearizable: true }), ...standardCheckers(options)],
 };

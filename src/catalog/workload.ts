@@ -26,6 +26,7 @@ const FIELDS = {
   operations: v.optional(listOf(v.unknown())),
   generator: fn,
   finalGenerator: v.optional(fn),
+  hasRepeatableFinalReads: v.optional(v.boolean()),
   readBack: v.optional(fn),
   checkers: fn,
   isFair: v.optional(fn),

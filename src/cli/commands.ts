@@ -154,7 +154,7 @@ const soak: CommandSpec = {
         doc: 'Continue after an invalid seed, to count the failures',
       },
     },
-    'Scenario:': sampled(without(TARGET_OPTIONS, 'seed', 'branch'), 'nodes'),
+    'Scenario:': sampled(without(TARGET_OPTIONS, 'seed', 'branch', 'earlier-recovery'), 'nodes'),
     'Load:': sampled(LOAD_OPTIONS, 'concurrency', 'rate', 'time-limit', 'op-timeout'),
     'Faults:': sampled(FAULT_OPTIONS, 'nemesis', 'nemesis-targets', 'nemesis-interval'),
     'Hosts (--on ssh):': HOST_OPTIONS,

@@ -17,6 +17,14 @@ export interface QuietWindows {
   readonly everyS: number;
 }
 
+/** A recovery period, which counts from the last heal. */
+export interface RecoveryPeriod {
+  readonly recoveryS: number;
+  readonly recoveryRate?: number;
+  /** Set if final reads come between this period and the next. */
+  readonly hasFinalReads?: true;
+}
+
 export interface Scenario extends KeyPoolOptions {
   /** Name of a bundled target, or path of a module. */
   readonly target: string;
@@ -74,6 +82,8 @@ export interface Scenario extends KeyPoolOptions {
   readonly timeLimitS: number;
   /** Seconds after the last heal within which the system must respond again. */
   readonly recoveryS: number;
+  /** The periods that the run goes through before it is extended to `recoveryS` and `recoveryRate`. */
+  readonly earlierRecoveries?: readonly RecoveryPeriod[];
   /** The recovery bound, from `--recover-within` or the target. */
   readonly recoverWithinS?: number;
   /** The failover bounds that the target declares. */
@@ -123,8 +133,27 @@ export function loadMsOf({ timeLimitS, recoveryS, nemeses }: Scenario): number {
 }
 
 /** For a run whose verdict no longer run will confirm. */
-export function withWholeRecovery({ shortRecovery: _, ...scenario }: Scenario): Scenario {
-  return scenario;
+export function withWholeRecovery(scenario: Scenario): Scenario {
+  const { shortRecovery: _short, earlierRecoveries: _earlier, ...whole } = scenario;
+  return whole;
+}
+
+/** The period with which a run ends, and by which it is checked. */
+export function lastRecovery({ recoveryS, recoveryRate }: Scenario): RecoveryPeriod {
+  return recoveryRate === undefined ? { recoveryS } : { recoveryS, recoveryRate };
+}
+
+/** The scenario with these periods in place of its own. There must be at least one. */
+export function withRecoveryPeriods(scenario: Scenario, periods: readonly RecoveryPeriod[]): Scenario {
+  const { recoveryRate: _rate, earlierRecoveries: _earlier, ...rest } = scenario;
+  const { hasFinalReads: _, ...last } = periods.at(-1)!;
+  return { ...rest, ...last, ...(periods.length > 1 && { earlierRecoveries: periods.slice(0, -1) }) };
+}
+
+/** The scenario as it was before its recovery was extended. The extended run starts exactly as this one. */
+export function withFirstRecovery(scenario: Scenario): Scenario {
+  const first = scenario.earlierRecoveries?.[0];
+  return first === undefined ? scenario : withRecoveryPeriods(scenario, [first]);
 }
 
 /** The name of the deterministic deployment. */

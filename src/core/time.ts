@@ -21,4 +21,8 @@ export interface Time {
   runUntil(done: () => boolean): Promise<void>;
   /** Stops virtual time until the promise settles; no effect on real time. */
   hold(promise: Promise<unknown>): void;
+  /** Simulator only: runs a computation in a wake with the real globals, and exempt from the watchdog. */
+  unguarded?<T>(work: () => T): T;
+  /** Simulator only: runs `task` right after the current event, outside the simulation, so it may do I/O. */
+  afterEvent?(task: () => void): void;
 }

@@ -84,6 +84,11 @@ export interface Workload {
   generator(options: WorkloadOptions): GeneratorLike;
   /** Final reads or drains. Called after the load and the last heal, with the history so far. */
   finalGenerator?(options: WorkloadOptions, history?: History): GeneratorLike;
+  /**
+   * The final reads change nothing, and the checkers take only the last ones as the final state. A soak may
+   * then resume the load and read again, instead of running the seed again with a longer recovery period.
+   */
+  readonly hasRepeatableFinalReads?: boolean;
   /** In place of `finalGenerator`: final reads that only an external server under faults gets. */
   readBack?(options: WorkloadOptions, history: History): GeneratorLike;
   checkers(options: WorkloadOptions): readonly Checker[];

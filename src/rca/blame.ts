@@ -167,7 +167,7 @@ function seedSetsOf({ original, smallest, isExternal, variants = [] }: BlameCase
 
 /** The original scenario with new seeds. Its sampled settings stay. */
 function seedsOf({ version, scenario: original, failure }: Reproduction): Experiment['run'][] {
-  const { forks: _, ...scenario } = original;
+  const { forks: _forks, earlierRecoveries: _earlier, ...scenario } = original;
   // These fix the times of faults.
   const canShorten = scenario.schedule === undefined && scenario.quiet === undefined;
   const lighter = {

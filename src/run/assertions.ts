@@ -3,6 +3,7 @@ import type { Catalog } from '../catalog.ts';
 import { parseAssertionLine } from '../core/assertion.ts';
 import type { LogLine } from '../core/cluster.ts';
 import type { Time } from '../core/time.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { withAssertionSink } from '../env/assertions/ambient.ts';
 import { loggingTo } from '../env/assertions/reporter.ts';
@@ -21,7 +22,11 @@ export async function assertionResults(
 ): Promise<CheckResult[]> {
   if (results.some(({ checker }) => checker === CHECKER)) return [];
   if (!input.logs?.some(({ text }) => parseAssertionLine(text) !== undefined)) return [];
-  return runCheckers([(await catalog.find('checker', CHECKER)).plugin.create({})], input);
+  return runCheckers([await assertionChecker(catalog)], input);
+}
+
+export async function assertionChecker(catalog: Catalog): Promise<Checker> {
+  return (await catalog.find('checker', CHECKER)).plugin.create({});
 }
 
 /** Runs `fn` so that assertions in a server target's clients, which run in this process, reach `log`. */

@@ -84,5 +84,6 @@ export function failoverCommand(scenario: Scenario, bound: FailoverBound): strin
     rotates: false,
     triggers: [],
     forks: [],
+    earlierRecoveries: [],
   });
 }

@@ -6,6 +6,7 @@
 import type { Catalog } from '../catalog.ts';
 import { maelstromCommandOf } from '../core/maelstrom-command.ts';
 import type { Scenario } from '../core/scenario.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import type { RunEvidence } from '../core/verdict/run-evidence.ts';
 import type { CheckResult } from '../core/verdict/verdict.ts';
 import { type FreeCheck, type TargetKind, traitsOf } from '../target/kinds.ts';
@@ -47,6 +48,20 @@ export async function freeCheckResults(
     return [...recovery, ...errors];
   const bound = recoveryMs > 0 ? { boundMs: recoveryMs } : {};
   return [...recovery, ...errors, ...(await run('partial-outages', bound, 'outages'))];
+}
+
+/** The checkers of outages that `freeCheckResults` will add to the listed ones. */
+export async function freeOutageCheckers(
+  scenario: Scenario,
+  listed: readonly Checker[],
+  catalog: Catalog,
+): Promise<Checker[]> {
+  const { kind } = (await catalog.target(scenario.target)).plugin;
+  const names = listed.map(({ name }) => name);
+  const isMissing = names.includes('availability') && !names.includes('partial-outages');
+  if (!isMissing || !freeChecksOf(scenario, kind, catalog).includes('partial-outages')) return [];
+  const { plugin } = await catalog.find('checker', 'partial-outages');
+  return [plugin.create({ boundMs: scenario.recoveryS * 1000 })];
 }
 
 /** Makes unexpected errors fail a sampled scenario that has no faults to excuse them. */

@@ -60,7 +60,7 @@ interface State {
   readonly hasRecovered: boolean;
 }
 
-class MainPhase extends Combinator {
+export class MainPhase extends Combinator {
   readonly #options: MainPhaseOptions;
   readonly #state: State;
 
@@ -89,7 +89,7 @@ class MainPhase extends Combinator {
     return [fault[0], this.#with({ faults: fault[1] })];
   }
 
-  update(context: Context, event: GeneratorEvent): Combinator {
+  update(context: Context, event: GeneratorEvent): MainPhase {
     const state = this.#state;
     const { op } = event;
     const load = state.load?.update(context, event) ?? null;
@@ -105,6 +105,17 @@ class MainPhase extends Combinator {
     if (faults !== state.faults || hasRecovered !== state.hasRecovered)
       return this.#with({ load, faults, hasRecovered });
     return load === state.load ? this : this.#withLoad(load, state.loadEndNs);
+  }
+
+  /** Continues a phase that has ended, with load for the rest of a longer period and until `endNsMin`. */
+  extended(recoveryNs: number, endNsMin: number): MainPhase {
+    const { loadEndNs, healedNs } = this.#state;
+    const addedNs = recoveryNs - this.#options.recoveryNs;
+    const endNs = Math.max(loadEndNs + addedNs, healedNs + recoveryNs, endNsMin);
+    return new MainPhase(
+      { ...this.#options, recoveryNs, short: undefined },
+      { ...this.#state, stage: 'regular', faults: null, loadEndNs: endNs },
+    );
   }
 
   /** Whether the time limit has passed, given that no fault is left to inject or heal. */
@@ -206,7 +217,7 @@ function isFirst([a]: Step, [b]: Step, { random }: Context): boolean {
   return a.timeNs === b.timeNs ? random.int(2) > 0 : a.timeNs < b.timeNs;
 }
 
-export function mainPhase(options: MainPhaseOptions): GeneratorLike {
+export function mainPhase(options: MainPhaseOptions): MainPhase {
   return new MainPhase(options, {
     stage: 'regular',
     load: lift(clients(options.load)),

@@ -4,6 +4,7 @@ import { quoted } from '../core/escaping/shell-word.ts';
 import type { Hosts } from '../core/hosts.ts';
 import type { Scenario } from '../core/scenario.ts';
 import { distinctSettings } from '../core/setting.ts';
+import { formatRecoveryPeriod } from './resolve/earlier-recoveries.ts';
 import { optionsInUse } from './resolve/fault-parameters.ts';
 import { DEFAULTS, defaultIntervalS, defaultRecoveryS } from './resolve.ts';
 
@@ -36,6 +37,7 @@ export function reproduceCommand(scenario: Scenario): string {
   option('recovery', scenario.recoveryS, defaultRecoveryS(scenario.recoverWithinS));
   option('recover-within', scenario.recoverWithinS ?? '');
   option('recovery-rate', scenario.recoveryRate ?? '');
+  option('earlier-recovery', (scenario.earlierRecoveries ?? []).map(formatRecoveryPeriod).join(','));
   if (scenario.shortRecovery === true) words.push('--short-recovery');
   option('op-timeout', scenario.opTimeoutS, DEFAULTS.opTimeoutS);
   option('start-timeout', scenario.startTimeoutS ?? '');

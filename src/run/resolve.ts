@@ -28,6 +28,7 @@ import { isProject, isServer, type LoadedTarget, traitsOf } from '../target/kind
 import { resolveSettings } from '../target/resolve-settings.ts';
 import { clientNodesOf, layoutOf } from '../target/server-target.ts';
 import { checkDeployment, type TargetDeployment } from './capabilities.ts';
+import { resolveEarlierRecoveries } from './resolve/earlier-recoveries.ts';
 import { resolveFailoverBounds } from './resolve/resolve-bounds.ts';
 import { resolveFaults } from './resolve/resolve-faults.ts';
 import { resolveKeyOptions } from './resolve/resolve-key-options.ts';
@@ -192,10 +193,12 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
   });
   const seed = checked('seed', input.seed ?? 0, RANGES.seed);
   const isSimulated = deployment.deterministic === true;
-  if (input.shortRecovery === true && !isSimulated)
+  const earlier = input.earlierRecoveries ?? [];
+  if ((input.shortRecovery === true || earlier.length > 0) && !isSimulated)
     throw new BadInputError(
       'bad-option',
-      `--short-recovery works only in the simulator, not with --on ${deployment.name}`,
+      `${input.shortRecovery ? '--short-recovery' : '--earlier-recovery'} works only in the simulator, ` +
+        `not with --on ${deployment.name}`,
     );
   const settings = resolveSettings(target.plugin, {
     given: input.settings ?? {},
@@ -260,6 +263,7 @@ export async function resolveScenario(input: ScenarioInput, catalog = new Catalo
     ...(recoveryRate !== undefined && { recoveryRate: checked('recovery-rate', recoveryRate, RANGES.rate) }),
     timeLimitS,
     recoveryS,
+    ...resolveEarlierRecoveries(earlier, { recoveryS, nemeses: faults.nemeses }, workloadPlugin),
     ...(recoverWithinS !== undefined && { recoverWithinS }),
     ...(failoverBounds.length > 0 && { failoverBounds }),
     ...(input.shortRecovery === true && { shortRecovery: true }),

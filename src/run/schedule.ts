@@ -13,14 +13,13 @@ import { between } from '../core/generators/between.ts';
 import { concat } from '../core/generators/concat.ts';
 import { lazy } from '../core/generators/lazy.ts';
 import type { Gap } from '../core/generators/paced.ts';
-import { phases } from '../core/generators/phases.ts';
 import { clients, nemesis as onNemesis } from '../core/generators/routing.ts';
 import { sleep } from '../core/generators/sleep.ts';
 import { spaced } from '../core/generators/spaced.ts';
 import { stagger } from '../core/generators/stagger.ts';
 import type { History } from '../core/history/history.ts';
 import { type Plan, type PlannedLoad, planGenerator } from '../core/plan.ts';
-import type { Scenario } from '../core/scenario.ts';
+import { type Scenario, withFirstRecovery } from '../core/scenario.ts';
 import { settingsInForce } from '../core/setting.ts';
 import { isServer, traitsOf } from '../target/kinds.ts';
 import { clientNodesOf } from '../target/server-target.ts';
@@ -31,6 +30,7 @@ import { adaptiveLoad } from './adaptive/load.ts';
 import type { Parts } from './assemble.ts';
 import { briefFaults } from './brief-faults.ts';
 import { MAKE_UP_ATTEMPTS_MAX, mainPhase } from './main-phase.ts';
+import { RecoveryPeriods, withEnding } from './recovery-periods.ts';
 import { optionsFor, parametersOf } from './resolve/fault-parameters.ts';
 import { selectorsAmong } from './resolve/node-targets.ts';
 import { type Round, roundsOf } from './rounds.ts';
@@ -54,11 +54,14 @@ export interface LiveRun {
   /** Receives the name of each nemesis for which the run is extended. */
   readonly extendedFor?: Set<string>;
   readonly shortRecovery?: ShortRecovery | undefined;
+  readonly periods?: RecoveryPeriods;
 }
 
-export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
-  const { history, triggers, activity } = live;
-  const { nemeses, workload, workloadOptions } = parts;
+export function scheduleOf(extended: Scenario, parts: Parts, live: LiveRun): GeneratorLike {
+  const scenario = withFirstRecovery(extended);
+  const { history, triggers, activity, periods = new RecoveryPeriods(extended) } = live;
+  const { nemeses, workload } = parts;
+  const workloadOptions = () => ({ ...parts.workloadOptions, recoveryS: periods.current.recoveryS });
   const target = parts.target.plugin;
   const hasLateDuplicates = target.kind === 'env' && parts.capabilities.includes('net.late-duplicates');
   const settings = settingsInForce(target.settings, scenario.settings);
@@ -80,7 +83,7 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
   const faults = (startNs: number) =>
     onNemesis(faultsOf(scenario, { nemeses, triggers, activity, optionsOf }, startNs));
   const main = mainPhase({
-    load: loadOf(scenario, workload.generator(workloadOptions), live),
+    load: loadOf(scenario, workload.generator(workloadOptions()), { ...live, periods }),
     loadNs: (scenario.timeLimitS + recoveryS) * NS_PER_S,
     faults: nemeses.length === 0 ? null : afterFirstSuccess(scenario.timeLimitS * NS_PER_S, faults),
     recoveryNs: recoveryS * NS_PER_S,
@@ -99,11 +102,11 @@ export function scheduleOf(scenario: Scenario, parts: Parts, live: LiveRun): Gen
   });
   const readsBack = traitsOf(target).isExternal && nemeses.length > 0;
   const final = workload.finalGenerator ?? (readsBack ? workload.readBack : undefined);
-  if (final === undefined) return main;
-  return phases(
-    main,
-    lazy(() => clients(final.call(workload, workloadOptions, history))),
-  );
+  return withEnding(main, {
+    periods,
+    finalReads: final ? lazy(() => clients(final.call(workload, workloadOptions(), history))) : null,
+    areReadsRepeatable: workload.hasRepeatableFinalReads === true,
+  });
 }
 
 export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts: Parts): GeneratorLike {
@@ -113,13 +116,13 @@ export function plannedSchedule(plan: Plan, load: PlannedLoad | undefined, parts
 }
 
 function loadOf(scenario: Scenario, load: GeneratorLike, live: LiveRun): GeneratorLike {
-  const { shortRecovery } = live;
   const activity = scenario.pace === 'adaptive' ? live.activity : undefined;
-  if (activity === undefined && scenario.recoveryRate === undefined) return paced(scenario, Infinity, load);
+  if (activity === undefined && scenario.recoveryRate === undefined)
+    return paced(scenario, Infinity, load, live);
   // The time limit counts from the first operation, which waits until the servers are ready.
   return lazy(({ timeNs, random }) => {
     const endNs = timeNs + scenario.timeLimitS * NS_PER_S;
-    const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest, shortRecovery);
+    const paceRest = (rest: GeneratorLike): GeneratorLike => paced(scenario, endNs, rest, live);
     if (activity === undefined) return paceRest(load);
     return adaptiveLoad({ activity, meanGapNs: NS_PER_S / scenario.rate, endNs, paceRest }, load, random);
   });
@@ -129,12 +132,16 @@ function paced(
   { rate, recoveryRate }: Scenario,
   endNs: number,
   load: GeneratorLike,
-  short?: ShortRecovery,
+  { shortRecovery, periods }: LiveRun,
 ): GeneratorLike {
-  if (recoveryRate === undefined) return stagger(NS_PER_S / rate, load);
-  const gapNs: Gap = (random, { timeNs }) =>
-    random.int((2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, short?.rateMin ?? 0)));
-  return spaced({ firstNs: 0, gapNs }, load);
+  const gapNsMax = (timeNs: number): number => {
+    if (periods?.isExtended) return (2 * NS_PER_S) / (periods.current.recoveryRate ?? rate);
+    if (recoveryRate === undefined) return Math.round((2 * NS_PER_S) / rate);
+    return (2 * NS_PER_S) / (timeNs < endNs ? rate : Math.max(recoveryRate, shortRecovery?.rateMin ?? 0));
+  };
+  const gapNs: Gap = (random, { timeNs }) => random.int(gapNsMax(timeNs));
+  // At a constant rate, the gaps are exactly those of `stagger`, on which recorded seeds depend.
+  return spaced({ firstNs: recoveryRate === undefined ? -Infinity : 0, gapNs }, load);
 }
 
 /** The nemeses, and what they are run with. */

@@ -103,6 +103,15 @@ const scenario = v.object({
       }),
     ),
   ),
+  earlierRecoveries: v.optional(
+    v.array(
+      v.object({
+        recoveryS: inRange(SCENARIO_RANGES.recoveryS),
+        recoveryRate: v.optional(inRange(SCENARIO_RANGES.rate)),
+        hasFinalReads: v.optional(v.literal(true)),
+      }),
+    ),
+  ),
   shortRecovery: v.optional(v.literal(true)),
   startTimeoutS: v.optional(inRange(START_TIMEOUT_RANGE)),
   testsFirstStart: v.optional(v.boolean()),

@@ -1,16 +1,14 @@
 /** The end of an eventually consistent workload: a quiet period in which replicas converge, then reads. */
 import { FINAL } from '../../checkers/convergence.ts';
 import {
-  delay,
   eachThread,
   type GeneratorLike,
-  limit,
   type PlanOp,
   phases,
   sleep,
-  untilOk,
   type WorkloadOptions,
 } from '../../src/index.ts';
+import { retried } from '../shared/retried.ts';
 
 const DEFAULT_QUIET_S = 10;
 const ATTEMPTS_MAX = 3;
@@ -21,8 +19,8 @@ export function afterQuietPeriod({ recoveryS = DEFAULT_QUIET_S }: WorkloadOption
 }
 
 export function finalReads(options: WorkloadOptions): GeneratorLike {
-  const attempts = limit(ATTEMPTS_MAX, () => ({ f: 'read', value: FINAL }));
-  return afterQuietPeriod(options, eachThread(delay(RETRY_NS, untilOk(attempts))));
+  const read = retried({ f: 'read', value: FINAL }, { gapNs: RETRY_NS, attemptsMax: ATTEMPTS_MAX });
+  return afterQuietPeriod(options, eachThread(read));
 }
 
 /** A final read, or the `assign` that starts a final drain. */

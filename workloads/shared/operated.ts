@@ -18,11 +18,11 @@ import {
   nextOpThen,
   phases,
   type Random,
-  untilOk,
   type Workload,
   type WorkloadOptions,
 } from '../../src/index.ts';
 import { unlessWrittenAfterBackup } from './final-backup.ts';
+import { retried } from './retried.ts';
 import { standardCheckers } from './standard-checkers.ts';
 
 /** Mean time between two declarations. */
@@ -143,7 +143,7 @@ function untilSettled(): GeneratorLike {
 }
 
 export function untilDone(invocation: Invocation): GeneratorLike {
-  return delay(POLL_GAP_NS, untilOk(limit(ATTEMPTS_MAX, () => invocation)));
+  return retried(invocation, { gapNs: POLL_GAP_NS, attemptsMax: ATTEMPTS_MAX });
 }
 
 /** There can be at most one member per node. */
@@ -210,6 +210,7 @@ const OPERATIONS: Workload['operations'] = [
 export function operated(write: string, inner: Workload): Workload {
   return {
     ...inner,
+    hasRepeatableFinalReads: false,
     operations: [...OPERATIONS, ...inner.operations],
     generator: (options) => new Declarations(inner.generator(options), sizesFor(options), NO_SPEC),
     finalGenerator: (options) =>

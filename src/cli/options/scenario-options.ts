@@ -6,6 +6,7 @@ import { BadInputError } from '../../core/errors.ts';
 import { parseDuration } from '../../core/quantity.ts';
 import type { Fork } from '../../core/random.ts';
 import type { QuietWindows } from '../../core/scenario.ts';
+import { parseRecoveryPeriod } from '../../run/resolve/earlier-recoveries.ts';
 import { DEFAULTS, type ScenarioInput } from '../../run/resolve.ts';
 import { hostsInput } from './host-options.ts';
 import { kubernetesInput } from './kubernetes-options.ts';
@@ -38,6 +39,11 @@ export const TARGET_OPTIONS = {
     doc: "Nodes of the cluster (default: the target's own number, mostly 5); hosts with --on ssh",
   },
   seed: { short: 's', takes: 'N', doc: 'Determines every random choice (default: random, and printed)' },
+  'earlier-recovery': {
+    list: true,
+    takes: 'PERIODS',
+    doc: 'Simulator: the recovery periods that a soak tried before --recovery, as in 10,20@5+reads',
+  },
   branch: {
     list: true,
     takes: 'TIME:SEED',
@@ -188,6 +194,7 @@ export async function scenarioInput(options: Options): Promise<ScenarioInput> {
     recoveryS: options.duration('recovery'),
     recoverWithinS: options.duration('recover-within'),
     recoveryRate: options.number('recovery-rate'),
+    earlierRecoveries: options.list('earlier-recovery')?.map(parseRecoveryPeriod),
     shortRecovery: options.flag('short-recovery') || undefined,
     opTimeoutS: options.duration('op-timeout'),
     startTimeoutS: options.duration('start-timeout'),

@@ -19,7 +19,17 @@ const names = oneOrMore(text, 'a name or a list of names');
 const TEST_OPTIONS = Object.fromEntries(
   Object.entries({ ...TARGET_OPTIONS, ...LOAD_OPTIONS, ...FAULT_OPTIONS, ...KUBERNETES_OPTIONS }).filter(
     ([name]) =>
-      !['workload', 'nemesis', 'nemeses', 'on', 'seed', 'branch', 'netns', 'schedule'].includes(name),
+      ![
+        'workload',
+        'nemesis',
+        'nemeses',
+        'on',
+        'seed',
+        'branch',
+        'earlier-recovery',
+        'netns',
+        'schedule',
+      ].includes(name),
   ),
 );
 

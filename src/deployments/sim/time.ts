@@ -25,6 +25,7 @@ export class SimTime implements Time {
   readonly #world: SimWorld;
   readonly #guard: SliceGuard;
   readonly #held = new Set<Promise<unknown>>();
+  readonly #afterEvent: (() => void)[] = [];
   #steps = 0;
   /** `#work` at which the event loop next gets a turn. */
   #yieldAt = EVENTS_PER_SLICE;
@@ -51,13 +52,26 @@ export class SimTime implements Time {
   }
 
   /** `work` counts as progress, however long it takes. */
-  unwatched(work: () => void): void {
+  unwatched<T>(work: () => T): T {
     this.#isUnwatched = true;
     try {
-      work();
+      return work();
     } finally {
       this.#isUnwatched = false;
     }
+  }
+
+  unguarded<T>(work: () => T): T {
+    this.#guard.disarm();
+    try {
+      return this.unwatched(work);
+    } finally {
+      this.#guard.arm();
+    }
+  }
+
+  afterEvent(task: () => void): void {
+    this.#afterEvent.push(task);
   }
 
   /** After the current event, `runUntil` calls `task` and rejects with it. `task` may run the world. */
@@ -112,7 +126,7 @@ export class SimTime implements Time {
     const world = this.#world;
     this.#guard.arm();
     try {
-      while (this.#work < this.#yieldAt && !done() && this.#held.size === 0) {
+      while (this.#work < this.#yieldAt && !done() && this.#held.size + this.#afterEvent.length === 0) {
         this.#steps++;
         if (!world.step())
           throw new FaultlineError('stuck', 'nothing is left to happen and the run is not over');
@@ -121,5 +135,6 @@ export class SimTime implements Time {
       this.#guard.disarm();
     }
     if (this.#guard.failure) throw this.#guard.failure;
+    for (const task of this.#afterEvent.splice(0)) task();
   }
 }

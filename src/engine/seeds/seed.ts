@@ -6,11 +6,18 @@ import type { WatchRequest } from '../../core/function-watch.ts';
 import { recoveryNotes, type SlowRecovery } from '../../core/liveness/declared-bounds.ts';
 import type { Plan } from '../../core/plan.ts';
 import type { Baseline, Failure } from '../../core/reproduction.ts';
-import { type Scenario, withWholeRecovery } from '../../core/scenario.ts';
+import {
+  lastRecovery,
+  type RecoveryPeriod,
+  type Scenario,
+  withFirstRecovery,
+  withWholeRecovery,
+} from '../../core/scenario.ts';
 import { egressWarnings } from '../../core/verdict/egress.ts';
 import { isIdle, reasoned, subjectsOf } from '../../core/verdict/reason.ts';
 import { checkerWarnings } from '../../core/verdict/warnings.ts';
 import { isHung } from '../../run/cluster-results.ts';
+import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import { failingOnErrors } from '../../run/free-checks.ts';
 import { learnedFields } from '../../run/learned-resources.ts';
 import { fallbackFields } from '../../run/native-fallback.ts';
@@ -27,7 +34,6 @@ import type { KnownFailure } from '../fix/variant-runner.ts';
 import { scheduleWarnings } from '../schedule-warnings.ts';
 import { sampleScenario } from '../search/sampler.ts';
 import type { Choice } from '../search/strategies.ts';
-import { finalAnomaliesOf } from './final-anomalies.ts';
 import { shorterRun } from './shorter-run.ts';
 import {
   hasDoubtfulAnomalies,
@@ -66,7 +72,8 @@ export type SeedSpec =
     };
 
 export async function scenarioOf(spec: SeedSpec, catalog: Catalog): Promise<Scenario> {
-  if ('scenario' in spec) return spec.scenario;
+  // A branch may not need the extensions that its parent got.
+  if ('scenario' in spec) return spec.isRecoveryOpen ? withFirstRecovery(spec.scenario) : spec.scenario;
   const { input, seed, open } = spec;
   if (open === 'default') return resolveScenario({ ...input, seed }, catalog);
   const sampled = await (open === 'sampled'
@@ -110,28 +117,46 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   const mayExtend = 'input' in spec ? isSampled && isRecoveryOpen(spec.input) : spec.isRecoveryOpen;
   const longer = mayExtend ? await longerRecoveries(scenario, catalog) : [];
   const whole = withWholeRecovery(scenario);
-  const longest = longer.at(-1) ?? whole;
-  const announce = (result: SeedResult): SeedResult => {
-    options.onProvisional?.({ result: { ...result, seed } });
-    return { ...result, seed };
-  };
+  const longest = { ...whole, ...longer.at(-1) };
+  const announce = (result: SeedResult): void => options.onProvisional?.({ result: { ...result, seed } });
 
-  let outcome = await run({ ...request, signal: withinBudget, watch: options.watch });
+  // If the faults justify no longer period, a short one can still be made whole.
+  const periodsAfter = ({ recoveryS, shortRecovery, earlierRecoveries }: Scenario): RecoveryPeriod[] =>
+    longer.length === 0 && shortRecovery && earlierRecoveries === undefined
+      ? [lastRecovery(whole)]
+      : longer.filter((period) => period.recoveryS > recoveryS);
+  let provisional: SeedResult | undefined;
+  let excused: SlowRecovery | undefined;
+  const onExtend = (soFar: RunOutcome): void => {
+    provisional = { ...unconfirmed(soFar, longest), seed };
+    announce(provisional);
+    excused = recoveryBeyondPeriod(soFar) ?? excused;
+  };
+  const extending = (tried: Scenario, more: Partial<RunRequest> = {}): Promise<RunOutcome> =>
+    run({ ...request, scenario: tried, longerRecoveries: periodsAfter(tried), onExtend, ...more });
+
+  // A run that is being extended has failed so far, and the deadline must not drop it.
+  let outcome = await withDeadline(
+    deadline,
+    () => provisional === undefined,
+    (cutOff) => extending(scenario, { signal: AbortSignal.any([signal, cutOff]), watch: options.watch }),
+  );
   // No command reproduces a run that the deadline has cut off, so its anomaly needs the whole run.
   if (outcome.valid === false && outcome.evidence.interrupted && !signal.aborted && !isHung(outcome)) {
     announce(unconfirmed(outcome, longest));
-    outcome = await run(request);
+    outcome = await extending(scenario);
   }
   const first = outcome;
-  const steps = longer.length === 0 && first.shortRecoveryEndNs !== undefined ? [whole] : longer;
-  let excused: SlowRecovery | undefined;
-  for (const step of steps) {
-    if (!(await mayPassLater(outcome, catalog))) break;
-    const provisional = announce(unconfirmed(outcome, longest));
-    if (signal.aborted) return provisional;
-    excused = recoveryBeyondPeriod(outcome) ?? excused;
-    outcome = await run({ ...request, scenario: step, watch: options.watch });
-    if (outcome.evidence.interrupted) return provisional;
+  // A run cannot go on after final operations that change the system, such as a drain, or after the checks
+  // that follow the load. What only those have found takes another run.
+  for (;;) {
+    if (provisional !== undefined && outcome.evidence.interrupted) return provisional;
+    const [period] = periodsAfter(outcome.scenario);
+    const isWhole = longer.length === 0 && outcome.shortRecoveryEndNs === undefined;
+    if (period === undefined || isWhole || !(await mayPassLater(outcome, catalog))) break;
+    onExtend(outcome);
+    if (signal.aborted) return provisional!;
+    outcome = await extending({ ...whole, ...period }, { watch: options.watch });
   }
   if (outcome === first && !signal.aborted && (await hasDoubtfulAnomalies(first, catalog))) {
     announce(seedResultOf(scenario, first, null));
@@ -152,6 +177,21 @@ export async function runSeed(spec: SeedSpec, options: SeedOptions): Promise<See
   if (options.storesFailure && !isWatched) return { ...seedResultOf(failed.scenario, failed, null), seed };
   if (shorter === undefined) return { ...(await checked(outcome, last)), seed };
   return { ...(await checked(shorter, { scenario: shorter.scenario, catalog, signal })), seed };
+}
+
+/** Gives `work` a signal that aborts at the deadline, if the deadline still applies then. */
+async function withDeadline<T>(
+  deadline: AbortSignal | undefined,
+  applies: () => boolean,
+  work: (cutOff: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const cutOff = new AbortController();
+  const onDeadline = (): void => {
+    if (applies()) cutOff.abort(deadline?.reason);
+  };
+  if (deadline?.aborted) onDeadline();
+  deadline?.addEventListener('abort', onDeadline);
+  return work(cutOff.signal).finally(() => deadline?.removeEventListener('abort', onDeadline));
 }
 
 /** The result of a seed whose run has not passed, and whose verdict is that of the scenario `deciding`. */

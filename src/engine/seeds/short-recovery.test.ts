@@ -25,7 +25,7 @@ it('a server that recovers at once gets few operations, unless --recovery is giv
 it('a backlog that outlasts the short period is decided by the whole one', async () => {
   const { valid, reproduce } = await soaked('busy-backlog');
   expect(valid).toBe(true);
-  expect(reproduce).not.toContain('--short-recovery');
+  expect(reproduce).toContain('--earlier-recovery 10+reads');
 });
 
 it('a duplicate that occurs while the clients pause is found, and replays', async () => {

@@ -5,11 +5,11 @@
 import type { Catalog } from '../../catalog.ts';
 import { type History, NONE } from '../../core/history/history.ts';
 import { isHung } from '../../run/cluster-results.ts';
+import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import { type RunOutcome, run } from '../../run.ts';
 import { anomaliesOf, type CheckerAnomaly } from '../../views/seed.ts';
 import { areOpen } from '../search/strategies.ts';
-import { finalAnomaliesOf } from './final-anomalies.ts';
 
 /** With a time limit of fewer nemesis intervals, the schedule moves the first faults. */
 const INTERVALS_MIN = 4;

@@ -1,23 +1,23 @@
 /**
  * After some faults a correct system may need minutes to recover. Most need a second, and waiting for minutes
  * would be most of a seed's cost. So a seed runs with the default recovery period first, which for a server
- * ends once it has recovered. If the seed does not pass, and waiting may change that, it runs again with
- * longer periods. Only the last verdict counts, and the seed's result names the recovery that was excused.
+ * ends once it has recovered. If the seed fails, and waiting may change that, its run continues with longer
+ * periods. Only the last verdict counts, and the seed's result names the recovery that was excused.
  */
 
 import type { Catalog } from '../../catalog.ts';
 import type { Capability } from '../../core/cluster.ts';
 import { lastHealMs } from '../../core/faults/fault-record.ts';
 import type { SlowRecovery } from '../../core/liveness/declared-bounds.ts';
-import { isSimulated, type Scenario, withWholeRecovery } from '../../core/scenario.ts';
+import { isSimulated, lastRecovery, type RecoveryPeriod, type Scenario } from '../../core/scenario.ts';
 import { isIdle } from '../../core/verdict/reason.ts';
+import { finalAnomaliesOf } from '../../run/final-anomalies.ts';
 import { reproduceCommand } from '../../run/reproduce.ts';
 import type { ScenarioInput } from '../../run/resolve.ts';
 import type { RunOutcome } from '../../run.ts';
 import { isServer } from '../../target/kinds.ts';
 import { anomaliesOf } from '../../views/seed.ts';
 import { areOpen, LONG_PACES } from '../search/strategies.ts';
-import { finalAnomaliesOf } from './final-anomalies.ts';
 
 /** A program finds out only when its heartbeat or timeout expires, and defaults take up to two minutes. */
 const SILENT: readonly Capability[] = ['net.drop', 'disk.power-failure', 'disk.crash-point'];
@@ -79,8 +79,8 @@ export async function withCheapRecovery(scenario: Scenario, catalog: Catalog): P
   };
 }
 
-/** The scenario with each longer recovery period that its faults justify, the shortest first. */
-export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Promise<Scenario[]> {
+/** Each longer recovery period that the faults of the scenario justify, the shortest first. */
+export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Promise<RecoveryPeriod[]> {
   const longestS = await longRecoveryS(scenario, catalog);
   // At this rate, the longest period costs too little more than the first step for both to pay.
   if (
@@ -89,11 +89,11 @@ export async function longerRecoveries(scenario: Scenario, catalog: Catalog): Pr
     (await isShortSeed(scenario, catalog))
   ) {
     const recoveryRate = Math.min(scenario.recoveryRate ?? scenario.rate, SHORT_SEED_RECOVERY_RATE);
-    return [{ ...withWholeRecovery(scenario), recoveryS: longestS, recoveryRate }];
+    return [{ recoveryS: longestS, recoveryRate }];
   }
   return [FIRST_STEP_S, longestS]
     .filter((recoveryS) => recoveryS > scenario.recoveryS && recoveryS <= longestS)
-    .map((recoveryS) => ({ ...withWholeRecovery(scenario), recoveryS }));
+    .map((recoveryS) => ({ ...lastRecovery(scenario), recoveryS }));
 }
 
 /** A final anomaly stands, but the curable ones beside it may be due to the short period alone. */
@@ -112,12 +112,13 @@ export async function mayPassLater(outcome: RunOutcome, catalog: Catalog): Promi
 
 /**
  * What a longer run excuses if it passes where this one has failed. The delay need not be an outage: a job
- * may have waited for its lease. A period that `--short-recovery` has cut short shows no slow recovery.
+ * may have waited for its lease. A run that `--short-recovery` has ended early shows no slow recovery.
  */
 export function recoveryBeyondPeriod(outcome: RunOutcome): SlowRecovery | undefined {
-  const { valid, scenario, faults, reasons, shortRecoveryEndNs = Infinity } = outcome;
+  const { valid, scenario, faults, reasons, shortRecoveryEndNs } = outcome;
   const durationMs = scenario.recoveryS * 1000;
-  if (valid !== false || shortRecoveryEndNs / 1e6 < lastHealMs(faults) + durationMs) return undefined;
+  const isEarly = shortRecoveryEndNs !== undefined && outcome.durationMs < lastHealMs(faults) + durationMs;
+  if (valid !== false || isEarly) return undefined;
   const reproduce = reproduceCommand(scenario);
   return { seed: scenario.seed, durationMs, isLowerBound: true, part: null, error: reasons[0]!, reproduce };
 }

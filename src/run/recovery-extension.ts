@@ -1,0 +1,94 @@
+/**
+ * Decides whether a simulated run continues with a longer recovery period, by checking its history so far.
+ * An outage extends the load before the final reads. Data that the final reads lack extends it after them.
+ * These checks only choose the length of the run: its verdict comes from the usual checks at its end.
+ */
+import type { Catalog } from '../catalog.ts';
+import { lastHealMs } from '../core/faults/fault-record.ts';
+import type { RecoveryPeriod, Scenario } from '../core/scenario.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { CheckResult } from '../core/verdict/verdict.ts';
+import { type CheckInput, runCheckers } from './analysis.ts';
+import { assertionChecker } from './assertions.ts';
+import { checkersOf } from './checkers.ts';
+import { finalAnomalies, type TimedRecord } from './final-anomalies.ts';
+import { freeOutageCheckers } from './free-checks.ts';
+import { boundResults } from './recovery-bounds.ts';
+
+/** A run in progress. Its results are those of the cluster, such as exits and state invariants. */
+export type RunSoFar = TimedRecord & Pick<CheckInput, 'logs'>;
+
+export interface ExtensionDecision {
+  readonly period: RecoveryPeriod;
+  /** The checks that have failed, and that the period may cure. */
+  readonly failed: readonly CheckResult[];
+}
+
+export class RecoveryExtension {
+  /** The periods that the run may still get, the shortest first. */
+  #periods: readonly RecoveryPeriod[];
+  /** By the length of the period, which is the bound of the liveness checks. */
+  readonly #checkers: ReadonlyMap<number, readonly Checker[]>;
+  readonly #assertions: Checker;
+
+  /** Loads the checkers in advance, because a generator cannot wait for a promise. */
+  static async create(
+    scenario: Scenario,
+    periods: readonly RecoveryPeriod[],
+    catalog: Catalog,
+  ): Promise<RecoveryExtension> {
+    const checkers = new Map<number, readonly Checker[]>();
+    for (const { recoveryS } of [scenario, ...periods.slice(0, -1)]) {
+      const bounded = { ...scenario, recoveryS };
+      const listed = await checkersOf(bounded, catalog);
+      checkers.set(recoveryS, [...listed, ...(await freeOutageCheckers(bounded, listed, catalog))]);
+    }
+    return new RecoveryExtension(periods, checkers, await assertionChecker(catalog));
+  }
+
+  private constructor(
+    periods: readonly RecoveryPeriod[],
+    checkers: ReadonlyMap<number, readonly Checker[]>,
+    assertions: Checker,
+  ) {
+    this.#periods = periods;
+    this.#checkers = checkers;
+    this.#assertions = assertions;
+  }
+
+  decide(run: RunSoFar, hasFinalReads: boolean): ExtensionDecision | undefined {
+    const period = hasFinalReads ? this.#periodAfterReads(run) : this.#periodAfterLoad(run);
+    if (period === undefined) return undefined;
+    const checkers = this.#checkers.get(run.scenario.recoveryS)!;
+    const ofOutages = checkers.filter(findsOutages);
+    const ofData = checkers.filter((each) => !findsOutages(each) && each.curableByWaiting?.length !== 0);
+    // Most runs pass, so the other checkers, which may be slow, run only after one of these has failed.
+    const failed = runCheckers(hasFinalReads ? ofData : ofOutages, run).filter(
+      ({ valid }) => valid === false,
+    );
+    if (failed.length === 0) return undefined;
+    // The load has paused for the final reads, so a longer run could not tell when such an outage ended.
+    if (hasFinalReads && runCheckers(ofOutages, run).some(({ valid }) => valid !== true)) return undefined;
+    const checked = runCheckers([...checkers, this.#assertions], run);
+    const results = [...run.results, ...checked, ...boundResults(run)];
+    if (finalAnomalies({ ...run, results }, checkers).length > 0) return undefined;
+    this.#periods = this.#periods.slice(this.#periods.indexOf(period) + 1);
+    return { period, failed };
+  }
+
+  #periodAfterLoad({ scenario }: RunSoFar): RecoveryPeriod | undefined {
+    return this.#periods.find(({ recoveryS }) => recoveryS > scenario.recoveryS);
+  }
+
+  /** Skips the periods that have passed while the reads waited. */
+  #periodAfterReads({ scenario, faults, durationMs }: RunSoFar): RecoveryPeriod | undefined {
+    // The workload vouches only for its own checkers. Another one may hold the earlier reads against the run.
+    if (scenario.extraCheckers?.length) return undefined;
+    const elapsedS = (durationMs - lastHealMs(faults)) / 1000;
+    return this.#periods.find(({ recoveryS }) => recoveryS > elapsedS) ?? this.#periods.at(-1);
+  }
+}
+
+function findsOutages({ anomalyTraits = {} }: Checker): boolean {
+  return Object.values(anomalyTraits).some((traits) => traits.symptom === 'outage');
+}
