@@ -6,6 +6,7 @@ import { scriptCalls } from './lua-script.ts';
 export interface RedisFacts extends Facts {
   /** Drivers send such commands on every connection, and some have a password among their arguments. */
   readonly isHousekeeping: boolean;
+  readonly isScript: boolean;
   /** The keys that the command names, or the channel to which it publishes. */
   readonly keys: readonly string[];
   /** The commands of a script whose source names them all. Some may be in a branch that does not run. */
@@ -60,6 +61,7 @@ export function redisFacts(words: readonly string[], source?: string): RedisFact
   const facts: RedisFacts = {
     name: commandName(command, SCRIPT.test(command) ? keys[0] : args[0]),
     isHousekeeping: HOUSEKEEPING.test(command),
+    isScript: SCRIPT.test(command),
     keys,
     ...commandAccess(command, args[0], keys),
   };

@@ -4,7 +4,7 @@ import { UNKNOWN_WRITE } from './facts.ts';
 import { type SqlFacts, sqlFacts } from './sql/sql-facts.ts';
 import type { Wire } from './wire.ts';
 
-const UNKNOWN: SqlFacts = { ...UNKNOWN_WRITE, name: '', statements: [UNKNOWN_WRITE] };
+const UNKNOWN: SqlFacts = { ...UNKNOWN_WRITE, name: '', statements: [UNKNOWN_WRITE], tokens: [] };
 
 export class SqlCalls {
   readonly #wire: Wire;

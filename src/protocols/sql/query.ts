@@ -11,7 +11,7 @@ export interface SqlStatement extends Access {
 }
 
 /** A name such as `public.jobs`. */
-interface Path {
+export interface Path {
   readonly parts: readonly string[];
   /** The index of the token after the name. */
   readonly end: number;
@@ -77,7 +77,7 @@ export function queryAccess(tokens: readonly Token[], vocabulary: Vocabulary): S
   };
 }
 
-function pathAt(tokens: readonly Token[], start: number): Path | undefined {
+export function pathAt(tokens: readonly Token[], start: number): Path | undefined {
   const parts: string[] = [];
   for (let i = start; isIdentifier(tokens[i]) && parts.length < PATH_PARTS_MAX; i += 2) {
     parts.push(normalized(tokens[i]!));

@@ -6,6 +6,7 @@ import { type SqlDialect, sqlTokens, type Token, vocabulary, withoutValues } fro
 
 export interface SqlFacts extends Facts, SqlStatement {
   readonly statements: readonly SqlStatement[];
+  readonly tokens: readonly Token[];
 }
 
 const NAME_CHARACTERS_MAX = 90;
@@ -36,7 +37,7 @@ function uncachedFacts(sql: string, dialect: SqlDialect): SqlFacts {
     if (result.kind !== 'write') return result;
     return { ...result, writeName: shortened(result.writeName ?? withoutValues(each).split('(', 1)[0]!) };
   });
-  return { ...combinedAccess(statements), name: shortened(withoutValues(tokens)), statements };
+  return { ...combinedAccess(statements), name: shortened(withoutValues(tokens)), statements, tokens };
 }
 
 function shortened(name: string): string {

@@ -1,14 +1,20 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Framer } from './framing.ts';
+import { Dialogue } from './dialogue.ts';
 
 const bytesOf = (data) => (typeof data === 'string' ? new TextEncoder().encode(data) : Uint8Array.from(data));
 
-/** Each write is `[milliseconds, data]`. */
-function framed(writes, requests = []) {
-  const framer = new Framer(writes.map(([ms, data]) => ({ timeNs: ms * 1e6, data: bytesOf(data) })));
-  return framer.frames(requests).map(({ title, body }) => `${title} ${body}`.trim());
+/** Each write is `[milliseconds, data]`. After `requests`, the writes are those of the server. */
+function frames(writes, requests = '') {
+  const dialogue = new Dialogue();
+  const sender = requests === '' ? 'client' : 'server';
+  if (requests !== '') dialogue.write('client', { timeNs: 0, data: bytesOf(requests) });
+  for (const [ms, data] of writes) dialogue.write(sender, { timeNs: ms * 1e6, data: bytesOf(data) });
+  return dialogue.frames(sender);
 }
+
+const framed = (...args) => frames(...args).map(({ title, body }) => `${title} ${body}`.trim());
+const GET = 'GET / HTTP/1.1\r\n\r\n';
 
 it('finds pipelined requests, however they were written', () => {
   const text =
@@ -25,23 +31,26 @@ it('finds pipelined requests, however they were written', () => {
 
 it('skips an interim response, and expects no body for HEAD', () => {
   const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n';
-  const requests = [{ title: 'HEAD /' }, { title: 'GET /' }];
+  const requests = `HEAD / HTTP/1.1\r\n\r\n${GET}`;
   expect(framed([[0, `HTTP/1.1 100 Continue\r\n\r\n${ok}${ok}hi`]], requests)).toEqual(['200', '200 hi']);
 });
 
 it('makes a message of each server-sent event', () => {
   const head = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n';
   expect(
-    framed([
-      [0, head],
-      [100, '9\r\ndata: 1\n\n\r\n'],
-      [200, '9\r\ndata: 2\n\n\r\n'],
-    ]),
+    framed(
+      [
+        [0, head],
+        [100, '9\r\ndata: 1\n\n\r\n'],
+        [200, '9\r\ndata: 2\n\n\r\n'],
+      ],
+      GET,
+    ),
   ).toEqual(['200', 'data: 1', 'data: 2']);
 });
 
 it('shows other protocols as text, as words or in hexadecimal', () => {
-  expect(framed([[0, '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\n7\r\n*1\r\n$4\r\nEXEC\r\n']])).toEqual([
+  expect(framed([[0, '*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\n7\r\n*1\r\n$4\r\nEXEC\r\n']], 'sync\n')).toEqual([
     'SET k 7 ⏎ EXEC',
   ]);
   expect(
@@ -72,13 +81,20 @@ it('accounts for every byte of any stream', () => {
     '-1\r\n',
   ];
   const write = fc.oneof(fc.constantFrom(...pieces).map(bytesOf), fc.uint8Array({ minLength: 1 }));
-  const property = fc.property(fc.array(write, { size: 'medium' }), (all) => {
-    let offset = 0;
-    for (const { start, end } of new Framer(all.map((data, i) => ({ timeNs: i * 15e6, data }))).frames()) {
-      expect([start, end > start]).toEqual([offset, true]);
-      offset = end;
-    }
-    expect(offset).toBe(all.reduce((sum, { length }) => sum + length, 0));
-  });
+  const property = fc.property(
+    fc.array(write, { size: 'medium' }),
+    fc.constantFrom('', GET),
+    (all, requests) => {
+      let offset = 0;
+      for (const { start, end } of frames(
+        all.map((data, i) => [i * 15, data]),
+        requests,
+      )) {
+        expect([start, end > start]).toEqual([offset, true]);
+        offset = end;
+      }
+      expect(offset).toBe(all.reduce((sum, { length }) => sum + length, 0));
+    },
+  );
   fc.assert(property, { seed: 1, numRuns: 100 });
 });

@@ -1,7 +1,8 @@
 /**
- * Divides the bytes of one direction of a connection into messages: HTTP/1 requests and responses, WebSocket
+ * Divides the bytes of one direction of a connection that are no decoded calls into messages: WebSocket
  * frames after an upgrade, and for any other protocol what the program wrote at one time.
  */
+import type { Call } from '../../protocols/call.ts';
 import { byteCount } from './draft.ts';
 import { concatenated, payloadText } from './payload.ts';
 
@@ -19,48 +20,24 @@ export interface Frame {
   readonly body: string;
   /** A driver sends it on every new connection. */
   readonly isHandshake?: boolean;
+  /** The message announces that the client closes the connection. */
+  readonly isFarewell?: boolean;
+  /** A request and its response have the same call. */
+  readonly call?: Call;
+  /** The id that a SQL server has given to the connection. */
+  readonly session?: number | undefined;
 }
 
-/** The first frames of both directions of a connection, as the decoder of its protocol has found them. */
-export interface Dialogue {
-  readonly out: readonly Frame[];
-  readonly back: readonly Frame[];
-}
-
-const HEAD_BYTES_MAX = 16 * 1024;
-/** A chunk that follows its head later than this is a message of its own, as a server-sent event is. */
-const STREAMED_NS = 20e6;
-const REQUEST_LINE = /^([A-Z-]+ \S+) HTTP\/1\.[01]$/;
-const STATUS_LINE = /^HTTP\/1\.[01] (\d{3})/;
-const ROUTINE_HEADER =
-  /^(host|connection|keep-alive|upgrade|date|user-agent|te|origin|(content|transfer|accept|sec)(-.*)?)$/;
-/** Reports are shared. */
-const CREDENTIAL_HEADER = /auth|cookie|secret|token|api-?key/;
 const OPCODES: Readonly<Record<number, string>> = { 8: 'close', 9: 'ping', 10: 'pong' };
 
 export class Framer {
-  readonly #bytes: Uint8Array;
-  readonly #writes: readonly Write[];
+  readonly #writes: Write[] = [];
   /** Where each write ends. */
   readonly #ends: number[] = [];
-  readonly #frames: Frame[] = [];
-  #offset = 0;
 
-  constructor(writes: readonly Write[]) {
-    this.#writes = writes;
-    this.#bytes = concatenated(writes.map(({ data }) => data));
-    for (const { data } of writes) this.#ends.push((this.#ends.at(-1) ?? 0) + data.length);
-  }
-
-  get bytes(): Uint8Array {
-    return this.#bytes;
-  }
-
-  /** Takes these frames as the first ones, and divides only the rest. */
-  after(decoded: readonly Frame[] = []): this {
-    for (const frame of decoded) this.#frames.push(frame);
-    this.#offset = decoded.at(-1)?.end ?? 0;
-    return this;
+  add(write: Write): void {
+    this.#writes.push(write);
+    this.#ends.push((this.#ends.at(-1) ?? 0) + write.data.length);
   }
 
   /** The index of the write that contains this offset. */
@@ -74,130 +51,43 @@ export class Framer {
     return low;
   }
 
-  /** `requests` are those of the other direction: the response to a HEAD has no body. */
-  frames(requests: readonly Frame[] = []): readonly Frame[] {
-    let responses = 0;
-    let isWebSocket = false;
-    while (this.#offset < this.#bytes.length) {
-      const head = this.#head();
-      if (head === undefined) {
-        if (!isWebSocket || !this.#webSocketFrame()) this.#rawFrame();
-        continue;
-      }
-      isWebSocket = head.headers.get('upgrade')?.toLowerCase() === 'websocket';
-      const isInterim = /^1(?!01)/.test(head.title);
-      const isForHead = head.role === 'response' && requests[responses]?.title.startsWith('HEAD ') === true;
-      if (isInterim) this.#offset = head.end;
-      else this.#httpMessage(head, isForHead || /^(101|204|304)/.test(head.title));
-      if (!isInterim) responses++;
-    }
-    return this.#frames;
+  timeNsAt(offset: number): number {
+    return this.#writes[this.writeAt(offset)]!.timeNs;
   }
 
-  #add(role: Frame['role'], title: string, body: string, end: number): void {
-    const start = this.#offset;
-    this.#offset = Math.min(end, this.#bytes.length);
-    this.#frames.push({ role, start, end: this.#offset, title, body });
-  }
-
-  #text(start: number, end: number): string {
-    return String.fromCharCode(...this.#bytes.subarray(start, end));
-  }
-
-  #lineAt(offset: number): { readonly text: string; readonly end: number } | undefined {
-    const length = this.#bytes.subarray(offset, offset + HEAD_BYTES_MAX).indexOf(0x0a);
-    return length < 0
-      ? undefined
-      : { text: this.#text(offset, offset + length).trimEnd(), end: offset + length + 1 };
-  }
-
-  #head(): Head | undefined {
-    let line = this.#lineAt(this.#offset);
-    const request = REQUEST_LINE.exec(line?.text ?? '')?.[1];
-    const title = request ?? STATUS_LINE.exec(line?.text ?? '')?.[1];
-    if (title === undefined) return undefined;
-    const headers = new Map<string, string>();
-    for (line = this.#lineAt(line!.end); line?.text; line = this.#lineAt(line.end)) {
-      const colon = line.text.indexOf(':');
-      headers.set(line.text.slice(0, colon).toLowerCase(), line.text.slice(colon + 1).trim());
-    }
-    return line && { role: request === undefined ? 'response' : 'request', title, headers, end: line.end };
-  }
-
-  #httpMessage({ role, title, headers, end }: Head, isEmpty: boolean): void {
-    const shown = [...headers]
-      .filter(([name]) => (role === 'request' ? !ROUTINE_HEADER.test(name) : name === 'location'))
-      .filter(([name]) => !CREDENTIAL_HEADER.test(name))
-      .map(([name, value]) => `[${name}: ${value}]`);
-    const encoding = headers.get('content-encoding');
-    const textOf = (data: Uint8Array) =>
-      encoding === undefined || data.length === 0
-        ? payloadText(data)
-        : `(${encoding}, ${byteCount(data.length)})`;
-    const add = (data: Uint8Array, until: number) =>
-      this.#add(role, title, [textOf(data), ...shown].join(' ').trim(), until);
-    if (isEmpty || !headers.get('transfer-encoding')?.includes('chunked')) {
-      const unlimited = role === 'response' ? this.#bytes.length - end : 0;
-      const declared = /^\d+$/.exec(headers.get('content-length') ?? '')?.[0];
-      const length = isEmpty ? 0 : Number(declared ?? unlimited);
-      add(this.#bytes.subarray(end, end + length), end + length);
-      return;
-    }
-    const timeAt = (offset: number) => this.#writes[this.writeAt(offset)]!.timeNs;
-    const chunks = this.#chunks(end);
-    const prompt = chunks.filter(({ start }) => timeAt(start) - timeAt(this.#offset) <= STREAMED_NS);
-    add(concatenated(prompt.map(({ data }) => data)), prompt.at(-1)?.end ?? end);
-    for (const chunk of chunks.slice(prompt.length))
-      this.#add('data', chunk.data.length === 0 ? 'end of the body' : '', textOf(chunk.data), chunk.end);
-  }
-
-  #chunks(offset: number): { start: number; end: number; data: Uint8Array }[] {
-    const chunks = [];
-    for (let start = offset; ; ) {
-      const line = this.#lineAt(start);
-      const size = Number.parseInt(line?.text ?? '', 16);
-      if (line === undefined || !(size >= 0)) return chunks;
-      let last = this.#lineAt(line.end + size);
-      // Trailers follow the last chunk.
-      while (size === 0 && last?.text) last = this.#lineAt(last.end);
-      const end = last?.end ?? this.#bytes.length;
-      chunks.push({ start, end, data: this.#bytes.subarray(line.end, line.end + size) });
-      if (size === 0) return chunks;
-      start = end;
-    }
-  }
-
-  /** False if the rest is no whole frame. */
-  #webSocketFrame(): boolean {
-    const bytes = this.#bytes.subarray(this.#offset);
-    const [first = 0, second = 0] = bytes;
-    const short = second & 0x7f;
-    const lengthBytes = short === 127 ? 8 : short === 126 ? 2 : 0;
-    const length = bytes
-      .subarray(2, 2 + lengthBytes)
-      .reduce((sum, byte) => sum * 256 + byte, lengthBytes ? 0 : short);
-    const mask = bytes.subarray(2 + lengthBytes, 2 + lengthBytes + (second & 0x80 ? 4 : 0));
-    const start = 2 + lengthBytes + mask.length;
-    if (start + length > bytes.length) return false;
-    const data = bytes.subarray(start, start + length).map((byte, i) => byte ^ (mask[i % 4] ?? 0));
-    const body = first & 0x40 ? `(compressed, ${byteCount(length)})` : payloadText(data);
-    this.#add('data', `WebSocket ${OPCODES[first & 0x0f] ?? ''}`.trim(), body, this.#offset + start + length);
-    return true;
+  framesFrom(start: number, isWebSocket: boolean): Frame[] {
+    if (start === this.#ends.at(-1)) return [];
+    const bytes = concatenated(this.#writes.map(({ data }) => data));
+    const frames: Frame[] = [];
+    for (let offset = start; offset < bytes.length; offset = frames.at(-1)!.end)
+      frames.push((isWebSocket && webSocketFrame(bytes, offset)) || this.#rawFrame(bytes, offset));
+    return frames;
   }
 
   /** A length prefix and its payload are often two writes; a line is a message by itself. */
-  #rawFrame(): void {
-    let last = this.writeAt(this.#offset);
+  #rawFrame(bytes: Uint8Array, start: number): Frame {
+    let last = this.writeAt(start);
     const { timeNs } = this.#writes[last]!;
     while (this.#writes[last + 1]?.timeNs === timeNs && this.#writes[last]!.data.at(-1) !== 0x0a) last++;
     const end = this.#ends[last]!;
-    this.#add('data', '', payloadText(this.#bytes.subarray(this.#offset, end)), end);
+    return { role: 'data', start, end, title: '', body: payloadText(bytes.subarray(start, end)) };
   }
 }
 
-interface Head {
-  readonly role: 'request' | 'response';
-  readonly title: string;
-  readonly headers: ReadonlyMap<string, string>;
-  readonly end: number;
+/** Undefined if the rest is no whole frame. */
+function webSocketFrame(stream: Uint8Array, offset: number): Frame | undefined {
+  const bytes = stream.subarray(offset);
+  const [first = 0, second = 0] = bytes;
+  const short = second & 0x7f;
+  const lengthBytes = short === 127 ? 8 : short === 126 ? 2 : 0;
+  const length = bytes
+    .subarray(2, 2 + lengthBytes)
+    .reduce((sum, byte) => sum * 256 + byte, lengthBytes ? 0 : short);
+  const mask = bytes.subarray(2 + lengthBytes, 2 + lengthBytes + (second & 0x80 ? 4 : 0));
+  const start = 2 + lengthBytes + mask.length;
+  if (start + length > bytes.length) return undefined;
+  const data = bytes.subarray(start, start + length).map((byte, i) => byte ^ (mask[i % 4] ?? 0));
+  const body = first & 0x40 ? `(compressed, ${byteCount(length)})` : payloadText(data);
+  const title = `WebSocket ${OPCODES[first & 0x0f] ?? ''}`.trim();
+  return { role: 'data', start: offset, end: offset + start + length, title, body };
 }

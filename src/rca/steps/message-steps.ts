@@ -66,6 +66,7 @@ function sentStep(message: Message): Draft {
     stack,
     operation: (request ?? message).operation,
     ...(message.role === 'connect' && { isConnect: true }),
+    ...(message.role === 'data' && message.isHandshake && { isRoutine: true }),
     ...(response && { laterResponse: messageText(response) }),
     ...(request && !isLate(request) && !isLate(message) && { requestOrder: request.order }),
   };

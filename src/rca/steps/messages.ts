@@ -1,10 +1,10 @@
 /** The messages that programs have sent, and what became of each. Handshakes and segments do not appear. */
 import type { CallStack, Flow, ProgramAction } from '../../core/program-action.ts';
+import type { Sender } from '../../protocols/call.ts';
 import { isInPackage } from './call-sites.ts';
-import { type Frame, Framer } from './framing.ts';
+import { Dialogue } from './dialogue.ts';
+import type { Frame } from './framing.ts';
 import { payloadText } from './payload.ts';
-import { postgresDialogue } from './postgres.ts';
-import { respDialogue } from './resp.ts';
 
 /** Longer than any usual latency of a healthy simulated network. */
 export const LATE_NS = 50e6;
@@ -25,7 +25,7 @@ export interface Closing extends Moment {
   readonly error?: string | undefined;
 }
 
-export interface Message extends Pick<Frame, 'title' | 'body' | 'isHandshake'>, Moment {
+export interface Message extends Omit<Frame, 'role' | 'start' | 'end'>, Moment {
   /** `connect` is a connection that carried no data. */
   readonly role: Frame['role'] | 'connect';
   readonly from: string;
@@ -62,11 +62,13 @@ interface Connection {
   readonly first: Numbered<'connect' | 'datagram'>;
   readonly opener: End;
   readonly acceptor: End;
+  readonly dialogue: Dialogue;
 }
 
 /** In the order in which they were sent. */
 export function messagesOf(actions: readonly ProgramAction[]): Message[] {
   const connections = new Map<number, Connection>();
+  const scripts = new Map<string, string>();
   const newEnd = (): End => ({ writes: [], reads: [], drops: [] });
   const endOf = ({ connection, isOpener }: Flow) =>
     connections.get(connection)![isOpener ? 'opener' : 'acceptor'];
@@ -74,9 +76,16 @@ export function messagesOf(actions: readonly ProgramAction[]): Message[] {
     if (!('connection' in each)) return;
     const action = { ...each, order };
     if (action.kind === 'connect' || action.kind === 'datagram')
-      connections.set(action.connection, { first: action, opener: newEnd(), acceptor: newEnd() });
-    else if (action.kind === 'send') endOf(action).writes.push(action);
-    else if (action.kind === 'packet-lost') endOf(action).drops.push(action);
+      connections.set(action.connection, {
+        first: action,
+        opener: newEnd(),
+        acceptor: newEnd(),
+        dialogue: new Dialogue(scripts),
+      });
+    else if (action.kind === 'send') {
+      endOf(action).writes.push(action);
+      connections.get(action.connection)!.dialogue.write(action.isOpener ? 'client' : 'server', action);
+    } else if (action.kind === 'packet-lost') endOf(action).drops.push(action);
     else if (action.kind === 'close') endOf(action).closing = action;
     else if (action.kind === 'receive') {
       const { reads } = endOf(action);
@@ -110,7 +119,7 @@ function restoreQueuedStacks(messages: readonly Message[]): void {
   }
 }
 
-function messagesOn({ first, opener, acceptor }: Connection): Message[] {
+function messagesOn({ first, opener, acceptor, dialogue }: Connection): Message[] {
   const { node, peer, order, timeNs, stack, operation } = first;
   const wasDropped = opener.drops.length + acceptor.drops.length > 0;
   const single = {
@@ -132,23 +141,24 @@ function messagesOn({ first, opener, acceptor }: Connection): Message[] {
     const hasFailed = wasDropped || opener.closing?.error !== undefined;
     return hasFailed ? [{ ...single, role: 'connect', title, body: '', received: undefined }] : [];
   }
-  const [sent, returned] = [new Framer(opener.writes), new Framer(acceptor.writes)];
-  const dialogue = postgresDialogue(sent.bytes, returned.bytes) ?? respDialogue(sent.bytes, returned.bytes);
-  const out = sentBy(sent.after(dialogue?.out), opener, acceptor, node, peer);
-  const requests = out.filter(({ role }) => role === 'request');
-  const back = sentBy(returned.after(dialogue?.back), acceptor, opener, peer, node, requests);
-  const responses = back.filter(({ role }) => role === 'response').slice(0, requests.length);
-  const senders = new Map<Receipt | undefined, Set<number | undefined>>();
-  for (const [i, { received }] of responses.entries())
-    senders.set(received, (senders.get(received) ?? new Set()).add(requests[i]!.operation));
-  responses.forEach((response, i) => {
-    response.request = requests[i]!;
-    requests[i]!.response = response;
-    const owner = ownerOf(requests[i]!, response, senders.get(response.received)!);
-    if (owner !== requests[i]!.operation)
-      requests[i]!.stack = withoutOtherOperation(requests[i]!.stack, dialogue !== undefined);
-    response.operation = requests[i]!.operation = owner;
+  const out = sentBy(dialogue, 'client', opener, acceptor, node, peer);
+  const back = sentBy(dialogue, 'server', acceptor, opener, peer, node);
+  const requests = new Map(out.map((each) => [each.call, each]));
+  const pairs = back.flatMap((response) => {
+    const request = response.call && requests.get(response.call);
+    return request === undefined ? [] : { request, response };
   });
+  const senders = new Map<Receipt | undefined, Set<number | undefined>>();
+  for (const { request, response } of pairs)
+    senders.set(response.received, (senders.get(response.received) ?? new Set()).add(request.operation));
+  for (const { request, response } of pairs) {
+    response.request = request;
+    request.response = response;
+    const owner = ownerOf(request, response, senders.get(response.received)!);
+    if (owner !== request.operation)
+      request.stack = withoutOtherOperation(request.stack, request.call!.protocol !== 'http');
+    response.operation = request.operation = owner;
+  }
   return [...out, ...back];
 }
 
@@ -179,15 +189,16 @@ function withoutOtherOperation(stack: CallStack, isOfDatabase: boolean): CallSta
 }
 
 function sentBy(
-  framer: Framer,
+  dialogue: Dialogue,
+  sender: Sender,
   own: End,
   other: End,
   from: string,
   to: string,
-  requests: readonly Frame[] = [],
-): (Message & Frame)[] {
+): Message[] {
   let read = 0;
-  return framer.frames(requests).map((frame) => {
+  const framer = dialogue.framers[sender];
+  return dialogue.frames(sender).map((frame) => {
     const { order, timeNs, stack, operation, connection } = own.writes[framer.writeAt(frame.start)]!;
     while (read < other.reads.length && other.reads[read]!.total < frame.end) read++;
     const received = other.reads[read];

@@ -73,13 +73,13 @@ it('follows a rejected request for TLS, and shows no password', () => {
   const sent = joined(packet('', int(80877103)), STARTUP, packet('p', 'hunter2\0'));
   const returned = joined('N', packet('R', int(3)), packet('E', 'SFATAL\0C28P01\0Mdenied\0\0'));
   expect(decoded(sent, returned)).toEqual([
-    'startup as app ⇒ FATAL 28P01: denied',
-    'password',
-    'authentication',
+    'SSLRequest ⇒ declined',
+    'startup as app ⇒ authentication',
+    'password ⇒ FATAL 28P01: denied',
   ]);
 });
 
-it("pairs Redis's commands with their replies, until it subscribes", () => {
+it("pairs Redis's commands with their replies, and shows pushes", () => {
   const sent = [
     ['AUTH', 'hunter2'],
     ['GET', 'k'],
@@ -89,16 +89,42 @@ it("pairs Redis's commands with their replies, until it subscribes", () => {
   ];
   const returned = '+OK\r\n$-1\r\n>1\r\n+push\r\n%1\r\n$1\r\na\r\n*1\r\n:2\r\n-WRONGTYPE no\r\n';
   expect(
-    decoded(sent.map((words) => command(...words)).join(''), returned + command('message', 'c', 'hi')),
+    decoded(
+      sent.map((words) => command(...words)).join(''),
+      returned + command('subscribe', 'c', '1') + command('message', 'c', 'hi'),
+    ),
   ).toEqual([
-    'AUTH … ⇒ OK',
+    'AUTH ⇒ OK',
     'GET k ⇒ (nil)',
     'HGETALL h ⇒ [a, [2]]',
     'INCR h ⇒ WRONGTYPE no',
-    'SUBSCRIBE c',
-    '[push]',
+    'SUBSCRIBE c ⇒ [subscribe, c, 1]',
+    'push',
     'message c hi',
   ]);
+});
+
+it('shows a query that ends with a Flush, whose Sync the client never sent', () => {
+  const sent = joined(
+    STARTUP,
+    packet('P', '\0INSERT INTO tag VALUES ($1, $2)\0', int(0, 2)),
+    packet('B', '\0\0', int(0, 2), values('0', '23'), int(0, 2)),
+    packet('D', 'P\0'),
+    packet('E', '\0', int(0)),
+    packet('H'),
+  );
+  const returned = joined(WELCOME, packet('1'), packet('2'), packet('n'), packet('C', 'INSERT 0 1\0'));
+  expect(decoded(sent, returned).slice(1)).toEqual([
+    '[57] INSERT INTO tag VALUES ($1, $2) [0, 23] ⇒ INSERT 0 1',
+  ]);
+});
+
+it.each([
+  ["ALTER USER u PASSWORD /* new */ 'hunter2'", 'ALTER USER u PASSWORD …'],
+  ["DO $$ BEGIN CREATE USER u PASSWORD 'hunter2'; END $$", 'DO $$ BEGIN CREATE USER u PASSWORD …'],
+  ["CREATE USER u IDENTIFIED BY 'hunter2'", 'CREATE USER u IDENTIFIED BY …'],
+])('hides the password in %s', (sql, shown) => {
+  expect(decoded(joined(STARTUP, packet('Q', `${sql}\0`)), WELCOME)[1]).toBe(`[57] ${shown}`);
 });
 
 it('survives any continuation of either protocol', () => {

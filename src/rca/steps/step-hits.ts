@@ -47,8 +47,7 @@ function operationOf(hit: StepHit, isReply: boolean, sent: readonly Message[]): 
   const requests = sent
     .flatMap((message) => (isReply ? (message.request ?? []) : message.request ? [] : message))
     .filter(({ from, to }) => (hit.isFromClient ? to : from) === hit.node);
-  const verb = hit.step.split(' ')[0]!.toUpperCase();
-  const named = requests.filter(({ title, body }) => `${title} ${body}`.toUpperCase().includes(verb));
+  const named = requests.filter(({ call }) => call?.name === hit.step);
   const operations = new Set((named.length > 0 ? named : requests).map(({ operation }) => operation));
   return operations.size === 1 ? [...operations][0] : undefined;
 }

@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import type { CallStack, ProgramAction } from '../../../../src/core/program-action.ts';
 import type { FaultRecord, History } from '../../../../src/index.ts';
+import { sqlValueText } from '../../../../src/rca/steps/call-text.ts';
 import { type Message, messagesOf } from '../../../../src/rca/steps/messages.ts';
 import { type PlainOp, PlainOps } from '../../plain-ops.ts';
 
@@ -179,12 +180,12 @@ export function hasReply({ reply }: PlainCall, quote: string): boolean {
 
 function networkCall(message: Message): PlainCall {
   const { from, to, title, body, response, closing, stack, operation } = message;
-  // A Redis client may send its commands in lower case.
-  const command = /^[a-z]+$/.test(title) && title !== 'startup' ? title.toUpperCase() : title;
-  const [, session, text] = /^(\[\d+\] )?(.*)$/s.exec(`${command} ${body}`.replaceAll(' ⏎', '').trim())!;
-  const [, template, list] = /^(.*\$\d.*?) \[(.*)\]$/s.exec(text!) ?? [];
-  const filled = template?.replace(/\$(\d+)/g, (_, position) => {
-    const value = list!.split(', ')[position - 1];
+  const [, session, text] = /^(\[\d+\] )?(.*)$/s.exec(`${title} ${body}`.replaceAll(' ⏎', '').trim())!;
+  const { protocol, command, parameters = [] } = message.call ?? {};
+  const values = command === 'query' ? parameters.map(sqlValueText) : [];
+  const template = values.length > 0 ? /^(.*(?:\$\d|\?).*?) \[/s.exec(text!)?.[1] : undefined;
+  const filled = template?.replace(protocol === 'mysql' ? /\?/g : /\$\d+/g, (placeholder) => {
+    const value = placeholder === '?' ? values.shift() : values[Number(placeholder.slice(1)) - 1];
     return /^(-?[\d.]+|NULL|'')$/.test(`${value}`) ? value! : `'${value}'`;
   });
   // A long statement loses these two parts without an ellipsis.

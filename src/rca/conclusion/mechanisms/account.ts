@@ -21,7 +21,6 @@ import type { Suspect } from './suspects.ts';
 
 /** File operations that are further apart are probably unrelated. */
 const SAME_TASK_NS = 50e6;
-const ROW_CHANGE = /\b((?<!FOR )UPDATE|DELETE|TRUNCATE|DROP|MERGE|CALL)\b/i;
 
 export function accountOf(suspects: readonly Suspect[]): Sentences {
   const [first, second, ...rest] = suspects;
@@ -62,10 +61,10 @@ function crashBetweenFiles({ run, observer, trail }: Suspect): Sentences {
 function intactRow(suspect: Suspect): Sentences {
   const { run, observer, hasId } = suspect;
   const write = storedWrite(suspect);
-  if (!hasId || write?.protocol !== 'sql' || !/^INSERT /i.test(write.text)) return null;
+  if (!hasId || write?.protocol !== 'sql' || write.command !== 'INSERT') return null;
   const { peer, resource } = write;
   const isChanged = run.calls.some(
-    (call) => call.peer === peer && call.answered > write.sent && ROW_CHANGE.test(call.text),
+    (call) => call.peer === peer && call.answered > write.sent && call.traits?.mayChangeRows,
   );
   const queries = observer.calls.filter(
     (call) => call.kind === 'read' && call.peer === peer && call.resource === resource && call.reply !== '',

@@ -1,5 +1,7 @@
 /** The calls that nodes made to other nodes and to their own files, and what became of each call. */
 import type { CallStack, ProgramAction } from '../../../core/program-action.ts';
+import type { Call as DecodedCall } from '../../../protocols/call.ts';
+import type { SqlFacts } from '../../../protocols/sql/sql-facts.ts';
 import type { Message } from '../../steps/messages.ts';
 import { payloadText } from '../../steps/payload.ts';
 import { type Statement, statementOf } from './statements.ts';
@@ -31,7 +33,10 @@ export interface Call extends Statement {
 interface Transaction {
   readonly begin: Call;
   /** The commit or the rollback. */
-  end?: Call;
+  readonly end: Call | undefined;
+  readonly endsWithCommit: boolean;
+  /** All of its reads may see one state. */
+  mayUseSnapshot: boolean;
 }
 
 /** The call whose reply says whether a write took effect: the end of its transaction, or the write itself. */
@@ -42,7 +47,7 @@ export function decidingCall(call: Call): Call {
 /** False if the write certainly had no effect. */
 export function mayHaveApplied(call: Call): boolean {
   if (call.kind !== 'write' || call.isVoid) return false;
-  if (call.transaction !== undefined && call.transaction.end?.kind !== 'commit') return false;
+  if (call.transaction?.endsWithCommit === false) return false;
   const { received, isRejected } = decidingCall(call);
   return received !== NEVER && !isRejected;
 }
@@ -57,9 +62,22 @@ export function isApplied(call: Call): boolean {
 }
 
 export function isSameData(one: Call, other: Call): boolean {
-  const isSameRow = one.row === undefined || other.row === undefined || one.row === other.row;
+  const isSameRow =
+    one.row === undefined ||
+    other.row === undefined ||
+    (one.row.column === other.row.column && one.row.value === other.row.value);
   const keysOf = ({ keys, resource }: Call) => keys ?? [resource];
   return one.peer === other.peer && keysOf(one).some((key) => keysOf(other).includes(key)) && isSameRow;
+}
+
+/** A Redis command, such as a script or a move, may name a key anywhere among its arguments. */
+export function namesKey({ args }: Call, key: string): boolean {
+  return args?.includes(key) === true;
+}
+
+/** Any other write may concern only some of the rows, members or fields of its resource. */
+export function isWholeWrite({ command, row }: Call): boolean {
+  return command === 'SET' || command === 'PUT' || row !== undefined;
 }
 
 /** The calls differ at most in their values. */
@@ -69,27 +87,39 @@ export function isSameStatement(one: Call, other: Call): boolean {
 }
 
 export function networkCalls(messages: readonly Message[]): Call[] {
-  const calls = messages.filter(({ role, isHandshake }) => role !== 'response' && !isHandshake).map(callOf);
-  const open = new Map<string, Transaction>();
-  for (const call of calls) {
-    const connection = [call.node, call.peer, call.session, call.closing?.order].join(' ');
-    if (call.text.startsWith('startup ')) open.delete(connection);
-    if (call.kind === 'begin' && !open.has(connection)) open.set(connection, { begin: call });
-    const transaction = open.get(connection);
-    if (transaction === undefined) continue;
-    call.transaction = transaction;
-    if (call.kind !== 'commit' && call.kind !== 'rollback') continue;
-    transaction.end = call;
-    open.delete(connection);
+  const requests = messages.filter(({ role, isHandshake }) => role !== 'response' && !isHandshake);
+  const calls = requests.map(callOf);
+  const byDecoded = new Map(requests.map(({ call }, i) => [call, calls[i]!]));
+  const transactions = new Map<DecodedCall, Transaction>();
+  for (const [decoded, call] of byDecoded) {
+    const { begin, end } = decoded?.transaction ?? {};
+    // A text that is a whole transaction takes effect as a single statement does.
+    if (begin === undefined || (begin === end && isCommit(end))) continue;
+    if (!transactions.has(begin))
+      transactions.set(begin, {
+        begin: byDecoded.get(begin) ?? call,
+        end: end && byDecoded.get(end),
+        endsWithCommit: end !== undefined && isCommit(end),
+        // MySQL's default isolation level is REPEATABLE READ.
+        mayUseSnapshot: begin.protocol !== 'postgres',
+      });
+    call.transaction = transactions.get(begin)!;
+    call.transaction.mayUseSnapshot ||= call.traits?.usesSnapshot === true;
   }
   return calls;
+}
+
+/** `end` has ended a transaction. SQL that is no rollback commits, as a change of MySQL's schema does. */
+function isCommit(end: DecodedCall): boolean {
+  if (end.command !== 'query') return end.facts.kind === 'commit';
+  return !(end.facts as SqlFacts).statements.some(({ kind }) => kind === 'rollback');
 }
 
 function callOf(message: Message): Call {
   const { from, to, operation, stack, order, received, response, closing, connection } = message;
   const reply = response === undefined ? '' : `${response.title} ${response.body}`.trim();
   return {
-    ...statementOf(message, reply),
+    ...statementOf(message),
     node: from,
     peer: to,
     operation,

@@ -1,13 +1,11 @@
 /** The steps that touch the data of an anomaly. They are shown even if no pattern fits. */
 import type { Anomaly } from '../../../core/verdict/verdict.ts';
 import type { StepReference } from '../../steps/key-steps.ts';
-import { type Call, isSameData } from './calls.ts';
+import { type Call, isSameData, namesKey } from './calls.ts';
 import { fileActions, isErasure, pathOf } from './files.ts';
 import type { Recording } from './recording.ts';
 import { fileReads } from './restart.ts';
 import { type Suspect, suspectsOf } from './suspects.ts';
-
-const SCHEMA = /\b(?:CREATE|ALTER)\b[\w ]*? TABLE (?:IF NOT EXISTS )?([\w."]+)/gi;
 
 /** The most telling steps come first; of equally telling ones, the later. */
 export function dataTrail(
@@ -38,10 +36,8 @@ function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]):
   const restored = run.crashes
     .filter(({ at }) => at > since)
     .flatMap((crash) => fileReads(run, crash, observer.responded));
-  const schemas = run.calls.filter(
-    ({ protocol, text }) =>
-      protocol === 'sql' &&
-      [...text.matchAll(SCHEMA)].some(([, table]) => touched.some(({ resource }) => resource === table)),
+  const schemas = run.calls.filter(({ traits }) =>
+    traits?.definedTables.some(({ name }) => touched.some(({ resource }) => resource === name)),
   );
   const citedCalls = run.calls.filter(({ sent }) => cited.some(({ at }) => at === sent));
   const between = run.calls.filter(
@@ -74,13 +70,10 @@ function trailOf(suspects: readonly Suspect[], cited: readonly StepReference[]):
   ];
 }
 
-/** A Redis command, such as a script or a move, may name a key anywhere among its arguments. */
 function sharesData(one: Call, other: Call): boolean {
   if (one.protocol !== 'redis' || one.peer !== other.peer)
     return one.protocol !== 'other' && isSameData(one, other);
-  const names = ({ text }: Call, { resource }: Call) =>
-    resource !== '' && `${text} `.includes(` ${resource} `);
-  return isSameData(one, other) || names(one, other) || names(other, one);
+  return isSameData(one, other) || namesKey(one, other.resource) || namesKey(other, one.resource);
 }
 
 /** The syncs of a written file that ended before the response, even if another request began them. */

@@ -259,7 +259,7 @@ function fileName(path: string): string {
 function asynchronousCommit(run: Recording, write: Call): string {
   const isOff = run
     .callsOf(write.node, -1, decidingCall(write).sent)
-    .some(({ session, text }) => session === write.session && /synchronous_commit\W+(TO\W+)?off/i.test(text));
+    .some(({ connection, traits }) => connection === write.connection && traits?.disablesSynchronousCommit);
   return isOff ? ', with synchronous_commit off' : '';
 }
 

@@ -1,5 +1,5 @@
 /** Follows an acknowledged write to the later step that removed or replaced its data. */
-import { appliedAt, type Call, decidingCall, isApplied, isSameData } from './calls.ts';
+import { appliedAt, type Call, decidingCall, isApplied, isSameData, isWholeWrite } from './calls.ts';
 import { reference } from './citations.ts';
 import { contentOf, erasureText, type FileAction, fileActions, isErasure, pathOf } from './files.ts';
 import { cited, crashText, firstOf, nameOf, type Sentences, siteOf, timeOf } from './phrases.ts';
@@ -78,9 +78,8 @@ export function erasedData(suspect: Suspect): Sentences {
   const write = storedWrite(suspect);
   if (write === undefined) return null;
   const isHarmful = (call: Call): boolean => {
-    if (call.change === 'removes') return !/^(DELETE )?0$/.test(call.reply);
-    const isWhole = /^(H?SET|PUT) /.test(call.text) || call.row !== undefined;
-    if (call.change !== 'replaces' || !isWhole || trail.includes(call)) return false;
+    if (call.change === 'removes') return !call.isZero;
+    if (call.change !== 'replaces' || !isWholeWrite(call) || trail.includes(call)) return false;
     if (suspect.hasId && mentions(call, request.value)) return false;
     // A client's later update is meant to replace the value.
     const cause = run.requestOf(call);
@@ -108,7 +107,9 @@ export function erasedInRecovery(suspect: Suspect): Sentences {
   const crash = write && run.crashOf(write.peer, appliedAt(write), observer.received);
   if (write === undefined || crash === undefined) return null;
   const schema = run.calls.find(
-    ({ text, peer }) => peer === write.peer && UNLOGGED.exec(text)?.[1] === write.resource,
+    ({ traits, peer }) =>
+      peer === write.peer &&
+      traits?.definedTables.some(({ name, isUnlogged }) => isUnlogged && name === write.resource),
   );
   const erasure = recoveryErasure(run, write, crash);
   if (schema === undefined && erasure === undefined) return null;
@@ -116,8 +117,6 @@ export function erasedInRecovery(suspect: Suspect): Sentences {
   const erased = erasure ? `, and after its restart, it ${erasure}` : '';
   return [`${storedText(suspect, write)}${table}.`, `${crashText(run, crash)}${erased}.`];
 }
-
-const UNLOGGED = /\bCREATE UNLOGGED TABLE (?:IF NOT EXISTS )?([\w."]+)/i;
 
 /** Recovery ends when the database first confirms a call. */
 function recoveryErasure(run: Recording, write: Call, crash: Crash): string | undefined {

@@ -1,6 +1,6 @@
 /** Recognizes a Redis key whose time to live ran out. */
 import { isFaultOfKind } from '../../../core/faults/fault-kind.ts';
-import { appliedAt, type Call, NEVER } from './calls.ts';
+import { appliedAt, type Call, NEVER, namesKey } from './calls.ts';
 import { reference } from './citations.ts';
 import { storedText, storedWrite } from './erasure.ts';
 import { fileActions } from './files.ts';
@@ -8,17 +8,16 @@ import { cited, duration, firstOf, nameOf, replyOf, type Sentences, timeOf } fro
 import type { Recording } from './recording.ts';
 import type { Suspect } from './suspects.ts';
 
-/** The groups are the unit's `P`, if the unit is milliseconds, and the amount. */
-const LIFETIMES: readonly RegExp[] = [/^SET .* (?:(P)|E)X (\d+)/i, /^(P)?(?:EXPIRE|SETEX) \S+ (\d+)/i];
-const RENEWAL = /^(P?EXPIRE(AT)?|P?SETEX|SET|GETEX|GETSET|PERSIST|DEL|UNLINK|EVAL(SHA)?) /i;
-const DELETION = /^(DEL|UNLINK|GETDEL|GETEX|MIGRATE|P?EXPIRE(AT)?) /;
-const SCRIPT = /^(EVAL(SHA)?|FCALL) /;
+const RENEWAL = /^(P?EXPIRE(AT)?|P?SETEX|SET|GETEX|GETSET|PERSIST|DEL|UNLINK|EVAL(SHA)?)$/;
+const DELETION = /^(DEL|UNLINK|GETDEL|GETEX|MIGRATE|P?EXPIRE(AT)?)$/;
+const SCRIPT = /^(EVAL(SHA)?|FCALL)$/;
 
 /** The key of an acknowledged write expired before the observer used it. */
 export function expiredData(suspect: Suspect): Sentences {
   const { run, observer } = suspect;
   const write = storedWrite(suspect);
-  const use = write && observer.calls.find((call) => call.peer === write.peer && names(call, write.resource));
+  const use =
+    write && observer.calls.find((call) => call.peer === write.peer && namesKey(call, write.resource));
   const expiry = use && expiryOf(run, [write], write.sent, use.received);
   return expiry === undefined ? null : [`${storedText(suspect, write!)}.`, `${expiry}.`];
 }
@@ -36,7 +35,7 @@ export function evictedKey({ run, request, observer, trail }: Suspect): Sentence
       (call) => call.peer === peer && call.resource === key && appliedAt(call) < observer.received,
     );
     const mayDelete = (call: Call) =>
-      SCRIPT.test(call.text) || (names(call, key) && DELETION.test(call.text));
+      SCRIPT.test(call.command ?? '') || (namesKey(call, key) && DELETION.test(call.command ?? ''));
     if (write === undefined || run.calls.some((call) => call.peer === peer && mayDelete(call))) return null;
     const deletion = fileActions(run, peer, write.answered, use.answered).find(({ data }) =>
       loggedDeletions(wordsOf(data)).includes(key),
@@ -69,12 +68,8 @@ export function expiryOf(
   const own = calls.filter(({ protocol }) => protocol === 'redis');
   const [peer] = own.map((call) => call.peer);
   if (peer === undefined || until === NEVER) return undefined;
-  const isOwn = (key: string) => own.some((call) => names(call, key));
+  const isOwn = (key: string) => own.some((call) => namesKey(call, key));
   return elapsedLifetime(run, peer, isOwn, from, until) ?? loggedExpiry(run, peer, isOwn, from, until);
-}
-
-function names({ text }: Call, key: string): boolean {
-  return text.split(' ').includes(key);
 }
 
 type KeyTest = (key: string) => boolean;
@@ -84,17 +79,16 @@ function elapsedLifetime(run: Recording, peer: string, isOwn: KeyTest, from: num
   if (run.faults.some((fault) => isFaultOfKind(fault, 'clock') && fault.nodes.includes(peer)))
     return undefined;
   const done = run.calls.filter(
-    (call) =>
-      call.peer === peer && call.answered < until && !call.isRejected && !/^(0|\(nil\))$/.test(call.reply),
+    (call) => call.peer === peer && call.answered < until && !call.isRejected && !call.isZero && !call.isVoid,
   );
   for (const call of done.filter(({ resource }) => isOwn(resource))) {
-    const [, isMs, amount] = LIFETIMES.map((pattern) => pattern.exec(call.text)).find(Boolean) ?? [];
-    const lifetimeMs = Number(amount) * (isMs ? 1 : 1000);
+    const { lifetimeMs } = call;
+    if (lifetimeMs === undefined) continue;
     const endMs = run.msAt(call.answered) + lifetimeMs;
     const isRenewal = (each: Call) =>
       each.sent > call.sent &&
-      RENEWAL.test(each.text) &&
-      names(each, call.resource) &&
+      RENEWAL.test(each.command ?? '') &&
+      namesKey(each, call.resource) &&
       run.msAt(each.received) <= endMs;
     if (endMs > run.msAt(from) && endMs < run.msAt(until) && !done.some(isRenewal))
       return `The key \`${call.resource}\` expired ${duration(lifetimeMs)} after ${cited(run, call)}`;
@@ -112,7 +106,7 @@ function loggedExpiry(run: Recording, peer: string, isOwn: KeyTest, from: number
       expiring.add(set ?? expire!);
     for (const key of loggedDeletions(words)) {
       const isRequested = run.calls.some(
-        (call) => names(call, key) && /\b(DEL|UNLINK|GETDEL)\b/i.test(call.text),
+        (call) => namesKey(call, key) && /\b(DEL|UNLINK|GETDEL)\b/i.test(`${call.command} ${call.source}`),
       );
       if (at > from && expiring.has(key) && isOwn(key) && !isRequested)
         return `${peer} deleted the expired key \`${key}\` at ${timeOf(run, at)}${reference(at)}`;

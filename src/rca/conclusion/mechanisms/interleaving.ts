@@ -1,9 +1,17 @@
 /** Recognizes requests whose reads and writes were interleaved. */
-import { appliedAt, type Call, decidingCall, isApplied, isSameData } from './calls.ts';
+import {
+  appliedAt,
+  type Call,
+  decidingCall,
+  isApplied,
+  isSameData,
+  isWholeWrite,
+  namesKey,
+} from './calls.ts';
 import { reference } from './citations.ts';
 import { cited, during, firstOf, nameOf, quoted, replyOf, type Sentences } from './phrases.ts';
 import type { Recording, Request } from './recording.ts';
-import { isObserved, mentions, type Suspect } from './suspects.ts';
+import { hasWord, isObserved, mentions, type Suspect } from './suspects.ts';
 
 /** A write, and the read of the same data on which the request based it. */
 interface Update {
@@ -11,8 +19,6 @@ interface Update {
   readonly read: Call;
   readonly write: Call;
 }
-
-const EXPIRING_LOCK = /^SET (?=.* NX\b)(?=.* [EP]X )/i;
 
 /** Two requests read the same state, and both wrote. */
 export function racingUpdates(suspect: Suspect): Sentences {
@@ -59,10 +65,11 @@ function isRace(one: Update, other: Update): boolean {
 
 /** If the read returned several rows or keys, this is the one that the request then wrote. */
 function resultOf({ read, write }: Update): string {
-  const values = read.reply.slice(1, -1).split(', ');
-  if (read.keys?.length === values.length) return values[read.keys.indexOf(write.resource)] ?? read.reply;
-  const rows = read.protocol === 'sql' ? read.reply.match(/\([^()]*\)/g) : null;
-  return rows?.find((row) => row.startsWith(`(${write.row?.split('=')[1]}, `)) ?? read.reply;
+  const { keys, items, rows, reply } = read;
+  if (keys !== undefined && keys.length === items?.length)
+    return items[keys.indexOf(write.resource)] ?? reply;
+  const row = rows?.find((each) => each.length > 1 && each[0] === write.row?.value);
+  return row === undefined ? reply : `(${row.join(', ')})`;
 }
 
 function raceText(run: Recording, first: Update, second: Update): Sentences {
@@ -88,7 +95,7 @@ function raceText(run: Recording, first: Update, second: Update): Sentences {
 /** The intruder acquired a lock that the holder had acquired earlier, and had not released. */
 function sharedLock(run: Recording, holder: Update, intruder: Update): string | undefined {
   const [held, taken] = [holder, intruder].map(({ request }) =>
-    request.calls.find((call) => EXPIRING_LOCK.test(call.text) && isApplied(call)),
+    request.calls.find((call) => call.isIfAbsent && call.lifetimeMs !== undefined && isApplied(call)),
   );
   if (held === undefined || taken === undefined || !isSameData(held, taken) || held.answered > taken.answered)
     return undefined;
@@ -96,8 +103,8 @@ function sharedLock(run: Recording, holder: Update, intruder: Update): string | 
   const release = run.calls.find(
     (call) =>
       (call.change === 'removes' || call.change === 'unknown') &&
-      call.text.split(' ').includes(held.resource) &&
-      call.reply !== '0' &&
+      namesKey(call, held.resource) &&
+      !call.isZero &&
       call.answered > held.answered &&
       call.answered < taken.answered,
   );
@@ -128,8 +135,7 @@ export function fracturedRead(suspect: Suspect): Sentences {
       `A concurrent ${observer.f} ran before the next step, ${cited(run, missed)}, had completed.`,
     ];
   const [early, late] = [readOf(missed)!, readOf(seen)!];
-  if (early === late || /REPEATABLE READ|SERIALIZABLE|MULTI/i.test(early.transaction?.begin.text ?? ''))
-    return null;
+  if (early === late || early.transaction?.mayUseSnapshot) return null;
   return [
     `${early.node} answered ${nameOf(observer)} with ${reads.length} separate queries, such as ${cited(run, early)}.`,
     `The ${nameOf(request).replace(/^the /, '')} committed between that query and ${quoted(late)}.`,
@@ -141,19 +147,19 @@ export function skippedRow({ run, request, trail, symptom }: Suspect): Sentences
   const insert = trail.findLast(isApplied);
   if (symptom !== 'missing' || insert === undefined) return null;
   const inserts = trail.filter(
-    (call) => decidingCall(call) === decidingCall(insert) && /^INSERT/i.test(call.text),
+    (call) => decidingCall(call) === decidingCall(insert) && call.command === 'INSERT',
   );
   return firstOf(inserts, (own) => {
     const polls = run.calls.filter(
-      (call) => call.kind === 'read' && isSameData(call, own) && / > ?['\d]/.test(call.text),
+      (call) => call.kind === 'read' && isSameData(call, own) && call.traits?.hasLowerBound,
     );
     const poll = polls.findLast(
-      (call) => call.received > own.received && call.received < appliedAt(own) && call.reply.startsWith('('),
+      (call) => call.received > own.received && call.received < appliedAt(own) && call.rows?.length,
     );
     const next = poll && polls.find(({ sent }) => sent > poll.confirmed);
     const isOvertaken = (call: Call) =>
       isSameData(call, own) && call.received > own.received && appliedAt(call) < (poll?.answered ?? -1);
-    const isReturned = ({ reply }: Call) => reply.split(/[^\w.]+/).includes(String(request.value));
+    const isReturned = ({ returned = '' }: Call) => hasWord(returned, request.value);
     if (next === undefined || next.text === poll?.text || !run.calls.some(isOvertaken)) return null;
     if (polls.some((call) => call.sent >= next.sent && isReturned(call))) return null;
     return [
@@ -176,8 +182,7 @@ export function blindOverwrite(suspect: Suspect): Sentences {
   );
   const rival = next && run.requestOf(next);
   if (!rival || rival === request || next.change !== 'replaces' || updatesOf(rival).length > 0) return null;
-  // Otherwise the statements may concern different rows, members or fields.
-  if (!/^(H?SET|PUT) /.test(next.text) && next.row === undefined) return null;
+  if (!isWholeWrite(next)) return null;
   // A node that handles its requests in turn may well know the current value.
   if (rival.node === request.node && rival.received > request.responded) return null;
   if (suspect.hasId && mentions(next, request.value)) return null;

@@ -13,9 +13,6 @@ interface Debit {
   readonly write: Call;
 }
 
-/** Such a query waits for the other transfer, and may return before the reply to that transfer's commit. */
-const LOCKING_READ = /\bFOR (NO KEY )?(UPDATE|SHARE)\b/i;
-
 /** The witness of an overdraft is a single read, so this pattern finds the transfers by their account. */
 export function overdraft(run: Recording, anomaly: Anomaly): Sentences {
   if (anomalyTraits(anomaly).symptom !== 'overdrawn') return null;
@@ -31,7 +28,8 @@ export function overdraft(run: Recording, anomaly: Anomaly): Sentences {
     );
     if (check === undefined || check.confirmed > last.write.sent) return null;
     const read = `For ${nameOf(last.request)}, ${check.node} got ${replyOf(check)} from ${cited(run, check)}.`;
-    if (rival === undefined || LOCKING_READ.test(check.text) || check.answered > appliedAt(rival.write))
+    // A locking read waits for the other transfer, and may return before the reply to that one's commit.
+    if (rival === undefined || check.traits?.locksRows || check.answered > appliedAt(rival.write))
       return [read, `${check.node} went on with ${cited(run, last.write)}.`];
     return [
       read,
@@ -43,7 +41,8 @@ export function overdraft(run: Recording, anomaly: Anomaly): Sentences {
 
 /** Returns the debits that took effect before the observer responded, the latest first. */
 function debitsOf(run: Recording, account: string, observer: Request): Debit[] {
-  const isOfAccount = ({ row, resource }: Call): boolean => (row ?? resource).split(/\W+/).includes(account);
+  const isOfAccount = ({ row, resource }: Call): boolean =>
+    (row?.value ?? resource).split(/\W+/).includes(account);
   return run.requests
     .filter(({ key, value }) => key === observer.key && String(fieldsOf(value).from) === account)
     .flatMap((request) => {

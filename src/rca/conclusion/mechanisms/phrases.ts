@@ -139,7 +139,7 @@ export function during(run: Recording, { node, peer, sent }: Call, until: number
 export function failureOf(run: Recording, write: Call, until: number): string {
   const call = write.confirmed < until ? decidingCall(write) : write;
   const { peer, sent, closing } = call;
-  if (call.kind === 'rollback' || call.reply === 'ROLLBACK') return 'was rolled back';
+  if (call.kind === 'rollback' || call.isRolledBack) return 'was rolled back';
   if (write.isVoid && write.confirmed < until) return 'had no effect';
   if (call.confirmed < until)
     return call.isRejected ? `failed with ${replyOf(call)}` : 'was left in an open transaction';

@@ -8,6 +8,7 @@ import {
   isSameData,
   isSameStatement,
   mayHaveApplied,
+  namesKey,
 } from './calls.ts';
 import { reference } from './citations.ts';
 import { expiryOf } from './expiry.ts';
@@ -87,7 +88,12 @@ function isRepetition(suspect: Suspect, first: Call, second: Call): boolean {
   if (isEqual && symptom === 'inconsistent' && writeBetween(suspect, [first, second])) return true;
   // Storing the same value again is harmless, but a retry may have computed a new value from the first one.
   if (change === 'replaces')
-    return !isEqual && symptom === 'extra' && protocol !== 'file' && isObserved(suspect, first);
+    return (
+      (!isEqual || second.traits?.increments === true) &&
+      symptom === 'extra' &&
+      protocol !== 'file' &&
+      isObserved(suspect, first)
+    );
   // The peer may have recognized the second request, unless the clients saw a duplicate.
   if (change === 'unknown' && symptom !== 'extra') return false;
   if (isEqual) return true;
@@ -129,8 +135,8 @@ function removalText({ run }: Suspect, [first, second]: Pair): string {
       call.peer === first.peer &&
       call.protocol === 'redis' &&
       call.change === 'removes' &&
-      call.reply !== '0' &&
-      first.text.split(' ').includes(call.resource) &&
+      !call.isZero &&
+      namesKey(first, call.resource) &&
       isExecutedBefore(first, call) &&
       isExecutedBefore(call, second),
   );
@@ -233,8 +239,8 @@ function ranTwice(suspect: Suspect, [first, second]: Pair): Sentences {
   const check = run
     .requestOf(second)
     ?.calls.findLast(
-      ({ kind, text, confirmed, sent }) =>
-        sent > first.sent && confirmed < second.sent && (kind === 'read' || /NX\b/.test(text)),
+      ({ kind, isIfAbsent, confirmed, sent }) =>
+        sent > first.sent && confirmed < second.sent && (kind === 'read' || isIfAbsent),
     );
   const checked = check ? `, after it got ${replyOf(check)} from ${cited(run, check)}` : '';
   const isUnconfirmed = isUnanswered(suspect, [first, second]);

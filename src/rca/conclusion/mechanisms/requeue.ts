@@ -28,6 +28,7 @@ export function requeuedJob({ run, request, symptom, hasId, trail }: Suspect): S
 }
 
 /** The list to which a command adds an element. */
-function destinationOf({ text }: Call): string | undefined {
-  return /^(?:B?(?:LMOVE|RPOPLPUSH) \S+|[LR]PUSH) (\S+)/.exec(text)?.[1];
+function destinationOf({ command = '', args = [] }: Call): string | undefined {
+  if (/^B?(LMOVE|RPOPLPUSH)$/.test(command)) return args[1];
+  return /^[LR]PUSH$/.test(command) ? args[0] : undefined;
 }

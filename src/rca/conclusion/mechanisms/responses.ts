@@ -104,14 +104,16 @@ export function skippedWrite(suspect: Suspect): Sentences {
   if (trail.some((call) => appliedAt(call) < observer.received && isObserved(suspect, call))) return null;
   // A batch may have carried the data.
   const mayStore = (call: Call) =>
-    call.protocol === 'other' ? call.received !== NEVER && call.text === call.data : mayHaveApplied(call);
+    call.protocol === 'other'
+      ? call.received !== NEVER && call.text === call.data
+      : mayHaveApplied(call) || (call.mayAlsoWrite && call.received !== NEVER && !call.isRejected);
   const meanwhile = run.callsOf(node, received, responded);
   if (meanwhile.some((call) => mayStore(call) && (call.operation === index || call.operation === undefined)))
     return null;
   const hasFailed = (call: Call) =>
     call.isRejected ||
     (call.confirmed === NEVER &&
-      call.text !== 'Terminate' &&
+      !call.isFarewell &&
       (call.kind !== 'other' || call.closing?.error !== undefined));
   const failure = (call: Call, until: number) =>
     call.protocol === 'other'

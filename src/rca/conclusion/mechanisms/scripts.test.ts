@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { outlineOf } from '../../steps/lua-script.ts';
+import { messagesOf } from '../../steps/messages.ts';
 import { ScriptedRun } from './testing/scripted-run.ts';
 
 const script = (source, ...args) => ['EVAL', source, '0', ...args];
@@ -24,7 +24,9 @@ it.each([
   ["local call = redis.call redis.call('GET', 'a') call('DEL', 'a')", undefined],
   ['return 1', undefined],
 ])('outlines the script %s', (source, outline) => {
-  expect(outlineOf(source, ['a', 'b'])).toBe(outline);
+  const run = new ScriptedRun();
+  run.task('api').call('redis', ['EVAL', source, '2', 'a', 'b'], 'nil');
+  expect(messagesOf(run.actions)[0].body).toBe(`${outline ?? source} 2 a b`);
 });
 
 it('follows an order through the scripts that take and carry it', () => {

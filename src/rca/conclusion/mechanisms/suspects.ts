@@ -142,14 +142,14 @@ function trailOf(run: Recording, attempts: readonly Request[], isValueUnique: bo
 
 /** Whether the value is a whole word of the data that the call wrote or took. */
 export function mentions(call: Call, value: unknown): boolean {
-  return hasTaken(call, value) || ((call.change !== 'takes' || !!call.isScript) && hasWord(call.data, value));
+  return hasTaken(call, value) || ((call.change !== 'takes' || !!call.script) && hasWord(call.data, value));
 }
 
-export function hasTaken({ change, reply }: Call, value: unknown): boolean {
-  return change === 'takes' && hasWord(reply.replace(/^[A-Z]+ \d+|\d{10,}-\d+/g, ''), value);
+export function hasTaken({ change, returned = '' }: Call, value: unknown): boolean {
+  return change === 'takes' && hasWord(returned, value);
 }
 
-function hasWord(text: string, value: unknown): boolean {
+export function hasWord(text: string, value: unknown): boolean {
   return text.split(/[^\w.]+/).includes(String(value));
 }
 

@@ -15,7 +15,12 @@ export function wrongTransaction(suspect: Suspect): Sentences {
     const own = calls.findLast(({ kind, sent }) => sent < write.sent && /begin|commit|rollback/.test(kind));
     const { begin, end } = write.transaction ?? {};
     const isReconnected = own?.closing !== undefined && own.closing.order < write.sent;
-    if ((isMissed || isPartial) && own?.kind === 'begin' && own.session !== write.session && !isReconnected)
+    if (
+      (isMissed || isPartial) &&
+      own?.kind === 'begin' &&
+      own.connection !== write.connection &&
+      !isReconnected
+    )
       return [
         `For ${nameOf(request)}, ${node} sent ${cited(run, own)} on one connection to ${write.peer}.`,
         `It sent ${cited(run, write)} on another connection, outside that transaction.`,

@@ -25,7 +25,7 @@ export function interruptedWork(suspect: Suspect): Sentences {
   const last = effects[0] ?? writes.findLast(({ change }) => change === 'takes') ?? writes.at(-1);
   if (last === undefined || (symptom === 'missing' && request.outcome !== 'ok')) return null;
   // A script that took other work got this request as an argument, and so may have finished it.
-  if (last.isScript && last.change === 'takes' && !hasTaken(last, request.value)) return null;
+  if (last.script && last.change === 'takes' && !hasTaken(last, request.value)) return null;
   // If the observer read from memory, nothing shows that a further write was due.
   if (last.change !== 'takes' && !suspect.observer.calls.some(({ kind }) => kind === 'read')) return null;
   const owner = run.requestOf(last);
@@ -71,7 +71,7 @@ export function interruptedWork(suspect: Suspect): Sentences {
 
 /** The reply of a script, or of a pop that took several elements, after a comma. */
 function batchOf(take: Call): string {
-  return (take.isScript && take.reply.startsWith('[')) || /^[LRS]POP \S+ \d+$/.test(take.text)
+  return take.items !== undefined && (take.script || /^[LRS]POP$/.test(take.command ?? ''))
     ? `, which returned ${replyOf(take)}`
     : '';
 }

@@ -4,7 +4,7 @@ import { History } from '../../../../core/history/history.ts';
 import { stepsOf } from '../../../steps/steps.ts';
 import { evidenceOf, mechanismOf } from '../mechanism.ts';
 
-const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'replica', 'redis', 'ledger', 'store'];
+const NODES = ['api', 'api2', 'worker', 'worker2', 'db', 'mysql', 'replica', 'redis', 'ledger', 'store'];
 
 const int = (value, bytes = 4) => Buffer.from(value.toString(16).padStart(2 * bytes, '0'), 'hex');
 const joined = (parts) => Buffer.concat(parts.map((part) => Buffer.from(part)));
@@ -19,8 +19,32 @@ function sqlResult(text) {
 }
 
 const SQL = {
-  request: (text) => packet('Q', `${text}\0`),
-  reply: (text) => joined([...sqlResult(text), READY]),
+  /** A list is a statement and its parameters. */
+  request(query) {
+    if (!Array.isArray(query)) return packet('Q', `${query}\0`);
+    const [text, ...values] = query;
+    const parameters = values.flatMap((value) => [int(value.length), value]);
+    const bind = packet('B', int(0), int(values.length, 2), ...parameters, int(0, 2));
+    return joined([packet('P', `\0${text}\0\0\0`), bind, packet('E', int(0, 5)), packet('S')]);
+  },
+  reply: (text, isInTransaction) => joined([...sqlResult(text), isInTransaction ? packet('Z', 'T') : READY]),
+};
+
+/** Numbers the packets from `first`. */
+const mysqlPackets = (first, ...bodies) =>
+  joined(bodies.flatMap((body, i) => [[body.length, 0, 0, first + i], Buffer.from(body, 'latin1')]));
+const MYSQL = {
+  greeting: mysqlPackets(0, `\n8\0\x07${'\0'.repeat(13)}\x02${'\0'.repeat(16)}`),
+  login: mysqlPackets(1, `\0\x02${'\0'.repeat(30)}u\0\0`),
+  request: (text) => mysqlPackets(0, `\x03${text}`),
+  /** Takes the same texts as PostgreSQL's `reply`: a value, or a tag such as `UPDATE 1`. */
+  reply(text, isInTransaction = false) {
+    const status = isInTransaction ? '\x03\0' : '\x02\0';
+    const count = String.fromCharCode(Number(text.split(' ').at(-1)));
+    if (/^[A-Z]/.test(text)) return mysqlPackets(1, `\0${count}\0${status}\0\0`);
+    const [column, end] = [`\x03def${'\0'.repeat(18)}`, `\xfe\0\0${status}`];
+    return mysqlPackets(1, '\x01', column, end, String.fromCharCode(text.length) + text, end);
+  },
 };
 const REDIS = {
   request(command) {
@@ -67,7 +91,7 @@ class Task {
   /** Returns the further stages of the call. */
   send(peer, text, line) {
     const { node } = this;
-    const protocol = { db: SQL, replica: SQL, redis: REDIS, store: LINES }[peer] ?? HTTP;
+    const protocol = { db: SQL, replica: SQL, mysql: MYSQL, redis: REDIS, store: LINES }[peer] ?? HTTP;
     const isNew = !this.#connections.has(peer);
     if (isNew) this.#connections.set(peer, this.#run.actions.length);
     const connection = this.#connections.get(peer);
@@ -77,10 +101,18 @@ class Task {
       this.#transmit(node, peer, out, packet('', int(3 << 16), 'user\0u\0\0'))();
       this.#transmit(peer, node, back, joined([packet('K', int(connection), int(0)), READY]))();
     }
+    if (isNew && protocol === MYSQL) {
+      this.#transmit(peer, node, back, MYSQL.greeting)();
+      this.#transmit(node, peer, out, MYSQL.login)();
+      this.#transmit(peer, node, back, MYSQL.reply('OK'))();
+    }
+    if (/^BEGIN/.test(text)) this.#run.inTransaction.add(connection);
+    if (/(COMMIT|ROLLBACK)$/.test(text)) this.#run.inTransaction.delete(connection);
+    const isInTransaction = this.#run.inTransaction.has(connection);
     this.#run.timeNs += 1e6;
     return {
       deliver: this.#transmit(node, peer, out, protocol.request(text), line),
-      answer: (reply) => this.#transmit(peer, node, back, protocol.reply(reply)),
+      answer: (reply) => this.#transmit(peer, node, back, protocol.reply(reply, isInTransaction)),
       reset: () => {
         this.#add(node, { kind: 'close', ...out, error: 'ECONNRESET' });
         this.#connections.delete(peer);
@@ -124,6 +156,8 @@ export class ScriptedRun {
   actions = [];
   faults = [];
   timeNs = 0;
+  /** The connections with an open SQL transaction. */
+  inTransaction = new Set();
   #history = new History();
   #ops = [];
 
