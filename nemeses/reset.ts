@@ -30,8 +30,10 @@ const BRIEF_NS = 300_000_000;
 const BRIEF_RATIO = 0.7;
 
 function begin(options: NemesisOptions) {
+  // A scheduled reset happens at its time, unless the schedule asks for one that waits.
+  const isImmediate = options.isScheduled && !options.targets.includes('reset-responses');
   return (context: Context): Invocation => ({
-    f: context.random.pick(selectorsFrom(options.targets, KINDS)),
+    f: context.random.pick(isImmediate ? ['reset-now'] : selectorsFrom(options.targets, KINDS)),
     value: chooseConnections(options, context),
   });
 }

@@ -5,10 +5,12 @@
  * reply to a `COMMIT`, and leave the other connections serving.
  *
  * The faults come in rounds. Each is for the step and the kind of fault that the run has tried least, and one
- * heal ends the round.
+ * heal ends the round. With the option `phase`, the faults come in pairs: one waits for a node's next
+ * connection, and the other ends the present ones.
  */
 import {
   ANY_STEP,
+  type ClusterView,
   type Context,
   type Effect,
   eligibleNodes,
@@ -24,16 +26,28 @@ import {
   selectorsFrom,
 } from '../src/index.ts';
 
-const KINDS: Readonly<Record<string, string>> = {
+const DEFAULT_KINDS: Readonly<Record<string, string>> = {
   'reset-step': 'the connection is reset, and the request or the reply is lost',
   'hold-step': 'the request or the reply is delayed',
   'pause-step': 'the node is paused before it reads the reply',
   'kill-step': 'the node is killed just before or after a write, and restarted',
 };
+const OPT_IN_KINDS: Readonly<Record<string, string>> = {
+  'close-step': 'the connection is closed in an orderly way, and the request or the reply is lost',
+  'cut-step': 'the first part of the reply arrives, and then the connection is closed or reset',
+};
+const KINDS: Readonly<Record<string, string>> = { ...DEFAULT_KINDS, ...OPT_IN_KINDS };
+/** These kinds end a connection, and so make a node reconnect. */
+const BREAKING: readonly string[] = ['reset-step', 'close-step', 'cut-step'];
+const ENDINGS = ['close', 'reset'] as const;
+/** How many messages of a new connection pass before its fault. A handshake has few. */
+const SKIPS = { handshake: [0, 0, 0, 1, 2], recovery: [0, 0, 1, 1, 2, 3, 4] } as const;
 const END: Invocation = { f: 'stop-steps', value: { nodes: [] } };
 
 /** A round lasts two nemesis intervals. Its faults are armed in the first, so that each has time to last. */
 const FAULTS_PER_ROUND = 14;
+/** With more, a driver's backoff would grow, and it would seldom get past its handshake. */
+const PAIRS_PER_ROUND = 2;
 /** A round has at most one fault of each of these kinds, so that most nodes keep serving. */
 const OF_NODES: readonly string[] = ['pause-step', 'kill-step'];
 /**
@@ -56,6 +70,8 @@ const EFFECT_WEIGHTS: Readonly<Record<string, Readonly<Record<StepFault['at'], n
   'hold-step': { request: 5, reply: 2 },
   'pause-step': { request: 1, reply: 2 },
   'kill-step': { request: 1, reply: 3 },
+  'close-step': { request: 3, reply: 5 },
+  'cut-step': { request: 1, reply: 2 },
 };
 /** A fault on the connection of a client runs little code of the system. */
 const CLIENT_WEIGHT = 0.3;
@@ -87,30 +103,51 @@ function keyOf({ kind, step, at }: Trial): string {
  * nothing unless another node can act meanwhile.
  */
 function isUseful({ kind, step, at }: Trial, hasSeveralSenders: boolean): boolean {
+  if (kind === 'cut-step') return !step.isFromClient;
   if (kind === 'kill-step') return step.hasEffect && (at === 'reply' || !step.isFromClient);
   return kind !== 'pause-step' || (at === 'reply' && !step.isFromClient && hasSeveralSenders);
 }
 
+function selectedKinds({ targets, parameters = {} }: NemesisOptions): readonly string[] {
+  if (targets.some((target) => target in KINDS)) return selectorsFrom(targets, KINDS);
+  if (parameters.keepRatio !== undefined || parameters.ending !== undefined) return ['cut-step'];
+  if (parameters.phase === undefined) return Object.keys(DEFAULT_KINDS);
+  return BREAKING.filter((kind) => kind !== 'cut-step' || parameters.at !== 'request');
+}
+
+/** A line of a schedule must wait for a step of the nodes that it names. */
+function candidateNodes({ targets, isScheduled }: NemesisOptions, cluster: ClusterView): string[] {
+  const named = isScheduled ? cluster.nodes.filter(({ id }) => targets.includes(id)) : [];
+  return (named.length > 0 ? named : eligibleNodes(cluster)).map(({ id }) => id);
+}
+
 /** Until a step has occurred that fits the options, a fault waits for any that does. */
-function trialsOf({ targets, parameters = {} }: NemesisOptions, { cluster }: Context): Trial[] {
-  const nodes = eligibleNodes(cluster).map(({ id }) => id);
+function trialsOf(options: NemesisOptions, cluster: ClusterView): Trial[] {
+  const { parameters = {} } = options;
+  const nodes = candidateNodes(options, cluster);
   const prefix = parameters.step === undefined || parameters.step === ANY_STEP ? '' : String(parameters.step);
   const moments = (['request', 'reply'] as const).filter((at) => (parameters.at ?? at) === at);
   const trials = (steps: readonly ProtocolStep[]): Trial[] =>
-    selectorsFrom(targets, KINDS).flatMap((kind) =>
-      steps.flatMap((step) => moments.map((at) => ({ kind, step, at }))),
+    selectedKinds(options).flatMap((kind) =>
+      steps.flatMap((step) =>
+        (kind === 'cut-step' ? (['reply'] as const) : moments).map((at) => ({ kind, step, at })),
+      ),
     );
+  const awaiting = (ids: readonly string[]): Trial[] =>
+    trials(ids.map((node) => ({ node, name: prefix || ANY_STEP, isFromClient: false, hasEffect: true })));
   const seen = (cluster.steps ?? []).filter(
     ({ node, name }) => nodes.includes(node) && name.startsWith(prefix),
   );
   const senders = new Set(
     (cluster.steps ?? []).flatMap(({ node, isFromClient }) => (isFromClient ? [] : node)),
   );
+  // What a node sends first on a new connection may never have occurred under load.
+  if (parameters.phase !== undefined) {
+    const callers = nodes.filter((node) => senders.has(node));
+    return awaiting(callers.length > 0 ? callers : nodes);
+  }
   const useful = trials(seen).filter((trial) => isUseful(trial, senders.size > 1));
-  if (useful.length > 0) return useful;
-  return trials(
-    nodes.map((node) => ({ node, name: prefix || ANY_STEP, isFromClient: false, hasEffect: true })),
-  );
+  return useful.length > 0 ? useful : awaiting(nodes);
 }
 
 function weightOf({ kind, step, at }: Trial): number {
@@ -129,7 +166,7 @@ function sparedNodes(trials: readonly Trial[], roundIndex: number): string[] {
 }
 
 function allowedTrials(options: NemesisOptions, context: Context, { round, roundIndex }: State): Trial[] {
-  const trials = trialsOf(options, context);
+  const trials = trialsOf(options, context.cluster);
   const isLong = options.intervalMs > SHORT_INTERVAL_MS_MAX;
   const spared = isLong ? sparedNodes(trials, roundIndex) : [];
   // A second long delay at one step would keep requests from the later steps for the whole round.
@@ -156,10 +193,36 @@ function faultOf({ kind, step, at }: Trial, options: NemesisOptions, random: Ran
   const drawnMs = kind === 'kill-step' ? DOWN_MS : Math.round(intervals * intervalMs) || DOWN_MS;
   const value = {
     ...{ nodes: [step.node], step: step.name, at },
-    ...(kind !== 'reset-step' && { durationMs: parameters.durationMs ?? drawnMs }),
+    ...(!BREAKING.includes(kind) && { durationMs: parameters.durationMs ?? drawnMs }),
     ...(!OF_NODES.includes(kind) && { times: parameters.times ?? random.pick(TIMES) }),
+    ...(kind === 'cut-step' && {
+      keepRatio: parameters.keepRatio ?? random.int(101) / 100,
+      ending: parameters.ending ?? random.pick(ENDINGS),
+    }),
+    ...positionFields(options, random),
   };
   return { f: kind, value };
+}
+
+/** Where in the life of a connection the fault waits. */
+function positionFields(
+  { parameters = {}, isScheduled }: NemesisOptions,
+  random: Random,
+): Pick<StepFault, 'phase' | 'skip'> {
+  const { phase, step = ANY_STEP, skip: given } = parameters as Partial<StepFault>;
+  const isDrawn = phase !== undefined && step === ANY_STEP && !isScheduled;
+  const skip = given ?? (isDrawn ? random.pick<number>(SKIPS[phase]) : 0);
+  return { ...(phase !== undefined && { phase }), ...(skip > 0 && { skip }) };
+}
+
+/**
+ * Follows each fault with a phase, and makes its node reconnect. A pool that loses only one connection would
+ * continue with the others.
+ */
+function poolFault({ step }: Trial, random: Random): Invocation {
+  const at = random.pick(['request', 'reply']);
+  const value = { nodes: [step.node], step: ANY_STEP, at, endsPool: true };
+  return { f: random.pick(['reset-step', 'close-step']), value };
 }
 
 /**
@@ -176,7 +239,9 @@ function afterLongDelays(state: State, heal: Effect | undefined): State {
 
 function rounds(options: NemesisOptions, state: State): Generator {
   const intervalNs = options.intervalMs * 1e6;
-  const perRound = Number(options.parameters?.perRound ?? FAULTS_PER_ROUND);
+  const { phase, perRound: given } = options.parameters ?? {};
+  const perRound =
+    phase === undefined ? Number(given ?? FAULTS_PER_ROUND) : 2 * Number(given ?? PAIRS_PER_ROUND);
   const generator: Generator = {
     op(context) {
       const { timeNs, random } = context;
@@ -184,12 +249,14 @@ function rounds(options: NemesisOptions, state: State): Generator {
       const then = (op: Invocation, next: State) => nextOpThen(op, context, rounds(options, next));
       if (state.round.length === perRound)
         return then(END, { ...state, roundIndex: state.roundIndex + 1, round: [], healed: state.round });
-      const trial = leastTried(allowedTrials(options, context, state), state, random);
+      const unpaired = phase !== undefined && state.round.length % 2 === 1 ? state.round.at(-1) : undefined;
+      const trial = unpaired ?? leastTried(allowedTrials(options, context, state), state, random);
       const round = [...state.round, trial];
       const gapNs = round.length === perRound ? intervalNs : (2 * random.unit() * intervalNs) / perRound;
       const counts = new Map(state.counts).set(keyOf(trial), (state.counts.get(keyOf(trial)) ?? 0) + 1);
       const dueNs = timeNs + Math.ceil(gapNs);
-      return then(faultOf(trial, options, random), { ...state, dueNs, round, counts });
+      const fault = unpaired ? poolFault(trial, random) : faultOf(trial, options, random);
+      return then(fault, { ...state, dueNs, round, counts });
     },
     update(_, { op }) {
       const isHealed = op.process === 'nemesis' && op.f === END.f && op.type !== 'invoke';
@@ -216,12 +283,19 @@ const step: Nemesis = {
   awaitsRequests: true,
   endsTogether: true,
   targets: KINDS,
+  optInTargets: Object.keys(OPT_IN_KINDS),
   parameters: {
     step: {
       unit: 'text',
       doc: 'the start of the request, without its values: `COMMIT`, `SET lock:*`, `POST /orders`',
     },
-    at: { unit: 'text', choices: ['request', 'reply'], doc: 'before the request is processed, or after' },
+    // In a schedule, `at` is the time.
+    at: {
+      unit: 'text',
+      alias: 'message',
+      choices: ['request', 'reply'],
+      doc: 'before the request is processed, or after',
+    },
     durationMs: {
       unit: 'ms',
       alias: 'duration',
@@ -231,10 +305,22 @@ const step: Nemesis = {
     perRound: {
       unit: 'integer',
       min: 1,
-      doc: `the faults in two nemesis intervals (default: ${FAULTS_PER_ROUND})`,
+      doc: `the faults in two nemesis intervals (default: ${FAULTS_PER_ROUND}), or the pairs with a phase`,
     },
-    times: { unit: 'integer', min: 1, doc: 'the number of messages that one reset or hold affects' },
+    times: { unit: 'integer', min: 1, doc: 'the number of messages that one fault of a connection affects' },
+    phase: {
+      unit: 'text',
+      choices: Object.keys(SKIPS),
+      doc: 'only in handshakes, or only on connections that replace lost ones',
+    },
+    skip: { unit: 'integer', min: 0, doc: 'the matching messages that pass first on each connection' },
+    keepRatio: { unit: 'ratio', alias: 'keep', min: 0, max: 1, doc: 'the share of a cut reply that arrives' },
+    ending: { unit: 'text', choices: ENDINGS, doc: 'how the connection ends after a cut reply' },
   },
+  problemWith: ({ at, keepRatio, ending }) =>
+    at === 'request' && (keepRatio ?? ending) !== undefined
+      ? 'only a reply can be cut, not a request'
+      : undefined,
   generator: (options) =>
     rounds(options, { dueNs: 0, roundIndex: 0, round: [], healed: [], counts: new Map() }),
   finalGenerator: () => END,

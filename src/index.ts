@@ -110,6 +110,7 @@ export {
   type ProtocolStep,
   type StepFault,
 } from './core/faults/protocol-step.ts';
+export type { ProxyOutage } from './core/faults/proxy-outage.ts';
 export { invokeStop, ROLLOUT_PARAMETERS, rollouts, stopOp } from './core/faults/rollout.ts';
 export {
   eligibleNodes,

@@ -8,6 +8,7 @@ import type { FileCoverage } from './code-coverage.ts';
 import type { ClusterView } from './context.ts';
 import type { Eventual } from './eventual.ts';
 import type { StepFault } from './faults/protocol-step.ts';
+import type { ProxyOutage } from './faults/proxy-outage.ts';
 import type { TriggerSource } from './faults/trigger.ts';
 import type { FileCallCounts } from './file-calls.ts';
 import type { FileDigest, HostLookup } from './fingerprint.ts';
@@ -31,6 +32,7 @@ export type Capability =
   | 'net.reset'
   | 'net.drop'
   | 'net.dns'
+  | 'net.proxy'
   // Links may have `CLIENTS` at one end; links may have a port.
   | 'net.clients'
   | 'net.ports'
@@ -138,6 +140,14 @@ export interface ConnectionFaults {
    * never finds out. Counts 0, unless `drop` found no connection and has taken the next one instead.
    */
   stopDrops(): MaybePromise<Effect>;
+}
+
+/** A proxy in front of a node loses its backend. A connection is on a link only if `from` opened it. */
+export interface ProxyFaults {
+  /** Ends the established connections, and counts them. New ones are accepted, and never reach the node. */
+  fail(links: readonly Link[], outage: ProxyOutage): MaybePromise<Effect>;
+  /** Ends every outage, and the connections that are still silent. Counts those that were accepted. */
+  heal(): MaybePromise<Effect>;
 }
 
 /** Faults that wait for one kind of request or reply. `ClusterView.steps` lists those that have occurred. */
@@ -354,6 +364,7 @@ export interface FailpointFaults {
 export interface Faults {
   readonly net?: NetFaults;
   readonly connections?: ConnectionFaults;
+  readonly proxy?: ProxyFaults;
   readonly steps?: StepFaults;
   readonly dns?: DnsFaults;
   readonly process?: ProcessFaults;

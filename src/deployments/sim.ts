@@ -33,7 +33,14 @@ const CAPABILITIES: readonly Capability[] = [
 ];
 
 /** Programs on `Env` exchange messages, and have no connections, ports or names. */
-const OF_CONNECTIONS: readonly Capability[] = ['net.reset', 'net.drop', 'net.dns', 'net.ports', 'net.steps'];
+const OF_CONNECTIONS: readonly Capability[] = [
+  'net.reset',
+  'net.drop',
+  'net.proxy',
+  'net.dns',
+  'net.ports',
+  'net.steps',
+];
 
 const sim: Deployment = {
   name: SIMULATOR,

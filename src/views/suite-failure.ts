@@ -30,6 +30,7 @@ const FAULT_NOUNS: ReadonlyMap<string, string> = new Map(
     'pod-delete': 'a deleted pod',
     'pod-evict': 'an evicted pod',
     power: 'a power failure',
+    proxy: 'a proxy outage',
     reset: 'a connection reset',
     restart: 'a graceful restart',
     rollout: 'a rollout',

@@ -127,8 +127,10 @@ describe('faults', () => {
         };
         return [faultText({ record, victims: ['n1'], value }, 'at 1 s', ['n1', 'n2']), faultCounts([record])];
       };
+      // No release has stored these faults without their traits.
+      const traits = ['close-step', 'cut-step'].includes(begin) && { kind, variant };
       expect(sentences({ nemesis: 'mine', f: 'kill-step', kind, variant })).toEqual(
-        sentences({ nemesis, f: begin }),
+        sentences({ nemesis, f: begin, ...traits }),
       );
     },
   );

@@ -18,6 +18,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.reset': true,
   'net.steps': true,
   'net.drop': true,
+  'net.proxy': true,
   'net.dns': true,
   'net.clients': true,
   'net.ports': true,

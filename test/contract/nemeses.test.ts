@@ -20,6 +20,7 @@ const CAPABILITIES: Readonly<Record<Capability, true>> = {
   'net.shape': true,
   'net.reset': true,
   'net.drop': true,
+  'net.proxy': true,
   'net.dns': true,
   'net.clients': true,
   'net.ports': true,
@@ -133,6 +134,9 @@ describe.each(nemeses.map((nemesis) => [nemesis.name, nemesis] as const))('nemes
       const whileUp = drawn(nemesis.generator(OPTIONS), seed, nodes);
       expect(whileUp.filter((op) => isBegin(nemesis, op) && faultOf(op).nodes.length === 0)).toEqual([]);
     }
+    for (const target of nemesis.optInTargets ?? [])
+      for (const op of drawn(nemesis.generator({ ...OPTIONS, targets: [target] }), 0, nodes))
+        if (op.f === target) begins.add(op.f);
     expect([...begins].sort()).toEqual(nemesis.faults.map(({ begin }) => begin).sort());
   });
 

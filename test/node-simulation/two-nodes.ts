@@ -32,6 +32,7 @@ export class TwoNodes {
   readonly faults = simFaults(this.world, { boot: () => {}, hasExited: () => false });
   readonly #runtime = new NodeRuntime(new Kernel(this.world, REAL_DISK));
   readonly containers = this.#runtime.kernel.containers;
+  readonly network = this.#runtime.kernel.network;
   readonly connections = simConnectionFaults(
     this.world,
     this.#runtime.kernel.network,

@@ -28,6 +28,7 @@ const WORDS: Readonly<Record<string, RegExp>> = {
   'pod-evict': /pods? .*evicted/,
   pods: /^pods/,
   power: /lost power/,
+  proxy: /proxy outage/,
   reset: /were reset/,
   restart: /shut down/,
   rollout: /a rollout/,
@@ -93,6 +94,7 @@ export function describesFault(clause: string, fault: FaultRecord, run: Conclusi
     ifSaid(`(${DURATION}) of (delay|jitter)`, (text, what) => isDuration(text, value.shape[`${what}Ms`])),
     ifSaid(`up to (${DURATION})`, (text) => isDuration(text, value.stallMs)),
     ifSaid('(\\d+) bytes?', (bytes) => Number(bytes) === evidence.unsyncedBytesLost),
+    ifSaid('accepted and (?:left )?(close|reset|silent)', (mode) => mode === value.mode),
     ifSaid('and restarted', () => named.every((node) => [evidence.started].flat().includes(node))),
     ifSaid('the leader (\\w+)', (leader) => {
       const roles = logs.filter(

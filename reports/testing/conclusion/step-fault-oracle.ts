@@ -10,16 +10,25 @@ interface Hit {
   readonly step: string;
   readonly isFromClient: boolean;
   readonly atMs: number;
+  readonly keptBytes?: number;
+  readonly othersEnded?: number;
 }
 
 const STEP = '"(?<step>.*?)…?"';
 const PURPOSE = String.raw`(?: for "(?<call>[^"]*)"(?: \(op (?<index>\d+)\))?(?: on key (?<key>\S+))?)?`;
-const REQUEST = `(?:(?<client>a client's)|(?<sender>\\S+)'s) ${STEP}(?: to (?<recipient>\\S+))?${PURPOSE}`;
+const SENT = `(?:(?<client>a client's)|(?<sender>\\S+)'s) ${STEP}(?: to (?<recipient>\\S+))?`;
+const REQUEST = `${SENT}${PURPOSE}(?<recovery> after a reconnection)?`;
 const WHEN = `(?:at [\\d.]+ s|at that moment|${DURATION} later)`;
 const MESSAGE = `(?<reply>the reply to )?${REQUEST}`;
+const OTHERS = String.raw`(?: \((?<others>\d+) other connections? ended too\))?`;
 const KILL = `(?<victim>\\S+) was killed ${WHEN}, just`;
 const FORMS: readonly (readonly [f: string, form: string])[] = [
-  ['reset-step', `${MESSAGE} was lost in a connection reset ${WHEN}`],
+  ['reset-step', `${MESSAGE} was lost in a connection reset ${WHEN}${OTHERS}`],
+  ['close-step', `${MESSAGE} was lost when the connection was closed ${WHEN}${OTHERS}`],
+  [
+    'cut-step',
+    `the connection was (?<ending>close|reset)d? ${WHEN}, (?<kept>\\d+) bytes? past the start of ${MESSAGE}`,
+  ],
   ['hold-step', `${MESSAGE} was delayed by (?<lasted>${DURATION}) ${WHEN}`],
   ['pause-step', `a pause of (?<lasted>${DURATION}) stopped (?<victim>\\S+) ${WHEN}, during ${REQUEST}`],
   ['kill-step', `${KILL} (?<client>(?<reply>after it replied to)|before it received) ${STEP}${PURPOSE}`],
@@ -39,7 +48,7 @@ export function hitsDescribedBy(clause: string, fault: FaultRecord, run: Run): H
   const arming = [...run.history].find(
     (op) => op.type === 'invoke' && op.f === fault.f && op.timeNs / 1e6 === fault.atMs,
   );
-  const { at, durationMs } = Object(arming?.value);
+  const { at, durationMs, phase, ending } = Object(arming?.value);
   return stepHitsOf(fault).filter((hit, i) =>
     [
       hit.step.startsWith(said.step!),
@@ -47,6 +56,9 @@ export function hitsDescribedBy(clause: string, fault: FaultRecord, run: Run): H
       [said.sender, said.recipient, said.victim].every((node = hit.node) => node === hit.node),
       fault.f === 'pause-step' || (at === 'reply') === (said.reply !== undefined),
       !said.lasted || isDuration(said.lasted, Math.min(durationMs, fault.untilMs! - hit.atMs)),
+      !said.recovery || phase === 'recovery',
+      !said.kept || (Number(said.kept) === hit.keptBytes && said.ending === ending),
+      Number(said.others ?? 0) === (hit.othersEnded ?? 0),
       !said.count || (i === 0 && Number(said.count) === fault.effectCount),
       said.call === undefined || isCausedBy(said, hit, run),
     ].every(Boolean),

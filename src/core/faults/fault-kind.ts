@@ -6,6 +6,7 @@ const CAPABILITIES = {
   packet: 'net.shape',
   reset: 'net.reset',
   drop: 'net.drop',
+  proxy: 'net.proxy',
   dns: 'net.dns',
   step: 'net.steps',
   disconnect: 'client.disconnect',
@@ -42,7 +43,7 @@ export const FAULT_VARIANTS = {
   clock: ['bump', 'strobe', 'drift'],
   membership: ['leave', 'wipe'],
   reset: ['now', 'responses'],
-  step: ['reset', 'hold', 'pause', 'kill'],
+  step: ['reset', 'hold', 'pause', 'kill', 'close', 'cut'],
   upgrade: ['upgrade', 'rollback'],
 } as const satisfies Partial<Record<FaultKind, readonly string[]>>;
 

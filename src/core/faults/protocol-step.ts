@@ -6,6 +6,7 @@
 import type { NodeId } from '../node.ts';
 import { type FaultTraits, isFaultOfKind } from './fault-kind.ts';
 import type { FaultRecord } from './fault-record.ts';
+import type { ConnectionEnding } from './proxy-outage.ts';
 
 /** A kind of request that a node has sent, or has received from a client. */
 export interface ProtocolStep {
@@ -27,10 +28,10 @@ export const ANY_STEP = '*';
 
 export interface StepFault {
   /**
-   * `reset` and `hold` affect the connection. `pause` and `kill` affect the node, and a killed node's
-   * request is lost.
+   * `pause` and `kill` affect the node, and a killed node's request is lost. The others affect the
+   * connection: `close` ends it in an orderly way, and `cut` ends it after the first part of a reply.
    */
-  readonly action: 'reset' | 'hold' | 'pause' | 'kill';
+  readonly action: 'reset' | 'hold' | 'pause' | 'kill' | 'close' | 'cut';
   /** The fault waits for a step of one of these nodes. */
   readonly nodes: readonly NodeId[];
   /** The name of the step, or the start of it. */
@@ -41,6 +42,19 @@ export interface StepFault {
   readonly durationMs?: number;
   /** The number of matching messages that the fault affects. Default: 1. */
   readonly times?: number;
+  /**
+   * Limits the fault to a node's handshakes, or to the connections that the node opens from now on in place
+   * of lost ones, with their handshakes. Without a phase, a handshake matches only by its name.
+   */
+  readonly phase?: 'handshake' | 'recovery';
+  /** The number of matching messages that pass first on each connection. Default: 0. */
+  readonly skip?: number;
+  /** Of a reset or a close at a node's own request: its other connections to that server end too. */
+  readonly endsPool?: boolean;
+  /** Of a cut: the share that arrives of the server's write, from the start of the reply. Default: 0.5. */
+  readonly keepRatio?: number;
+  /** Of a cut. Default: `close`. */
+  readonly ending?: ConnectionEnding;
 }
 
 /** A request or reply that a step fault has affected. */
@@ -48,6 +62,10 @@ export interface StepHit extends Pick<ProtocolStep, 'node' | 'isFromClient'> {
   /** The name of the step. */
   readonly step: string;
   readonly atMs: number;
+  /** Of a cut: the bytes that it let through, from the start of the reply. */
+  readonly keptBytes?: number;
+  /** With `endsPool`: the number of other connections that ended, if any did. */
+  readonly othersEnded?: number;
 }
 
 /** The record of a step fault has the time at which it was armed. This is when it first took effect. */

@@ -12,7 +12,7 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
   };
   const add = (kind: LinkFault) => (links: readonly Link[]) => supervisor()?.faultyLinks[kind].push(...links);
   const clear = (kind: LinkFault) => () => supervisor()?.faultyLinks[kind].splice(0);
-  const { net, connections, dns, process, disk } = faults;
+  const { net, connections, proxy, dns, process, disk } = faults;
   const ofNet = {
     cut: add('cut'),
     heal: clear('cut'),
@@ -33,6 +33,7 @@ export function supervisedFaults<F extends Faults>(faults: F, supervisor: () => 
   return {
     ...faults,
     ...(connections && { connections: observed(connections, ofConnections) }),
+    ...(proxy && { proxy: observed(proxy, { fail: add('proxied'), heal: clear('proxied') }) }),
     ...(dns && { dns: observed(dns, ofDns) }),
     ...(net && { net: observed(net, ofNet) }),
     ...(process && { process: observed(process, { kill: onKill }) }),

@@ -36,11 +36,17 @@ export interface SupervisorOptions {
   onFailure(error: unknown): void;
 }
 
-export type LinkFault = 'cut' | 'shaped' | 'reset' | 'dropped';
+export type LinkFault = 'cut' | 'shaped' | 'reset' | 'dropped' | 'proxied';
 
 export class Supervisor {
   /** The links that network faults affect. */
-  readonly faultyLinks: Record<LinkFault, Link[]> = { cut: [], shaped: [], reset: [], dropped: [] };
+  readonly faultyLinks: Record<LinkFault, Link[]> = {
+    cut: [],
+    shaped: [],
+    reset: [],
+    dropped: [],
+    proxied: [],
+  };
   /** The nodes whose lookups fail. */
   readonly unresolving = new Set<NodeId>();
   readonly #options: SupervisorOptions;

@@ -205,6 +205,7 @@ export class SimCluster implements Cluster {
     this.faults.net.unshape?.();
     this.faults.connections?.stopResets();
     this.faults.connections?.stopDrops();
+    this.faults.proxy?.heal();
     this.faults.steps?.heal();
     this.faults.dns?.heal(this.nodes);
     this.faults.process.resume?.(this.nodes);

@@ -140,7 +140,7 @@ export interface SimFaults
   extends Required<
     Omit<
       Faults,
-      'deploys' | 'pods' | 'resources' | 'members' | 'failpoints' | 'connections' | 'dns' | 'steps'
+      'deploys' | 'pods' | 'resources' | 'members' | 'failpoints' | 'connections' | 'proxy' | 'dns' | 'steps'
     >
   > {
   readonly process: SimProcessFaults;

@@ -39,7 +39,7 @@ import { isNodesFault, type NodeDriver } from '../server/supervised-node.ts';
 import { Supervisor } from '../server/supervisor.ts';
 import { type ControlClock, sleep } from '../server/timeout.ts';
 import { simClientLauncher } from './client-launcher.ts';
-import { simConnectionFaults, simDnsFaults } from './faults/connection-faults.ts';
+import { simConnectionFaults, simDnsFaults, simProxyFaults } from './faults/connection-faults.ts';
 import { diskReachResult } from './faults/disk-reach.ts';
 import { SimStepFaults } from './faults/step-faults.ts';
 import { GapGuard } from './guards/gap-guard.ts';
@@ -66,7 +66,7 @@ interface ExitDetails {
 
 export class ServerSystem implements SimSystem {
   readonly guard: SliceGuard;
-  readonly faults: Pick<Faults, 'connections' | 'dns' | 'steps'>;
+  readonly faults: Pick<Faults, 'connections' | 'proxy' | 'dns' | 'steps'>;
   readonly stepWatcher: StepWatcher | undefined;
   readonly clientNodes: readonly NodeId[];
   readonly recovery: Recovery = {
@@ -159,6 +159,7 @@ export class ServerSystem implements SimSystem {
     this.faults = {
       ...(steps && { steps }),
       connections: simConnectionFaults(world, network, world.machine(CLIENT)),
+      proxy: simProxyFaults(world, network, world.machine(CLIENT)),
       dns: simDnsFaults(world, network),
     };
     // A crash point ends a node without a call of the nemesis.

@@ -24,7 +24,10 @@ import type { SliceGuard } from './time.ts';
 export interface SimSystem {
   readonly guard: SliceGuard;
   /** The faults that the target itself provides. */
-  readonly faults?: Pick<Faults, 'members' | 'failpoints' | 'net' | 'connections' | 'dns' | 'steps'>;
+  readonly faults?: Pick<
+    Faults,
+    'members' | 'failpoints' | 'net' | 'connections' | 'proxy' | 'dns' | 'steps'
+  >;
   /** Set if the run has step faults. */
   readonly stepWatcher?: StepWatcher | undefined;
   readonly checkers?: readonly Checker[];

@@ -127,6 +127,10 @@ describe('the words for a fault', () => {
     ['stalled by up to 2 s', fault('disk-slow', 'slow-disk', { stallMs: 2000 })],
     ['DNS lookups on n2 failed', fault('dns', 'servfail')],
     ['from n2 to n1 were silently dropped', fault('drop', 'start-drop', link)],
+    [
+      'from n2 to n1 at 0.500 s for 200 ms (new ones were accepted and left silent)',
+      fault('proxy', 'start-proxy-outage', { ...link, mode: 'silent' }, { connectionsAccepted: 1 }),
+    ],
     ['All three nodes were killed 2 ms later', kill(5002, nodes)],
     ['n2 was killed', { ...kill(500), nodes }],
     ["n2's disk was wiped", fault('lost-disk', 'lose-disk')],

@@ -41,11 +41,21 @@ function crashPointText({
 }
 
 /** The operation only arms the fault. */
-function stepText({ step, at, times = 1, durationMs }: Readonly<Record<string, unknown>>): string {
+function stepText({
+  step,
+  at,
+  times = 1,
+  durationMs,
+  phase,
+  skip,
+}: Readonly<Record<string, unknown>>): string {
   const messages = at === 'reply' ? ['reply to', 'replies to'] : ['request', 'requests'];
   const next = times === 1 ? messages[0] : `${plainText(times)} ${messages[1]}`;
   const lasting = durationMs === undefined ? '' : `, and will last ${plainText(durationMs)} ms`;
-  return `waits for the next ${next} "${step}"${lasting}`;
+  const where =
+    phase === 'handshake' ? ' in a handshake' : phase === 'recovery' ? ' after a reconnection' : '';
+  const skipping = skip === undefined ? '' : `, skipping ${plainText(skip)} on each connection`;
+  return `waits for the next ${next} "${step}"${where}${skipping}${lasting}`;
 }
 
 function ordinal(number: number): string {

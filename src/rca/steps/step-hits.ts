@@ -60,7 +60,7 @@ export function lastedMsOf({ record, value, hit }: TracedHit): number {
 /** A loss does more harm than a delay, and a lost reply leaves the sender unsure of the outcome. */
 export function suspicionOf({ record, value }: TracedHit): number {
   const { variant = 'reset' } = faultTraits(record);
-  const isLoss = variant === 'reset' || variant === 'kill';
+  const isLoss = variant !== 'hold' && variant !== 'pause';
   return isLoss ? 1 + Number(value.at === 'reply') : 0;
 }
 

@@ -12,11 +12,14 @@ const NEMESES: Readonly<Record<string, string>> = {
   'connection reset': 'reset',
   'connection resets': 'reset',
   'packet loss': 'drop',
+  'proxy outage': 'proxy',
   'full disk': 'disk-full',
   'disk error': 'disk-error',
 };
 const STEP_FAULTS: Readonly<Record<string, string>> = {
   'connection reset': 'reset-step',
+  'connection close': 'close-step',
+  'partial reply': 'cut-step',
   delay: 'hold-step',
   pause: 'pause-step',
   kill: 'kill-step',

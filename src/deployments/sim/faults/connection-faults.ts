@@ -1,6 +1,13 @@
 /** Faults of the simulated kernel's connections and name lookups. */
-import { CLIENTS, type ConnectionFaults, type DnsFaults, type Link } from '../../../core/cluster.ts';
+import {
+  CLIENTS,
+  type ConnectionFaults,
+  type DnsFaults,
+  type Link,
+  type ProxyFaults,
+} from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node.ts';
+import { DeadEndProxy } from '../../../sim/kernel/net/dead-end-proxy.ts';
 import type { ConnectionFilter } from '../../../sim/kernel/net/middlebox.ts';
 import type { Network } from '../../../sim/kernel/net/stack.ts';
 import type { Machine } from '../../../sim/process.ts';
@@ -35,6 +42,27 @@ export function simConnectionFaults(
     stopDrops() {
       const count = middlebox.stopDrops();
       return { count, evidence: count > 0 ? { connectionsDropped: count } : {} };
+    },
+  };
+}
+
+export function simProxyFaults(world: SimWorld, network: Network, clients: Machine): ProxyFaults {
+  const machineOf = (id: NodeId): Machine => (id === CLIENTS ? clients : world.machine(id));
+  const { proxies } = network.middlebox;
+  return {
+    fail(links, outage) {
+      let count = 0;
+      for (const { from, to, port } of links) {
+        const proxy = new DeadEndProxy(network.stackOf(machineOf(to)), machineOf(from), port, outage);
+        proxies.push(proxy);
+        count += proxy.start();
+      }
+      return { count, evidence: { links: links.length, connectionsEnded: count } };
+    },
+    heal() {
+      const count = proxies.reduce((sum, { acceptedCount }) => sum + acceptedCount, 0);
+      for (const proxy of proxies.splice(0)) proxy.stop();
+      return { count, evidence: { connectionsAccepted: count } };
     },
   };
 }

@@ -4,6 +4,7 @@ import { ANY_STEP, type StepFault, type StepHit } from '../../../core/faults/pro
 import type { NodeId } from '../../../core/node.ts';
 import type { SimEvent } from '../../../sim/event-queue.ts';
 import type { Network } from '../../../sim/kernel/net/stack.ts';
+import type { Endpoint } from '../../../sim/kernel/net/tcp.ts';
 import { type StepEvent, StepWatcher } from '../../../sim/kernel/steps/step-watcher.ts';
 import type { Machine } from '../../../sim/process.ts';
 import type { SimWorld } from '../../../sim/world.ts';
@@ -15,15 +16,24 @@ const EVIDENCE_OF = {
   hold: 'messagesHeld',
   pause: 'paused',
   kill: 'killed',
+  close: 'connectionsClosed',
+  cut: 'repliesCut',
 } as const satisfies Record<StepFault['action'], string>;
+const AWAITED = { handshake: 'handshake', recovery: 'reconnection' } as const;
 
 interface Armed {
   readonly fault: StepFault;
+  readonly sinceNs: number;
   readonly hits: StepHit[];
+  /** The number of matching messages that each end has sent. */
+  readonly matchCounts: WeakMap<Endpoint, number>;
 }
 
 export class SimStepFaults implements StepFaults {
-  readonly watcher = new StepWatcher((event) => this.#onStep(event));
+  readonly watcher = new StepWatcher(
+    (event) => this.#onStep(event),
+    (event) => this.#onStep(event),
+  );
   readonly #world: SimWorld;
   readonly #network: Network;
   readonly #restart: (node: NodeId) => void;
@@ -41,7 +51,7 @@ export class SimStepFaults implements StepFaults {
   }
 
   arm(fault: StepFault): Effect {
-    this.#armed.push({ fault, hits: [] });
+    this.#armed.push({ fault, sinceNs: this.#world.nowNs, hits: [], matchCounts: new WeakMap() });
     return { count: 0, evidence: {} };
   }
 
@@ -56,14 +66,36 @@ export class SimStepFaults implements StepFaults {
   }
 
   #onStep(event: StepEvent): void {
-    if (event.sender.isHeld) return;
-    const armed = this.#armed.find((each) => isWaitingFor(each, event));
+    const { sender } = event;
+    if (sender.isHeld || serverEnd(event)?.isIntercepted) return;
+    const waiting = this.#armed.filter((each) => isWaitingFor(each, event));
+    for (const { matchCounts } of waiting) matchCounts.set(sender, (matchCounts.get(sender) ?? 0) + 1);
+    const armed = waiting.find(
+      ({ fault, matchCounts }) => matchCounts.get(sender)! > (fault.skip ?? 0) && canAffect(fault, event),
+    );
     const machine = this.#world.machine(event.step.node);
     // A reply may be written to a node that has died since its request.
     if (armed === undefined || machine.process === null) return;
     const { node, name, isFromClient } = event.step;
-    armed.hits.push({ node, step: name, isFromClient, atMs: this.#world.nowNs / 1e6 });
-    this.#inject(armed.fault, event, machine);
+    const { fault, hits } = armed;
+    const hit = { node, step: name, isFromClient, atMs: this.#world.nowNs / 1e6 };
+    const others = fault.endsPool ? this.#restOfPool(serverEnd(event)!) : [];
+    if (fault.action === 'cut') hits.push({ ...hit, keptBytes: keptBytes(fault, event) });
+    else hits.push(others.length > 0 ? { ...hit, othersEnded: others.length } : hit);
+    for (const other of others) other.cut(fault.action === 'reset' ? 'reset' : 'close');
+    if (fault.action === 'cut') sender.cut(fault.ending ?? 'close', event.offset + keptBytes(fault, event));
+    else if (fault.action === 'close')
+      serverEnd(event)!.cut('close', event.at === 'reply' ? event.offset : 0);
+    else this.#inject(fault, event, machine);
+  }
+
+  /** The server's ends of the caller's other connections to the same port. */
+  #restOfPool(end: Endpoint): Endpoint[] {
+    const isAlike = ({ machine, peerMachine, local }: Endpoint): boolean =>
+      machine === end.machine && peerMachine === end.peerMachine && local.port === end.local.port;
+    return [...this.#network.middlebox.endpoints].filter(
+      (each) => each !== end && each.canBeCut && isAlike(each),
+    );
   }
 
   /** The sender is in the middle of a system call, so all but a hold takes place in an event of its own. */
@@ -104,14 +136,42 @@ export class SimStepFaults implements StepFaults {
   }
 }
 
-function isWaitingFor({ fault, hits }: Armed, { step, at }: StepEvent): boolean {
-  if (hits.length >= (fault.times ?? 1) || fault.at !== at || !fault.nodes.includes(step.node)) return false;
-  return fault.step === ANY_STEP || step.name.startsWith(fault.step);
+/** Null until the server's kernel has seen the connection. */
+function serverEnd({ sender }: StepEvent): Endpoint | null {
+  return sender.isActiveOpen ? sender.peer : sender;
 }
 
-function effectOf({ fault: { action }, hits }: Armed): Effect {
+function isWaitingFor({ fault, hits, sinceNs }: Armed, { step, at, sender }: StepEvent): boolean {
+  if (hits.length >= (fault.times ?? 1) || fault.at !== at || !fault.nodes.includes(step.node)) return false;
+  if (fault.step !== ANY_STEP && !step.name.startsWith(fault.step)) return false;
+  if (fault.phase === undefined) return !step.isHandshake || fault.step !== ANY_STEP;
+  if (step.isFromClient) return false;
+  if (fault.phase === 'handshake') return step.isHandshake === true;
+  return (sender.isActiveOpen ? sender : sender.peer!).reconnectedNs >= sinceNs;
+}
+
+/**
+ * Half a reply to a client would test only that client. If the reply has no declared length, the client would
+ * also record a value that the system never returned.
+ */
+function canAffect({ action, endsPool }: StepFault, event: StepEvent): boolean {
+  if (endsPool && (event.step.isFromClient || serverEnd(event) === null)) return false;
+  if (action !== 'close' && action !== 'cut') return true;
+  if (!serverEnd(event)?.canBeCut) return false;
+  const { step, at, data, offset } = event;
+  return action === 'close' || (at === 'reply' && !step.isFromClient && data.length - offset > 1);
+}
+
+/** At least one byte arrives, and at least one is lost. */
+function keptBytes({ keepRatio = 0.5 }: StepFault, { data, offset }: StepEvent): number {
+  const bytes = data.length - offset;
+  return Math.max(1, Math.min(bytes - 1, Math.floor(bytes * keepRatio)));
+}
+
+function effectOf({ fault: { action, phase }, hits }: Armed): Effect {
   const [first, ...laterHits] = hits;
-  if (first === undefined) return { count: 0, evidence: { reason: 'no request matched in time' } };
+  const awaited = phase === undefined ? 'request' : AWAITED[phase];
+  if (first === undefined) return { count: 0, evidence: { reason: `no ${awaited} matched in time` } };
   const isOfNodes = action === 'pause' || action === 'kill';
   const evidence = { [EVIDENCE_OF[action]]: isOfNodes ? hits.map(({ node }) => node) : hits.length };
   const later = laterHits.length > 0 && { laterHits };

@@ -21,6 +21,7 @@ const FAULTS: ReadonlyMap<FaultKind | undefined, readonly [string, RegExp]> = ne
   ['reset', ['connection reset on', /connection (was )?reset/]],
   ['packet', ['packet fault on', /during packet/]],
   ['drop', ['packet loss on', /during packet/]],
+  ['proxy', ['proxy outage on', /proxy outage/]],
   ['disk-full', ['full disk on', /ENOSPC/]],
   ['disk-error', ['disk error on', /EIO/]],
 ]);
@@ -29,6 +30,8 @@ const STEP_FAULTS: Readonly<Record<string, string>> = {
   hold: 'delay',
   pause: 'pause',
   kill: 'kill',
+  close: 'connection close',
+  cut: 'partial reply',
 };
 const STEP_CHARS_MAX = 40;
 

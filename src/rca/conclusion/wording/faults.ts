@@ -155,6 +155,13 @@ function reset({ fact, nodes, when, during }: Parts): string {
   return `connections ${linksText(fact, nodes)} were reset ${how}`;
 }
 
+function proxyOutage({ fact, nodes, value: { mode }, evidence, during }: Parts): string {
+  const outage = `a proxy outage cut off connections ${linksText(fact, nodes)} ${during}`;
+  if (!evidence.connectionsAccepted) return outage;
+  const outcome = mode === 'silent' ? 'left silent' : mode === 'reset' ? 'reset' : 'closed';
+  return `${outage} (new ones were accepted and ${outcome})`;
+}
+
 function slowDisk({ value: { stallMs }, who, during }: Parts): string {
   const size = typeof stallMs === 'number' ? ` by up to ${duration(stallMs)}` : '';
   return `disk syncs on ${who} stalled${size} ${during}`;
@@ -218,6 +225,7 @@ const KINDS: ReadonlyMap<string | undefined, KindWords> = new Map(
     'pod-evict': { noun: 'pod eviction', wording: podRemoval },
     pods: { noun: 'pod fault', wording: failpoint },
     power: { noun: 'power failure', wording: power },
+    proxy: { noun: 'proxy outage', wording: proxyOutage },
     reset: { noun: 'connection reset', wording: reset },
     restart: { noun: 'graceful restart', wording: shutdown },
     rollout: {

@@ -3,7 +3,7 @@ import { faultTraits } from '../../../core/faults/fault-kind.ts';
 import { firstHitOf } from '../../../core/faults/protocol-step.ts';
 import { lastedMsOf, type TracedHit } from '../../steps/step-hits.ts';
 import type { FaultFact } from '../facts.ts';
-import { clipped, duration } from './phrases.ts';
+import { clipped, counted, duration } from './phrases.ts';
 
 const STEP_CHARS_MAX = 60;
 
@@ -21,12 +21,20 @@ export function stepHitText(traced: TracedHit, when = '', purpose = ''): string 
   const { record, value, hit } = traced;
   const { node, isFromClient } = hit;
   const name = `"${clipped(hit.step, STEP_CHARS_MAX)}"`;
-  const request = `${isFromClient ? `a client's ${name} to ${node}` : `${node}'s ${name}`}${purpose}`;
+  const sent = isFromClient ? `a client's ${name} to ${node}` : `${node}'s ${name}`;
+  const request = `${sent}${purpose}${value.phase === 'recovery' ? ' after a reconnection' : ''}`;
   const isReply = value.at === 'reply';
   const message = isReply ? `the reply to ${request}` : request;
   const lasted = duration(lastedMsOf(traced));
   const { variant = 'reset' } = faultTraits(record);
-  if (variant === 'reset') return `${message} was lost in a connection reset${when}`;
+  const others = hit.othersEnded ? ` (${counted(hit.othersEnded, 'other connection')} ended too)` : '';
+  if (variant === 'reset') return `${message} was lost in a connection reset${when}${others}`;
+  if (variant === 'close') return `${message} was lost when the connection was closed${when}${others}`;
+  if (variant === 'cut') {
+    // In a pipeline, the cut may fall into a later reply.
+    const position = `${counted(Number(hit.keptBytes), 'byte')} past the start of ${message}`;
+    return `the connection was ${value.ending === 'reset' ? 'reset' : 'closed'}${when}, ${position}`;
+  }
   if (variant === 'hold') return `${message} was delayed by ${lasted}${when}`;
   if (variant === 'pause') return `a pause of ${lasted} stopped ${node}${when}, during ${request}`;
   const killed = `${node} was killed${when}, just`;

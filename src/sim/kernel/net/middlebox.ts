@@ -1,5 +1,6 @@
 /** What a load balancer or a NAT does to the TCP connections of a world: it resets them, or forgets them. */
 import type { Machine } from '../../process.ts';
+import type { DeadEndProxy } from './dead-end-proxy.ts';
 import type { Endpoint } from './tcp.ts';
 
 /** The connections between two machines, whichever of them opened one. */
@@ -20,11 +21,19 @@ function matches(filters: readonly ConnectionFilter[], endpoint: Endpoint): bool
   );
 }
 
+/** A reconnection may go to another machine, as after a failover, so only the port identifies the service. */
+function callerAndPort({ machine, remote }: Endpoint): string {
+  return `${machine.id} ${remote.port}`;
+}
+
 export class Middlebox {
   /** The ends that may still send or receive, in order of creation. */
   readonly endpoints = new Set<Endpoint>();
   /** Sees what a program writes before it is sent, and may hold it. */
   onWrite: ((sender: Endpoint, data: Uint8Array) => void) | null = null;
+  readonly proxies: DeadEndProxy[] = [];
+  /** By `callerAndPort`, the lost connections that no new one has replaced yet. */
+  readonly #lostCounts = new Map<string, number>();
   #responseFilters: ConnectionFilter[] = [];
   #responsesReset = 0;
   #dropped: Endpoint[] = [];
@@ -74,6 +83,25 @@ export class Middlebox {
     this.#waitingDrop = [];
     this.#lateDrops = 0;
     return count;
+  }
+
+  /** The proxy that accepts this end instead of a program. */
+  proxyFor(endpoint: Endpoint): DeadEndProxy | undefined {
+    return this.proxies.find((proxy) => proxy.carries(endpoint));
+  }
+
+  /** The connection that this end opened has failed, or the other side has closed it first. */
+  onLost(endpoint: Endpoint): void {
+    const key = callerAndPort(endpoint);
+    this.#lostCounts.set(key, (this.#lostCounts.get(key) ?? 0) + 1);
+  }
+
+  /** Whether the connection that this end has just opened takes the place of a lost one. */
+  replacesLost(endpoint: Endpoint): boolean {
+    const key = callerAndPort(endpoint);
+    const count = this.#lostCounts.get(key) ?? 0;
+    if (count > 0) this.#lostCounts.set(key, count - 1);
+    return count > 0;
   }
 
   /** The end that opened a connection has completed its handshake. */

@@ -3,6 +3,7 @@
  * acknowledgements: the sender waits for Linux's retransmission timeout, and later data queues behind the
  * lost segment. Flow control is by credit, which the receiver returns as its program reads.
  */
+import type { ConnectionEnding } from '../../../core/faults/proxy-outage.ts';
 import type { Flow } from '../../../core/program-action.ts';
 import { hashBytes, hashString } from '../../../core/random.ts';
 import type { ActionLog } from '../../action-log.ts';
@@ -61,6 +62,13 @@ const MIDDLEBOX_MS = 0.2;
 type Path = 'open' | 'dropped' | 'forgotten';
 
 type SegmentType = 'SYN' | 'SYN-ACK' | 'data' | 'window update' | 'FIN' | 'RST';
+
+/** A proxy ends a connection with this segment, once it has forwarded `bytesLeft` more bytes. */
+interface Cut {
+  readonly type: 'FIN' | 'RST';
+  bytesLeft: number;
+  isSent: boolean;
+}
 
 class Segment implements KernelPacket {
   readonly sender: Endpoint;
@@ -137,6 +145,8 @@ export class Endpoint {
   readByteCount = 0;
   /** Set by `hold`. */
   isHeld = false;
+  /** If this end opened its connection in place of a lost one: when that succeeded. Otherwise -1. */
+  reconnectedNs = -1;
 
   readonly #stack: NetworkStack;
   readonly #peerStack: NetworkStack;
@@ -166,6 +176,9 @@ export class Endpoint {
   /** Pending while the cork holds data. */
   #corkTimeout: SimEvent | null = null;
   #onDrained: (() => void) | null = null;
+  /** A proxy discards what the peer sends to this end. */
+  #isIntercepted = false;
+  #cut: Cut | null = null;
 
   static connect(
     stack: NetworkStack,
@@ -445,6 +458,37 @@ export class Endpoint {
     this.#peer!.#onReset();
   }
 
+  get isIntercepted(): boolean {
+    return this.#isIntercepted;
+  }
+
+  get canBeCut(): boolean {
+    return this.isEstablished && this.error === null && this.path === 'open' && !this.#isIntercepted;
+  }
+
+  /** A proxy has accepted this end, so no program will hold it. */
+  intercept(): void {
+    this.#isClosed = true;
+    this.#isIntercepted = true;
+  }
+
+  /**
+   * A proxy ends the connection. The peer receives what this end has written so far and `moreBytes` of its
+   * next write, and then the ending. This end receives no more data, and then a reset.
+   */
+  cut(ending: ConnectionEnding, moreBytes = 0): void {
+    const type = ending === 'close' ? 'FIN' : 'RST';
+    this.#isIntercepted = true;
+    this.#cut = { type, bytesLeft: this.#unsent.length + moreBytes, isSent: false };
+    // The program of either end may be in the middle of a system call.
+    this.#stack.after(0, () => {
+      // A peer that is blocked in a write would otherwise never notice a FIN.
+      this.#peer!.#credit = Infinity;
+      this.#peer!.#flush();
+      this.#flush();
+    });
+  }
+
   /** Its machine has lost power. */
   vanish(): void {
     this.#hasVanished = true;
@@ -498,8 +542,14 @@ export class Endpoint {
     if (this.#creditOwed >= BUFFER_BYTES / 2)
       return Object.assign(this.#segment('window update'), { credit: this.#creditOwed });
     if (this.isHeld) return null;
+    if (this.#cut?.bytesLeft === 0) return this.#cut.isSent ? null : this.#segment(this.#cut.type);
     if (this.#unsent.length === 0) return this.#fin === 'queued' ? this.#segment('FIN') : null;
-    const size = Math.min(this.#unsent.length, this.#credit, this.#segmentBytes);
+    const size = Math.min(
+      this.#unsent.length,
+      this.#credit,
+      this.#segmentBytes,
+      this.#cut?.bytesLeft ?? Infinity,
+    );
     if (size === 0 || (this.#corkTimeout !== null && this.#unsent.length < SEGMENT_BYTES_MIN)) return null;
     const data = this.#unsent.peek(size);
     const { random } = this.#stack;
@@ -535,7 +585,10 @@ export class Endpoint {
     this.#losses = 0;
     this.#control = null;
     this.#creditOwed -= credit;
-    if (type === 'FIN') {
+    if (type === this.#cut?.type) {
+      this.#cut.isSent = true;
+      this.#stack.after(0, () => this.#onReset());
+    } else if (type === 'FIN') {
       this.#fin = 'sent';
       this.#ageClaim();
       this.#onDrained?.();
@@ -545,6 +598,7 @@ export class Endpoint {
       const wasFull = this.roomBytes === 0;
       this.#unsent.drop(data.length);
       this.#credit -= data.length;
+      if (this.#cut !== null) this.#cut.bytesLeft -= data.length;
       this.#segmentBytes = Math.min(this.#segmentBytes * 2, SEGMENT_BYTES_MAX);
       if (wasFull) this.onChange?.('output');
     }
@@ -590,6 +644,7 @@ export class Endpoint {
 
   #fail(error: ErrnoCode): void {
     this.#recordClose(error);
+    if (this.isEstablished && !this.#isClosed) this.#reportLoss();
     this.error ??= error;
     this.#control = null;
     this.#unsent.clear();
@@ -602,6 +657,11 @@ export class Endpoint {
     if (this.#claim !== null) this.#stack.tcpPorts.remove(this.#claim);
     this.#onDrained?.();
     this.onChange?.('state');
+  }
+
+  /** Call before `error` or `hasFin` is set, so that each connection counts once. */
+  #reportLoss(): void {
+    if (this.isActiveOpen && this.error === null && !this.hasFin) this.#stack.middlebox.onLost(this);
   }
 
   // ---- receiving --------------------------------------------------------------------------------
@@ -617,14 +677,18 @@ export class Endpoint {
     const peer = new Endpoint(this.#peerStack, this.#stack, this.remote, this.local);
     this.#peer = peer;
     peer.#peer = this;
-    const listener = this.#peerStack.acceptorAt(this.remote);
+    const listener = peer.#acceptor;
     peer.owner = listener?.owner;
     peer.#sendControl(listener === undefined ? 'RST' : 'SYN-ACK');
   }
 
+  get #acceptor(): Acceptor | undefined {
+    return this.#stack.middlebox.proxyFor(this) ?? this.#stack.acceptorAt(this.local);
+  }
+
   #enterBacklog(): void {
     this.isEstablished = true;
-    const listener = this.#stack.acceptorAt(this.local);
+    const listener = this.#acceptor;
     if (listener === undefined) {
       this.abort();
       return;
@@ -638,6 +702,7 @@ export class Endpoint {
 
   #receive({ type, data, credit }: Segment): void {
     this.#lastReceivedNs = this.#stack.world.nowNs;
+    if (this.#isIntercepted && this.#proxyDiscards(type)) return;
     if (type === 'RST') this.#onReset();
     else if (this.error !== null || (data !== null && this.#rejectsData)) {
       if (this.#control === 'RST' || this.#peer!.error !== null) return;
@@ -646,16 +711,29 @@ export class Endpoint {
     } else {
       if (data !== null) this.#received.push(data);
       else if (type === 'FIN') {
+        if (this.#peer!.#closesFirst || this.#peer!.#isIntercepted) this.#reportLoss();
         this.hasFin = true;
         this.#ageClaim();
       } else {
         this.isEstablished = true;
-        if (type === 'SYN-ACK') this.#stack.middlebox.onConnected(this);
+        if (type === 'SYN-ACK') this.#onConnected();
         this.#credit += credit;
         this.#flush();
       }
       this.onChange?.(data !== null ? 'input' : type === 'window update' ? 'output' : 'state');
     }
+  }
+
+  #onConnected(): void {
+    const { middlebox, world } = this.#stack;
+    if (middlebox.replacesLost(this)) this.reconnectedNs = world.nowNs;
+    middlebox.onConnected(this);
+  }
+
+  /** The close of a proxy is orderly: only data that the peer has written after the FIN gets a reset. */
+  #proxyDiscards(type: SegmentType): boolean {
+    if (this.#cut?.isSent) return type !== 'data' || this.#peer!.lastUsedNs < this.#lastArrivalNs;
+    return this.error === null && (type === 'data' || type === 'FIN');
   }
 
   get #rejectsData(): boolean {
