@@ -119,14 +119,16 @@ function check(
   const accepted = new Set<WeakerPromise>();
   const remedies = new Set<WeakerPromise | undefined>();
   const warnings: string[] = [];
-  let suspectsFault = false;
+  /** The remedies of anomalies that no fault can have caused. */
+  const faultFreeRemedies = new Set<WeakerPromise>();
   for (const [name, operations] of byResource) {
     const resource = described(name);
     const result = checkResource(resource, operations, budgets);
     for (const finding of result.findings) {
       findings.add(finding.type, () => explain(history, resource, finding, context.faults));
       for (const promise of finding.remedy ?? [undefined]) remedies.add(promise);
-      suspectsFault ||= suspectFaults(history, finding, context.faults).length > 0;
+      if (suspectFaults(history, finding, context.faults).length === 0)
+        for (const promise of finding.remedy ?? []) faultFreeRemedies.add(promise);
     }
     for (const promise of resource.accept) accepted.add(promise);
     stats.records += result.records;
@@ -156,7 +158,7 @@ function check(
     const result = findings.result({ checker: NAME, scope, stats, examined });
     if (remedies.has(undefined)) return result;
     const line = acceptLine(WEAKER_PROMISES.filter((each) => remedies.has(each) || accepted.has(each)));
-    const caveat = suspectsFault ? ', but a fault may be the cause' : '';
+    const caveat = faultFreeRemedies.size < remedies.size ? ', but a fault may be the cause' : '';
     return { ...result, summary: `${result.summary}; \`${line}\` accepts that${caveat}` };
   }
   if (stats.undecidedRecords > 0) {

@@ -1,7 +1,8 @@
 /** Keeps the credentials of a description out of messages, and so out of run directories and reports. */
 import { isObject, placeholdersIn } from './template.ts';
 
-export const SECRET_NAME = /pass|secret|token|auth|api.?key|credential|cookie|signature/i;
+/** The names of fields that hold credentials, which include `authorization` but not `author`. */
+export const SECRET_NAME = /pass|secret|token|auth(?!or)|authori[sz]|api.?key|credential|cookie|signature/i;
 /** A shorter text would also match numbers and parts of words. */
 export const LENGTH_MIN = 4;
 export const MASK = '***';

@@ -13,3 +13,16 @@ it.each([
   const faults = times.map((atMs) => ({ ...kill, atMs, untilMs: atMs + 10 }));
   expect(warningsOfRun(true, { scenario: { rate: 10 }, history, faults, results: [] })).toEqual(warnings);
 });
+
+it('advises a longer run if its only fault kept the system down', () => {
+  const read = (type, ms) => ({ process: 0, type, f: 'read', value: null, timeNs: ms * 1e6 });
+  const outcomes = ['ok', ...Array(20).fill('fail'), 'ok'];
+  const history = History.of(
+    outcomes.flatMap((type, i) => [read('invoke', 100 * i), read(type, 100 * i + 10)]),
+  );
+  const faults = [
+    { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 50, untilMs: 2050 },
+  ];
+  const warnings = warningsOfRun(true, { scenario: { rate: 10, nodes: 1 }, history, faults, results: [] });
+  expect(warnings).toEqual([expect.stringContaining('only one fault, so raise --time-limit')]);
+});

@@ -41,7 +41,9 @@ export function warningsOfRun(
     ...ofCheckers,
     ...scheduleWarnings(valid, run),
     ...(valid === true ? unmetCrashWarnings(history, faults) : []),
-    ...outageWarnings(coverage, scenario.workload).map((text) => `${text}; ${outageAdvice(scenario)}`),
+    ...outageWarnings(coverage, scenario.workload).map(
+      (text) => `${text}; ${outageAdvice(scenario, faults)}`,
+    ),
   ];
 }
 
@@ -69,8 +71,10 @@ function meetsOperation({ atMs, untilMs }: FaultRecord, history: History): boole
   return false;
 }
 
-function outageAdvice({ nodes, nemeses, schedule }: Scenario): string {
+function outageAdvice({ nodes, nemeses, schedule }: Scenario, faults: readonly FaultRecord[]): string {
   if (schedule !== undefined) return scheduleAdvice(nodes === 1);
+  if (faults.length === 1)
+    return 'the run had only one fault, so raise --time-limit or lower --nemesis-interval';
   if (nodes === 1) return SINGLE_NODE_ADVICE;
   return `also test with ${nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
 }
