@@ -5,21 +5,19 @@
  * measure beside this one, `FAULTLINE_BUDGET` the CPU seconds of each soak, and `FAULTLINE_FIRST_SEED` its
  * first seed.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { execa } from 'execa';
 import { Catalog } from '../../src/catalog.ts';
 import { EXIT } from '../../src/core/verdict/verdict.ts';
 import { PROJECT } from '../paths.ts';
 import type { Bench, Row } from './main.ts';
+import { runMetered } from './shared/metered-command.ts';
 
 const SYSTEMS = path.join(PROJECT, 'test/fixtures/node-systems');
 const SERVICES = path.join(PROJECT, 'test/fixtures/node-mistakes');
 const APPLICATIONS = path.join(PROJECT, 'test/fixtures/database-services');
 const BUDGET_S = Number(process.env.FAULTLINE_BUDGET ?? 60);
-const TICKS_PER_S = 100;
-const POLL_MS = 100;
 
 interface Subject {
   readonly system: string;
@@ -74,31 +72,11 @@ async function subjects(): Promise<Subject[]> {
   return all.filter(({ what }) => new RegExp(process.env.FAULTLINE_ROWS ?? '').test(what));
 }
 
-/** Of the process, its running descendants and those that have ended; 0 if it is gone. */
-function cpuSecondsOf(pid: number): number {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const times = stat
-      .slice(stat.lastIndexOf(')') + 2)
-      .split(' ')
-      .slice(11, 15);
-    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
-    const own = times.reduce((sum, ticks) => sum + Number(ticks) / TICKS_PER_S, 0);
-    return children.reduce((sum, child) => sum + cpuSecondsOf(Number(child)), own);
-  } catch {
-    return 0;
-  }
-}
-
-function start({ root, cwd }: Build, args: readonly string[]) {
-  return execa('node', [path.join(root, 'dist/src/cli.js'), ...args], { cwd, reject: false, all: true });
-}
-
 /** Older builds keep a prepared disk only for the same directory, so it is emptied and used again. */
 async function prepare({ file, hasDatabase }: Subject, build: Build): Promise<void> {
   if (hasDatabase && !build.warmedFiles.has(file)) {
     const args = ['test', file, '--on', 'sim', '--time-limit', '0.2', '--seed', '1', '--no-report'];
-    const { exitCode, all } = await start(build, args);
+    const { exitCode, all } = await runMetered(build, args);
     if (exitCode !== EXIT.valid) throw new Error(`${file}: exit code ${exitCode}\n${all}`);
     build.warmedFiles.add(file);
   }
@@ -112,14 +90,8 @@ async function soakOf(subject: Subject, build: Build, options: readonly string[]
   const { file, setting, hasDatabase } = subject;
   const seeds = ['--seeds', '100000', '--first-seed', process.env.FAULTLINE_FIRST_SEED ?? '0'];
   const args = ['soak', file, '--on', 'sim', '--set', setting, '--jobs', '1', ...seeds, ...options];
-  const soak = start(build, hasDatabase ? [...args, '--workload', 'all'] : args);
-  let cpuS = 0;
-  const timer = setInterval(() => {
-    cpuS = Math.max(cpuS, cpuSecondsOf(soak.pid!));
-    if (cpuS > BUDGET_S && !soak.killed) soak.kill('SIGINT');
-  }, POLL_MS);
-  const { exitCode, stdout, all } = await soak;
-  clearInterval(timer);
+  const workloads = hasDatabase ? ['--workload', 'all'] : [];
+  const { cpuS, exitCode, stdout, all } = await runMetered(build, [...args, ...workloads], BUDGET_S);
   if (cpuS <= BUDGET_S && exitCode !== EXIT.invalid)
     throw new Error(`${subject.what}: exit code ${exitCode}\n${all}`);
   return { cpuS, stdout, all };

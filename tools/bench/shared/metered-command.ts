@@ -1,0 +1,49 @@
+/** Runs a faultline command, and counts its CPU time with that of its workers and guests. Linux only. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { execa } from 'execa';
+
+const TICKS_PER_S = 100;
+const POLL_MS = 100;
+
+export interface MeteredResult {
+  readonly cpuS: number;
+  readonly exitCode: number | undefined;
+  readonly stdout: string;
+  /** Standard output and standard error, interleaved. */
+  readonly all: string;
+}
+
+/** Counts the process, its running descendants and those that have ended. A process that is gone has 0. */
+function treeCpuSeconds(pid: number): number {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const times = stat
+      .slice(stat.lastIndexOf(')') + 2)
+      .split(' ')
+      .slice(11, 15);
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    const own = times.reduce((sum, ticks) => sum + Number(ticks) / TICKS_PER_S, 0);
+    return children.reduce((sum, child) => sum + treeCpuSeconds(Number(child)), own);
+  } catch {
+    return 0;
+  }
+}
+
+/** `root` is a built checkout. A command that exceeds its budget is interrupted, as with Ctrl-C. */
+export async function runMetered(
+  { root, cwd }: { readonly root: string; readonly cwd: string },
+  args: readonly string[],
+  budgetS = Infinity,
+): Promise<MeteredResult> {
+  const cli = path.join(root, 'dist/src/cli.js');
+  const command = execa('node', [cli, ...args], { cwd, reject: false, all: true });
+  let cpuS = 0;
+  const timer = setInterval(() => {
+    cpuS = Math.max(cpuS, treeCpuSeconds(command.pid!));
+    if (cpuS > budgetS && !command.killed) command.kill('SIGINT');
+  }, POLL_MS);
+  const { exitCode, stdout, all } = await command;
+  clearInterval(timer);
+  return { cpuS, exitCode, stdout, all };
+}
