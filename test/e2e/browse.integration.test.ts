@@ -132,6 +132,8 @@ describe.runIf(hasBrowser())('in a browser', () => {
     // A run counts as abandoned 30 s after its last change, and a busy machine may need longer.
     const tomorrow = new Date(Date.now() + DAY_MS);
     utimesSync(dir, tomorrow, tomorrow);
+    // The index reuses its last scan for a moment.
+    await expect.poll(() => index.run(path.basename(dir))).toBeDefined();
     const page = await open(`${url}runs/latest/`);
     const ok = page.locator('#progress dd').nth(1);
     const before = Number(await ok.textContent());
@@ -148,6 +150,7 @@ describe.runIf(hasBrowser())('in a browser', () => {
     renameSync(path.join(dir, 'result.part'), path.join(dir, 'result.json'));
     await expect.poll(() => page.locator('.badge').textContent()).toBe('✓ Valid');
     rmSync(dir, { recursive: true });
+    await expect.poll(() => index.run(path.basename(dir))).toBeUndefined();
   });
 
   it('everything can be read and selected without JavaScript', async () => {
