@@ -10,16 +10,26 @@ import { EXIT } from '../../src/core/verdict/verdict.ts';
 import { PROJECT } from '../paths.ts';
 import type { Bench, Row } from './main.ts';
 import { CASES, type Case, readCases, type Version } from './published-bugs/case.ts';
-import { type Commands, hasSignature, searchResult } from './published-bugs/counting.ts';
+import { type Commands, hasSignature, type SoakOutput, searchResult } from './published-bugs/counting.ts';
 import { installedDirectory } from './published-bugs/install.ts';
+import { storedSoakPrefix } from './published-bugs/stored-soak.ts';
 import { runMetered } from './shared/metered-command.ts';
-import { rowsOf, selected } from './shared/parts.ts';
+import { selected } from './shared/parts.ts';
 import { cached, summaryOf } from './shared/resumable.ts';
 
 const BUDGET_S = integerVariable('FAULTLINE_BUDGET', 90, 1);
 const FIRST_SEED = integerVariable('FAULTLINE_FIRST_SEED', 0, 0);
 const FIXED_SEEDS = integerVariable('FAULTLINE_SEEDS', 50, 1);
 const TARGET = ['./target.yaml', '--on', 'sim'];
+const RESULTS = 'published-bugs/results';
+/** Only the budget or a failure ends a search. */
+const SEEDS_MAX = 100_000;
+
+interface Build {
+  /** A built checkout. */
+  readonly root: string;
+  readonly isBaseline: boolean;
+}
 
 interface Measurement {
   readonly figures: Row['figures'];
@@ -36,8 +46,24 @@ function integerVariable(name: string, fallback: number, min: number): number {
   return value;
 }
 
+function selectedBuilds(): Build[] {
+  const { FAULTLINE_BASELINE: baseline, FAULTLINE_ONLY: only } = process.env;
+  if (only !== undefined && only !== 'baseline' && only !== 'current')
+    throw new Error(`FAULTLINE_ONLY must be "baseline" or "current", not "${only}"`);
+  if (only === 'baseline' && baseline === undefined)
+    throw new Error('FAULTLINE_ONLY=baseline needs FAULTLINE_BASELINE');
+  const builds = only === 'baseline' ? [] : [{ root: PROJECT, isBaseline: false }];
+  if (only !== 'current' && baseline !== undefined)
+    builds.push({ root: path.resolve(baseline), isBaseline: true });
+  return builds;
+}
+
+function soakArguments(firstSeed: number, count: number): string[] {
+  return ['soak', ...TARGET, '--jobs', '1', '--first-seed', String(firstSeed), '--seeds', String(count)];
+}
+
 /** Each command runs in the directory of its version, so that one reproduce command fits both versions. */
-function caseCommands(bug: Case, root: string): Commands {
+function caseCommands(bug: Case, { root, isBaseline }: Build): Commands {
   async function output<T>(version: Version, args: readonly string[], budgetS?: number): Promise<T> {
     const cwd = await installedDirectory(bug, version);
     const runs = mkdtempSync(path.join(tmpdir(), 'faultline-published-'));
@@ -50,10 +76,17 @@ function caseCommands(bug: Case, root: string): Commands {
       throw new Error(`${bug.name}, ${version} version: exit code ${exitCode}\n${all}`);
     return { ...JSON.parse(stdout), cpuS };
   }
+  function soakFixed(count: number): Promise<SoakOutput> {
+    // If the part `fixed` runs too, then one soak is long enough for both parts.
+    const isShared = !isBaseline && selected(PARTS).includes(PARTS.fixed);
+    const args = soakArguments(FIRST_SEED, isShared ? Math.max(count, FIXED_SEEDS) : count);
+    const file = path.join(PROJECT, '.cache', RESULTS, `soak-${bug.name}-${inputDigest(bug, root, [])}.json`);
+    return storedSoakPrefix(file, count, () => output('fixed', [...args, '--keep-going']));
+  }
   return {
     test: (version, args) => output(version, ['test', ...args, '--no-report']),
-    soak: (version, options, budgetS) =>
-      output(version, ['soak', ...TARGET, '--jobs', '1', ...options], budgetS),
+    soakAffected: (firstSeed, budgetS) => output('affected', soakArguments(firstSeed, SEEDS_MAX), budgetS),
+    soakFixed,
   };
 }
 
@@ -85,8 +118,7 @@ async function measureSearch({ signature }: Case, commands: Commands): Promise<M
 }
 
 async function measureFixedVersion(_bug: Case, commands: Commands): Promise<Measurement> {
-  const options = ['--first-seed', String(FIRST_SEED), '--seeds', String(FIXED_SEEDS), '--keep-going'];
-  const { seeds, cpuS } = await commands.soak('fixed', options);
+  const { seeds, cpuS } = await commands.soakFixed(FIXED_SEEDS);
   const notValid = seeds.filter(({ valid }) => valid !== true);
   const invalid = notValid.filter(({ valid }) => valid === false).length;
   const unknown = notValid.length - invalid;
@@ -97,46 +129,68 @@ async function measureFixedVersion(_bug: Case, commands: Commands): Promise<Meas
 }
 
 /** A stored result is reused only for the same build, case and limits. */
-function inputDigest(bug: Case, root: string): string {
+function inputDigest(bug: Case, root: string, limits: readonly number[]): string {
   const entries = readdirSync(path.join(CASES, bug.name), { recursive: true, withFileTypes: true });
   const files = entries
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => path.join(parentPath, name));
-  const hash = createHash('sha256').update(JSON.stringify([BUDGET_S, FIRST_SEED, FIXED_SEEDS]));
+  const hash = createHash('sha256').update(JSON.stringify([FIRST_SEED, limits]));
   for (const file of [path.join(root, '.cache/build-stamp.json'), path.join(CASES, 'serve.mjs'), ...files])
     hash.update(readFileSync(file));
   return hash.digest('hex').slice(0, 16);
 }
 
 /** The builds take turns at each case, so that a change in the machine's load affects them alike. */
-async function partRows(part: string, measure: Measure, baseline?: string): Promise<Row[]> {
-  const builds = [{ label: part, root: PROJECT, rows: [] as Row[] }];
-  if (baseline !== undefined)
-    builds.push({ label: `baseline ${part}`, root: path.resolve(baseline), rows: [] });
-  for (const bug of readCases(process.env.FAULTLINE_ROWS)) {
-    for (const { label, root, rows } of builds) {
-      const name = `published-bugs/results/${part}-${bug.name}-${inputDigest(bug, root)}`;
-      const { figures, notes } = await cached(name, () => measure(bug, caseCommands(bug, root)));
-      const what = `${label} ${bug.name}`;
-      for (const note of notes) console.error(`${what}: ${note}`);
-      rows.push({ what, figures });
+async function partRows(
+  part: string,
+  measure: Measure,
+  limits: readonly number[],
+  builds: readonly Build[],
+): Promise<Row[]> {
+  const bugs = readCases(process.env.FAULTLINE_ROWS);
+  const tables = builds.map((build) => ({
+    build,
+    label: build.isBaseline ? `baseline ${part}` : part,
+    rows: [] as Row[],
+  }));
+  for (const bug of bugs) {
+    for (const { build, label, rows } of tables) {
+      const name = `${RESULTS}/${part}-${bug.name}-${inputDigest(bug, build.root, limits)}`;
+      const { figures, notes } = await cached(name, () => measure(bug, caseCommands(bug, build)));
+      const row = { what: `${label} ${bug.name}`, figures };
+      for (const note of notes) console.error(`${row.what}: ${note}`);
+      console.error(JSON.stringify(row));
+      rows.push(row);
     }
   }
-  return builds.flatMap(({ label, rows }) => [...rows, summaryOf(label, rows)]);
+  return tables.flatMap(({ label, rows }) => {
+    const heldOut = rows.filter((_, index) => bugs[index]!.heldOut);
+    const totals = [summaryOf(label, rows)];
+    if (heldOut.length > 0) totals.push(summaryOf(`${label}, held out`, heldOut));
+    return [...rows, ...totals];
+  });
 }
+
+const BUILDS = selectedBuilds();
+/** A baseline only searches, because it may lack the faults of the aimed runs. */
+const CURRENT_BUILDS = BUILDS.filter(({ isBaseline }) => !isBaseline);
+
+const PARTS = {
+  aimed: (): Promise<Row[]> => partRows('aimed', measureAimedRuns, [], CURRENT_BUILDS),
+  search: (): Promise<Row[]> => partRows('search', measureSearch, [BUDGET_S], BUILDS),
+  fixed: (): Promise<Row[]> => partRows('fixed', measureFixedVersion, [FIXED_SEEDS], CURRENT_BUILDS),
+};
 
 const bench: Bench = {
   about:
     `Published bugs: an aimed run of both versions, a default soak of the affected version for up to ` +
     `${BUDGET_S} CPU seconds, and ${FIXED_SEEDS} seeds of the fixed version.`,
-  measure: () =>
-    rowsOf(
-      selected({
-        aimed: () => partRows('aimed', measureAimedRuns),
-        search: () => partRows('search', measureSearch, process.env.FAULTLINE_BASELINE),
-        fixed: () => partRows('fixed', measureFixedVersion),
-      }),
-    ),
+  async measure() {
+    const rows: Row[] = [];
+    for (const part of selected(PARTS)) rows.push(...(await part()));
+    if (rows.length === 0) throw new Error('FAULTLINE_ONLY=baseline needs the part "search" in BENCH_PARTS');
+    return rows;
+  },
 };
 
 export default bench;

@@ -29,6 +29,8 @@ const COMMON_FIELDS = {
   /** Further packages, which are the same for both versions. */
   dependencies: v.optional(v.record(v.string(), EXACT_VERSION), {}),
   signature: SIGNATURE,
+  /** The search was not tuned on this case. Such cases also get totals of their own. */
+  heldOut: v.optional(v.boolean(), false),
 };
 
 const CASE_FILE = v.variant('registry', [

@@ -17,10 +17,13 @@ async function scriptedSearch(soaks: SoakOutput[], { rerun = PASS, fixedSeed = P
       calls.push([version, ...args]);
       return rerun;
     },
-    async soak(version, options, budgetS) {
-      calls.push([version, options.join(' '), budgetS]);
-      if (version === 'fixed') return { seeds: [fixedSeed], cpuS: 500 };
-      return soaks.shift() ?? { seeds: [PASS], cpuS: budgetS! + 1 };
+    async soakAffected(firstSeed, budgetS) {
+      calls.push(['affected', { firstSeed, budgetS }]);
+      return soaks.shift() ?? { seeds: [PASS], cpuS: budgetS + 1 };
+    },
+    async soakFixed(count) {
+      calls.push(['fixed', { count }]);
+      return { seeds: [fixedSeed], cpuS: 500 };
     },
   };
   const signature = { types: ['node-exit'], node: 'api-1' };
@@ -35,10 +38,10 @@ describe('the search for a published bug', () => {
     ]);
     expect(result).toEqual({ reproduce, cpuS: 50, seeds: 3, otherFailures: [reproduce] });
     expect(calls).toEqual([
-      ['affected', '--first-seed 10 --seeds 100000', 90],
-      ['affected', '--first-seed 12 --seeds 100000', 60],
+      ['affected', { firstSeed: 10, budgetS: 90 }],
+      ['affected', { firstSeed: 12, budgetS: 60 }],
       ['fixed', './target.yaml', '--nemesis-option', 'step=GET /a', '--seed', '1'],
-      ['fixed', '--first-seed 10 --seeds 3 --keep-going', undefined],
+      ['fixed', { count: 3 }],
     ]);
   });
 

@@ -18,7 +18,10 @@ export interface SoakOutput {
 /** Runs the commands of one build of faultline on one case. */
 export interface Commands {
   test(version: Version, args: readonly string[]): Promise<RunOutput>;
-  soak(version: Version, options: readonly string[], budgetS?: number): Promise<SoakOutput>;
+  /** Stops at the first failure, or at the end of the budget. */
+  soakAffected(firstSeed: number, budgetS: number): Promise<SoakOutput>;
+  /** Runs the benchmark's first `count` seeds, and continues after failures. */
+  soakFixed(count: number): Promise<SoakOutput>;
 }
 
 export interface SearchResult {
@@ -30,9 +33,6 @@ export interface SearchResult {
   readonly otherFailures: readonly string[];
 }
 
-/** Only the budget or a failure ends a search. */
-const SEEDS_MAX = 100_000;
-
 export function hasSignature({ valid, anomalies }: RunOutput, { types, node }: Signature): boolean {
   return (
     valid === false &&
@@ -40,10 +40,6 @@ export function hasSignature({ valid, anomalies }: RunOutput, { types, node }: S
       ({ type, detail }) => types.includes(type) && (node === undefined || detail?.node === node),
     )
   );
-}
-
-function seedOptions(first: number, count: number): string[] {
-  return ['--first-seed', String(first), '--seeds', String(count)];
 }
 
 /**
@@ -54,12 +50,12 @@ async function failsWhenFixed(
   commands: Commands,
   signature: Signature,
   failure: RunOutput,
-  seeds: readonly string[],
+  seeds: number,
 ): Promise<boolean> {
   const words = wordsOf(failure.reproduce);
   const rerun = await commands.test('fixed', words.slice(words.indexOf('test') + 1));
   if (hasSignature(rerun, signature)) return true;
-  const soak = await commands.soak('fixed', [...seeds, '--keep-going']);
+  const soak = await commands.soakFixed(seeds);
   return soak.seeds.some((seed) => hasSignature(seed, signature));
 }
 
@@ -76,14 +72,13 @@ export async function searchResult(
   let cpuS = 0;
   let seeds = 0;
   while (cpuS < budgetS) {
-    const soak = await commands.soak('affected', seedOptions(firstSeed + seeds, SEEDS_MAX), budgetS - cpuS);
+    const soak = await commands.soakAffected(firstSeed + seeds, budgetS - cpuS);
     cpuS += soak.cpuS;
     seeds += soak.seeds.length;
     const failure = soak.seeds.find(({ valid }) => valid === false);
     if (failure === undefined || cpuS > budgetS) break;
     const isTheBug =
-      hasSignature(failure, signature) &&
-      !(await failsWhenFixed(commands, signature, failure, seedOptions(firstSeed, seeds)));
+      hasSignature(failure, signature) && !(await failsWhenFixed(commands, signature, failure, seeds));
     if (isTheBug) return { reproduce: failure.reproduce, cpuS, seeds, otherFailures };
     otherFailures.push(failure.reproduce);
   }
