@@ -326,7 +326,12 @@ async function runAssembled(
     fileGuard,
   };
   // Checking may take a while, and does not need the cluster.
-  const { durationMs, observed, ...end } = await execute(stage, onLog).finally(() => cluster.close());
+  const { durationMs, observed, ...end } = await execute(stage, onLog)
+    .finally(() => cluster.close())
+    .finally(() => {
+      // A server may write its file late, or only when it stops.
+      for (const sentence of fileGuard?.saveChangedFiles() ?? []) onNote(sentence);
+    });
   const { scenario } = periods;
   const lastWords = cluster.lastWords?.() ?? [];
   const { starved = [], egress } = cluster;
@@ -445,10 +450,9 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
     traitsOf(parts.target.plugin).isExternal ? withClientAssertions(cluster.time, onLog, fn) : fn();
   try {
     const notReady =
-      (await asClient(() => getReady(cluster, parts))) ??
+      (await asClient(() => getReady(stage))) ??
       (await asClient(() => unlearnedReason(cluster, stage.request, parts)));
     if (notReady !== undefined) return { notReady, durationMs: cluster.time.nowNs() / 1e6, observed: [] };
-    stage.fileGuard?.check('tests');
     await asClient(() => rejectOldData(cluster, stage.request, parts));
     const abort = await asClient(() => drive(stage));
     const durationMs = cluster.time.nowNs() / 1e6;
@@ -471,9 +475,13 @@ async function execute(stage: Stage, onLog: Recorder['log']): Promise<Execution>
  * Resolves to the reason if an external server or a real node does not start. The verdict is then unknown,
  * unless an `Env` node has crashed, which its exit makes invalid. Any other failure to start is an error.
  */
-async function getReady(cluster: Cluster, { target, deployment }: Parts): Promise<string | undefined> {
+async function getReady({ cluster, parts, fileGuard }: Stage): Promise<string | undefined> {
+  const { target, deployment } = parts;
   try {
-    await cluster.ready();
+    await cluster.ready(
+      () => fileGuard?.check('start'),
+      () => fileGuard?.check('tests'),
+    );
     return undefined;
   } catch (error) {
     if (error instanceof FaultlineError && error.code === 'start-timeout' && !deployment.deterministic)

@@ -446,9 +446,10 @@ export interface Cluster {
   client(process: number, node: NodeId): Client;
   /**
    * Resolves when every node responds. Rejects with a `FaultlineError` that names the node and the cause.
-   * A real cluster calls `beforeSetUp` between the start of its nodes and the target's `setUp`.
+   * A real cluster calls `beforeSetUp` between the start of its nodes and the target's `setUp`, and
+   * `afterTests` after each execution of the target's `tests` that precedes the load.
    */
-  ready(beforeSetUp?: () => void): MaybePromise<void>;
+  ready(beforeSetUp?: () => void, afterTests?: () => void): MaybePromise<void>;
   /** Whether the nodes are still in their first start, if `ready` does not wait for that. */
   isStarting?(): boolean;
   /** Set if the nodes are servers. */

@@ -1,6 +1,7 @@
 /**
  * On `local`, a server may open the developer's own database, such as `db.sqlite3` beside its source. The
- * check of the client then stops after the first request that changes such a file.
+ * check of the client then stops after the first request that changes such a file, and existing tests stop
+ * after their first execution. The guard saves what the file held before.
  */
 import { fstatSync, lstatSync, type Stats } from 'node:fs';
 import path from 'node:path';
@@ -9,6 +10,7 @@ import { BadInputError } from '../core/errors.ts';
 import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
 import { changedFiles, type Versions, versionsIn } from './changed-files.ts';
+import { EarlierContents } from './earlier-contents.ts';
 
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
 const LOG_OR_CACHE = /(^|\/)(logs?|caches?)\/|\.(log|out|cache|pid)$/;
@@ -19,7 +21,8 @@ const WAL_SUFFIX = /-wal$/;
 const LEFT_BEHIND = {
   'set-up': 'faultline has not undone what "login" or "setUp" wrote there.',
   client: 'The check of the client may have left a test record there, which faultline does not remove.',
-  tests: 'faultline has not undone what the start of the server or your tests wrote there.',
+  start: 'Your tests have not run. faultline has not undone what the start of the server wrote there.',
+  tests: 'faultline has not undone what your tests or the server wrote there.',
 } as const;
 
 export class UserFileChanged extends BadInputError {}
@@ -28,6 +31,10 @@ export class UserFileGuard {
   readonly #directory: string;
   /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
   readonly #guarded = new Map<string, string>();
+  readonly #earlier: EarlierContents;
+  readonly #changed = new Set<string>();
+  /** The sentences that name the copies so far. */
+  readonly #copyLines: string[] = [];
   #versions: Versions = new Map();
 
   /** Call before the nodes start. Undefined unless a target file runs on the user's own files. */
@@ -60,6 +67,7 @@ export class UserFileGuard {
       const stats = lstatSync(file, { throwIfNoEntry: false });
       if (stats?.isFile() && !ownOutput.includes(identity(stats))) this.#guarded.set(file, identity(stats));
     }
+    this.#earlier = new EarlierContents(directory, this.#guarded.keys());
   }
 
   /** Call before the first request, because a server may save a write by replacing its file. */
@@ -76,17 +84,31 @@ export class UserFileGuard {
     this.#versions = versionsIn(this.#directory);
   }
 
+  /** Saves the earlier content of each newly changed file, and returns the sentences that name the copies. */
+  saveChangedFiles(): string[] {
+    const known = this.#changed.size;
+    for (const changed of changedFiles(this.#versions, versionsIn(this.#directory))) {
+      const database = changed.replace(WAL_SUFFIX, '');
+      if (!this.#guarded.has(database)) continue;
+      // A database is complete only with the write-ahead log of the same moment.
+      for (const file of [database, `${database}-wal`]) if (this.#guarded.has(file)) this.#changed.add(file);
+    }
+    const lines = this.#earlier.save([...this.#changed].slice(known));
+    this.#copyLines.push(...lines);
+    return lines;
+  }
+
   /** Throws `UserFileChanged` if a guarded file has changed. */
   check(stage: keyof typeof LEFT_BEHIND): void {
-    const file = changedFiles(this.#versions, versionsIn(this.#directory))
-      .map((each) => each.replace(WAL_SUFFIX, ''))
-      .find((each) => this.#guarded.has(each));
+    this.saveChangedFiles();
+    const [file] = this.#changed;
     if (file === undefined) return;
     const name = path.relative(this.#directory, file);
     const lines = [
       `the run stopped before its load, because your file ${path.relative('', file)} has changed`,
       'That file may hold real data. On local, {dir} is not a copy.',
       LEFT_BEHIND[stage],
+      ...this.#copyLines,
       `Make the server use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`,
       `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
     ];

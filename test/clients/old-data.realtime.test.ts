@@ -1,5 +1,7 @@
 /** A real server that keeps its data outside its data directory. */
-import { expect, it, vi } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { resolveScenario } from '../../src/run/resolve.ts';
 import { run } from '../../src/run.ts';
 import { freePorts } from '../../tools/bench/shared/free-ports.ts';
@@ -20,14 +22,23 @@ run: node {dir}/server.mjs {dir}/db.txt {host} {port}
 ports: [${PORT}]
 clients: { set: { http: { add: 'PUT /{value}', read: GET / } } }`;
 
-it('gets no verdict for what the check has left, and its file is named', async ({ onTestFinished }) => {
+// The copies of changed files outlive a run.
+beforeEach(() => {
+  const directory = mkdtempSync(`${tmpdir()}/copies-`);
+  vi.stubEnv('TMPDIR', directory);
+  return () => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  };
+});
+
+it('gets no verdict for what the check has left, and its file is named', async () => {
   const user = new InProcessUser({
     'target.yaml': `${TARGET}\nmayChange: [db.txt]`,
     'server.mjs': SERVER,
     'db.txt': '',
   });
   vi.stubEnv('XDG_CACHE_HOME', `${user.dir}/.cache`);
-  onTestFinished(() => void vi.unstubAllEnvs());
   const { exitCode, stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
   expect(stderr).toMatch(/db\.txt.* changed during the run.*start without data.*working\s+directory/s);
   expect(exitCode).toBe(254);
@@ -80,16 +91,21 @@ createServer(async (request, response) => {
   expect([exitCode, first, added.length]).toEqual([254, mine, writes]);
 });
 
-it("gets no fault after existing tests have changed the user's file", async () => {
+it.each([
+  ['passing tests change', '', '', 'mine 7 '],
+  ['failing tests change', '', 'process.exit(1);', 'mine 7 '],
+  ['the start changes', "appendFileSync(file, 'start');", '', 'mine start'],
+])("stops at once, and saves a copy, if %s the user's file", async (_, onStart, afterPut, content) => {
   const user = new InProcessUser({
     'target.yaml': TARGET.replace(/clients.*/, 'tests: node put.mjs http://{host}:{port}/7'),
-    'put.mjs': "await fetch(process.argv[2], { method: 'PUT' });",
-    'server.mjs': SERVER,
-    'db.txt': '',
+    'put.mjs': `await fetch(process.argv[2], { method: 'PUT' });${afterPut}`,
+    'server.mjs': SERVER.replace('createServer(', `${onStart}createServer(`),
+    'db.txt': 'mine ',
   });
   const { exitCode, stderr } = await user.run('test target.yaml --on local --nemesis kill -t 1 --no-report');
   expect(stderr).toContain('your file db.txt has changed');
-  expect([exitCode, user.read('db.txt')]).toEqual([254, '7 7 ']);
+  expect([exitCode, user.read('db.txt')]).toEqual([254, content]);
+  expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe('mine ');
 });
 
 it('is not started again after an interrupt of the check', async () => {

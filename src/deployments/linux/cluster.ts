@@ -141,10 +141,10 @@ export class RealCluster implements Cluster {
     }
   }
 
-  async ready(beforeSetUp?: () => void): Promise<void> {
+  async ready(beforeSetUp?: () => void, afterTests?: () => void): Promise<void> {
     await this.#unlessInterrupted(() => this.#started);
     beforeSetUp?.();
-    await this.#unlessInterrupted(() => this.#servers?.setUp());
+    await this.#unlessInterrupted(() => this.#servers?.setUp(afterTests));
     if (syncsFirstStart(this.#clientHost.spec))
       await this.#unlessInterrupted(() => this.#backend.syncDisks?.());
     if (this.#signal?.aborted) throw interruptedError();

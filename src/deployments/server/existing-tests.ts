@@ -44,7 +44,7 @@ export class ExistingTests {
   }
 
   /** Throws `BadInputError` unless the tests pass twice without faults. Only then can a failure count. */
-  async rehearse(limitMs: number = REHEARSAL_LIMIT_MS): Promise<void> {
+  async rehearse(limitMs: number = REHEARSAL_LIMIT_MS, afterEach?: () => void): Promise<void> {
     const { clock, tests } = this.#options;
     const problems = [
       'fail before any fault; they must pass against the newly started system',
@@ -59,6 +59,7 @@ export class ExistingTests {
       const { exitCode, output = [] } = await this.#run(this.#closed.signal, limitMs);
       if (this.#closed.signal.aborted) return;
       this.#loadLimitMs = Math.max(LOAD_LIMIT_MS_MIN, SLOWDOWN_MAX * (clock.monotonicMs() - startMs));
+      afterEach?.();
       if (exitCode === 0) continue;
       const predicate = exitCode === null ? tooSlow : `${problem} (exit code ${exitCode})`;
       const lines = [`the tests "${tests.command}" ${predicate}`, ...output.map((line) => `  ${line}`)];

@@ -125,7 +125,7 @@ export class ServerAccess {
   }
 
   /** Resolves when the load can begin. Throws a `FaultlineError` that says why it cannot. */
-  async setUp(): Promise<void> {
+  async setUp(afterTests?: () => void): Promise<void> {
     const { concurrency, readyTimeoutS: timeoutS } = this.#options;
     const { target, nodes, workload } = this.#options;
     await this.#runSetUp('setUp', () => target.setUp?.(nodes));
@@ -136,7 +136,7 @@ export class ServerAccess {
       });
     if (misfit !== undefined) throw new BadInputError('client-misfit', misfitMessage(workload, misfit));
     if (this.#isClosed) return;
-    if (this.#tests !== undefined) await this.#tests.rehearse(this.#options.opTimeoutMs);
+    if (this.#tests !== undefined) await this.#tests.rehearse(this.#options.opTimeoutMs, afterTests);
     const perNode = Math.ceil(concurrency / this.#clientNodes.length) + 1;
     await withTimeout(timeoutS * 1000, () => this.#programs?.prepare(perNode), this.#clock).catch((error) => {
       const message = `the clients did not get ready: ${messageOf(error)}`;

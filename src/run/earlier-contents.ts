@@ -1,0 +1,64 @@
+/**
+ * What the user's files held before a run. The contents stay in memory, so a run that changes none of the
+ * files leaves no copy of them behind.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { messageOf } from '../core/errors.ts';
+
+const MIB = 2 ** 20;
+const TOTAL_MIB_MAX = 64;
+const NAMED_MAX = 5;
+
+export class EarlierContents {
+  readonly #directory: string;
+  /** The content of each file, or the reason why it is missing. */
+  readonly #contents = new Map<string, Buffer | string>();
+  #copyDirectory: string | undefined;
+
+  /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
+  constructor(directory: string, files: Iterable<string>) {
+    this.#directory = directory;
+    const sized = [...files].map((file) => ({
+      file,
+      bytes: statSync(file, { throwIfNoEntry: false })?.size ?? 0,
+    }));
+    const tooLarge = `faultline retains only the smallest files, up to ${TOTAL_MIB_MAX} MiB in all`;
+    let totalBytes = 0;
+    for (const { file, bytes } of sized.sort((a, b) => a.bytes - b.bytes)) {
+      totalBytes += bytes;
+      try {
+        this.#contents.set(file, totalBytes > TOTAL_MIB_MAX * MIB ? tooLarge : readFileSync(file));
+      } catch (error) {
+        this.#contents.set(file, messageOf(error));
+      }
+    }
+  }
+
+  /** Writes copies that only the user can read. The sentences name them, or say why one is missing. */
+  save(files: readonly string[]): string[] {
+    const saved: string[] = [];
+    const failed: string[] = [];
+    for (const file of files) {
+      const subject = `The earlier content of ${path.relative('', file)}`;
+      try {
+        saved.push(`${subject} is saved as ${this.#writeCopy(file)}`);
+      } catch (error) {
+        failed.push(`${subject} is not saved: ${messageOf(error)}`);
+      }
+    }
+    const summary = `The earlier contents of ${saved.length} files are saved in ${this.#copyDirectory}`;
+    return [...failed, ...(saved.length > NAMED_MAX ? [summary] : saved)];
+  }
+
+  #writeCopy(file: string): string {
+    const content = this.#contents.get(file)!;
+    if (typeof content === 'string') throw new Error(content);
+    this.#copyDirectory ??= mkdtempSync(path.join(tmpdir(), 'saved-by-faultline-'));
+    const copy = path.join(this.#copyDirectory, path.relative(this.#directory, file));
+    mkdirSync(path.dirname(copy), { recursive: true });
+    writeFileSync(copy, content);
+    return copy;
+  }
+}
