@@ -14,7 +14,7 @@ import { dataPackets } from '../rca/steps/diagram.ts';
 import { nativeNodesOf } from '../rca/steps/native.ts';
 import { explanationJson, findingsOf } from '../text/explain/explanation.ts';
 import { basisOf, NO_SUSPECT, nativeLimit, suspectsOf } from '../text/explain/suspects.ts';
-import { displayPath } from '../text/format.ts';
+import { displayPath, duration } from '../text/format.ts';
 import { summaryLine } from '../text/shrink.ts';
 import type { Explained } from '../views/explained.ts';
 import type { Cause } from '../views/report.ts';
@@ -114,10 +114,18 @@ class Investigation {
     const hasSuspects = native.length < nodesOfScenario(shrinking.smallest.scenario).length;
     const share = budget.part(SHARES.counterfactuals);
     // Experiments that cannot reach a finding would only use up the time.
-    const neededMs = (FIRST_FINDING_REPLAYS * this.#replay.tookMs) / this.#request.jobs;
-    if (!hasSuspects && neededMs > share.leftMs) {
-      const budgetS = Math.ceil((this.#request.budgetMs + neededMs / SHARES.counterfactuals) / 1000);
-      this.#context.observer.note(`skipping the counterfactuals, which need about --budget ${budgetS}`);
+    const neededMs = hasSuspects ? 0 : await this.#firstFindingMs(shrinking, share);
+    if (this.#context.signal.aborted) return { ...first, shrinking, cutoff: 'interrupted' };
+    if (neededMs > share.leftMs) {
+      const spentMs = this.#request.budgetMs - budget.leftMs;
+      const minutes = Math.ceil(
+        (spentMs + neededMs / SHARES.counterfactuals / (1 - SHARES.baseline)) / 60_000,
+      );
+      this.#context.observer.note(
+        'skipping the optional experiments that show what the failure depends on, because their ' +
+          `${FIRST_FINDING_REPLAYS} replays take about ${duration(neededMs)}; ` +
+          `to run them, use --budget ${minutes}m`,
+      );
       return { ...first, shrinking };
     }
     const explanation = await this.#counterfactuals(shrinking, share);
@@ -135,6 +143,19 @@ class Investigation {
     const cause = { ...refined.cause, suspects: suspectsOf(blame), basis };
     const cutoff = this.#context.signal.aborted ? 'interrupted' : refined.cutoff;
     return { ...refined, cause, report: await this.#store(cause), cutoff };
+  }
+
+  /**
+   * Estimates the time until the experiments have a finding. The recording started cold and traced every
+   * action, so it gives only an upper bound. If that bound exceeds the budget, a worker's replay is timed.
+   */
+  async #firstFindingMs({ smallest }: Shrinking, budget: TimeBudget): Promise<number> {
+    const rounds = FIRST_FINDING_REPLAYS / this.#request.jobs;
+    const boundMs = rounds * this.#replay.tookMs;
+    const leftMs = budget.leftMs;
+    if (boundMs <= leftMs) return boundMs;
+    await this.#session.pool.replay(smallest, budget.signal());
+    return budget.isOver ? boundMs : Math.min(boundMs, rounds * (leftMs - budget.leftMs));
   }
 
   #counterfactuals({ smallest, pairs }: Shrinking, budget: TimeBudget): Promise<Explanation> {

@@ -47,7 +47,7 @@ describe.each(['explain', 'shrink'])('%s', (command) => {
     const runs = user.runs();
     const { stdout, exitCode } = await user.runHere(`${command} ${run} --budget 1`, { jobMs });
     expectToOpenWithConclusion(stdout, run);
-    expect(stdout).toMatch(/original run.*The budget ran out.* --budget \d+\n/s);
+    expect(stdout).toMatch(/original run.*The budget ran out.* --budget \d+s\n/s);
     expect([exitCode, user.runs()]).toEqual([1, runs]);
   });
 

@@ -169,6 +169,6 @@ export function resumeLine(
   const nextMs = Math.max(NEXT_BUDGET.factor * budgetMs, NEXT_BUDGET.runs * stored.result!.wallMs);
   return commandLine(command, stored.dir, [
     ...(anomaly === undefined ? [] : ['--anomaly', anomaly]),
-    ...(cutoff === 'budget' ? ['--budget', String(Math.ceil(nextMs / 1000))] : []),
+    ...(cutoff === 'budget' ? ['--budget', `${Math.ceil(nextMs / 1000)}s`] : []),
   ]);
 }

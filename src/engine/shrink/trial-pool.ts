@@ -130,6 +130,11 @@ export class TrialPool implements Trials {
     return trials.slice(0, missing === -1 ? trials.length : missing).map((trial) => trial!);
   }
 
+  /** Replays a run even if its trial is cached, so that the caller can time a replay. */
+  async replay(reproduction: Reproduction, signal: AbortSignal): Promise<void> {
+    await this.#pool.run({ jobs: [jobOf(reproduction, 0)], signal, inOrder: () => true });
+  }
+
   /**
    * Runs variants in a worker, because it is warm. At the deadline the worker returns what it has measured;
    * at the signal, it is no longer waited for.
