@@ -3,6 +3,7 @@ import type { Step } from '../../protocol.ts';
 import { distinguishingCondition, STALE_WORDS } from './conditions.ts';
 import { SAVE_ETAG, withIfMatch, writeIndex } from './item-writes.ts';
 import { described, extended, type Lab, lacksBody, lastResponse } from './lab.ts';
+import { operationAdvice } from './operation-advice.ts';
 import { marksToSend, newMutableMarks } from './update.ts';
 
 export async function learnConditionalUpdate(lab: Lab): Promise<void> {
@@ -39,7 +40,8 @@ export async function learnConditionalUpdate(lab: Lab): Promise<void> {
   const preconditionFailed = distinguishingCondition(response, lastResponse(current.attempt), STALE_WORDS);
   if (preconditionFailed === undefined && !isGiven)
     return lab.note(
-      'If-Match is not tested, because an old ETag was not rejected; if it must be, add "conditionalUpdate"',
+      'If-Match is not tested, because the server did not reject an old ETag; ' +
+        `if it promises to, ${operationAdvice(lab, 'conditionalUpdate')}`,
     );
   if (isIgnored)
     lab.note(

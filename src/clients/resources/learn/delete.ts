@@ -8,6 +8,7 @@ import { distinguishingCondition, MISSING_WORDS } from './conditions.ts';
 import { itemPath, versionedSteps, writeIndex } from './item-writes.ts';
 import { leavesIn, partAt, ranked, withPart } from './json-search.ts';
 import { described, extended, type Lab, lastResponse, type Specimen } from './lab.ts';
+import { operationAdvice } from './operation-advice.ts';
 import { awaitTask } from './task.ts';
 import { marksToSend, newMutableMarks } from './update.ts';
 
@@ -49,7 +50,7 @@ export async function learnDelete(lab: Lab): Promise<void> {
 
 function learnNoDelete(lab: Lab, cause: string): undefined {
   lab.learn({ delete: false });
-  lab.note(`deletes are not tested, because ${cause}; to test them, add "delete"`);
+  lab.note(`deletes are not tested, because ${cause}; to test them, ${operationAdvice(lab, 'delete')}`);
 }
 
 async function updateOnce(lab: Lab, specimen: Specimen): Promise<ResourceAttempt | undefined> {

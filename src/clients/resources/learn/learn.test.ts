@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import * as v from 'valibot';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { parse } from 'yaml';
 import { scaled } from '../../../../test/tiers.ts';
 import { clientsProblem } from '../../../catalog/client-problems.ts';
 import { DESCRIPTIONS } from '../../../catalog/client-schema.ts';
@@ -351,4 +352,16 @@ it('does not take the status of an envelope for that of a task', async () => {
       : undefined;
   const { facts } = await learnedFrom({ style: { created: 'task' }, intercept });
   expect(facts.create[1].until).toEqual({ body: { status: 'success', data: { status: 'succeeded' } } });
+});
+
+it.each([
+  ['update', ({ method }) => (method === 'PUT' ? [405] : undefined)],
+  ['delete', ({ method }) => (method === 'DELETE' ? [405] : undefined)],
+  ['list', ({ method, url }) => (method === 'GET' && url.pathname === PATH ? [405] : undefined)],
+  ['conditionalUpdate', undefined],
+])('shows YAML that makes the check learn "%s"', async (operation, intercept) => {
+  const style = { update: 'put', etag: 'ignored' };
+  const { notes } = await learnedFrom({ style, intercept });
+  const [yaml] = new RegExp(`resources: .* ${operation}: .*`).exec(notes);
+  expect((await learnedFrom({ style, given: parse(yaml).resources[PATH] })).facts[operation]).toBeTruthy();
 });

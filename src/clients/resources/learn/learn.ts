@@ -15,6 +15,7 @@ import { learnCreateAndRead } from './create.ts';
 import { learnDelete } from './delete.ts';
 import { type Description, DoesNotFit, Lab, type Specimen } from './lab.ts';
 import { learnList } from './list.ts';
+import { operationAdvice } from './operation-advice.ts';
 import { learnRepeatedCreates } from './repeated-create.ts';
 import { learnUpdate } from './update.ts';
 
@@ -76,7 +77,10 @@ async function learnResource(lab: Lab, misfits: readonly Misfit[], skipsPages: b
   if (parent !== undefined) throw lab.misfit('create', [], `its parent ${parent} does not fit`);
   const format = await learnCreateAndRead(lab);
   if (!lab.draft.read && lab.given.read === undefined)
-    lab.note('records are read only through the list, because no request for one was found; add "read"');
+    lab.note(
+      'records are read only through the list, because no request for one was found; ' +
+        `if there is one, ${operationAdvice(lab, 'read')}`,
+    );
   await learnList(lab, skipsPages);
   await learnUpdate(lab, format);
   await learnConditionalUpdate(lab);

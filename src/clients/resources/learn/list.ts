@@ -5,6 +5,7 @@ import { hasResult, listCandidates } from './identity.ts';
 import { leavesIn, prefixBefore, segmentsIn } from './json-search.ts';
 import { described, extended, type Lab, lastResponse } from './lab.ts';
 import { resultAt } from './layout.ts';
+import { operationAdvice } from './operation-advice.ts';
 import { PageSearch } from './pagination.ts';
 
 export async function learnList(lab: Lab, skipsPages: boolean): Promise<void> {
@@ -33,7 +34,8 @@ export async function learnList(lab: Lab, skipsPages: boolean): Promise<void> {
     throw lab.misfit('list', tried, `${cause}; check its filter and "result", or write "list: false"`);
   lab.learn({ list: false });
   lab.note(
-    `lists are not tested, because ${cause ?? 'no request for them is known'}; to test them, add "list"`,
+    `lists are not tested, because ${cause ?? 'no request for them is known'}; ` +
+      `to test them, ${operationAdvice(lab, 'list')}`,
   );
 }
 

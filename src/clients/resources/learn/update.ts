@@ -9,6 +9,7 @@ import { itemPath, versionedSteps } from './item-writes.ts';
 import { dotted, leavesIn, partAt } from './json-search.ts';
 import { described, extended, type Lab, lacksBody, lastResponse, type Specimen } from './lab.ts';
 import type { BodyFormat } from './layout.ts';
+import { operationAdvice } from './operation-advice.ts';
 import { awaitTask } from './task.ts';
 
 /**
@@ -67,7 +68,7 @@ function learnNoUpdate(lab: Lab, trials: readonly Trial[]): void {
   const cause = reason ? `no PATCH, PUT or POST changed a field${reason}` : 'no request for them is known';
   lab.note(
     `updates are not tested, because ${cause}; ` +
-      'if records can change, add "update", or put a field that can change into the example',
+      `if records can change, put a changeable field into the example, or ${operationAdvice(lab, 'update')}`,
   );
 }
 
