@@ -123,6 +123,8 @@ export function explain(
       `The server did not cut ${briefOp(history, uncut.list.op)} ` +
         `at ${counted(uncut.list.possibleLimit!, 'record')}, ` +
         `because ${describeOp(history, uncut.longer.op)} returned ${uncut.longer.possibleLimit}.`,
+      'If the server cuts lists by bytes, or filters them after cutting, this may be a false alarm: ' +
+        'describe the pages of the list, or set "list: false".',
     );
   if (accept) steps.push(...adviceSentences(history, { name: resource.name, accept }, finding, suspects));
   const detail: ResourceDetail = {

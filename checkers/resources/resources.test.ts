@@ -181,6 +181,7 @@ describe('a list that may be cut', () => {
     expect(check([...lacking, long(101)]).anomalies[0]!.steps).toContain(
       "The server did not cut the list (op 2) at 100 records, because process 3's list (op 6) returned 101.",
     );
+    expect(check([...lacking, long(101)]).anomalies[0]!.steps!.join()).toContain('cuts lists by bytes');
   });
 
   it('otherwise gets a warning, but only if it lacks a record', () => {
