@@ -19,3 +19,16 @@ it.each([
   progress.end();
   expect(lines[1]).toMatch(pattern);
 });
+
+it.each([
+  [['kill'], 'local 0.0/15 s (incl. 10 s recovery)  '],
+  [[], 'local 0.0/5 s  '],
+])('with the nemeses %j, the line has "%s"', (nemeses, text) => {
+  const lines: string[] = [];
+  const terminal = { isLive: true, live: (line) => lines.push(line) };
+  const scenario = { on: 'local', nodes: 1, nemeses, timeLimitS: 5, recoveryS: 10 };
+  const progress = new RunProgress(scenario, terminal, new AbortController().signal);
+  progress.begin({ nowNs: () => 0, counts: () => ({ ok: 0, fail: 0, info: 0 }), activeFaults: () => [] });
+  progress.end();
+  expect(lines[1]).toContain(text);
+});

@@ -82,19 +82,23 @@ export class RunProgress implements RunTracker {
   }
 
   #running(progress: Progress): string {
-    const { on } = this.#scenario;
+    const { on, timeLimitS } = this.#scenario;
     const totalMs = loadMsOf(this.#scenario);
     const runMs = (progress.nowNs() - this.#originNs) / 1e6;
     const wallMs = performance.now() - this.#loadStartMs;
     const { ok, fail, info } = progress.counts();
     const opsPerSecond = this.#rate({ runMs, ops: ok + fail + info });
     const leftMs = isSimulated({ on }) ? (wallMs / Math.max(runMs, 1)) * (totalMs - runMs) : totalMs - runMs;
-    const total = runMs > totalMs ? '' : `/${(totalMs / 1000).toFixed(0)}`;
+    const recoveryMs = totalMs - timeLimitS * 1000;
+    const recovery = recoveryMs > 0 ? ` (incl. ${seconds(recoveryMs)} recovery)` : '';
+    const total = runMs > totalMs ? ' s' : `/${seconds(totalMs)}${recovery}`;
+    // In real time, the total already shows what is left, and the line must have room for the faults.
+    const estimate = isSimulated({ on }) ? [`${duration(leftMs)} left`] : [];
     return [
-      `${on} ${(runMs / 1000).toFixed(1)}${total} s`,
+      `${on} ${(runMs / 1000).toFixed(1)}${total}`,
       `${grouped(opsPerSecond)} ops/s`,
       `ok ${grouped(ok)} fail ${grouped(fail)} info ${grouped(info)}`,
-      leftMs > 0 ? `${duration(leftMs)} left` : finalActivity(progress),
+      ...(leftMs > 0 ? estimate : [finalActivity(progress)]),
       activeFaults(progress.activeFaults()),
     ].join('  ');
   }
@@ -107,6 +111,10 @@ export class RunProgress implements RunTracker {
     }
     return this.#opsPerSecond;
   }
+}
+
+function seconds(ms: number): string {
+  return `${Number((ms / 1000).toFixed(1))} s`;
 }
 
 function finalActivity(progress: Progress): string {
