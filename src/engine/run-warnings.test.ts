@@ -23,6 +23,8 @@ it('advises a longer run if its only fault kept the system down', () => {
   const faults = [
     { nemesis: 'kill', f: 'kill', nodes: ['n1'], effectCount: 1, evidence: {}, atMs: 50, untilMs: 2050 },
   ];
-  const warnings = warningsOfRun(true, { scenario: { rate: 10, nodes: 1 }, history, faults, results: [] });
-  expect(warnings).toEqual([expect.stringContaining('only one fault, so raise --time-limit')]);
+  const warnings = warningsOfRun(true, { scenario: { rate: 10, nodes: 3 }, history, faults, results: [] });
+  expect(warnings).toEqual([
+    expect.stringContaining('raise --time-limit, because the run had only one fault'),
+  ]);
 });

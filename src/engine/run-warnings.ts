@@ -4,12 +4,12 @@ import { isFaultOfKind } from '../core/faults/fault-kind.ts';
 import type { FaultRecord } from '../core/faults/fault-record.ts';
 import { type History, NONE } from '../core/history/history.ts';
 import { mergedRecoveryNotes, type RecoveryNotes } from '../core/liveness/declared-bounds.ts';
-import { isShrunk, type Scenario } from '../core/scenario.ts';
+import { isShrunk } from '../core/scenario.ts';
 import { egressWarnings } from '../core/verdict/egress.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { checkerWarnings, singleRunWarnings } from '../core/verdict/warnings.ts';
 import type { RunRecord } from '../run/verdict.ts';
-import { outageWarnings, SINGLE_NODE_ADVICE, scheduleAdvice, seedWarnings } from '../text/warnings.ts';
+import { outageTraits, outageWarnings, seedWarnings } from '../text/warnings.ts';
 import type { FaultCoverage } from '../views/coverage.ts';
 import { recoveryWarnings } from '../views/recovery.ts';
 import type { SeedResult } from '../views/seed.ts';
@@ -41,9 +41,7 @@ export function warningsOfRun(
     ...ofCheckers,
     ...scheduleWarnings(valid, run),
     ...(valid === true ? unmetCrashWarnings(history, faults) : []),
-    ...outageWarnings(coverage, scenario.workload).map(
-      (text) => `${text}; ${outageAdvice(scenario, faults)}`,
-    ),
+    ...outageWarnings(coverage, { ...outageTraits([run]), hasOneFault: faults.length === 1 }),
   ];
 }
 
@@ -71,23 +69,13 @@ function meetsOperation({ atMs, untilMs }: FaultRecord, history: History): boole
   return false;
 }
 
-function outageAdvice({ nodes, nemeses, schedule }: Scenario, faults: readonly FaultRecord[]): string {
-  if (schedule !== undefined) return scheduleAdvice(nodes === 1);
-  if (faults.length === 1)
-    return 'the run had only one fault, so raise --time-limit or lower --nemesis-interval';
-  if (nodes === 1) return SINGLE_NODE_ADVICE;
-  return `also test with ${nemeses.length > 1 ? 'fewer nemeses, ' : ''}fewer --nemesis-targets or a longer --nemesis-interval`;
-}
-
-export function warningsOfCell(seeds: readonly CellSeed[]): string[] {
-  const [first] = seeds;
-  if (first === undefined) return [];
+export function warningsOfCell(seeds: readonly CellSeed[], drawsFaults: boolean): string[] {
   const totalMs = (field: 'downMs' | 'underFaultsMs'): number =>
     seeds.reduce((sum, { faultCoverage }) => sum + (faultCoverage?.[field] ?? 0), 0);
   const downtime = { downMs: totalMs('downMs'), underFaultsMs: totalMs('underFaultsMs') };
   return [
     ...recoveryWarnings(mergedRecoveryNotes(seeds)),
     ...seedWarnings(seeds),
-    ...outageWarnings(downtime, first.scenario.workload),
+    ...outageWarnings(downtime, { ...outageTraits(seeds), drawsFaults }),
   ];
 }

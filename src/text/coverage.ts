@@ -2,7 +2,7 @@
 import { type CoveredProgram, neverRan, type SoakCoverage, type UnreachedSite } from '../views/coverage.ts';
 import { displayName, displayPath, grouped, LABEL_COLUMNS, labelled } from './format.ts';
 import type { JsonObject } from './run-json.ts';
-import { outageText, SINGLE_NODE_ADVICE, scheduleAdvice } from './warnings.ts';
+import { type OutageTraits, outageClauses } from './warnings.ts';
 
 const SHOWN_MAX = 4;
 const COLUMNS = 110;
@@ -11,20 +11,13 @@ const WHY = {
   'no-functions': 'no table of its functions could be read',
 } as const;
 
-interface SoakTraits {
-  readonly isSingleNode?: boolean;
-  readonly hasSchedule?: boolean;
-  readonly drawsFaults?: boolean;
-  readonly isProbing?: boolean;
-}
-
-export function coverageLines(coverage: SoakCoverage, traits: SoakTraits = {}): string[] {
+export function coverageLines(coverage: SoakCoverage, traits: OutageTraits = {}): string[] {
   const { isProbing } = traits;
   return [
     ...nemesisLines(coverage, isProbing ? 'probes' : 'operations'),
     ...(coverage.untried.length === 0 ? [] : listed('never tried', 'no seed had', coverage.untried)),
     ...pairLines(coverage),
-    ...(isProbing ? [] : outageLines(coverage, traits)),
+    ...outageClauses(coverage, traits).map((clause, i) => labelled(i === 0 ? 'warning' : '', clause)),
     ...codeLines(coverage, 'functions', 'functions'),
     ...codeLines(coverage, 'catches', 'catch blocks'),
     ...(coverage.programs ?? []).flatMap(programLines),
@@ -48,22 +41,6 @@ function pairLines({ pairs, missedPairs }: SoakCoverage): string[] {
   const text = `${pairs.length} of ${total} active at the same time`;
   const missed = firstOf(missedPairs.map((pair) => pair.join('+')));
   return listed('fault pairs', missed.length === 0 ? text : `${text}; never:`, missed);
-}
-
-function outageLines(coverage: SoakCoverage, traits: SoakTraits): string[] {
-  if (!coverage.isMostlyDown) return [];
-  return [labelled('warning', `${outageText(coverage)};`), labelled('', outageAdvice(coverage, traits))];
-}
-
-function outageAdvice({ nemeses }: SoakCoverage, traits: SoakTraits): string {
-  const { isSingleNode = false, hasSchedule, drawsFaults } = traits;
-  if (isSingleNode && nemeses.some(({ name }) => name === 'disconnect'))
-    return 'that is usual for a single node, and the line "nemeses" shows under which faults it responded';
-  if (drawsFaults)
-    return 'the soak chose these faults itself, and the line "nemeses" shows what succeeded during them';
-  if (hasSchedule) return scheduleAdvice(isSingleNode);
-  if (isSingleNode) return SINGLE_NODE_ADVICE;
-  return 'also soak with --nemesis-targets one, a longer --nemesis-interval or one --nemesis at a time';
 }
 
 function codeLines({ files }: SoakCoverage, kind: 'functions' | 'catches', label: string): string[] {

@@ -5,7 +5,7 @@ it('warns that a valid soak has not finished its opening seeds', () => {
   const warningsOf = (seeds, valid = true) =>
     soakWarnings({
       valid,
-      results: Array.from({ length: seeds }, (_, seed) => ({ seed })),
+      results: Array.from({ length: seeds }, (_, seed) => ({ seed, scenario: {} })),
       openingSeeds: 30,
       wallMs: 60_000,
       coverage: { downMs: 0, underFaultsMs: 1000 },

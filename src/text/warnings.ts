@@ -28,25 +28,53 @@ export function warningLines(warnings: readonly string[], paint: Painter): strin
   return warnings.map((warning) => `  ${paint.verdict('warning', 'unknown')}: ${warning}`);
 }
 
-/** Follows the warning about an outage if the system has one node. */
-export const SINGLE_NODE_ADVICE =
-  'it has only one node, so also use a --nemesis that lets the node respond, such as disconnect';
-
-/** A run with a schedule gets its own advice, because it accepts no options that choose faults. */
-export function scheduleAdvice(isSingleNode: boolean): string {
-  return isSingleNode
-    ? 'it has only one node, so also schedule a fault that lets the node respond, such as disconnect'
-    : 'also schedule faults under which the system can respond';
+/** The facts about a run, or about all seeds, that decide what the user can do about downtime. */
+export interface OutageTraits {
+  readonly isSingleNode?: boolean;
+  readonly hasSchedule?: boolean;
+  readonly hasOneFault?: boolean;
+  /** faultline chose the faults itself. */
+  readonly drawsFaults?: boolean;
+  /** The load consists of probes or test commands, whose completions do not show an outage. */
+  readonly isProbing?: boolean;
 }
 
-export function outageText({ downMs, underFaultsMs }: Downtime): string {
-  const share = `${Math.round((100 * downMs) / underFaultsMs)} % of the ${duration(underFaultsMs)} under faults`;
-  return `the system was down for ${share} (recovery not counted), when clients could observe little`;
+export function outageTraits(runs: readonly Pick<SeedResult, 'scenario'>[]): OutageTraits {
+  return {
+    isSingleNode: runs.every(({ scenario }) => scenario.nodes === 1),
+    hasSchedule: runs.every(({ scenario }) => scenario.schedule !== undefined),
+    isProbing: runs.every(({ scenario }) => scenario.workload === TEST_COMMANDS),
+  };
 }
 
-/** A test command may run for long and tolerates errors, so its completions do not show an outage. */
-export function outageWarnings(downtime: Downtime, workload: string): string[] {
-  return workload !== TEST_COMMANDS && isMostlyDown(downtime) ? [outageText(downtime)] : [];
+/**
+ * The finding and its advice, or nothing if the user has nothing to improve: a single node is expected to be
+ * down during its faults, and a soak draws some harsh faults on purpose.
+ */
+export function outageClauses(downtime: Downtime, traits: OutageTraits): string[] {
+  if (!isMostlyDown(downtime) || traits.isSingleNode || traits.drawsFaults || traits.isProbing) return [];
+  const percent = Math.round((100 * downtime.downMs) / downtime.underFaultsMs);
+  return [
+    `the system was down for ${percent} % of the time under faults, which can hide wrong responses;`,
+    `if it has replicas, ${outageAdvice(traits)}`,
+  ];
+}
+
+function outageAdvice({ hasSchedule, hasOneFault }: OutageTraits): string {
+  // A run with a schedule accepts no options that choose faults.
+  if (hasSchedule) return 'also schedule faults that hit only one node and outlast a failover';
+  if (hasOneFault) return 'raise --time-limit, because the run had only one fault';
+  return 'also try one --nemesis, --nemesis-targets one and a longer --nemesis-interval';
+}
+
+export function outageWarnings(downtime: Downtime, traits: OutageTraits): string[] {
+  const clauses = outageClauses(downtime, traits);
+  return clauses.length === 0 ? [] : [clauses.join(' ')];
+}
+
+/** Downtime counts over all seeds, because a soak samples some harsh seeds on purpose. */
+export function soakOutageWarnings({ coverage, results, drawsFaults = false }: SoakResult): string[] {
+  return outageWarnings(coverage, { ...outageTraits(results), drawsFaults });
 }
 
 /** The warning without its numbers. */
@@ -94,16 +122,10 @@ export function openingWarnings({ valid, results, openingSeeds = 0, wallMs }: So
   ];
 }
 
-/** Downtime counts over all seeds, because a soak samples some harsh seeds on purpose. */
 export function soakWarnings(soak: SoakResult): string[] {
-  const { valid, results, coverage, subject } = soak;
+  const { valid, results } = soak;
   const ofRecovery = recoveryWarnings(mergedRecoveryNotes(results));
   // A slow recovery in another seed may be a second bug.
   if (valid === false) return [...ofRecovery, ...seedEgressWarnings(results)];
-  return [
-    ...ofRecovery,
-    ...openingWarnings(soak),
-    ...seedWarnings(results),
-    ...outageWarnings(coverage, subject.workload),
-  ];
+  return [...ofRecovery, ...openingWarnings(soak), ...seedWarnings(results), ...soakOutageWarnings(soak)];
 }

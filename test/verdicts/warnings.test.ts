@@ -70,11 +70,12 @@ it('warns if the system was down for most of the faults of a single run', async 
     expect(text).not.toMatch(down);
 });
 
-it('names a nemesis that does not stop a single node', async () => {
+it('does not warn that a single node was down while it was killed', async () => {
   const user = new InProcessUser({ 'kill.yaml': '- { at: 1, for: 3, fault: kill, on: n1 }' });
   const load = LOAD.replace('--nodes 3', '--nodes 1');
   const { stdout } = await user.run(`test ${load} -s 1 --schedule kill.yaml --no-report`);
-  expect(stdout).toMatch(/was down for .* lets the node respond, such as disconnect/);
+  expect(stdout).toMatch(/\bVALID/);
+  expect(stdout).not.toContain('was down for');
 });
 
 it('merges warnings that differ only in their numbers', () => {

@@ -7,7 +7,7 @@ import { exitCodeOf } from '../../core/verdict/verdict.ts';
 import { soak as runSoak } from '../../engine/soak.ts';
 import { type Case, caseOf, incompleteCase } from '../../text/results/case.ts';
 import { soakAnnouncement, soakJson, soakLines } from '../../text/soak.ts';
-import { outageWarnings } from '../../text/warnings.ts';
+import { soakOutageWarnings } from '../../text/warnings.ts';
 import { recoveryWarnings } from '../../views/recovery.ts';
 import type { SoakResult } from '../../views/seed.ts';
 import type { Command } from '../command.ts';
@@ -47,8 +47,9 @@ export const soak: Command = async (options, session) => {
   return { exitCode: exitCodeOf(result.valid), json: soakJson(result), cases: casesOf(result) };
 };
 
-function casesOf({ subject, results, runs, gaps, skippedSeeds, coverage }: SoakResult): Case[] {
-  const outage = outageWarnings(coverage, subject.workload).map((text) => `over all seeds, ${text}`);
+function casesOf(soaked: SoakResult): Case[] {
+  const { subject, results, runs, gaps, skippedSeeds } = soaked;
+  const outage = soakOutageWarnings(soaked).map((text) => `over all seeds, ${text}`);
   const { untestedBounds } = mergedRecoveryNotes(results);
   const cases = results.map((result) => {
     const { dir = null, report = null } = runs.get(result.seed) ?? {};

@@ -126,20 +126,18 @@ describe('the coverage of a soak', () => {
     expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 0)))).toEqual(lines);
     expect(coverageLines(summaryOf(first, seed(['clock', 'kill'], [], 500)))).toEqual([
       ...lines,
-      expect.stringMatching(/^warning +the system was down for 75 % of the 2.0 s under faults/),
+      expect.stringMatching(/^warning +the system was down for 75 % of the time under faults/),
       expect.stringContaining('--nemesis-targets one'),
     ]);
-    expect(coverageLines(summaryOf(first), { isSingleNode: true }).at(-1)).toContain('such as disconnect');
     expect(coverageLines(summaryOf(first), { hasSchedule: true }).at(-1)).toContain('also schedule faults');
     expect(coverageLines(summaryOf())).toEqual([]);
   });
 
-  it.each([{}, { isSingleNode: true }, { hasSchedule: true }])(
-    'gives no advice on faults that the soak chose: %j',
+  it.each([{ drawsFaults: true }, { isSingleNode: true }])(
+    'does not warn of expected downtime: %j',
     (traits) => {
-      const lines = coverageLines(summaryOf(seed(['kill'], [], 1000)), { ...traits, drawsFaults: true });
-      expect(lines.at(-1)).toContain('the soak chose these faults');
-      expect(lines.join()).not.toMatch(/--|also/);
+      const lines = coverageLines(summaryOf(seed(['kill'], [], 1000)), traits);
+      expect(lines).toEqual([expect.stringMatching(/^nemeses/)]);
     },
   );
 

@@ -270,7 +270,7 @@ function cellOutcome(
   const warnings =
     lead || isRegression
       ? [...recoveryWarnings({ slowestRecovery }), ...seedEgressWarnings(results)]
-      : warningsOfCell(results);
+      : warningsOfCell(results, cell.drawsFaults === true);
   const evidence = lead
     ? {
         valid: false,
