@@ -27,7 +27,7 @@ import { causeOfReplay } from './explain/replay-cause.ts';
 import { storeCause } from './explain/stored-cause.ts';
 import { type ShrinkSession, storeBaseline, withStrictDisk } from './shrink/session.ts';
 import { nullIfOutOfTime, type ShrinkRequest, withShrunk } from './shrink.ts';
-import { cutoffOf, reportReserveMs, type TimeBudget } from './time-budget.ts';
+import { cutoffOf, reportReserveMs, TimeBudget } from './time-budget.ts';
 
 /** Shares of the time that is left when each step starts; fault localization gets the rest. */
 const SHARES = { shrinking: 0.75, recording: 0.7, strictDisk: 0.3, baseline: 0.2, counterfactuals: 0.5 };
@@ -36,6 +36,8 @@ const SHARES = { shrinking: 0.75, recording: 0.7, strictDisk: 0.3, baseline: 0.2
  * earlier command has stored stays.
  */
 const RECORDING_MS_MIN = 3000;
+/** Replays vary in their duration, and experiments that end just short of a finding are wasted. */
+const ESTIMATE_MARGIN = 1.2;
 
 interface TimedReplay extends ObservedReplay {
   readonly tookMs: number;
@@ -112,22 +114,21 @@ class Investigation {
     const native = [...nativeNodesOf(this.#replay.actions)];
     // Only the clients could be patched, and that would blame them for what a server did.
     const hasSuspects = native.length < nodesOfScenario(shrinking.smallest.scenario).length;
-    const share = budget.part(SHARES.counterfactuals);
     // Experiments that cannot reach a finding would only use up the time.
-    const neededMs = hasSuspects ? 0 : await this.#firstFindingMs(shrinking, share);
+    const neededMs = hasSuspects ? 0 : await this.#firstFindingMs(shrinking, budget);
     if (this.#context.signal.aborted) return { ...first, shrinking, cutoff: 'interrupted' };
-    if (neededMs > share.leftMs) {
+    if (neededMs > budget.leftMs) {
       const spentMs = this.#request.budgetMs - budget.leftMs;
-      const minutes = Math.ceil(
-        (spentMs + neededMs / SHARES.counterfactuals / (1 - SHARES.baseline)) / 60_000,
-      );
+      const minutes = Math.ceil((spentMs + neededMs / (1 - SHARES.baseline)) / 60_000);
       this.#context.observer.note(
         'skipping the optional experiments that show what the failure depends on, because their ' +
-          `${FIRST_FINDING_REPLAYS} replays take about ${duration(neededMs)}; ` +
+          `${FIRST_FINDING_REPLAYS} replays may take ${duration(neededMs)}; ` +
           `to run them, use --budget ${minutes}m`,
       );
       return { ...first, shrinking };
     }
+    // Without suspects no step follows, so the experiments may exceed their share to reach a finding.
+    const share = new TimeBudget(Math.max(SHARES.counterfactuals * budget.leftMs, neededMs), this.#context);
     const explanation = await this.#counterfactuals(shrinking, share);
     const refined = await this.conclude(shrinking, explanation, budget.signal());
     this.#request.onCounterfactuals?.(refined);
@@ -147,13 +148,13 @@ class Investigation {
 
   /**
    * Estimates the time until the experiments have a finding. The recording started cold and traced every
-   * action, so it gives only an upper bound. If that bound exceeds the budget, a worker's replay is timed.
+   * action, so it gives only an upper bound. If that bound exceeds their share, a worker's replay is timed.
    */
   async #firstFindingMs({ smallest }: Shrinking, budget: TimeBudget): Promise<number> {
-    const rounds = FIRST_FINDING_REPLAYS / this.#request.jobs;
+    const rounds = (ESTIMATE_MARGIN * FIRST_FINDING_REPLAYS) / this.#request.jobs;
     const boundMs = rounds * this.#replay.tookMs;
     const leftMs = budget.leftMs;
-    if (boundMs <= leftMs) return boundMs;
+    if (boundMs <= SHARES.counterfactuals * leftMs) return boundMs;
     await this.#session.pool.replay(smallest, budget.signal());
     return budget.isOver ? boundMs : Math.min(boundMs, rounds * (leftMs - budget.leftMs));
   }
