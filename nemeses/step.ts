@@ -121,6 +121,17 @@ function candidateNodes({ targets, isScheduled }: NemesisOptions, cluster: Clust
   return (named.length > 0 ? named : eligibleNodes(cluster)).map(({ id }) => id);
 }
 
+/** Another case, or a name of release 0.3.0, counts only if no step has the exact name. */
+function stepsNamed(prefix: string, steps: readonly ProtocolStep[]): ProtocolStep[] {
+  const exact = steps.filter(({ name }) => name.startsWith(prefix));
+  if (exact.length > 0) return exact;
+  return steps.flatMap((step) => {
+    if (step.name.toLowerCase().startsWith(prefix.toLowerCase())) return step;
+    const names = [...(step.formerNames ?? [])].filter((name) => name.startsWith(prefix));
+    return names.map((name) => ({ ...step, name }));
+  });
+}
+
 /** Until a step has occurred that fits the options, a fault waits for any that does. */
 function trialsOf(options: NemesisOptions, cluster: ClusterView): Trial[] {
   const { parameters = {} } = options;
@@ -135,8 +146,9 @@ function trialsOf(options: NemesisOptions, cluster: ClusterView): Trial[] {
     );
   const awaiting = (ids: readonly string[]): Trial[] =>
     trials(ids.map((node) => ({ node, name: prefix || ANY_STEP, isFromClient: false, hasEffect: true })));
-  const seen = (cluster.steps ?? []).filter(
-    ({ node, name }) => nodes.includes(node) && name.startsWith(prefix),
+  const seen = stepsNamed(
+    prefix,
+    (cluster.steps ?? []).filter(({ node }) => nodes.includes(node)),
   );
   const senders = new Set(
     (cluster.steps ?? []).flatMap(({ node, isFromClient }) => (isFromClient ? [] : node)),
@@ -155,20 +167,42 @@ function weightOf({ kind, step, at }: Trial): number {
   return step.hasEffect ? EFFECT_WEIGHTS[kind]![at] : 1;
 }
 
-/** Replicas have names that differ only in their numbers. Each round spares the next one of each group. */
-function sparedNodes(trials: readonly Trial[], roundIndex: number): string[] {
-  const nodes = [...new Set(trials.map(({ step }) => step.node))].sort();
-  const stemOf = (node: string): string => node.replace(/\d+$/, '');
-  return nodes.filter((node) => {
-    const replicas = nodes.filter((each) => stemOf(each) === stemOf(node));
-    return replicas.length > 1 && replicas[roundIndex % replicas.length] === node;
-  });
+/**
+ * The nodes that clients call are replicas of each other. Two other nodes are replicas if one sends most of
+ * the other's steps: an idle worker sends only some of a busy one's, and unrelated services share a few.
+ */
+function areReplicas(
+  pair: readonly string[],
+  { clientNodes }: NemesisOptions,
+  cluster: ClusterView,
+): boolean {
+  const called = pair.filter((node) => clientNodes?.includes(node) ?? true);
+  if (called.length > 0) return called.length === pair.length;
+  const [first = [], second = []] = pair.map((id) =>
+    (cluster.steps ?? []).flatMap(({ node, name, isFromClient }) =>
+      node === id && !isFromClient ? name : [],
+    ),
+  );
+  return 2 * first.filter((name) => second.includes(name)).length > Math.min(first.length, second.length);
+}
+
+/** The nodes that have trials, in groups of two or more replicas. */
+function replicaGroups(trials: readonly Trial[], options: NemesisOptions, cluster: ClusterView): string[][] {
+  const groups: string[][] = [];
+  for (const { id } of cluster.nodes) {
+    if (!trials.some(({ step }) => step.node === id)) continue;
+    const group = groups.find((nodes) => nodes.some((node) => areReplicas([node, id], options, cluster)));
+    if (group === undefined) groups.push([id]);
+    else group.push(id);
+  }
+  return groups.filter((nodes) => nodes.length > 1);
 }
 
 function allowedTrials(options: NemesisOptions, context: Context, { round, roundIndex }: State): Trial[] {
   const trials = trialsOf(options, context.cluster);
   const isLong = options.intervalMs > SHORT_INTERVAL_MS_MAX;
-  const spared = isLong ? sparedNodes(trials, roundIndex) : [];
+  const groups = isLong ? replicaGroups(trials, options, context.cluster) : [];
+  const spared = groups.map((nodes) => nodes[roundIndex % nodes.length]);
   // A second long delay at one step would keep requests from the later steps for the whole round.
   const excludes = (earlier: Trial, { kind, step }: Trial): boolean =>
     (earlier.kind === kind && OF_NODES.includes(kind)) ||
@@ -206,11 +240,11 @@ function faultOf({ kind, step, at }: Trial, options: NemesisOptions, random: Ran
 
 /** Where in the life of a connection the fault waits. */
 function positionFields(
-  { parameters = {}, isScheduled }: NemesisOptions,
+  { parameters = {}, isScheduled, isMakeUp }: NemesisOptions,
   random: Random,
 ): Pick<StepFault, 'phase' | 'skip'> {
   const { phase, step = ANY_STEP, skip: given } = parameters as Partial<StepFault>;
-  const isDrawn = phase !== undefined && step === ANY_STEP && !isScheduled;
+  const isDrawn = phase !== undefined && step === ANY_STEP && !isScheduled && !isMakeUp;
   const skip = given ?? (isDrawn ? random.pick<number>(SKIPS[phase]) : 0);
   return { ...(phase !== undefined && { phase }), ...(skip > 0 && { skip }) };
 }
@@ -282,6 +316,7 @@ const step: Nemesis = {
   isOptIn: true,
   awaitsRequests: true,
   endsTogether: true,
+  isPreparatory: ({ endsPool }) => endsPool === true,
   targets: KINDS,
   optInTargets: Object.keys(OPT_IN_KINDS),
   parameters: {

@@ -27,8 +27,12 @@ interface TableEntry {
 type Table = Readonly<Record<string, TableEntry>>;
 
 const KEYS_MAX = 10_000;
-const HOUSEKEEPING = /^(AUTH|HELLO|CLIENT|INFO|SELECT|PING|QUIT|CONFIG|ACL|MIGRATE|COMMAND|MULTI)$/;
-const SCRIPT = /^(EVAL|EVALSHA|FCALL)(_RO)?$/;
+/** These commands are a handshake until the client sends one that concerns data. */
+export const HANDSHAKE: RegExp = /^(AUTH|HELLO|CLIENT|INFO|SELECT|COMMAND)$/;
+const HOUSEKEEPING = new RegExp(`${HANDSHAKE.source}|^(PING|QUIT|CONFIG|ACL|MIGRATE|MULTI)$`);
+/** The first argument of these commands is a script or its SHA. */
+export const EVAL: RegExp = /^EVAL(SHA)?(_RO)?$/;
+const SCRIPT = new RegExp(`${EVAL.source}|^FCALL(_RO)?$`);
 const PUBLISH = /^S?PUBLISH$/;
 const KEY_PREFIX = /^[A-Za-z_.-]{1,24}(?=:|$)/;
 const TRANSACTION_KINDS: Readonly<Record<string, Access['kind']>> = {
@@ -65,7 +69,7 @@ export function redisFacts(words: readonly string[], source?: string): RedisFact
     keys,
     ...commandAccess(command, args[0], keys),
   };
-  if (!command.startsWith('EVAL')) return facts;
+  if (!EVAL.test(command)) return facts;
   const script = scriptCalls((command.startsWith('EVALSHA') ? source : args[0]) ?? '')?.map((call) => {
     const key = typeof call.key === 'number' ? keys[call.key] : call.key;
     const known =

@@ -2,19 +2,15 @@
 import { createHash } from 'node:crypto';
 import { type ByteStream, expectThat, type Parser } from './byte-stream.ts';
 import type { Call, Outcome, RedisValue, Transaction } from './call.ts';
-import { redisFacts } from './redis-facts.ts';
+import { EVAL, HANDSHAKE, redisFacts } from './redis-facts.ts';
 import { isRedisError, takeRespValue } from './resp.ts';
 import { enqueue, PENDING_MAX, type ProtocolDecoder, remember, type Wire } from './wire.ts';
 
 const [ARRAY, PUSH] = [0x2a, 0x3e];
-/** These commands are a handshake until the client sends one that concerns data. */
-const HANDSHAKE = /^(AUTH|HELLO|CLIENT|INFO|SELECT|COMMAND)$/;
-const SCRIPT = /^EVAL(SHA)?(_RO)?$/;
 const SUBSCRIPTION = /^([PS]?)(?:UN)?SUBSCRIBE$/;
 const PUBLICATION = /^[PS]?MESSAGE$/;
 /** After these commands, the server sends a stream in place of replies. */
 const STREAMING = /^(P?SYNC|MONITOR)$/;
-const TRANSACTION_END = /^(EXEC|DISCARD|RESET)$/;
 /** In the arguments of these commands, a credential can follow such a keyword. */
 const ADMINISTRATION = /^(HELLO|MIGRATE|ACL|CONFIG|SENTINEL)$/;
 const CREDENTIAL_KEYWORD = /auth|pass|setuser/i;
@@ -88,7 +84,7 @@ export class RedisDecoder implements ProtocolDecoder {
 
   #onCommand(items: readonly Buffer[]): void {
     const command = items[0]!.toString().toUpperCase();
-    const omitsScript = !this.#wire.keepsValues && SCRIPT.test(command);
+    const omitsScript = !this.#wire.keepsValues && EVAL.test(command);
     const words = items.map((item, i) => (i === 1 && omitsScript ? '' : item.toString()));
     const source = this.#wire.keepsValues ? this.#scriptSource(command, words) : undefined;
     const isHandshake = this.#isInHandshake && HANDSHAKE.test(command);
@@ -101,8 +97,8 @@ export class RedisDecoder implements ProtocolDecoder {
     call.isHandshake = isHandshake;
     call.isControl = facts.isHousekeeping;
     // Different scripts share a name, so each one counts as a write.
-    call.hasEffect = SCRIPT.test(command) || facts.kind === 'write' || facts.kind === 'commit';
-    this.#isInHandshake &&= call.isControl && command !== 'MULTI';
+    call.hasEffect = EVAL.test(command) || facts.kind === 'write' || facts.kind === 'commit';
+    this.#isInHandshake &&= call.isControl && facts.kind !== 'begin';
     call.transaction = this.#joinTransaction(call);
     if (STREAMING.test(command) || (command === 'CLIENT' && words[1]?.toUpperCase() === 'REPLY'))
       this.#firstUnpaired ??= call;
@@ -114,7 +110,7 @@ export class RedisDecoder implements ProtocolDecoder {
   /** Also remembers each script that the server receives. */
   #scriptSource(command: string, [, first = '', second]: readonly string[]): string | undefined {
     if (command.startsWith('EVALSHA')) return this.#scripts.get(first.toLowerCase());
-    const source = SCRIPT.test(command) ? first : undefined;
+    const source = EVAL.test(command) ? first : undefined;
     const loaded = command === 'SCRIPT' && first.toUpperCase() === 'LOAD' ? second : source;
     if (loaded !== undefined)
       remember(this.#scripts, createHash('sha1').update(loaded).digest('hex'), loaded);
@@ -122,9 +118,10 @@ export class RedisDecoder implements ProtocolDecoder {
   }
 
   #joinTransaction(call: Call): Transaction | undefined {
-    if (call.command === 'MULTI') this.#transaction ??= { begin: call };
+    const { kind } = call.facts;
+    if (kind === 'begin') this.#transaction ??= { begin: call };
     const transaction = this.#transaction;
-    if (transaction !== undefined && TRANSACTION_END.test(call.command)) {
+    if (transaction !== undefined && (kind === 'commit' || kind === 'rollback' || call.command === 'RESET')) {
       transaction.end = call;
       this.#transaction = undefined;
     }

@@ -1,5 +1,4 @@
 /** The ready-made role for PostgreSQL. Its scripts are constant, and get a user's values as arguments. */
-import { postgresPackets } from '../core/postgres-packets.ts';
 import type { CommandLine, ServerCommand, ServerNode } from '../target/server-target.ts';
 import {
   checkOptions,
@@ -14,6 +13,7 @@ import { converse } from './probe.ts';
 
 const USER = 'postgres';
 const PROTOCOL_VERSION = 3 << 16;
+const HEADER_BYTES = 5;
 /** Debian keeps each major version in a directory of its own, outside PATH. */
 const DEBIAN_SERVER = '/usr/lib/postgresql/[1-9][0-9]/bin/postgres';
 
@@ -118,9 +118,9 @@ function selectOne(node: ServerNode, port: number, database: string): Promise<vo
   return converse(node, port, {
     opening: packet('', Buffer.concat([int32(PROTOCOL_VERSION), parameters])),
     onReceived(bytes, send) {
-      const packets = [...postgresPackets(bytes)];
+      const packets = completePackets(bytes);
       const error = packets.find(({ type }) => type === 'E');
-      if (error !== undefined) throw new Error(/\0M([^\0]*)/.exec(Buffer.from(error.body).toString())?.[1]);
+      if (error !== undefined) throw new Error(/\0M([^\0]*)/.exec(error.body.toString())?.[1]);
       const readyCount = packets.filter(({ type }) => type === 'Z').length;
       if (readyCount === 1 && !hasQueried) send(packet('Q', Buffer.from('SELECT 1\0')));
       hasQueried = readyCount > 0;
@@ -128,6 +128,14 @@ function selectOne(node: ServerNode, port: number, database: string): Promise<vo
       return readyCount === 2;
     },
   });
+}
+
+/** The simulator loads a target's roles again for each run, and the shared decoder is too large for that. */
+function completePackets(bytes: Buffer): { type: string; body: Buffer }[] {
+  const end = bytes.length < HEADER_BYTES ? Infinity : 1 + bytes.readInt32BE(1);
+  if (end < HEADER_BYTES || end > bytes.length) return [];
+  const first = { type: bytes.toString('latin1', 0, 1), body: bytes.subarray(HEADER_BYTES, end) };
+  return [first, ...completePackets(bytes.subarray(end))];
 }
 
 function packet(type: string, body: Buffer): Buffer {

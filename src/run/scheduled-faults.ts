@@ -174,23 +174,45 @@ function fixedVictims({ on }: FaultRequest, { needs }: Nemesis, cluster: Cluster
 }
 
 /** The generator's first operation that has one of these names; the ones before it are discarded. */
-function firstOf(names: readonly string[], generator: GeneratorLike, context: Context): Asked {
+function firstOf(
+  names: readonly string[],
+  generator: GeneratorLike,
+  context: Context,
+  sequel?: (rest: GeneratorLike) => GeneratorLike,
+): Asked {
   let rest = generator;
   for (let i = 0; i < POLLS_MAX; i++) {
     const step = nextOp(rest, context);
     if (typeof step !== 'object' || step === null) return step;
     const [op, next] = step;
-    if (names.includes(op.f)) return [op, null];
+    if (names.includes(op.f)) return [op, sequel?.(next) ?? null];
     rest = next;
   }
   return null;
 }
 
-/** Injects the first fault that the nemesis generates, without delay. Does not heal it. */
+/** The generator's next operation, if it is a preparatory fault. */
+function preparation(nemesis: Nemesis, rest: GeneratorLike): GeneratorLike {
+  if (nemesis.isPreparatory === undefined) return null;
+  const generator: Generator = {
+    op(context) {
+      const step = nextOp(rest, context);
+      if (typeof step !== 'object' || step === null) return step;
+      return nemesis.isPreparatory!(Object(step[0].value)) ? [step[0], null] : null;
+    },
+    update: () => generator,
+  };
+  return generator;
+}
+
+/** Injects the nemesis's first fault without delay, and the fault that prepares for it. Heals neither. */
 export function firstFault(nemesis: Nemesis, options: NemesisOptions): Generator {
   const begins = nemesis.faults.map(({ begin }) => begin);
   const generator: Generator = {
-    op: (context) => firstOf(begins, nemesis.generator({ ...options, intervalMs: 0 }), context),
+    op: (context) =>
+      firstOf(begins, nemesis.generator({ ...options, intervalMs: 0 }), context, (rest) =>
+        preparation(nemesis, rest),
+      ),
     update: () => generator,
   };
   return generator;

@@ -1,4 +1,5 @@
 /** Tracks, while a run is in progress, which nemeses have not yet injected a fault with a proven effect. */
+import { provesNemesis } from '../core/faults/fault-record.ts';
 import { type FaultRecord, faultsOf } from '../core/faults/faults.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { History } from '../core/history/history.ts';
@@ -41,8 +42,9 @@ export class UnprovenNemeses {
     return new UnprovenNemeses(next, this.#lengthMsMin);
   }
 
-  #proves({ effectCount, atMs, untilMs }: FaultRecord, nemesis: Nemesis): boolean {
+  #proves(fault: FaultRecord, nemesis: Nemesis): boolean {
+    const { atMs, untilMs } = fault;
     const isBrief = isPassing(nemesis) && (untilMs ?? atMs) - atMs < this.#lengthMsMin;
-    return effectCount > 0 && !isBrief;
+    return provesNemesis(fault) && !isBrief;
   }
 }

@@ -252,7 +252,10 @@ function endedEarly({ interrupted, incomplete }: RunEvidence): boolean {
 }
 
 function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
-  const own = run.faults.filter((fault) => fault.nemesis === nemesis);
+  // Shrinking may find that a preparatory fault causes the failure by itself.
+  const own = run.faults.filter(
+    (fault) => fault.nemesis === nemesis && (!fault.isPreparatory || isShrunk(run.scenario)),
+  );
   if (own.length === 0) return 'injected no fault';
   const negligible = own.find(({ isNegligible }) => isNegligible);
   // Shrinking makes a fault as small as the failure allows.
@@ -263,6 +266,8 @@ function idlenessOf(nemesis: string, run: RunRecord): string | undefined {
   if (effective.length === 0) {
     const reasons = own.map(whyIneffective);
     const why = reasons.includes(undefined) ? '' : ` (${reasons[0]})`;
+    if (run.faults.some((fault) => fault.nemesis === nemesis && fault.effectCount > 0))
+      return `took effect only with the faults that prepare for the requested ones${why}`;
     return `injected faults, but none is proven to have taken effect${why}`;
   }
   if (isShrunk(run.scenario) || effective.some((fault) => overlapsLoad(fault, run))) return undefined;

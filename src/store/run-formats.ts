@@ -295,6 +295,7 @@ const result = v.object({
       atMs: number,
       untilMs: v.nullable(number),
       effectCount: number,
+      isPreparatory: v.optional(v.literal(true)),
       evidence: v.object({}),
       repeatedEvidence: v.optional(strings),
       scheduleIndex: v.optional(v.number()),

@@ -15,3 +15,13 @@ it("a schedule is found from the option file's ancestors, but the working direct
   user.write('faults.yaml', '- { at: 1, fault: from-cwd, for: 1 }\n');
   expect(await error()).toContain('from-cwd');
 });
+
+it('a schedule can be a list in the option file', async () => {
+  const user = new InProcessUser({
+    'run.yaml': 'schedule:\n  - { at: 0.5, fault: kill, on: [n2], for: 100ms }\n',
+  });
+  const { faults } = await user.runJson(
+    'test raft --config run.yaml -t 2 -r 10 -s 1 --recovery 1 --no-report',
+  );
+  expect(faults).toMatchObject([{ f: 'kill', nodes: ['n2'], effectCount: 1 }]);
+});

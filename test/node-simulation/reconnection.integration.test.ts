@@ -61,3 +61,20 @@ it('a restart waits for a dependency whose proxy is out', async () => {
   expect(result.valid, result.reasons.join()).toBe(true);
   expect(result.faults[1].evidence.heldForDependencies).toEqual(['front-1']);
 });
+
+it('a run is unknown if it has forced reconnections but met no handshake', async () => {
+  const load = LOAD.replace('reconnecting-service', 'retrying-service');
+  const { result } = await run(
+    `${load} --nemesis-interval 0.2 --nemesis step --nemesis-option phase=handshake`,
+  );
+  expect(result.valid).toBe('unknown');
+  expect(result.reasons.join()).toMatch(/only with the faults that prepare .*no handshake matched/);
+});
+
+it('a make-up fault with a phase also forces the reconnection', async () => {
+  const { result } = await run(
+    `${LOAD} -t 2 --nemesis-interval 1000 --nemesis step --nemesis-option phase=handshake`,
+  );
+  expect(result.valid, result.reasons.join()).toBe(true);
+  expect(result.faults.find(({ isPreparatory }) => isPreparatory).atMs).toBeGreaterThan(2000);
+});

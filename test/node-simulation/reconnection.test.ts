@@ -1,7 +1,8 @@
 /** What programs see of a proxy outage, and of the step faults that end a connection. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { simProxyFaults } from '../../src/deployments/sim/faults/connection-faults.ts';
 import { SimStepFaults } from '../../src/deployments/sim/faults/step-faults.ts';
+import { TRAFFIC } from '../../src/protocols/testing/traffic.ts';
 import { TwoNodes } from './two-nodes.ts';
 
 const LINK = [{ from: 'n1', to: 'n2' }];
@@ -20,12 +21,14 @@ const CLIENT = `(function connect() {
     .on('data', (data) => (text += data)).on('error', ({ code }) => (ending = code))
     .on('close', () => (log(text.replaceAll('\\r\\n', ' ') + ending), setTimeout(connect, 2000)));
 })();`;
+const bytes = (text) => `Buffer.from(${JSON.stringify(text)}, 'latin1')`;
+const SILENT = "net.createServer((socket) => socket.on('error', () => {}).resume()).listen(80);";
 
-async function withServer() {
+async function withServer(server = SERVER) {
   const nodes = new TwoNodes();
   const proxy = simProxyFaults(nodes.world, nodes.network, nodes.world.machine('n1'));
   const steps = new SimStepFaults(nodes.world, nodes.network, () => {});
-  await nodes.start('n2', SERVER);
+  await nodes.start('n2', server);
   return { nodes, proxy, steps };
 }
 
@@ -104,4 +107,47 @@ it('a fault that ends a pool also closes the idle connections', async () => {
   await nodes.start('n1', idle + CLIENT);
   expect(nodes.output.sort()).toEqual(['EOF', 'idle EOF']);
   expect(steps.heal().evidence.byFault).toMatchObject([{ evidence: { firstHit: { othersEnded: 1 } } }]);
+});
+
+it.each([
+  ['after a timeout', 'setTimeout(() => socket.destroy(), 100)', 1],
+  ['with a FIN after a timeout', 'setTimeout(() => socket.end(), 100)', 1],
+  ['at once, as after a logout', 'socket.end()', 0],
+])('a fault in the recovery, if the program ends an unanswered connection %s', async (_, ending, count) => {
+  const { nodes, steps } = await withServer(SILENT);
+  steps.arm({ action: 'hold', nodes: ['n1'], step: '*', at: 'request', phase: 'recovery', times: 2 });
+  await nodes.start(
+    'n1',
+    `const socket = net.connect(80, 'n2', () => (socket.write('x'), ${ending})).resume();
+     await once(socket, 'close');
+     for (const each of [1, 2]) net.connect(80, 'n2').write('x');`,
+  );
+  expect(steps.heal().count).toBe(count);
+});
+
+it.each(['reset', 'cut'])("a %s at a server's greeting lets the connect succeed", async (action) => {
+  const greeting = bytes(TRAFFIC.mysql[0].slice(1));
+  const { nodes, steps } = await withServer(SILENT.replace('resume()', () => `write(${greeting})`));
+  steps.arm({ action, nodes: ['n1'], step: 'greeting', at: 'reply', ending: 'reset' });
+  await nodes.start('n1', "log(await failure(net.connect(80, 'n2', () => log('connected')).resume()));");
+  expect(nodes.output).toEqual(['connected', 'ECONNRESET']);
+});
+
+it.each([
+  ["in a program's write", ({ steps }) => vi.spyOn(steps.watcher, 'onWrite')],
+  ['in a timer of a fault', ({ nodes }) => vi.spyOn(nodes.world, 'pause')],
+  ['at the arrival of a packet', ({ nodes }) => vi.spyOn(nodes.network.middlebox, 'proxyFor')],
+])("an error of faultline %s is no node's exit, even if the program catches it", async (_, spy) => {
+  const { nodes, steps } = await withServer();
+  steps.arm({ action: 'pause', nodes: ['n1'], step: '*', at: 'reply' });
+  spy({ nodes, steps }).mockImplementation(() => {
+    throw new TypeError('a defect');
+  });
+  await expect(
+    nodes.start('n1', `process.on('uncaughtException', () => {}); ${CLIENT}`),
+  ).rejects.toMatchObject({
+    code: 'internal',
+    message: expect.stringContaining('a defect; this is a bug in faultline'),
+  });
+  expect(nodes.world.exits).toEqual([]);
 });

@@ -58,9 +58,11 @@ export function optionFields(specs: OptionSpecs): v.ObjectEntries {
   );
 }
 
-function optionSchema({ takes, list }: OptionSpec): v.GenericSchema {
+function optionSchema({ takes, list, takesMaps }: OptionSpec): v.GenericSchema {
   if (takes === undefined) return flag;
   const scalar = v.union([v.string(), v.number()], 'a string or a number');
+  if (takesMaps === true)
+    return v.union([scalar, v.array(v.record(v.string(), v.unknown()))], 'a file or a list of maps');
   if (list !== true) return scalar;
   const scalars = v.pipe(v.array(scalar), v.minLength(1, 'a non-empty list (omit it, or write none)'));
   if (takes !== 'NAME=VALUE') return v.union([scalar, scalars], 'a name or a list of names');
@@ -83,7 +85,8 @@ export function optionsAt(yaml: YamlFile, path: Path, fields: Readonly<Record<st
 
 function optionText(yaml: YamlFile, path: Path, value: unknown): string | true {
   if (value === true) return true;
-  if (Array.isArray(value)) return value.join(',');
+  if (Array.isArray(value))
+    return value.every((each) => typeof each === 'object') ? JSON.stringify(value) : value.join(',');
   if (typeof value !== 'object' || value === null) return String(value);
   // The value may be a string setting, for which 1.10 is not 1.1.
   return Object.entries(value)

@@ -171,6 +171,7 @@ export const FAULT_OPTIONS = {
   },
   schedule: {
     takes: 'FILE',
+    takesMaps: true,
     doc: 'Faults at fixed times: a YAML file, or [{ at: 5, fault: kill, on: leader, for: 10 }]',
   },
 } as const satisfies OptionSpecs;

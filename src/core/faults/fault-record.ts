@@ -18,6 +18,8 @@ export interface FaultRecord extends FaultTraits {
   readonly effectCount: number;
   /** An effect was observed, but was too small to count. `evidence.reason` says why. */
   readonly isNegligible?: true;
+  /** The fault only creates the situation that another one waits for. */
+  readonly isPreparatory?: true;
   readonly evidence: Readonly<Record<string, unknown>>;
   /** The fields of `evidence` that an earlier fault has too, because one heal ended both. */
   readonly repeatedEvidence?: readonly string[];
@@ -42,6 +44,11 @@ export function startupMs({ evidence }: FaultRecord): number {
 /** When the last fault ended. Infinity if one was never healed, and -Infinity without faults. */
 export function lastHealMs(faults: readonly Pick<FaultRecord, 'untilMs'>[]): number {
   return faults.reduce((latest, { untilMs }) => Math.max(latest, untilMs ?? Infinity), -Infinity);
+}
+
+/** Whether the fault shows that the system was tested under its nemesis. */
+export function provesNemesis({ effectCount, isPreparatory }: FaultRecord): boolean {
+  return effectCount > 0 && !isPreparatory;
 }
 
 /** Why the fault had no effect, if its evidence says so. */

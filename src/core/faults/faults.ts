@@ -14,12 +14,15 @@ import type { Nemesis } from './nemesis.ts';
 export type { FaultRecord };
 
 /** The part of a nemesis that is needed to derive its faults. */
-export type FaultSource = Pick<Nemesis, 'name' | 'faults' | 'endsTogether' | 'whyNegligible'>;
+export type FaultSource = Pick<
+  Nemesis,
+  'name' | 'faults' | 'endsTogether' | 'whyNegligible' | 'isPreparatory'
+>;
 
 type Evidence = Record<string, unknown>;
 
 /** A record under construction. `left` holds the nodes on which the fault is still active. */
-interface Draft extends Pick<FaultRecord, 'kind' | 'variant' | 'healedBy'> {
+interface Draft extends Pick<FaultRecord, 'kind' | 'variant' | 'healedBy' | 'isPreparatory'> {
   readonly nemesis: string;
   readonly f: string;
   readonly nodes: readonly NodeId[];
@@ -111,6 +114,7 @@ function injected(history: History, invocation: number, nemesis: FaultSource): D
     atMs: history.timeNsAt(invocation) / NS_PER_MS,
     untilMs: null,
     effectCount: outcome.count,
+    ...(nemesis.isPreparatory?.(value) && { isPreparatory: true }),
     evidence: error === undefined ? outcome.evidence : withError(outcome.evidence, error),
     ...(typeof value.scheduleIndex === 'number' && { scheduleIndex: value.scheduleIndex }),
   };

@@ -104,6 +104,11 @@ export interface Nemesis {
    * `value` is that of the operation that injected it.
    */
   whyNegligible?(fault: FaultRecord, value: Readonly<Record<string, unknown>>): string | undefined;
+  /**
+   * Whether the fault with this value only creates the situation that the fault before it waits for. Its
+   * effect does not prove that the nemesis has tested anything.
+   */
+  isPreparatory?(value: Readonly<Record<string, unknown>>): boolean;
   /** Further fields of the operation if a schedule names the nodes, such as the links to cut. */
   aimedAt?(
     nodes: readonly NodeId[],

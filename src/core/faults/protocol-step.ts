@@ -21,6 +21,8 @@ export interface ProtocolStep {
   readonly protocol?: 'postgres' | 'mysql' | 'redis' | 'http';
   /** Set if the request sets up its connection, as a login does. */
   readonly isHandshake?: boolean;
+  /** The other names that release 0.3.0 gave these requests. They can contain values, so never show them. */
+  readonly formerNames?: ReadonlySet<string>;
 }
 
 /** As the name in a step fault, it matches every step. */

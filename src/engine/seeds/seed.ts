@@ -312,7 +312,7 @@ export function seedResultOf(scenario: Scenario, outcome: RunOutcome, replayed: 
 
 /** A simulated network fault always works, so if it stopped nothing on its links, nothing was sent there. */
 function metSilence(nemesis: string, { faults, trace, awaitingNemeses }: RunOutcome): boolean {
-  const own = faults.filter((fault) => fault.nemesis === nemesis);
+  const own = faults.filter((fault) => fault.nemesis === nemesis && !fault.isPreparatory);
   const hasLinks =
     awaitingNemeses?.includes(nemesis) || own.some(({ evidence }) => Number(evidence.links) > 0);
   return trace !== undefined && hasLinks && own.every(({ effectCount }) => effectCount === 0);

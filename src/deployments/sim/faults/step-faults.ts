@@ -1,6 +1,11 @@
 /** Injects step faults: each waits for its request or reply, and then acts on that connection or its node. */
 import type { Effect, StepFaults } from '../../../core/cluster.ts';
-import { ANY_STEP, type StepFault, type StepHit } from '../../../core/faults/protocol-step.ts';
+import {
+  ANY_STEP,
+  type ProtocolStep,
+  type StepFault,
+  type StepHit,
+} from '../../../core/faults/protocol-step.ts';
 import type { NodeId } from '../../../core/node.ts';
 import type { SimEvent } from '../../../sim/event-queue.ts';
 import type { Network } from '../../../sim/kernel/net/stack.ts';
@@ -11,6 +16,8 @@ import type { SimWorld } from '../../../sim/world.ts';
 
 /** A reply to a client can take several writes, and its node is killed after the last. */
 const REPLY_MS = 0.5;
+/** The time from the end of a caller's connect until a server's greeting can reach it. */
+const GREETING_MS = 1;
 const EVIDENCE_OF = {
   reset: 'connectionsReset',
   hold: 'messagesHeld',
@@ -20,6 +27,7 @@ const EVIDENCE_OF = {
   cut: 'repliesCut',
 } as const satisfies Record<StepFault['action'], string>;
 const AWAITED = { handshake: 'handshake', recovery: 'reconnection' } as const;
+const STEPS_SHOWN_MAX = 12;
 
 interface Armed {
   readonly fault: StepFault;
@@ -47,7 +55,8 @@ export class SimStepFaults implements StepFaults {
     this.#world = world;
     this.#network = network;
     this.#restart = restart;
-    network.middlebox.onWrite = (sender, data) => this.watcher.onWrite(sender, data);
+    network.middlebox.onWrite = (sender, data) =>
+      world.selfCheck.guard('the injection of step faults', () => this.watcher.onWrite(sender, data));
   }
 
   arm(fault: StepFault): Effect {
@@ -56,7 +65,7 @@ export class SimStepFaults implements StepFaults {
   }
 
   heal(): Effect {
-    const effects = this.#armed.splice(0).map(effectOf);
+    const effects = this.#armed.splice(0).map((armed) => effectOf(armed, this.#seenSteps));
     for (const [event, task] of this.#pending) {
       event.cancel();
       this.#pending.delete(event);
@@ -68,7 +77,9 @@ export class SimStepFaults implements StepFaults {
   #onStep(event: StepEvent): void {
     const { sender } = event;
     if (sender.isHeld || serverEnd(event)?.isIntercepted) return;
-    const waiting = this.#armed.filter((each) => isWaitingFor(each, event));
+    const waiting = this.#armed.filter(
+      (each) => isWaitingFor(each, event) && this.#matchesName(each.fault, event),
+    );
     for (const { matchCounts } of waiting) matchCounts.set(sender, (matchCounts.get(sender) ?? 0) + 1);
     const armed = waiting.find(
       ({ fault, matchCounts }) => matchCounts.get(sender)! > (fault.skip ?? 0) && canAffect(fault, event),
@@ -83,10 +94,29 @@ export class SimStepFaults implements StepFaults {
     if (fault.action === 'cut') hits.push({ ...hit, keptBytes: keptBytes(fault, event) });
     else hits.push(others.length > 0 ? { ...hit, othersEnded: others.length } : hit);
     for (const other of others) other.cut(fault.action === 'reset' ? 'reset' : 'close');
-    if (fault.action === 'cut') sender.cut(fault.ending ?? 'close', event.offset + keptBytes(fault, event));
-    else if (fault.action === 'close')
-      serverEnd(event)!.cut('close', event.at === 'reply' ? event.offset : 0);
+    if (fault.action === 'cut' || fault.action === 'close') this.#cut(fault, event, machine);
     else this.#inject(fault, event, machine);
+  }
+
+  #cut(fault: StepFault, event: StepEvent, machine: Machine): void {
+    const { sender, at, offset } = event;
+    if (fault.action === 'cut') sender.cut(fault.ending ?? 'close', offset + keptBytes(fault, event));
+    else serverEnd(event)!.cut('close', at === 'reply' ? offset : 0);
+    const waitMs = connectWaitMs(sender);
+    if (waitMs === 0) return;
+    sender.hold();
+    this.#after(waitMs, machine, () => sender.release());
+  }
+
+  get #seenSteps(): ProtocolStep[] {
+    return [...this.watcher.steps, ...this.watcher.handshakeSteps];
+  }
+
+  /** Another case, or a name of release 0.3.0, counts only if no step of the node has the exact name. */
+  #matchesName({ step: prefix }: StepFault, { step, formerName }: StepEvent): boolean {
+    if (prefix === ANY_STEP || step.name.startsWith(prefix)) return true;
+    if (!startsInAnyCase(step.name, prefix) && !formerName?.startsWith(prefix)) return false;
+    return !this.#seenSteps.some(({ node, name }) => node === step.node && name.startsWith(prefix));
   }
 
   /** The server's ends of the caller's other connections to the same port. */
@@ -105,7 +135,7 @@ export class SimStepFaults implements StepFaults {
       this.#after(REPLY_MS, machine, () => this.#kill(machine, durationMs));
     else {
       sender.hold();
-      this.#after(action === 'hold' ? durationMs : 0, machine, () => {
+      this.#after(action === 'hold' ? durationMs : connectWaitMs(sender), machine, () => {
         // The other end of a connection exists only after the handshake.
         if (action !== 'hold' && sender.peer !== null) sender.resetBothEnds();
         if (action === 'kill') this.#kill(machine, durationMs);
@@ -141,9 +171,16 @@ function serverEnd({ sender }: StepEvent): Endpoint | null {
   return sender.isActiveOpen ? sender.peer : sender;
 }
 
+/**
+ * A simulated server can greet while its SYN-ACK is in flight, whereas Linux waits for the caller's ACK. A
+ * fault at the greeting must let the connect succeed first.
+ */
+function connectWaitMs(sender: Endpoint): number {
+  return sender.isActiveOpen || sender.peer!.isEstablished ? 0 : sender.inFlightMs + GREETING_MS;
+}
+
 function isWaitingFor({ fault, hits, sinceNs }: Armed, { step, at, sender }: StepEvent): boolean {
   if (hits.length >= (fault.times ?? 1) || fault.at !== at || !fault.nodes.includes(step.node)) return false;
-  if (fault.step !== ANY_STEP && !step.name.startsWith(fault.step)) return false;
   if (fault.phase === undefined) return !step.isHandshake || fault.step !== ANY_STEP;
   if (step.isFromClient) return false;
   if (fault.phase === 'handshake') return step.isHandshake === true;
@@ -168,10 +205,25 @@ function keptBytes({ keepRatio = 0.5 }: StepFault, { data, offset }: StepEvent):
   return Math.max(1, Math.min(bytes - 1, Math.floor(bytes * keepRatio)));
 }
 
-function effectOf({ fault: { action, phase }, hits }: Armed): Effect {
+function startsInAnyCase(name: string, prefix: string): boolean {
+  return name.toLowerCase().startsWith(prefix.toLowerCase());
+}
+
+/** If the fault's nodes never had its step, the reason tells the user what to aim at instead. */
+function missReason({ step, nodes, phase }: StepFault, seen: readonly ProtocolStep[]): string {
+  const reason = `no ${phase === undefined ? 'request' : AWAITED[phase]} matched in time`;
+  const owners = new Set(seen.filter(({ name }) => startsInAnyCase(name, step)).map(({ node }) => node));
+  if (step === ANY_STEP || seen.length === 0 || nodes.some((node) => owners.has(node))) return reason;
+  if (owners.size > 0) return `${reason}; that step occurred only on ${[...owners].join(', ')}`;
+  const names = [...new Set(seen.map(({ name }) => JSON.stringify(name)))];
+  const rest = names.length > STEPS_SHOWN_MAX ? ` and ${names.length - STEPS_SHOWN_MAX} more` : '';
+  return `${reason}; the steps so far were ${names.slice(0, STEPS_SHOWN_MAX).join(', ')}${rest}`;
+}
+
+function effectOf({ fault, hits }: Armed, seen: readonly ProtocolStep[]): Effect {
   const [first, ...laterHits] = hits;
-  const awaited = phase === undefined ? 'request' : AWAITED[phase];
-  if (first === undefined) return { count: 0, evidence: { reason: `no ${awaited} matched in time` } };
+  if (first === undefined) return { count: 0, evidence: { reason: missReason(fault, seen) } };
+  const { action } = fault;
   const isOfNodes = action === 'pause' || action === 'kill';
   const evidence = { [EVIDENCE_OF[action]]: isOfNodes ? hits.map(({ node }) => node) : hits.length };
   const later = laterHits.length > 0 && { laterHits };

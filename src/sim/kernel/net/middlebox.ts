@@ -90,7 +90,7 @@ export class Middlebox {
     return this.proxies.find((proxy) => proxy.carries(endpoint));
   }
 
-  /** The connection that this end opened has failed, or the other side has closed it first. */
+  /** The connection that this end opened has failed, was abandoned, or was closed by the other side first. */
   onLost(endpoint: Endpoint): void {
     const key = callerAndPort(endpoint);
     this.#lostCounts.set(key, (this.#lostCounts.get(key) ?? 0) + 1);

@@ -68,7 +68,9 @@ export class NetworkStack {
     this.listeners = new PortTable(this.address);
     this.udp = new PortTable(this.address);
     this.#process = new Process(machine);
-    this.#process.handler = { onMessage: (_: NodeId, packet: KernelPacket) => packet.arrive() };
+    this.#process.handler = {
+      onMessage: (_: NodeId, packet: KernelPacket) => this.#run(() => packet.arrive()),
+    };
     machine.onPowerOff = () => {
       for (const endpoint of this.#endpoints()) endpoint.vanish();
       this.tcpPorts.clear();
@@ -139,7 +141,16 @@ export class NetworkStack {
   }
 
   after(delayMs: number, fn: () => void): SimEvent {
-    return this.world.callLater(this.#process, Math.ceil(delayMs * 1e6), fn, Math.ceil(delayMs));
+    return this.world.callLater(
+      this.#process,
+      Math.ceil(delayMs * 1e6),
+      () => this.#run(fn),
+      Math.ceil(delayMs),
+    );
+  }
+
+  #run(event: () => void): void {
+    this.world.selfCheck.guard('the simulated network', event);
   }
 }
 

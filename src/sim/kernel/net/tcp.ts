@@ -58,6 +58,9 @@ const CORK_MS = 200;
 /** The time that a middlebox takes to respond with a reset. */
 const MIDDLEBOX_MS = 0.2;
 
+/** A program that closes sooner after a write has not waited for a reply, as after a logout. */
+const ABANDONED_AFTER_NS = 10e6;
+
 /** A middlebox discards the packets of a `dropped` connection, and rejects those of a `forgotten` one. */
 type Path = 'open' | 'dropped' | 'forgotten';
 
@@ -179,6 +182,9 @@ export class Endpoint {
   /** A proxy discards what the peer sends to this end. */
   #isIntercepted = false;
   #cut: Cut | null = null;
+  /** The time of the connect, or of the first write since data last arrived. Infinity if data came last. */
+  #unansweredSinceNs = Infinity;
+  #isLossReported = false;
 
   static connect(
     stack: NetworkStack,
@@ -337,6 +343,7 @@ export class Endpoint {
   write(data: Uint8Array): number {
     const count = Math.min(data.length, this.roomBytes);
     this.lastUsedNs = this.#stack.world.nowNs;
+    this.#unansweredSinceNs = Math.min(this.#unansweredSinceNs, this.lastUsedNs);
     const actions = this.#actions;
     actions?.operations.onSend(this, count);
     actions?.add(this.machine.id, {
@@ -352,6 +359,7 @@ export class Endpoint {
   }
 
   shutdown(): void {
+    this.#reportIfAbandoned();
     if (this.#fin === 'none') {
       this.#fin = 'queued';
       this.#closesFirst = !this.hasFin;
@@ -405,6 +413,7 @@ export class Endpoint {
   }
 
   #release(): void {
+    this.#reportIfAbandoned();
     this.#recordClose();
     this.#isClosed = true;
     this.onChange = null;
@@ -456,6 +465,11 @@ export class Endpoint {
   resetBothEnds(): void {
     this.#onReset();
     this.#peer!.#onReset();
+  }
+
+  /** The time until all that this end has sent has arrived. */
+  get inFlightMs(): number {
+    return Math.max(0, this.#lastArrivalNs - this.#stack.world.nowNs) / 1e6;
   }
 
   get isIntercepted(): boolean {
@@ -659,9 +673,17 @@ export class Endpoint {
     this.onChange?.('state');
   }
 
-  /** Call before `error` or `hasFin` is set, so that each connection counts once. */
+  /** Call before `error` or `hasFin` is set. */
   #reportLoss(): void {
-    if (this.isActiveOpen && this.error === null && !this.hasFin) this.#stack.middlebox.onLost(this);
+    if (!this.isActiveOpen || this.error !== null || this.hasFin || this.#isLossReported) return;
+    this.#isLossReported = true;
+    this.#stack.middlebox.onLost(this);
+  }
+
+  /** A program that ends a connection after it has waited in vain, as at a timeout, has lost it too. */
+  #reportIfAbandoned(): void {
+    const hasWaited = this.#stack.world.nowNs - this.#unansweredSinceNs >= ABANDONED_AFTER_NS;
+    if (hasWaited && this.isEstablished && this.machine.process !== null) this.#reportLoss();
   }
 
   // ---- receiving --------------------------------------------------------------------------------
@@ -709,8 +731,10 @@ export class Endpoint {
       this.#fail('ECONNRESET');
       this.#sendControl('RST');
     } else {
-      if (data !== null) this.#received.push(data);
-      else if (type === 'FIN') {
+      if (data !== null) {
+        this.#received.push(data);
+        this.#unansweredSinceNs = Infinity;
+      } else if (type === 'FIN') {
         if (this.#peer!.#closesFirst || this.#peer!.#isIntercepted) this.#reportLoss();
         this.hasFin = true;
         this.#ageClaim();
@@ -726,6 +750,7 @@ export class Endpoint {
 
   #onConnected(): void {
     const { middlebox, world } = this.#stack;
+    this.#unansweredSinceNs = world.nowNs;
     if (middlebox.replacesLost(this)) this.reconnectedNs = world.nowNs;
     middlebox.onConnected(this);
   }

@@ -2,6 +2,7 @@
 import type { ProtocolStep, StepFault } from '../../../core/faults/protocol-step.ts';
 import type { Call } from '../../../protocols/call.ts';
 import { ConnectionDecoder } from '../../../protocols/decoder.ts';
+import { FormerNamer } from '../../../protocols/former-names.ts';
 import type { Endpoint } from '../net/tcp.ts';
 
 /** Bounds the list if a program puts values into its requests that are not recognized as such. */
@@ -12,6 +13,8 @@ const UNANSWERED_MAX = 64;
 /** A program is about to send the request or the reply of a step. */
 export interface StepEvent {
   readonly step: ProtocolStep;
+  /** The request's name in release 0.3.0, if that was another. */
+  readonly formerName?: string | undefined;
   readonly at: StepFault['at'];
   readonly sender: Endpoint;
   /** The bytes of the write. */
@@ -22,6 +25,7 @@ export interface StepEvent {
 
 interface Conversation {
   readonly decoder: ConnectionDecoder;
+  readonly formerNamer: FormerNamer;
   /** The calls whose request or reply the decoder has found in the current write. */
   readonly found: Call[];
   requestBytes: number;
@@ -37,6 +41,7 @@ export class StepWatcher {
   readonly #conversations = new WeakMap<Endpoint, Conversation>();
   readonly #steps = new Map<string, ProtocolStep>();
   readonly #handshakeSteps = new Map<string, ProtocolStep>();
+  readonly #formerNames = new WeakMap<Call, string>();
   #isStopped = false;
 
   constructor(onStep: (event: StepEvent) => void, onHandshake?: (event: StepEvent) => void) {
@@ -86,11 +91,12 @@ export class StepWatcher {
       requests.push(undefined);
     for (const call of requests) {
       const step = protocolStep(sender, call);
-      this.#list(step);
+      const formerName = call && this.#recordFormerName(call, conversation);
+      this.#list(step, formerName);
       if (call === undefined || decoder.isOpaque('server')) unanswered.push({ step, offset: requestBytes });
       if (unanswered.length > UNANSWERED_MAX) unanswered.shift();
       const offset = Math.max(0, (call?.request.start ?? 0) - requestBytes);
-      this.#report({ step, at: 'request', sender, data, offset });
+      this.#report({ step, formerName, at: 'request', sender, data, offset });
     }
   }
 
@@ -101,17 +107,30 @@ export class StepWatcher {
     for (const call of found.splice(0)) {
       const step = protocolStep(sender.peer!, call);
       if (!hasRequest(call)) this.#list(step);
-      this.#report({ step, at: 'reply', sender, data, offset: Math.max(0, call.reply!.start - replyBytes) });
+      const offset = Math.max(0, call.reply!.start - replyBytes);
+      this.#report({ step, formerName: this.#formerNames.get(call), at: 'reply', sender, data, offset });
     }
     // An opaque write counts as the reply to every request that the server has read by then.
     while (unanswered.length > 0 && unanswered[0]!.offset < sender.readByteCount)
       this.#report({ step: unanswered.shift()!.step, at: 'reply', sender, data, offset: 0 });
   }
 
-  #list(step: ProtocolStep): void {
+  #recordFormerName(call: Call, { formerNamer }: Conversation): string | undefined {
+    const name = formerNamer.nextName(call);
+    if (name === call.name) return undefined;
+    this.#formerNames.set(call, name);
+    return name;
+  }
+
+  #list(step: ProtocolStep, formerName?: string): void {
     const steps = step.isHandshake ? this.#handshakeSteps : this.#steps;
     const key = `${step.node} ${step.isFromClient} ${step.name}`;
     if (steps.size < STEPS_MAX && !steps.has(key)) steps.set(key, step);
+    const listed = steps.get(key);
+    if (formerName === undefined || listed === undefined) return;
+    const { formerNames = new Set<string>() } = listed;
+    if (formerNames.size < STEPS_MAX && !formerNames.has(formerName))
+      steps.set(key, { ...listed, formerNames: new Set(formerNames).add(formerName) });
   }
 
   #report(event: StepEvent): void {
@@ -127,7 +146,7 @@ function newConversation(): Conversation {
     onRequest: (call) => isStep(call) && hasRequest(call) && found.push(call),
     onReply: (call) => isStep(call) && found.push(call),
   });
-  return { decoder, found, requestBytes: 0, replyBytes: 0, unanswered: [] };
+  return { decoder, formerNamer: new FormerNamer(), found, requestBytes: 0, replyBytes: 0, unanswered: [] };
 }
 
 function isStep({ isHandshake, isControl, name }: Call): boolean {
