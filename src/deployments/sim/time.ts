@@ -5,6 +5,7 @@
  */
 import { FaultlineError } from '../../core/errors.ts';
 import type { Time } from '../../core/time.ts';
+import { enterProgram } from '../../env/assertions/ambient.ts';
 import type { SimWorld } from '../../sim/world.ts';
 import { Watchdog } from './guards/watchdog.ts';
 
@@ -90,7 +91,7 @@ export class SimTime implements Time {
           // Native programs count their progress, and most of their work is done by the tracer.
           mayBeSlow: () => this.#isUnwatched || this.#world.progressCount > 0,
           actor: () => this.#world.actor,
-          onTerminate: () => this.#guard.disarm(),
+          onTerminate: () => this.#restoreProcess(),
           onHang: (hang) => reject(this.#world.selfCheck.failure ?? this.#guard.failure ?? hang),
         });
         this.#loop(() => this.#diversion !== undefined || done(), watchdog).then(resolve, reject);
@@ -101,6 +102,13 @@ export class SimTime implements Time {
     const task = this.#diversion;
     this.#diversion = undefined;
     if (task !== undefined) await task();
+  }
+
+  /** A terminated slice runs no `finally` block, and later runs share this process. */
+  #restoreProcess(): void {
+    this.#guard.disarm();
+    // Otherwise the hung program would receive the assertions of every later run's clients.
+    enterProgram(null);
   }
 
   async #loop(done: () => boolean, watchdog: Watchdog): Promise<void> {
