@@ -165,6 +165,7 @@ export { synchronize } from './core/generators/synchronize.ts';
 export { timeLimit } from './core/generators/time-limit.ts';
 export { untilOk } from './core/generators/until-ok.ts';
 export { type Access, operationAccess } from './core/history/access.ts';
+export { opsByCounter } from './core/history/counter-ops.ts';
 export {
   History,
   NEMESIS_PROCESS,

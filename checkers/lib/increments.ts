@@ -1,5 +1,5 @@
 /** Increments of a counter, which tests name `inc` or `increment`. */
-import type { History } from '../../src/index.ts';
+import { type History, opsByCounter } from '../../src/index.ts';
 
 export function isIncrement(f: string): boolean {
   return f === 'inc' || f === 'increment';
@@ -23,26 +23,20 @@ export function startsAboveZero(history: History): boolean {
 }
 
 /**
- * Whether the counter model can judge the history without being told the initial value. The totals 1, 2, 3
+ * Whether the counter model can check the history without being told the initial value. The totals 1, 2, 3
  * show that the counter started at 0. Totals that repeat (5, 5) or leave a gap (5, 7) are wrong whatever the
  * initial value was. Totals such as 5, 6, 7 decide nothing, because they are right only if it was 4.
  */
 export function hasDecisiveTotals(history: History): boolean {
-  const counters = new Map<unknown, { attempts: number; totals: number[] }>();
-  for (const { index, type, f, key, value } of history) {
-    if (type !== 'invoke' || !isIncrement(f)) continue;
-    const counter = counters.get(key) ?? { attempts: 0, totals: [] };
-    counters.set(key, counter);
-    const end = history.pairOf(index);
-    const [outcome, total] = end < 0 ? ['info'] : [history.typeAt(end), history.valueAt(end)];
-    if (outcome !== 'fail') counter.attempts += typeof value === 'number' ? value : 1;
-    if (outcome === 'ok' && value === null && typeof total === 'number') counter.totals.push(total);
-  }
-  const all = [...counters.values()];
-  for (const { attempts, totals } of all) {
-    totals.sort((a, b) => a - b);
+  const lowestTotals: (number | undefined)[] = [];
+  for (const ops of opsByCounter(history)) {
+    const increments = ops.filter(({ f }) => isIncrement(f));
+    if (increments.length === 0) continue;
+    const attempts = increments.reduce((sum, { amount, hasFailed }) => sum + (hasFailed ? 0 : amount), 0);
+    const totals = increments.flatMap(({ total }) => total ?? []).sort((a, b) => a - b);
     const hasGap = totals.at(-1)! - totals[0]! >= attempts;
     if (hasGap || new Set(totals).size < totals.length) return true;
+    lowestTotals.push(totals[0]);
   }
-  return all.length > 0 && all.every(({ totals }) => totals[0] === 1);
+  return lowestTotals.length > 0 && lowestTotals.every((total) => total === 1);
 }

@@ -1,4 +1,5 @@
 /** The model `counter` starts at 0 and skips no number. The totals in a file can put both rules in doubt. */
+import { type CounterOp, opsByCounter } from '../../core/history/counter-ops.ts';
 import type { History } from '../../core/history/history.ts';
 import type { CheckedReading, Doubt } from './checked-reading.ts';
 import { type CheckerRequest, optionNamesOf } from './checker-selection.ts';
@@ -52,17 +53,13 @@ function isUpdate({ before, after }: Transition): boolean {
 
 /** Each counter's transitions, from its lowest total. The result is empty if a counter can decrease. */
 function transitionsByCounter(history: History): Transition[][] {
-  const counters = new Map<unknown, Transition[]>();
-  for (const { index, type, process, f, key, value } of history) {
-    if (type !== 'invoke' || process === 'nemesis') continue;
-    const amount = f === 'read' ? 0 : Number(value ?? 1);
-    if (f === 'decrement' || amount < 0) return [];
-    const end = history.pairOf(index);
-    const returnsTotal = value === null || f === 'add-and-get';
-    const after = returnsTotal && end >= 0 && history.typeAt(end) === 'ok' ? history.valueAt(end) : undefined;
-    if (typeof after !== 'number') continue;
-    if (!counters.has(key)) counters.set(key, []);
-    counters.get(key)!.push({ before: after - amount, after });
-  }
-  return [...counters.values()].map((transitions) => transitions.sort((a, b) => a.before - b.before));
+  const counters = opsByCounter(history);
+  if (counters.some((ops) => ops.some(({ amount }) => amount < 0))) return [];
+  return counters.map(sortedTransitions).filter((transitions) => transitions.length > 0);
+}
+
+function sortedTransitions(ops: readonly CounterOp[]): Transition[] {
+  return ops
+    .flatMap(({ amount, total }) => (total === undefined ? [] : { before: total - amount, after: total }))
+    .sort((a, b) => a.before - b.before);
 }
