@@ -63,7 +63,7 @@ const CASES: Readonly<Record<string, () => Promise<void>>> = {
   },
 
   async suite() {
-    const answer = await user.runJson('suite suite.yaml -j 1 --out whole');
+    const answer = await user.runJson('suite suite.yaml -j 1 --night a --out whole');
     expect(answer).toMatchObject({ valid: false, failures: [expect.any(Object)], exitCode: 1 });
     expect(exists('whole/index.html')).toBe(true);
   },

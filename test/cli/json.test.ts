@@ -61,7 +61,7 @@ describe('the schema of --json', () => {
 
   it('matches a suite', async () => {
     const tests = 'tests: [{ targets: raft, workloads: register, nemeses: none, seeds: 1, time-limit: 1 }]';
-    const answer = await new InProcessUser({ 'suite.yaml': tests }).runJson('suite suite.yaml');
+    const answer = await new InProcessUser({ 'suite.yaml': tests }).runJson('suite suite.yaml --night a');
     expectSchema(answer, fieldsAfter('## `suite`'));
   });
 

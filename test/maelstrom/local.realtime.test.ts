@@ -102,7 +102,9 @@ describe('real nodes', () => {
     expect(user.read('store/latest/results.edn')).toMatch(
       /:servers \{:send-count 0,[\s\S]*\n :valid\? true\}\n$/,
     );
+    // On a busy machine the restart is slow, which a warning then reports.
+    const valid = /^VALID.*\n( {2}warning: .*\n)* {2}✓ unique-ids/;
     for (const stored of ['store/latest', 'store/latest/history.edn'])
-      expect((await user.run(`check ${stored} --no-report`)).stdout).toMatch(/^VALID.*\n {2}✓ unique-ids/);
+      expect((await user.run(`check ${stored} --no-report`)).stdout).toMatch(valid);
   });
 });

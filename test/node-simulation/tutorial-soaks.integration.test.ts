@@ -78,7 +78,7 @@ describe('the tutorial in the simulator', () => {
     const suite =
       'tests:\n  - { targets: ./my-server.ts, on: sim, nemeses: pause, seeds: 1, time-limit: 3, rate: 20 }\n';
     const { exitCode, stdout, stderr } = await userWith(tutorial.inMemory(), { 'suite.yaml': suite }).run(
-      'suite suite.yaml --jobs 1',
+      'suite suite.yaml --jobs 1 --night one',
     );
     expect(exitCode, stdout + stderr).toBe(0);
   });

@@ -253,7 +253,7 @@ describe('an interrupted suite', () => {
       project.suite({ context, firstSeed: 1 }),
     );
     expect(outcome).toMatchObject({ valid: false, cells: [{ valid: true }, { valid: false, report }] });
-    for (const runsDir of ['runs', 'killed']) expectRed(project, runsDir);
+    for (const runsDir of ['runs', 'killed']) await expectRed(project, runsDir);
   });
 
   /** Stops at the first event of this kind. */

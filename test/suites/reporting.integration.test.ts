@@ -123,7 +123,7 @@ describe('faults that are left open', () => {
       't.mjs': register(),
       's.yaml': `tests: [{ targets: ./t.mjs, ${SHORT} }]`,
     });
-    expect((await user.run('suite s.yaml -j 1 --shard 1/1 --out o')).exitCode).toBe(0);
+    expect((await user.run('suite s.yaml -j 1 --night a --shard 1/1 --out o')).exitCode).toBe(0);
     const head = JSON.parse(user.read('o/suite.json'));
     // As an earlier version stored it.
     const cells = [{ ...head.cells[0], column: 'drawn faults on local', drawsFaults: undefined }];
@@ -139,7 +139,7 @@ describe('faults that are left open', () => {
       't.mjs': register(),
       's.yaml': `tests: [{ targets: ./t.mjs, ${SHORT} }]`,
     });
-    await user.run('suite s.yaml -j 1 --shard 1/2 --out o');
+    await user.run('suite s.yaml -j 1 --night a --shard 1/2 --out o');
     expect(await user.runJson('merge o')).toMatchObject({ exitCode: 2, troubles: [{ isShard: true }] });
     expect((await user.run('merge o --out m')).stdout).toMatch(/^ {2}shard 2 of 2: its results are missing/m);
     expect(user.read('m/index.html')).toContain('1 shard missing or incomplete');
