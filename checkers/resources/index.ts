@@ -172,6 +172,11 @@ function check(
         `updates of ${name} change only one field, so they cannot undo each other; ` +
           'add a second text field to the example',
       );
+    else if (hasPartialUpdate === false && updatedFields?.length > 0)
+      warnings.push(
+        `updates of ${name} send whole records, so the run does not test whether concurrent updates of ` +
+          'different fields undo each other; if the server accepts part of a record, send {changes}',
+      );
   const isLimited = examined.count > 0 && warnings.length > 0;
   const singleRunWarning = examined.count > 0 && untestedWarning(history, shapes);
   return validResult({

@@ -265,3 +265,13 @@ it('warns that one field cannot show a lost update', () => {
   expect(warnings('title')).toEqual([expect.stringContaining('a second text field')]);
   expect(warnings('title', 'text')).toBeUndefined();
 });
+
+it('warns that whole records cannot show a race between fields', () => {
+  const history = historyOf(scripted([create(), read(note(1))]));
+  const warnings = (...updatedFields: string[]) =>
+    plugin
+      .create({ resources: [{ name: '/notes/', hasPartialUpdate: false, updatedFields }] })
+      .check(history, contextOf()).warnings;
+  expect(warnings('title', 'text')).toEqual([expect.stringMatching(/whole records.*send \{changes\}/)]);
+  expect(warnings()).toBeUndefined();
+});

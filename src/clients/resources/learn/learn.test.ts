@@ -355,13 +355,14 @@ it('does not take the status of an envelope for that of a task', async () => {
 });
 
 it.each([
-  ['update', ({ method }) => (method === 'PUT' ? [405] : undefined)],
+  ['update', ({ method }) => (['PATCH', 'PUT'].includes(method) ? [405] : undefined)],
   ['delete', ({ method }) => (method === 'DELETE' ? [405] : undefined)],
   ['list', ({ method, url }) => (method === 'GET' && url.pathname === PATH ? [405] : undefined)],
   ['conditionalUpdate', undefined],
 ])('shows YAML that makes the check learn "%s"', async (operation, intercept) => {
-  const style = { update: 'put', etag: 'ignored' };
+  const style = { etag: 'ignored' };
   const { notes } = await learnedFrom({ style, intercept });
   const [yaml] = new RegExp(`resources: .* ${operation}: .*`).exec(notes);
+  expect(yaml.includes('{changes}')).toBe(operation === 'update');
   expect((await learnedFrom({ style, given: parse(yaml).resources[PATH] })).facts[operation]).toBeTruthy();
 });

@@ -16,7 +16,8 @@ export function operationAdvice(lab: Lab, operation: OptionalOperation): string 
     `${operation}: ${flowYaml(sampleStep(lab, operation))}`,
   ];
   const yaml = `resources: { ${flowYaml(lab.name)}: { ${fields.join(', ')} } }`;
-  return `add your server's request to the target, as in: ${yaml}`;
+  const body = operation === 'update' ? ' (with {changes}, or {record} only if it needs all fields)' : '';
+  return `add your server's request to the target${body}, as in: ${yaml}`;
 }
 
 function sampleStep(lab: Lab, operation: OptionalOperation): unknown {
@@ -30,7 +31,7 @@ function sampleStep(lab: Lab, operation: OptionalOperation): unknown {
   const item = itemPath(lab) ?? `${collection.replace(/\/$/, '')}/{id}`;
   return {
     read: `GET ${item}`,
-    update: { request: `PUT ${item}`, json: '{record}' },
+    update: { request: `PATCH ${item}`, json: '{changes}' },
     delete: `DELETE ${item}`,
     list: `GET ${collection}`,
   }[operation];
