@@ -305,7 +305,7 @@ async function runAssembled(
   };
   const onNote = (text: string): void => request.onNote?.(mask.text(text));
   const watched = { ...request, onNote, ...(request.recorder !== undefined && { onNodeEvent }) };
-  const fileGuard = UserFileGuard.forExistingTests(parts);
+  const fileGuard = UserFileGuard.forExistingTests(parts, onNote);
   const cluster = await startCluster(watched, parts, onLog, userErrors);
   request.onCluster?.(cluster);
   const shortRecovery =
@@ -330,7 +330,7 @@ async function runAssembled(
     .finally(() => cluster.close())
     .finally(() => {
       // A server may write its file late, or only when it stops.
-      for (const sentence of fileGuard?.saveChangedFiles() ?? []) onNote(sentence);
+      fileGuard?.saveChangedFiles();
     });
   const { scenario } = periods;
   const lastWords = cluster.lastWords?.() ?? [];

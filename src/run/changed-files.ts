@@ -6,7 +6,9 @@ import type { Parts } from './assemble.ts';
 
 const ENTRIES_MAX = 2000;
 const NAMED_MAX = 5;
-const SKIPPED = /^(\..*|node_modules|__pycache__|runs|suites|latest|\d{8}T\d{6}\.\d{3}Z-.*)$/;
+const SKIPPED = /^(node_modules|__pycache__|runs|suites|latest|\d{8}T\d{6}\.\d{3}Z-.*)$/;
+/** The entries that declare a directory to be a cache, a Python environment or a git directory. */
+const TOOL_MARKERS = [['CACHEDIR.TAG'], ['pyvenv.cfg'], ['HEAD', 'objects', 'refs']] as const;
 
 export async function notingChangedFiles<T>(
   { target, deployment }: Parts,
@@ -19,7 +21,10 @@ export async function notingChangedFiles<T>(
   try {
     return await run();
   } finally {
-    const changed = changedFiles(before, versionsIn(directory));
+    const after = versionsIn(directory);
+    const changed = changedFiles(before.visible, after.visible).concat(
+      changedFiles(before.hidden, after.hidden),
+    );
     const more = changed.length > NAMED_MAX ? ` and ${changed.length - NAMED_MAX} more` : '';
     const names = changed.slice(0, NAMED_MAX).map((file) => path.relative('', file));
     if (changed.length > 0)
@@ -29,30 +34,56 @@ export async function notingChangedFiles<T>(
   }
 }
 
-export type Versions = ReadonlyMap<string, string>;
+/** The size and time of each file. A directory has an empty version. */
+type Versions = ReadonlyMap<string, string>;
 
 /** A listing that was cut short cannot show that a file is new or gone. */
-export function changedFiles(before: Versions, after: Versions): string[] {
+function changedFiles(before: Versions, after: Versions): string[] {
   const isWhole = Math.max(before.size, after.size) < ENTRIES_MAX;
   return [...new Set([...before.keys(), ...after.keys()])].filter(
     (file) => before.get(file) !== after.get(file) && (isWhole || (before.has(file) && after.has(file))),
   );
 }
 
-/** The size and time of each file, nearest first. A directory has an empty version. */
-export function versionsIn(root: string): Versions {
-  const versions = new Map([[root, '']]);
-  for (const [directory, version] of versions) {
-    if (version !== '') continue;
-    try {
-      for (const name of readdirSync(directory).filter((each) => !SKIPPED.test(each))) {
-        if (versions.size >= ENTRIES_MAX) return versions;
-        const stats = lstatSync(path.join(directory, name));
-        versions.set(path.join(directory, name), stats.isDirectory() ? '' : `${stats.size} ${stats.mtimeMs}`);
+/** Hidden entries, and all below them, have a limit of their own, so a cache cannot displace other files. */
+export function versionsIn(root: string): Readonly<Record<'visible' | 'hidden', Versions>> {
+  const visible = new Map([[root, '']]);
+  const hidden = new Map<string, string>();
+  for (const versions of [visible, hidden])
+    for (const [directory, version] of versions) {
+      if (version !== '' || versions.size >= ENTRIES_MAX) continue;
+      const names = namesIn(directory);
+      if (versions === hidden && isToolDirectory(names)) continue;
+      for (const name of names) {
+        const listing = name.startsWith('.') ? hidden : versions;
+        if (listing.size >= ENTRIES_MAX || SKIPPED.test(name)) continue;
+        const file = path.join(directory, name);
+        const found = fileVersion(file);
+        if (found !== undefined) listing.set(file, found);
       }
-    } catch {
-      // An archive, or a directory that cannot be read, has nothing to compare.
     }
+  return { visible, hidden };
+}
+
+/** Undefined if the file is gone or out of reach. */
+export function fileVersion(file: string): string | undefined {
+  try {
+    const stats = lstatSync(file, { throwIfNoEntry: false });
+    return stats && (stats.isDirectory() ? '' : `${stats.size} ${stats.mtimeMs}`);
+  } catch {
+    return undefined;
   }
-  return versions;
+}
+
+function isToolDirectory(names: readonly string[]): boolean {
+  return TOOL_MARKERS.some((markers) => markers.every((marker) => names.includes(marker)));
+}
+
+function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    // An archive, or a directory that cannot be read, has nothing to compare.
+    return [];
+  }
 }

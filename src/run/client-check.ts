@@ -35,6 +35,8 @@ export interface CheckRequest {
   readonly learning?: LearningOptions;
   onPhase?(doing: string): void;
   onNote?(text: string): void;
+  /** Called if the check has changed a file of the user's, and continues. */
+  onFileChanged?(): void;
   /** Starts a cluster that nothing records. */
   start(scenario: Scenario, parts: Parts, userErrors: UserErrors): Promise<Cluster>;
 }
@@ -166,8 +168,13 @@ async function checkedRun<Outcome extends { readonly valid: Verdict }>(
 async function checkClient(request: CheckRequest, parts: Parts, record: PassRecord): Promise<Finding> {
   request.onPhase?.('checking the client');
   record.remove();
-  const misfit = await misfitIn(request, parts, CHECK_CLIENT);
-  if (misfit === null) record.write();
+  let hasChangedFile = false;
+  const onFileChanged = (): void => {
+    hasChangedFile = true;
+  };
+  const misfit = await misfitIn({ ...request, onFileChanged }, parts, CHECK_CLIENT);
+  // Only the check saves a copy of the file, so the next command must not skip it.
+  if (misfit === null && !hasChangedFile) record.write();
   return misfit;
 }
 
@@ -231,7 +238,10 @@ async function askOwnCluster<T>(
   const { scenario, start } = request;
   const { triggers: _triggers, forks: _forks, whatIf: _whatIf, ...rest } = scenario;
   const calm = { ...rest, nemeses: [], concurrency: 1, seed: 0, invariants: false } as const;
-  const guard = UserFileGuard.create(parts);
+  const guard = UserFileGuard.create(parts, (text) => {
+    request.onFileChanged?.();
+    request.onNote?.(text);
+  });
   const cluster = await start(calm, { ...parts, nemeses: [], eligibleNodes: null }, userErrors);
   try {
     if (f === CHECK_CLIENT) request.onPhase?.('checking the client: waiting for the nodes to start');

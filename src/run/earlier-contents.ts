@@ -15,12 +15,22 @@ export class EarlierContents {
   readonly #directory: string;
   /** The content of each file, or the reason why it is missing. */
   readonly #contents = new Map<string, Buffer | string>();
+  readonly #saved = new Set<string>();
   #copyDirectory: string | undefined;
 
-  /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
-  constructor(directory: string, files: Iterable<string>) {
+  /** Each group of files has the size limit to itself. */
+  constructor(directory: string, groups: readonly (readonly string[])[]) {
     this.#directory = directory;
-    const sized = [...files].map((file) => ({
+    for (const files of groups) this.#read(files);
+  }
+
+  hasCopy(file: string): boolean {
+    return this.#saved.has(file);
+  }
+
+  /** Reads the smallest files first, so that one archive or binary cannot displace all the others. */
+  #read(files: readonly string[]): void {
+    const sized = files.map((file) => ({
       file,
       bytes: statSync(file, { throwIfNoEntry: false })?.size ?? 0,
     }));
@@ -59,6 +69,7 @@ export class EarlierContents {
     const copy = path.join(this.#copyDirectory, path.relative(this.#directory, file));
     mkdirSync(path.dirname(copy), { recursive: true });
     writeFileSync(copy, content);
+    this.#saved.add(file);
     return copy;
   }
 }

@@ -5,9 +5,11 @@ import { beforeEach, expect, it, vi } from 'vitest';
 import { UserFileGuard } from './user-file-guard.ts';
 
 let directory: string;
+let notes: string[];
 const at = (name: string): string => path.join(directory, name);
 
 beforeEach(() => {
+  notes = [];
   directory = fs.mkdtempSync(path.join(tmpdir(), 'faultline-guard-'));
   fs.mkdirSync(at('.tmp'));
   vi.stubEnv('TMPDIR', at('.tmp'));
@@ -18,8 +20,21 @@ beforeEach(() => {
   };
 });
 
+function write(names: readonly string[], content: string): void {
+  for (const name of names) {
+    fs.mkdirSync(path.dirname(at(name)), { recursive: true });
+    fs.writeFileSync(at(name), content);
+  }
+}
+
+function notedCopies(): string[] {
+  return notes
+    .flatMap((line) => line.split(' saved as ')[1] ?? [])
+    .map((copy) => fs.readFileSync(copy, 'utf8'));
+}
+
 function startedGuard(): UserFileGuard {
-  const guard = new UserFileGuard(directory, []);
+  const guard = new UserFileGuard(directory, [], (text) => notes.push(text));
   guard.begin();
   return guard;
 }
@@ -28,11 +43,9 @@ it('saves a deleted file, and a database together with its write-ahead log', () 
   const guard = startedGuard();
   fs.rmSync(at('a.json'));
   fs.appendFileSync(at('db-wal'), 'new');
-  const copies = guard
-    .saveChangedFiles()
-    .map((line) => fs.readFileSync(line.split(' saved as ')[1]!, 'utf8'));
-  expect(copies).toEqual(['old a.json', 'old db', 'old db-wal']);
-  expect(guard.saveChangedFiles()).toEqual([]);
+  guard.saveChangedFiles();
+  guard.saveChangedFiles();
+  expect(notedCopies()).toEqual(['old a.json', 'old db', 'old db-wal']);
 });
 
 it('leaves no copy if nothing has changed', () => {
@@ -45,4 +58,31 @@ it('says which file was too large to save', () => {
   const guard = startedGuard();
   for (const name of ['a.json', 'db']) fs.writeFileSync(at(name), '');
   expect(() => guard.check('tests')).toThrow(/a\.json is not saved.*64 MiB.*db is saved as/s);
+});
+
+it('saves hidden files without a stop, and ignores the declared directories of tools', () => {
+  const data = ['.db', '.data/db.json', 'app/.state/deep/db'];
+  const ofTools = ['.a/CACHEDIR.TAG', '.a/v/x', '.b/pyvenv.cfg', '.c/HEAD', '.c/objects/x', '.c/refs/x'];
+  write(data, 'mine');
+  write(ofTools, 'tool');
+  const guard = startedGuard();
+  write([...data, ...ofTools], '');
+  guard.check('tests');
+  expect(notedCopies()).toEqual(['mine', 'mine', 'mine']);
+});
+
+it('stops for a hidden file that is too large to save', () => {
+  write(['.db'], '');
+  fs.truncateSync(at('.db'), 65 * 2 ** 20);
+  const guard = startedGuard();
+  write(['.db'], '');
+  expect(() => guard.check('client')).toThrow(/\.db has changed.*not saved/s);
+});
+
+it('sees deletions although a hidden directory exceeds the limit of the scan', () => {
+  write(['.db', 'app/data/db', '.big/x'], 'mine');
+  for (let i = 0; i < 2000; i++) fs.linkSync(at('.big/x'), at(`.big/${i}`));
+  const guard = startedGuard();
+  for (const name of ['.db', 'app/data/db']) fs.rmSync(at(name));
+  expect(() => guard.check('tests')).toThrow(/data\/db was deleted.*\.db is saved.*Your tests run in/s);
 });

@@ -2,6 +2,9 @@
  * On `local`, a server may open the developer's own database, such as `db.sqlite3` beside its source. The
  * check of the client then stops after the first request that changes such a file, and existing tests stop
  * after their first execution. The guard saves what the file held before.
+ *
+ * A hidden file may be data (`.data/db.json`) or a tool's cache (`.eslintcache`). Its change gets a copy and
+ * a note, and stops the run only if no copy can be saved.
  */
 import { fstatSync, lstatSync, type Stats } from 'node:fs';
 import path from 'node:path';
@@ -9,7 +12,7 @@ import type { ResolvedTarget } from '../clients/resolve-target.ts';
 import { BadInputError } from '../core/errors.ts';
 import { declaredTests } from '../target/declared-tests.ts';
 import type { Parts } from './assemble.ts';
-import { changedFiles, type Versions, versionsIn } from './changed-files.ts';
+import { fileVersion, versionsIn } from './changed-files.ts';
 import { EarlierContents } from './earlier-contents.ts';
 
 /** A log grows just as an append-only database does, so only its name can tell them apart. */
@@ -25,41 +28,53 @@ const LEFT_BEHIND = {
   tests: 'faultline has not undone what your tests or the server wrote there.',
 } as const;
 
+const HIDDEN_FILE_ADVICE =
+  'A hidden file may be a cache, so its change does not stop the run. If it holds real data, restore it ' +
+  'after the run, and keep test data in {data}. If not, list it under "mayChange".';
+
+type OnNote = (text: string) => void;
+
 export class UserFileChanged extends BadInputError {}
 
 export class UserFileGuard {
   readonly #directory: string;
   /** The identity of each guarded file. A file that the server's start replaces is no longer the user's. */
   readonly #guarded = new Map<string, string>();
+  readonly #hidden: ReadonlySet<string>;
+  readonly #onNote: OnNote;
   readonly #earlier: EarlierContents;
   readonly #changed = new Set<string>();
-  /** The sentences that name the copies so far. */
-  readonly #copyLines: string[] = [];
-  #versions: Versions = new Map();
+  readonly #versions = new Map<string, string | undefined>();
+  /** A client may swallow the error, so every later check repeats it. */
+  #stop: UserFileChanged | undefined;
 
   /** Call before the nodes start. Undefined unless a target file runs on the user's own files. */
-  static create({ target, deployment }: Parts): UserFileGuard | undefined {
+  static create({ target, deployment }: Parts, onNote: OnNote): UserFileGuard | undefined {
     const description = (target.plugin as Partial<ResolvedTarget>).resolvedFrom;
     if (!description || deployment.name !== 'local') return undefined;
     return new UserFileGuard(
       description.install?.from ?? path.dirname(target.file),
       description.mayChange ?? [],
+      onNote,
     );
   }
 
   /** Existing tests have no check of the client. They first run during the start, which this covers. */
-  static forExistingTests(parts: Parts): UserFileGuard | undefined {
+  static forExistingTests(parts: Parts, onNote: OnNote): UserFileGuard | undefined {
     if (declaredTests(parts.target.plugin, parts.workload.name) === undefined) return undefined;
-    const guard = UserFileGuard.create(parts);
+    const guard = UserFileGuard.create(parts, onNote);
     guard?.begin();
     return guard;
   }
 
-  constructor(directory: string, mayChange: readonly string[]) {
+  constructor(directory: string, mayChange: readonly string[], onNote: OnNote) {
+    this.#onNote = onNote;
     this.#directory = directory;
     const allowed = mayChange.map((each) => path.join(path.resolve(directory, each), '/'));
     const ownOutput = [1, 2].map((fd) => identity(fstatSync(fd)));
-    for (const file of versionsIn(directory).keys()) {
+    const { visible, hidden } = versionsIn(directory);
+    this.#hidden = new Set(hidden.keys());
+    for (const file of [...visible.keys(), ...hidden.keys()]) {
       if (LOG_OR_CACHE.test(path.relative(directory, file))) continue;
       // Even a read changes SQLite's shared memory.
       if (file.endsWith('-shm')) continue;
@@ -67,7 +82,10 @@ export class UserFileGuard {
       const stats = lstatSync(file, { throwIfNoEntry: false });
       if (stats?.isFile() && !ownOutput.includes(identity(stats))) this.#guarded.set(file, identity(stats));
     }
-    this.#earlier = new EarlierContents(directory, this.#guarded.keys());
+    const groups = [visible, hidden].map((each) =>
+      [...each.keys()].filter((file) => this.#guarded.has(file)),
+    );
+    this.#earlier = new EarlierContents(directory, groups);
   }
 
   /** Call before the first request, because a server may save a write by replacing its file. */
@@ -81,38 +99,58 @@ export class UserFileGuard {
 
   /** The files stay guarded against further changes. */
   acceptChanges(): void {
-    this.#versions = versionsIn(this.#directory);
+    for (const database of this.#guarded.keys())
+      for (const file of [database, `${database}-wal`]) this.#versions.set(file, fileVersion(file));
   }
 
-  /** Saves the earlier content of each newly changed file, and returns the sentences that name the copies. */
-  saveChangedFiles(): string[] {
+  /** Saves the earlier content of each newly changed file, and names the copies in notes. */
+  saveChangedFiles(): void {
+    for (const line of this.#earlier.save(this.#newlyChanged())) this.#onNote(line);
+  }
+
+  /** Throws `UserFileChanged` if a guarded file has changed, unless it is hidden and has a copy. */
+  check(stage: keyof typeof LEFT_BEHIND): void {
+    if (this.#stop !== undefined) throw this.#stop;
+    const changed = this.#newlyChanged();
+    if (changed.length === 0) return;
+    const copyLines = this.#earlier.save(changed);
+    const file = changed.find((each) => !this.#hidden.has(each) || !this.#earlier.hasCopy(each));
+    if (file === undefined) {
+      for (const line of [...copyLines, HIDDEN_FILE_ADVICE]) this.#onNote(line);
+      return;
+    }
+    const name = path.relative(this.#directory, file);
+    const change = fileVersion(file) === undefined ? 'was deleted' : 'has changed';
+    const serverAdvice = `use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`;
+    const advice =
+      stage === 'tests'
+        ? [
+            'Your tests run in the directory of the target. If they did this, give them a file of their own.',
+            `If the server did, make it ${serverAdvice}`,
+          ]
+        : [`Make the server ${serverAdvice}`];
+    const lines = [
+      `the run stopped before its load, because your file ${path.relative('', file)} ${change}`,
+      'That file may hold real data. On local, {dir} is not a copy.',
+      LEFT_BEHIND[stage],
+      ...copyLines,
+      ...advice,
+      `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
+    ];
+    this.#stop = new UserFileChanged('client-misfit', lines.join('\n'));
+    throw this.#stop;
+  }
+
+  /** Looks at each file by its path, because a listing that is cut short cannot show a deletion. */
+  #newlyChanged(): string[] {
     const known = this.#changed.size;
-    for (const changed of changedFiles(this.#versions, versionsIn(this.#directory))) {
-      const database = changed.replace(WAL_SUFFIX, '');
-      if (!this.#guarded.has(database)) continue;
+    for (const [watched, version] of this.#versions) {
+      const database = watched.replace(WAL_SUFFIX, '');
+      if (!this.#guarded.has(database) || fileVersion(watched) === version) continue;
       // A database is complete only with the write-ahead log of the same moment.
       for (const file of [database, `${database}-wal`]) if (this.#guarded.has(file)) this.#changed.add(file);
     }
-    const lines = this.#earlier.save([...this.#changed].slice(known));
-    this.#copyLines.push(...lines);
-    return lines;
-  }
-
-  /** Throws `UserFileChanged` if a guarded file has changed. */
-  check(stage: keyof typeof LEFT_BEHIND): void {
-    this.saveChangedFiles();
-    const [file] = this.#changed;
-    if (file === undefined) return;
-    const name = path.relative(this.#directory, file);
-    const lines = [
-      `the run stopped before its load, because your file ${path.relative('', file)} has changed`,
-      'That file may hold real data. On local, {dir} is not a copy.',
-      LEFT_BEHIND[stage],
-      ...this.#copyLines,
-      `Make the server use {data}/${path.basename(file)} instead; "prepare" can create or copy it.`,
-      `If tests may write to your file, add this line to the target: mayChange: [${JSON.stringify(name)}]`,
-    ];
-    throw new UserFileChanged('client-misfit', lines.join('\n'));
+    return [...this.#changed].slice(known);
   }
 }
 

@@ -1,5 +1,5 @@
 /** A real server that keeps its data outside its data directory. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { resolveScenario } from '../../src/run/resolve.ts';
@@ -106,6 +106,27 @@ it.each([
   expect(stderr).toContain('your file db.txt has changed');
   expect([exitCode, user.read('db.txt')]).toEqual([254, content]);
   expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe('mine ');
+});
+
+it('saves a copy at the end if the tests change a file only after their first executions', async () => {
+  const user = new InProcessUser({
+    'target.yaml': TARGET.replace(/clients.*/, 'tests: sh late.sh {host}:{port}'),
+    'late.sh': 'echo >> count.log; [ $(wc -l < count.log) -le 2 ] || echo wiped > db.txt',
+    'server.mjs': SERVER,
+    'db.txt': 'mine',
+  });
+  const { exitCode, stderr } = await user.run('test target.yaml --on local -t 0.5 --no-report');
+  expect([exitCode, user.read('db.txt')]).toEqual([0, 'wiped\n']);
+  expect(readFileSync(/saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe('mine');
+});
+
+it('saves a hidden file at every command whose check changes it', async () => {
+  const user = new InProcessUser({ 'target.yaml': TARGET.replace('db.txt', '.db'), 'server.mjs': SERVER });
+  for (const content of ['', ' ']) {
+    writeFileSync(`${user.dir}/.db`, content);
+    const { stderr } = await user.run('test target.yaml --on local -t 1 --no-report');
+    expect(readFileSync(/\.db is saved as\s+(\S+)/.exec(stderr)![1]!, 'utf8')).toBe(content);
+  }
 });
 
 it('is not started again after an interrupt of the check', async () => {
