@@ -132,7 +132,8 @@ function checkExistingTests(executions: readonly Execution[], faults: readonly F
   const examined: Examined = { count: executions.length, unit: 'executions' };
   if (final.exitCode === 0) {
     const when = faults.length > 0 ? ' under faults' : '';
-    const summary = `${scope}: ${failed.length} failed${when}, and the tests pass at the end`;
+    const counting = failed.length > 0 ? ' (an "ok" operation only means that the tests ran)' : '';
+    const summary = `${scope}: ${failed.length} failed${when}, and the tests pass at the end${counting}`;
     const warnings = [
       `no fault made ${name} fail; check that they use the run's nodes, and not a server of their own`,
     ];

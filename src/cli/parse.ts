@@ -11,7 +11,7 @@ import { type CommandSpec, optionsOf, takesOf } from './command.ts';
 import { COMMANDS } from './commands.ts';
 import { type GivenValue, type OptionSpecs, Options } from './options/option.ts';
 import { ownArguments } from './own-arguments.ts';
-import { suggestCommand, suggestOption } from './suggestions.ts';
+import { commandsWithOption, suggestCommand, suggestOption } from './suggestions.ts';
 
 const HELP_HINT = '"faultline --help" lists the commands';
 
@@ -145,15 +145,10 @@ function textOf(value: unknown, list: boolean): string | true {
 function unknownOption(name: string, spec: CommandSpec): BadInputError {
   const typed = name.length === 1 ? `-${name}` : `--${name}`;
   const near = name.length === 1 ? undefined : suggestOption(name, spec);
-  const other = COMMANDS.find((each) => name in optionsOf(each));
-  const hint =
-    other === undefined
-      ? `"faultline ${spec.name} --help-all" shows all`
-      : `it is an option of ${other.name}`;
-  return new BadInputError(
-    'unknown-name',
-    unknown({ kind: 'option', typed, of: ` of ${spec.name}`, near, hint }),
-  );
+  const others = commandsWithOption(name);
+  const of = ` of ${spec.name}${others.length > 0 ? `; it is an option of ${others.join(', ')}` : ''}`;
+  const hint = `"faultline ${spec.name} --help-all" shows all`;
+  return new BadInputError('unknown-name', unknown({ kind: 'option', typed, of, near, hint }));
 }
 
 interface Unknown {

@@ -49,12 +49,17 @@ export function suggestOption(typed: string, spec: CommandSpec): string | undefi
   const synonym = synonymOf(typed, names, OPTION_SYNONYMS);
   if (synonym !== undefined) return `--${synonym}`;
   const catalog = new Catalog();
-  for (const [option, kind] of PLUGIN_OPTIONS)
+  // `--jobs` is the option of another command, although a workload has that name too.
+  for (const [option, kind] of commandsWithOption(typed).length > 0 ? [] : PLUGIN_OPTIONS)
     if (names.includes(option) && catalog.names(kind).includes(typed)) return `--${option} ${typed}`;
   return nearest(
     `--${typed}`,
     names.map((name) => `--${name}`),
   );
+}
+
+export function commandsWithOption(option: string): string[] {
+  return COMMANDS.filter((each) => Object.hasOwn(optionsOf(each), option)).map(({ name }) => name);
 }
 
 function synonymOf(typed: string, names: readonly string[], synonyms: Synonyms): string | undefined {

@@ -178,10 +178,12 @@ async function checkClient(request: CheckRequest, parts: Parts, record: PassReco
   return misfit;
 }
 
-export function throwIfMisfit({ workload }: Parts, misfit: Finding): void {
+export function throwIfMisfit({ target, workload }: Parts, misfit: Finding): void {
   if (!misfit) return;
   const message = misfitMessage(workload.name, misfit);
-  throw new BadInputError('client-misfit', misfit.isOldData ? message : `${message}\n${ADVICE}`);
+  // Resources are learned by the check, so most of their descriptions cannot run without it.
+  const canSkipCheck = !misfit.isOldData && !describedClientOf(target.plugin, workload.name)?.resources;
+  throw new BadInputError('client-misfit', canSkipCheck ? `${message}\n${ADVICE}` : message);
 }
 
 function misfitIn(request: CheckRequest, parts: Parts, f: string): Promise<Finding> {

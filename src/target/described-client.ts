@@ -112,6 +112,6 @@ export function misfitMessage(workload: string, { place, problem, exchanges, isO
   return [
     `${path} does not fit the system: ${problem}`,
     ...shown,
-    'These requests ran one at a time and without faults, so the mapping is the likely cause.',
+    'These requests ran one at a time and without faults, so the target probably describes them wrongly.',
   ].join('\n');
 }

@@ -58,6 +58,7 @@ const WRONG: readonly (readonly [words: string, sentence: RegExp])[] = [
   ['test raft --nods 5', /unknown option "--nods" of test; did you mean "--nodes"\?/],
   ['test raft --timeLimit 5', /unknown option "--timeLimit" of test; did you mean "--time-limit"\?/],
   ['test raft --keep-going', /unknown option "--keep-going" of test; it is an option of soak/],
+  ['test raft --jobs 1', /"--jobs" of test; it is an option of soak(?!.*--workload)/],
   ['test raft -x', /unknown option "-x" of test; "faultline test --help-all" shows all/],
   ['test raft --nodes', /--nodes needs a value/],
   ['test raft --nodes five', /--nodes must be a number, not "five"/],

@@ -68,7 +68,7 @@ describe('a mistake in a description', () => {
       const { exitCode, stdout, stderr } = await user.run(`test target.yaml -w ${workload} ${SHORT}`);
       expect(readdirSync(`${user.dir}/runs`)).toEqual([]);
       expect(stderr).toMatch(message);
-      expect(stderr).toContain('the mapping is the likely cause');
+      expect(stderr).toContain('the target probably describes them wrongly');
       // Every run needs its set-up, so "check: false" is no way around a mistake in it.
       const isOfSetUp = stderr.includes('http.setUp does not fit');
       expect(stderr.includes('If your description is right, the system fails'), stderr).toBe(!isOfSetUp);
