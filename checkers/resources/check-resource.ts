@@ -50,7 +50,7 @@ export function checkResource(resource: Resource, operations: Operations, budget
       findings.push(illegal);
       budgets.explanation.steps -= steps - own.budget.steps;
     }
-    if (record.owners.length > 1 && !accept.includes('reused-ids'))
+    if (record.owners.length > 1 && !accept.includes('reused-ids') && illegal?.type !== 'reused-id')
       findings.push(reusedId(record, accesses, decision.outcome === 'legal' ? [] : illegal?.remedy));
     const repeated = repeatedEntry(record, records, accesses, mayLag);
     if (repeated !== undefined) findings.push(repeated);

@@ -98,13 +98,23 @@ function missingRecord(failure: Failure): Diagnosis | undefined {
       create.end < culprit.op ? create : earliest(accesses.filter((each) => shows(each, create)));
     if (against === undefined || against.end > (isCreate ? culprit.end : culprit.op)) continue;
     if (deletes.some(({ end }) => end > create.op)) continue;
-    if (isCreate) return { type: 'lost-create', form: 'replaced', culprit, against };
+    if (isCreate) {
+      // A server that loses a record often frees its id too, so only a sign of life rules out the loss.
+      const type = outlives(create, failure) ? 'reused-id' : 'lost-create';
+      return { type, form: 'replaced', culprit, against };
+    }
     const nextOwner = accesses.find(({ kind, op }) => kind === 'create' && op > create.op);
     const later = laterObservations(failure).find((each) => (nextOwner ? shows(each, create) : each.fields));
     const type = later ? staleType(culprit) : (lagType(failure) ?? 'lost-create');
     return { type, form: 'missing', culprit, against, later };
   }
   return undefined;
+}
+
+/** Whether an up-to-date observation after the culprit still shows the record of this create. */
+function outlives(create: Access, { culprit, accesses, rules }: Failure): boolean {
+  const mayLag = lagTest(accesses, rules);
+  return accesses.some((each) => each.op > culprit.end && shows(each, create) && !mayLag(each));
 }
 
 function shows(access: Access, write: Access): boolean {

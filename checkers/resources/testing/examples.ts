@@ -82,6 +82,7 @@ export const EXAMPLES: readonly (readonly [string, AnomalyType, Script, WeakerPr
     [create(), [TITLE, remove()], read(note(2, 1))],
     'last-writer-wins',
   ],
+  ['two live records share an id', 'reused-id', [create(), create(2), read(note(1))]],
   ['an id has a second owner', 'reused-id', [create(), remove(), create(2), read(note(2))], 'reused-ids'],
   ['an update', 'rejected-write-applied', [create(), failed(TITLE, 'precondition-failed'), read(note(2, 1))]],
   ['a create', 'rejected-write-applied', [failed(create(), 'precondition-failed'), list([OLD])]],
